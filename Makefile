@@ -57,13 +57,14 @@ network:
 	  apt-get update -qq && apt-get install -y -qq iproute2 iputils-arping || { echo "install them: apt-get install iproute2 iputils-arping"; exit 1; }; }
 
 archivers:
-	@{ command -v age && command -v zstd && command -v b3sum && command -v jq && command -v xxd && command -v openssl; } >/dev/null || { \
-	  echo "age, zstd, b3sum, jq, xxd or openssl is missing: trying apt-get"; \
-	  apt-get update -qq && apt-get install -y -qq age zstd b3sum jq xxd openssl || { echo "install them: apt-get install age zstd b3sum jq xxd openssl"; exit 1; }; }
+	@{ command -v age && command -v zstd && command -v b3sum && command -v jq && command -v xxd && command -v sqlite3 && command -v openssl; } >/dev/null || { \
+	  echo "age, zstd, b3sum, jq, xxd, sqlite3 or openssl is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq age zstd b3sum jq xxd sqlite3 openssl || { echo "install them: apt-get install age zstd b3sum jq xxd sqlite3 openssl"; exit 1; }; }
 
-# The servers that backups and files are tested against: those of Debian, and those of PyPI in a place of their own. RUNLEVEL keeps packages from
+# The servers that backups, files, sign-ins and mail are tested against: those of Debian, and those of PyPI in a place of their own. RUNLEVEL keeps packages from
 # starting services.
-DEBIAN_SERVERS := clamav-daemon openssh-server apache2-bin nginx-light libnginx-mod-http-dav-ext lighttpd lighttpd-mod-webdav rclone prometheus-alertmanager
+DEBIAN_SERVERS := clamav-daemon openssh-server apache2-bin nginx-light libnginx-mod-http-dav-ext lighttpd lighttpd-mod-webdav rclone prometheus-alertmanager \
+  slapd ldap-utils oathtool curl samba samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind python3-samba postfix sasl2-bin libsasl2-modules
 SERVERS := $(TARGET_DIR)/backup-servers
 SERVERS_STAMP := $(SERVERS)/.installed
 
@@ -75,12 +76,16 @@ $(SERVERS_STAMP): tests/targets/requirements.txt
 	@python3 -m venv $(SERVERS)
 	@$(SERVERS)/bin/pip install --quiet --disable-pip-version-check -r $< || { \
 	  echo "the test servers of tests/targets/requirements.txt cannot be installed from PyPI"; exit 1; }
+	@# It asks for Python 3.12, and runs on that of Debian 12 too.
+	@$(SERVERS)/bin/pip install --quiet --disable-pip-version-check --no-deps --ignore-requires-python aiontfy==0.8.6
 	@touch $@
 
 backup-servers: $(SERVERS_STAMP)
 	@{ command -v ssh-keygen && command -v rclone && command -v prometheus-alertmanager && [ -x /usr/sbin/clamd ] && [ -x /usr/sbin/sshd ] && [ -x /usr/sbin/apache2 ] && [ -x /usr/sbin/lighttpd ] \
+	  && command -v ldapmodify && command -v oathtool && command -v curl && [ -x /usr/sbin/postfix ] && [ -x /usr/sbin/saslpasswd2 ] && [ -x /usr/sbin/slapd ] && [ -x /usr/sbin/samba ] && [ -d /usr/share/samba/setup ] \
 	  && [ -e /usr/lib/nginx/modules/ngx_http_dav_ext_module.so ]; } >/dev/null || { \
 	  echo "a server to test against is missing: trying apt-get"; \
+	  [ -x /usr/sbin/postfix ] || echo 'postfix postfix/main_mailer_type select No configuration' | debconf-set-selections; \
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends $(DEBIAN_SERVERS) \
 	  || { echo "install them: apt-get install $(DEBIAN_SERVERS)"; exit 1; }; }
 
@@ -121,16 +126,18 @@ verify: tools $(UI_DIST) ## Check format, lints, documentation, tidiness, and th
 fix: tools $(UI_STAMP) ## Put right what can be put right by a program: format, lints, the OpenAPI contract
 	cargo fmt
 	cargo clippy --fix --allow-dirty --allow-staged --all-targets
-	UPDATE_OPENAPI=1 INSTA_UPDATE=always cargo test --quiet --test api openapi
+	UPDATE_OPENAPI=1 INSTA_UPDATE=always cargo test --quiet --test api openapi -- --skip hands_out
 	cd web-ui && npm run generate && npm run fix
 
-screens: build chromium ## Take a picture of every page of the console, in both languages and themes, into target/screens
+screens: build chromium ## Take a picture of every page, in both languages and themes, into target/screens
 	@fc-list :lang=zh | grep -q . || echo "no font here has Chinese characters: apt-get install fonts-wqy-microhei"
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/screens.mjs
+	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/chat-screens.mjs
 
 bench: build ## Measure this machine: every scenario of docs/PERFORMANCE.md at its full size (hours of disk and CPU: see there)
 	$(BINARY) bench send --no-tls --seconds $(SECONDS_EACH)
 	$(BINARY) bench send --seconds $(SECONDS_EACH)
+	$(BINARY) bench send --phones 1000 --seconds $(SECONDS_EACH)
 	$(BINARY) bench send --rate 5000 --seconds $(SECONDS_EACH)
 	$(BINARY) bench fanout --no-tls --seconds $(SECONDS_EACH)
 	$(BINARY) bench fanout --no-tls --rate 100000 --seconds $(SECONDS_EACH)

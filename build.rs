@@ -20,6 +20,7 @@ fn main() -> ExitCode {
         );
         return ExitCode::FAILURE;
     }
+    copy_contract();
     let has = |variable: &str, value: &str| env::var(variable).is_ok_and(|all| all.split(',').any(|one| one == value));
     if has("CARGO_CFG_TARGET_OS", "linux") && has("CARGO_CFG_TARGET_ENV", "gnu") {
         // As an object of its own: nothing refers to it, so the linker would leave it out of a library.
@@ -33,8 +34,32 @@ fn main() -> ExitCode {
     // The compiler's own linker, which it uses for this target, can keep functions of equal code once: a twentieth of the program.
     if has("TARGET", "x86_64-unknown-linux-gnu") && has("PROFILE", "release") {
         println!("cargo:rustc-link-arg-bins=-Wl,--icf=all");
+        // And write the places of addresses as bits instead of 24 bytes each: another twentieth. A program that is linked to
+        // glibc before 2.36 could not read them.
+        if glibc() >= Some((2, 36)) {
+            println!("cargo:rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
+        }
     }
     ExitCode::SUCCESS
+}
+
+/// The description of the API without its indentation.
+fn copy_contract() {
+    println!("cargo:rerun-if-changed=web-ui/openapi.json");
+    let text = fs::read_to_string("web-ui/openapi.json").expect("it is part of the sources");
+    let copy = format!("{}/openapi.json", env::var("OUT_DIR").expect("cargo gives every build script a folder"));
+    fs::write(copy, text.lines().map(str::trim).collect::<String>()).expect("cargo's folder can be written");
+}
+
+/// The version of the C library that the program is linked to, as its headers say.
+fn glibc() -> Option<(u32, u32)> {
+    let source = format!("{}/glibc.c", env::var("OUT_DIR").ok()?);
+    fs::write(&source, "#include <features.h>\nversion __GLIBC__ __GLIBC_MINOR__\n").ok()?;
+    // Without `-P` notes on where the numbers come from stand between them.
+    let text = cc::Build::new().file(source).flag("-P").cargo_metadata(false).try_expand().ok()?;
+    let text = String::from_utf8(text).ok()?;
+    let mut numbers = text.lines().find_map(|line| line.strip_prefix("version "))?.split(' ').map(str::parse);
+    Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
 }
 
 /// What `make ui` does, for whoever has only called cargo.

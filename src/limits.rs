@@ -6,9 +6,13 @@ mod files;
 mod insight;
 mod marks;
 mod media;
+mod moderation;
+mod notices;
+mod outgoing;
 mod pair;
 mod people;
 mod search;
+mod sign_in;
 mod webhooks;
 
 pub use backup::*;
@@ -17,9 +21,13 @@ pub use files::*;
 pub use insight::*;
 pub use marks::*;
 pub use media::*;
+pub use moderation::*;
+pub use notices::*;
+pub use outgoing::*;
 pub use pair::*;
 pub use people::*;
 pub use search::*;
+pub use sign_in::*;
 pub use webhooks::*;
 
 // ---- chat ----

@@ -16,7 +16,8 @@ const FUNCTION_LINES_MAX: usize = 70;
 /// Files and functions that are longer, with how long they may be.
 const LONGER: &[(&str, usize)] = &[
     // Lists of samples and figures, one after the other.
-    ("src/core/command/facts.rs:facts", 150),
+    ("src/core/command/facts.rs:facts", 165),
+    ("src/core/machine.rs:rule", 85),
     ("src/core/samples.rs:samples", 135),
     ("src/projection/tests/measure.rs:measure", 81),
 ];
@@ -453,6 +454,7 @@ const NAMES_NOT_PLACES: &[&str] = &[
     "https://store.example.lan",
     "https://files.example.lan",
     "https://cloud.example.lan",
+    "https://ci.example.lan",
     "https://a.example.lan",
     "https://b.example.lan",
     "https://endpoint/",
@@ -530,6 +532,8 @@ const BOTH_LANGUAGES: &[&str] = &[
     "docs/MOVING",
     "docs/OPERATIONS",
     "docs/PAIR",
+    "docs/PHONES",
+    "docs/SIGN-IN",
     "docs/SECURITY",
     "docs/SIZING",
     "docs/UPDATES",

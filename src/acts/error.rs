@@ -8,9 +8,9 @@ use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 use utoipa::ToSchema;
 
-use crate::auth::AuthError;
 use crate::auth::passwords::{PasswordError, PasswordRefusal};
 use crate::auth::setup_link::SetupError;
+use crate::auth::{AuthError, Identity};
 use crate::core::chat::forms::FormError;
 use crate::core::refusal::{Current, Refusal, RuleError};
 use crate::core::view::ViewError;
@@ -108,6 +108,13 @@ impl ApiError {
         self
     }
 
+    /// Adds the record as it is now.
+    #[must_use]
+    pub(crate) fn with_current(mut self, current: Option<serde_json::Value>) -> Self {
+        self.0.current = current;
+        self
+    }
+
     /// Says where to go instead, when this node is not the active one.
     #[must_use]
     pub(crate) fn with_nodes(mut self, face: &Face) -> Self {
@@ -155,6 +162,21 @@ impl ApiError {
     #[must_use]
     pub(crate) fn password_change_required() -> Self {
         Self::new(StatusCode::FORBIDDEN, "password_change_required", "Choose a password of your own first.")
+    }
+
+    /// Refuses somebody who is signed in, but has to do something else first.
+    pub(crate) fn unless_ready(identity: &Identity) -> Result<(), Self> {
+        match (identity.user.must_change_password, identity.needs_factor) {
+            (true, _) => Err(Self::password_change_required()),
+            (_, true) => Err(Self::new(StatusCode::FORBIDDEN, "second_factor_needed", "Set up a second factor first.")),
+            _ => Ok(()),
+        }
+    }
+
+    /// A wrong name or password: which, nobody is told.
+    #[must_use]
+    pub(crate) fn login_failed() -> Self {
+        Self::new(StatusCode::UNAUTHORIZED, "login_failed", "Name or password is wrong.")
     }
 
     /// One user has more written than the settings allow.
@@ -238,6 +260,7 @@ impl From<Refusal> for ApiError {
     fn from(refusal: Refusal) -> Self {
         let status = StatusCode::from_u16(refusal.code.status()).unwrap_or(StatusCode::CONFLICT);
         let mut error = Self::new(status, refusal.code.as_str(), refusal.code.title());
+        error.0.retry_after_seconds = refusal.wait_seconds;
         error.0.current = refusal.current.and_then(|current| {
             let json = match *current {
                 Current::User(user) => serde_json::to_value(user),
@@ -249,6 +272,8 @@ impl From<Refusal> for ApiError {
                 Current::ChatRules(rules) => serde_json::to_value(rules),
                 Current::CardRules(rules) => serde_json::to_value(rules),
                 Current::Sidebar(sidebar) => serde_json::to_value(sidebar),
+                Current::AddressRules(rules) => serde_json::to_value(rules),
+                Current::Draft(draft) => serde_json::to_value(draft),
                 Current::Pair(pair) => serde_json::to_value(pair),
                 Current::Conflict(conflict) => serde_json::to_value(conflict),
                 Current::Backups(backups) => serde_json::to_value(backups),

@@ -41,6 +41,7 @@ fn bound_of(schema: &str, field: &str) -> Option<Bound> {
         "time_zone" => Bound::Chars(1, limits::TIME_ZONE_CHARS_MAX),
         "locale" => Bound::Form("^(en|zh-CN)?$"),
         "default_locale" => Bound::Form("^(en|zh-CN)$"),
+        "body" if schema == "DraftBody" => Bound::Chars(0, limits::MESSAGE_BYTES_MAX),
         // In bytes, so no text with more characters is taken.
         "body" => Bound::Chars(1, limits::MESSAGE_BYTES_MAX),
         "client_id" => Bound::Uuid,

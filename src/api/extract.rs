@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use axum::extract::{FromRequest, FromRequestParts, Path, Query, Request};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
-use serde::de::DeserializeOwned;
+use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, Visitor};
 
 use super::{ApiError, App};
 use crate::acts::Caller;
@@ -26,6 +26,23 @@ impl<T: DeserializeOwned> FromRequest<App> for Json<T> {
     async fn from_request(request: Request, _app: &App) -> Result<Self, ApiError> {
         json(request, limits::HTTP_BODY_BYTES_MAX).await.map(Self)
     }
+}
+
+/// Reads a shape all of whose fields may be left out. By itself it would take an empty list for an empty object.
+pub(super) fn object<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<T, D::Error> {
+    struct Fields<T>(std::marker::PhantomData<T>);
+    impl<'de, T: Deserialize<'de>> Visitor<'de> for Fields<T> {
+        type Value = T;
+
+        fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+            f.write_str("an object")
+        }
+
+        fn visit_map<M: MapAccess<'de>>(self, fields: M) -> Result<T, M::Error> {
+            T::deserialize(serde::de::value::MapAccessDeserializer::new(fields))
+        }
+    }
+    from.deserialize_map(Fields(std::marker::PhantomData))
 }
 
 /// A JSON body with a list of people in it, which may be a whole spreadsheet.
@@ -159,7 +176,7 @@ pub(super) fn bearer(headers: &HeaderMap) -> Option<&str> {
     scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
 }
 
-/// A signed-in user, also one who must still choose a password.
+/// A signed-in user, also one who must still choose a password or set up a second factor.
 pub(super) struct AnyUser {
     pub(super) identity: Identity,
     pub(super) address: IpAddr,
@@ -207,9 +224,7 @@ impl FromRequestParts<App> for Authed {
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
         let user = AnyUser::from_request_parts(parts, app).await?;
-        if user.identity.user.must_change_password {
-            return Err(ApiError::password_change_required());
-        }
+        ApiError::unless_ready(&user.identity)?;
         Ok(Self(user))
     }
 }

@@ -25,7 +25,8 @@ pub(crate) use extract::{AtMachine, ClientAddress, ThroughProxy};
 pub(crate) use overview::{FindingCode, StartNotice, unnamed_hosts};
 
 use crate::acts::Caller;
-use crate::address::Reach;
+use crate::address::{Reach, WebAddress};
+use crate::auth::codes::Codes;
 use crate::auth::names::SignInNames;
 use crate::auth::passwords::{PasswordPolicy, Passwords};
 use crate::auth::rate_limit::{LoginLimiter, SendLimiter};
@@ -40,10 +41,13 @@ use crate::core::keys::Key;
 use crate::core::refusal::{Refusal, RefusalCode};
 use crate::core::rows;
 use crate::core::view::ViewExt as _;
+use crate::directory::Directories;
 use crate::figures::FigureKeeper;
 use crate::files::Files;
 use crate::limits;
 use crate::node::{Answer, Node, now_ms};
+use crate::notices::mail::Mailer;
+use crate::notices::{Notifier, Phones};
 use crate::ops::disk::DiskWatch;
 use crate::ops::insight::Insight;
 use crate::ops::metrics::Metrics;
@@ -76,6 +80,14 @@ pub(crate) struct AppParts {
     pub sends: Arc<SendLimiter>,
     /// Whose sign-in name it is.
     pub names: SignInNames,
+    /// The company's directories.
+    pub directories: Directories,
+    /// The judge of second factors.
+    pub codes: Codes,
+    /// The phones that listen.
+    pub phones: Phones,
+    /// The sender of mails.
+    pub mailer: Mailer,
     /// The set-up link.
     pub setup: SetupLink,
     /// The certificate; none when TLS is somebody else's affair.
@@ -142,10 +154,29 @@ impl App {
     pub(crate) async fn act(&self, caller: Caller, command: Command) -> Result<Reply, ApiError> {
         // Neither the operator nor a stranger is a user: strangers need an invitation, or they are counted as they sign in.
         if caller.user().0 != 0 {
+            if matches!(command, Command::SendMessage(_)) {
+                let pace = (self.hub.messages_per_minute(), now_ms());
+                self.sends.take_message(caller.user(), pace).map_err(ApiError::too_many_changes)?;
+            }
             self.sends.take(caller.user(), now_ms()).map_err(ApiError::too_many_changes)?;
         }
         let Answer { outcome, .. } = self.node.propose(&caller.asks(command)).await?;
         Ok(outcome?)
+    }
+
+    /// Changes settings, and gives them as they are `shown` afterwards; so does the refusal of a stale version.
+    pub(crate) async fn change<T: serde::Serialize + Send + 'static>(
+        &self,
+        (caller, command): (Caller, Command),
+        shown: impl FnOnce(&Self) -> Result<axum::Json<T>, ApiError> + Send + 'static,
+    ) -> Result<axum::Json<T>, ApiError> {
+        match self.act(caller, command).await {
+            Ok(_) => self.look(shown).await,
+            Err(error) if error.code() == RefusalCode::StaleVersion.as_str() => {
+                Err(error.with_current(serde_json::to_value(self.look(shown).await?.0).ok()))
+            }
+            Err(error) => Err(error),
+        }
     }
 
     /// Notes that a bot's token is in use, once an hour: nobody waits for it.
@@ -190,6 +221,12 @@ impl App {
         looked.await.map_err(ApiError::internal)?
     }
 
+    /// What phones and mail work with. `asked` is the address by which a phone came here.
+    pub(crate) fn notifier(&self, asked: Option<&WebAddress>) -> Notifier {
+        let site = asked.cloned().unwrap_or_else(|| self.reach.for_people(None)).to_string().into();
+        Notifier { node: self.node.clone(), hub: self.hub.clone(), phones: self.phones.clone(), site }
+    }
+
     /// What a WebSocket session works with.
     #[must_use]
     pub(crate) fn session_context(&self) -> SessionContext {
@@ -220,14 +257,11 @@ macro_rules! expect_reply {
 }
 pub(crate) use expect_reply;
 
-/// The API's description, from its handlers.
+/// The API's description, from its handlers. The server hands out the copy that `make fix` writes and a test compares, so that the
+/// code for it is not in the program.
 #[must_use]
 pub fn openapi() -> utoipa::openapi::OpenApi {
-    described().1
-}
-
-fn described() -> (Router<App>, utoipa::openapi::OpenApi) {
-    let (router, mut api) = OpenApiRouter::new().nest("/api/v1", routes::all()).split_for_parts();
+    let mut api = OpenApiRouter::new().nest("/api/v1", routes::all::<true>()).into_openapi();
     api.info = utoipa::openapi::InfoBuilder::new()
         .title("Holdfast")
         .version("v1")
@@ -247,7 +281,7 @@ fn described() -> (Router<App>, utoipa::openapi::OpenApi) {
     components.schemas.extend(live);
     components.add_security_scheme("bearer", SecurityScheme::Http(scheme));
     contract::complete(&mut api);
-    (router, api)
+    api
 }
 
 /// Gives each operation an id of its own, from its method and path: handlers of different records share names.
@@ -278,8 +312,8 @@ pub(crate) struct Routers {
 /// The whole service.
 #[must_use]
 pub(crate) fn routers(app: &App) -> Routers {
-    let (api, description) = described();
-    let document: Bytes = serde_json::to_vec(&description).unwrap_or_default().into();
+    let api = Router::new().nest("/api/v1", routes::all::<false>().into());
+    let document = Bytes::from_static(include_bytes!(concat!(env!("OUT_DIR"), "/openapi.json")));
     let shared = api.merge(routes::plain(document)).method_not_allowed_fallback(routes::method_not_allowed);
     let socket = shared.clone().merge(routes::released()).fallback(routes::no_such_path);
     let finish = |router| layers::around(router, app).with_state(app.clone());

@@ -2,13 +2,14 @@
 //! runs as a page of this origin.
 
 use std::fs::File;
-use std::io::{self, Read as _, Seek as _};
+use std::io;
+use std::os::unix::fs::FileExt as _;
+use std::sync::Arc;
 
 use axum::body::{Body, Bytes};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
-use futures_util::stream;
-use tokio::sync::mpsc;
+use futures_util::{StreamExt as _, stream};
 
 use super::ApiError;
 use crate::blobs::{BlobError, BlobHash, BlobStore};
@@ -107,25 +108,19 @@ pub(super) async fn serve_preview((path, media_type): &Preview, hash: &BlobHash)
     Ok(with_headers(content.into_response(), &served, &tag))
 }
 
-/// Reads ahead by a few pieces, on a thread that may wait for the disk.
-fn stream_of(mut file: File, (first, count): (u64, u64)) -> Body {
-    let (pieces, waiting) = mpsc::channel::<io::Result<Bytes>>(limits::FILE_READ_AHEAD);
-    tokio::task::spawn_blocking(move || {
-        let mut left = count;
-        if let Err(error) = file.seek(io::SeekFrom::Start(first)) {
-            return drop(pieces.blocking_send(Err(error)));
-        }
-        while left > 0 {
-            let mut piece = vec![0; limits::FILE_PIECE_BYTES.min(usize::try_from(left).unwrap_or(usize::MAX))];
-            let read = file.read_exact(&mut piece).map(|()| Bytes::from(piece));
-            left = left.saturating_sub(limits::FILE_PIECE_BYTES as u64);
-            let failed = read.is_err();
-            if pieces.blocking_send(read).is_err() || failed {
-                return; // nobody reads it any more
-            }
-        }
+/// Reads ahead by a few pieces, on threads that may wait for the disk. None of them waits for the reader: a film that is paused stays open for
+/// hours.
+fn stream_of(file: File, (first, count): (u64, u64)) -> Body {
+    let (file, end) = (Arc::new(file), first + count);
+    let pieces = (first..end).step_by(limits::FILE_PIECE_BYTES).map(move |at| {
+        let file = Arc::clone(&file);
+        tokio::task::spawn_blocking(move || {
+            let mut piece = vec![0; (end - at).min(limits::FILE_PIECE_BYTES as u64) as usize];
+            file.read_exact_at(&mut piece, at).map(|()| Bytes::from(piece))
+        })
     });
-    Body::from_stream(stream::unfold(waiting, async |mut waiting| waiting.recv().await.map(|piece| (piece, waiting))))
+    let pieces = stream::iter(pieces).buffered(limits::FILE_READ_AHEAD);
+    Body::from_stream(pieces.map(|read| read.map_err(io::Error::other).flatten()))
 }
 
 fn with_headers(mut response: Response, served: &Served<'_>, tag: &str) -> Response {

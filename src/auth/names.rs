@@ -172,7 +172,11 @@ impl SignInNames {
         let users = self.unlike.read().get(key).cloned().unwrap_or_default();
         let mut accounts = Vec::new();
         for id in users {
-            accounts.extend(view.row::<rows::User>(Key::User(id))?);
+            // A directory may have renamed it since.
+            accounts.extend(
+                view.row::<rows::User>(Key::User(id))?
+                    .filter(|user| user.username != key && text::sign_in_key(&user.username) == key),
+            );
         }
         Ok(accounts)
     }
@@ -189,7 +193,7 @@ impl SignInNames {
     /// Whether an account has a name that is one with `name`.
     pub(crate) fn is_taken(&self, view: &impl View, name: &str) -> Result<bool, ViewError> {
         let key = text::sign_in_key(name);
-        Ok(self.unlike.read().contains_key(&key) || exactly(view, &key)?.is_some())
+        Ok(!self.with_key(view, &key)?.is_empty() || exactly(view, &key)?.is_some())
     }
 
     /// Keeps the name for an account that is about to be made, until the result is dropped. `None`: it is taken.

@@ -135,6 +135,8 @@ impl Default for LoginLimiter {
 pub(crate) struct SendLimiter {
     /// In microseconds, as a bucket may fill by thousands a second. `None`: no limit.
     users: Option<Mutex<Buckets<UserId>>>,
+    /// The messages alone, where the organisation says how many a minute: that number, and the buckets for it.
+    messages: Mutex<(u32, Buckets<UserId>)>,
     /// What webhooks post, by their ids.
     posts: Mutex<Buckets<UserId>>,
     /// The notes that a bot's token is in use.
@@ -151,6 +153,7 @@ impl SendLimiter {
         let once = (1, BOT_NOTED_MS * 1_000);
         Self {
             users: (per_second > 0).then(|| buckets(per_second)),
+            messages: Mutex::new((0, a_minute(1))),
             posts: buckets(WEBHOOK_POSTS_PER_SECOND),
             notes: Mutex::new(Buckets::new(once, SENDS_BUCKETS_MAX)),
         }
@@ -159,6 +162,18 @@ impl SendLimiter {
     /// Takes one at `now_ms`, or says after how many seconds there is one again. A refusal takes nothing.
     pub(crate) fn take(&self, user: UserId, now_ms: u64) -> Result<(), u64> {
         self.users.as_ref().map_or(Ok(()), |users| take(users, user, now_ms))
+    }
+
+    /// The same of a message, where each person may send `per_minute`: so many at once, and then one after the other. 0: no limit.
+    pub(crate) fn take_message(&self, user: UserId, (per_minute, now_ms): (u32, u64)) -> Result<(), u64> {
+        if per_minute == 0 {
+            return Ok(());
+        }
+        let mut messages = self.messages.lock();
+        if messages.0 != per_minute {
+            *messages = (per_minute, a_minute(per_minute));
+        }
+        take_of(&mut messages.1, user, now_ms)
     }
 
     /// The same of what a webhook posts.
@@ -172,9 +187,17 @@ impl SendLimiter {
     }
 }
 
+/// Buckets that hold what may be sent in a minute, and fill within one.
+fn a_minute(most: u32) -> Buckets<UserId> {
+    Buckets::new((most, 60_000_000 / u64::from(most.max(1))), SENDS_BUCKETS_MAX)
+}
+
 fn take(buckets: &Mutex<Buckets<UserId>>, user: UserId, now_ms: u64) -> Result<(), u64> {
+    take_of(&mut buckets.lock(), user, now_ms)
+}
+
+fn take_of(buckets: &mut Buckets<UserId>, user: UserId, now_ms: u64) -> Result<(), u64> {
     let now = now_ms.saturating_mul(1_000);
-    let mut buckets = buckets.lock();
     if let Some(wait) = buckets.wait(&user, now) {
         return Err(wait.div_ceil(1_000_000).max(1));
     }

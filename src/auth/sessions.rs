@@ -6,6 +6,7 @@ use data_encoding::HEXLOWER;
 
 use super::tokens::{TokenKind, check_token_form, token_hash};
 use crate::core::chat::bots::{NEVER_MS, with_rights};
+use crate::core::chat::factors;
 use crate::core::ids::{SessionId, UserId};
 use crate::core::keys::Key;
 use crate::core::rows::{self, Role};
@@ -18,6 +19,8 @@ pub(crate) struct Identity {
     pub user: Arc<rows::User>,
     /// The session.
     pub session: Arc<rows::Session>,
+    /// The role demands a second factor, and there is none yet.
+    pub needs_factor: bool,
 }
 
 /// Why a token does not sign anybody in.
@@ -52,7 +55,9 @@ pub(crate) fn authenticate(view: &impl View, token: &str, now_ms: u64) -> Result
 
 /// Who a session is, as long as it counts.
 fn signed_in(view: &impl View, id: SessionId, now_ms: u64) -> Result<Identity, AuthError> {
-    let session = view.row::<rows::Session>(Key::Session(id))?.ok_or(AuthError::Unauthenticated)?;
+    let session = view.row::<rows::Session>(Key::Session(id))?;
+    // Whoever has the topic of a phone could work out its ticket.
+    let session = session.filter(|session| !session.is_phone()).ok_or(AuthError::Unauthenticated)?;
     if now_ms >= session.expires_ms {
         return Err(AuthError::Expired);
     }
@@ -64,7 +69,7 @@ fn signed_in(view: &impl View, id: SessionId, now_ms: u64) -> Result<Identity, A
     if session.expires_ms == NEVER_MS && user.role() != Role::Bot {
         return Err(AuthError::Unauthenticated);
     }
-    Ok(Identity { user: with_rights(view, user)?, session })
+    Ok(Identity { needs_factor: factors::is_needed(view, &user)?, user: with_rights(view, user)?, session })
 }
 
 /// The BLAKE3 key-derivation context of tickets. Changing it would end those that are in use.

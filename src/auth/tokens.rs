@@ -21,6 +21,8 @@ pub(crate) enum TokenKind {
     Setup,
     /// The secret in a webhook's address: `hfw_…`.
     Webhook,
+    /// The topic of a phone: `hfn_…`.
+    Phone,
 }
 
 impl TokenKind {
@@ -31,6 +33,7 @@ impl TokenKind {
             TokenKind::Invitation => "hfi_",
             TokenKind::Setup => "hfs_",
             TokenKind::Webhook => "hfw_",
+            TokenKind::Phone => "hfn_",
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::sqlite::SqliteFigures;
 use super::text::{Picker, some_word};
 
 /// What only `search` finds; all `null` in other scenarios.
@@ -15,6 +16,8 @@ pub struct SearchFigures {
     pub found_after_ms_max: Option<f64>,
     /// The latency that 99 % of the sends stayed below meanwhile.
     pub searching_send_p99_ms: Option<f64>,
+    /// What SQLite took for the same, if that was asked for.
+    pub sqlite: Option<SqliteFigures>,
 }
 
 impl SearchFigures {
@@ -22,11 +25,15 @@ impl SearchFigures {
     #[must_use]
     pub fn lines(&self) -> Vec<(&'static str, String)> {
         let ms = |value: Option<f64>| value.map(|ms| format!("{ms:.0}"));
+        let sqlite = self.sqlite.as_ref();
         let figures = [
             ("index made in ms", ms(self.index_filled_ms)),
             ("index MB", self.index_bytes.map(|bytes| format!("{:.1}", bytes as f64 / 1e6))),
             ("found after ms, at most", ms(self.found_after_ms_max)),
             ("p99 ms of sends", self.searching_send_p99_ms.map(|ms| format!("{ms:.2}"))),
+            ("SQLite: index made in ms", ms(sqlite.map(|its| its.index_filled_ms))),
+            ("SQLite: index MB", sqlite.map(|its| format!("{:.1}", its.index_bytes as f64 / 1e6))),
+            ("SQLite: p50, p99 ms", sqlite.map(|its| format!("{:.2}, {:.2}", its.p50_ms, its.p99_ms))),
         ];
         figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }

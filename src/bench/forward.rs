@@ -60,15 +60,15 @@ impl Cut {
         self.who.send_replace(None);
     }
 
-    /// Whose process has the local end `address` of a connection. The kernel's table moves while it is read, so an entry
+    /// Whose process has the first of the two `ends` of a connection. The kernel's table moves while it is read, so an entry
     /// may be missed once, but not again and again.
-    fn owner(&self, address: SocketAddr) -> Option<MemberIndex> {
-        (0..BENCH_OWNER_TRIES_MAX).find_map(|_| self.owner_now(address))
+    fn owner(&self, ends: [SocketAddr; 2]) -> Option<MemberIndex> {
+        (0..BENCH_OWNER_TRIES_MAX).find_map(|_| self.owner_now(ends))
     }
 
-    fn owner_now(&self, address: SocketAddr) -> Option<MemberIndex> {
+    fn owner_now(&self, ends: [SocketAddr; 2]) -> Option<MemberIndex> {
         let table = std::fs::read_to_string("/proc/net/tcp").ok()?;
-        let socket = format!("socket:[{}]", inode(&table, address)?);
+        let socket = format!("socket:[{}]", inode(&table, ends)?);
         let has = |pid: u32| {
             let files = std::fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
             files.into_iter().any(|file| std::fs::read_link(file.path()).is_ok_and(|to| to == Path::new(&socket)))
@@ -77,14 +77,15 @@ impl Cut {
     }
 }
 
-/// The inode of the socket with this IPv4 local address in the text of `/proc/net/tcp` (proc_net_tcp(5)).
-fn inode(table: &str, address: SocketAddr) -> Option<u64> {
-    let SocketAddr::V4(address) = address else { return None };
-    // The address is a number of the machine's byte order.
-    let local = format!("{:08X}:{:04X}", u32::from_ne_bytes(address.ip().octets()), address.port());
+/// The inode of the socket with these IPv4 ends, its own first, in the text of `/proc/net/tcp` (proc_net_tcp(5)). One end alone does not
+/// tell: connections to different places share a port, also closed ones that the kernel still remembers.
+fn inode(table: &str, ends: [SocketAddr; 2]) -> Option<u64> {
+    let [SocketAddr::V4(own), SocketAddr::V4(other)] = ends else { return None };
+    // An address is a number of the machine's byte order.
+    let ends = [own, other].map(|end| format!("{:08X}:{:04X}", u32::from_ne_bytes(end.ip().octets()), end.port()));
     table.lines().find_map(|line| {
         let mut fields = line.split_ascii_whitespace().skip(1);
-        (fields.next()? == local).then(|| fields.nth(7)?.parse().ok())?
+        (ends == [fields.next()?, fields.next()?]).then(|| fields.nth(6)?.parse().ok())?
     })
 }
 
@@ -137,7 +138,7 @@ async fn accept(listener: TcpListener, (own, to): (SocketAddr, SocketAddr), memb
             () = tokio::time::sleep(Duration::from_millis(BENCH_POLL_MS)), if listener.is_none() && !closed => {}
             accepted = accepted(listener.as_ref()), if listener.is_some() => {
                 if let Some((stream, from)) = accepted {
-                    let owner = cut.owner(from);
+                    let owner = cut.owner([from, own]);
                     if cut_off.is_none() || (owner.is_some() && owner != cut_off) {
                         links.spawn_local(forward(stream, to, [Some(member), owner], cut.who.subscribe()));
                     }
@@ -252,7 +253,9 @@ mod tests {
                 tokio::task::spawn_local(echo(member));
                 let cut = Cut::new(2);
                 cut.is_process(1, std::process::id());
-                let forwarder = Forwarder::start(LOOPBACK, to, 0, cut.clone()).await.unwrap();
+                // It is given up and taken again, so it is none that the system hands out meanwhile.
+                let address = SocketAddr::new(LOOPBACK.ip(), free_port(&Cell::new(0)).unwrap());
+                let forwarder = Forwarder::start(address, to, 0, cut.clone()).await.unwrap();
                 let mut link = TcpStream::connect(forwarder.address).await.unwrap();
                 round_trip(&mut link, b"hello").await;
                 cut.off(0);
@@ -299,9 +302,10 @@ mod tests {
     #[test]
     fn the_kernels_table_is_read() {
         let table = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n\
-                     \x20  0: 0100007F:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1000        0 4711 1\n";
-        assert_eq!(inode(table, "127.0.0.1:8080".parse().unwrap()), Some(4711));
-        assert_eq!(inode(table, "127.0.0.1:8081".parse().unwrap()), None);
+                     \x20  0: 0100007F:1F90 0100007F:0051 06 00000000:00000000 03:00000100 00000000     0        0 0 3\n\
+                     \x20  1: 0100007F:1F90 0100007F:0050 01 00000000:00000000 00:00000000 00000000  1000        0 4711 1\n";
+        let of = |ports: [u16; 2]| inode(table, ports.map(|port| SocketAddr::new(LOOPBACK.ip(), port)));
+        assert_eq!((of([8080, 80]), of([8081, 80]), of([80, 8080])), (Some(4711), None, None));
         let taken = Cell::new(0);
         let (one, two) = (free_port(&taken).unwrap(), free_port(&taken).unwrap());
         assert!(one > two && two > 1_024);

@@ -28,6 +28,7 @@ mod scenarios;
 pub(crate) mod server;
 pub(crate) mod small_disk;
 pub mod socket;
+pub mod sqlite;
 pub(crate) mod station;
 pub(crate) mod stats;
 pub mod text;
@@ -166,6 +167,10 @@ pub struct BenchOptions {
     pub messages: Option<u64>,
     /// Bytes of files stored beforehand (`backup`).
     pub file_bytes: Option<u64>,
+    /// SQLite is measured afterwards (`search`).
+    pub sqlite: bool,
+    /// Phones that listen meanwhile (`send`).
+    pub phones: Option<usize>,
     /// Connections (`idle`; `fanout` when `clients` is not given).
     pub connections: Option<usize>,
     /// Times that the active fails (`failover`).
@@ -196,6 +201,8 @@ impl BenchOptions {
             no_tls: false,
             messages: None,
             file_bytes: None,
+            sqlite: false,
+            phones: None,
             connections: None,
             rounds: None,
             fault: Fault::Kill,
@@ -224,6 +231,12 @@ impl BenchOptions {
         let paced = [Scenario::Send, Scenario::Fanout, Scenario::Failover, Scenario::Backup, Scenario::Search];
         if self.rate.is_some() && !paced.contains(&self.scenario) {
             return wrong("--rate is for the scenarios send, fanout, failover, backup and search");
+        }
+        if self.phones.is_some() && self.scenario != Scenario::Send {
+            return wrong("--phones is for the scenario send");
+        }
+        if self.sqlite && self.scenario != Scenario::Search {
+            return wrong("--sqlite is for the scenario search");
         }
         if self.file_bytes.is_some() && self.scenario != Scenario::Backup {
             return wrong("--file-bytes is for the scenario backup");

@@ -104,6 +104,12 @@ pub struct BenchArgs {
     /// Bytes of files stored beside them (backup) [default: 1000000000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(0..=100_000_000_000_000))]
     pub file_bytes: Option<u64>,
+    /// For scale, measure the trigram index of SQLite too; needs the program sqlite3 (search)
+    #[arg(long)]
+    pub sqlite: bool,
+    /// Phones that listen meanwhile, first those of the writers (send)
+    #[arg(long, value_name = "N")]
+    pub phones: Option<u16>,
     /// Connections held open (idle) [default: 10000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub connections: Option<u32>,
@@ -164,6 +170,8 @@ pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
         no_tls: args.no_tls,
         messages: args.messages,
         file_bytes: args.file_bytes,
+        sqlite: args.sqlite,
+        phones: args.phones.map(usize::from),
         connections: args.connections.map(|count| count as usize),
         rounds: args.rounds,
         fault: args.fault.map_or(bench::Fault::Kill, Fault::done),
@@ -209,6 +217,8 @@ mod tests {
             no_tls: false,
             messages: None,
             file_bytes: None,
+            sqlite: false,
+            phones: None,
             connections: None,
             rounds: None,
             fault: None,

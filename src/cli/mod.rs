@@ -8,6 +8,7 @@ pub(crate) mod audit;
 pub mod backup;
 pub mod bench;
 pub(crate) mod config;
+pub(crate) mod directory;
 pub(crate) mod doctor;
 pub(crate) mod drill;
 pub(crate) mod figures;
@@ -98,6 +99,8 @@ pub enum Command {
     Witness(witness::WitnessArgs),
     /// Manage accounts from the server's own shell
     User(user::UserArgs),
+    /// Let people sign in with LDAP or OpenID Connect
+    Directory(directory::DirectoryArgs),
     /// The audit log as a file
     Audit(audit::AuditArgs),
     /// Verify or print the operation log
@@ -152,6 +155,7 @@ pub fn run() -> ExitCode {
         Command::Switchover(args) => promote::switchover(&cli.global, &args, &output),
         Command::Promote(args) => promote::promote(&cli.global, &args, &output),
         Command::Witness(args) => witness::run(&cli.global, &args, &output),
+        Command::Directory(args) => directory::run(&cli.global, &args, &output),
         Command::User(args) => user::run(&cli.global, &args, &output),
         Command::Audit(args) => audit::run(&cli.global, &args, &output),
         Command::Log(args) => log::run(&cli.global, &args, &output),

@@ -55,6 +55,18 @@ Examples:
   holdfast user import staff.xlsx --dry-run    say what would happen
   holdfast user import staff.xlsx > passwords.txt")]
     Import(import::ImportArgs),
+    /// Help somebody who has lost phone and recovery codes
+    #[command(subcommand)]
+    SecondFactor(FactorCommand),
+}
+
+#[derive(Clone, Debug, Subcommand)]
+enum FactorCommand {
+    /// End a user's second factor and sessions
+    Reset {
+        /// The user's name
+        name: String,
+    },
 }
 
 /// What a user may do.
@@ -150,7 +162,24 @@ pub(crate) fn run(global: &Global, args: &UserArgs, output: &Output) -> Result<(
             output.show(&answer, &list(&answer))
         }
         UserCommand::Import(args) => import::run(&client, args, output),
+        UserCommand::SecondFactor(FactorCommand::Reset { name }) => {
+            take_away(&client, name, "second-factor")?;
+            output.show(
+                &json!({ "name": name }),
+                &format!("User {name} signs in without a code, and can set up a new second factor."),
+            )
+        }
     }
+}
+
+/// Deletes a part of the account that has this name.
+pub(super) fn take_away(client: &AdminClient, name: &str, part: &str) -> Result<(), CliError> {
+    let all = client.request_blocking(Method::GET, USERS_PATH, None)?;
+    let called = |name: &str| all["users"].as_array()?.iter().find(|user| user["name"] == name)?["id"].as_str();
+    let id = called(name).or_else(|| called(&crate::core::text::sign_in_name(name)));
+    let id =
+        id.ok_or_else(|| CliError::failed(format!("no user is called {name}: `holdfast user list` shows them")))?;
+    Ok(client.request_blocking(Method::DELETE, &format!("/api/v1/users/{id}/{part}"), None).map(drop)?)
 }
 
 fn set(body: &mut Value, key: &str, value: Option<String>) {
@@ -172,7 +201,7 @@ fn user_path(name: &str, action: &str) -> String {
 }
 
 /// Never from the arguments: those stand in the shell's history and in the list of processes.
-fn read_password(from_stdin: bool) -> Result<Option<String>, CliError> {
+pub(super) fn read_password(from_stdin: bool) -> Result<Option<String>, CliError> {
     if !from_stdin {
         return Ok(None);
     }

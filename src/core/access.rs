@@ -5,6 +5,7 @@
 //! - Messages are read by members only.
 //! - A channel is managed by its managers, and where it is open by admins too.
 //! - A private channel whose managers are all shut out is nobody's: admins learn that it is there, and name another manager.
+//! - A group, the conversation of several people, has no manager and stays as private as a direct channel.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -35,6 +36,8 @@ pub struct Seat {
     pub kind: ChannelKind,
     /// The channel is read-only.
     pub archived: bool,
+    /// It is the conversation of several people.
+    pub group: bool,
 }
 
 type Allowed = Result<(), RefusalCode>;
@@ -44,7 +47,7 @@ impl Seat {
     #[must_use]
     pub fn of(channel: &rows::Channel, role: Role, member: Option<&rows::Member>) -> Self {
         let member = member.map(rows::Member::role);
-        Self { role, member, kind: channel.kind(), archived: channel.archived }
+        Self { role, member, kind: channel.kind(), archived: channel.archived, group: channel.is_group() }
     }
 
     /// The place that a person has in the state.
@@ -120,12 +123,20 @@ impl Seat {
         if self.rules() { Ok(()) } else { Err(RefusalCode::Forbidden) }
     }
 
-    /// Pins messages: in a direct channel both people do.
+    /// Pins messages: in a direct channel and in a group all people do.
     ///
     /// # Errors
     /// As [`Seat::moderate`].
     pub fn pin(&self) -> Allowed {
-        if matches!(self.kind, ChannelKind::Direct) { self.edit() } else { self.moderate() }
+        if self.group || matches!(self.kind, ChannelKind::Direct) { self.edit() } else { self.moderate() }
+    }
+
+    /// Names the channel: a group is named by whoever is in it.
+    ///
+    /// # Errors
+    /// As [`Seat::manage`].
+    pub fn rename(&self) -> Allowed {
+        if self.group { self.see() } else { self.manage() }
     }
 
     /// Renames and archives the channel, removes members and gives them roles.
@@ -157,6 +168,8 @@ impl Seat {
         self.see()?;
         match self.kind {
             ChannelKind::Direct => Err(RefusalCode::WrongChannelKind),
+            // Whoever came later would read what was not said to it.
+            _ if self.group => Err(RefusalCode::WrongChannelKind),
             _ if self.archived => Err(RefusalCode::ChannelArchived),
             _ => Ok(()),
         }
@@ -222,7 +235,7 @@ pub fn knows(view: &(impl View + ?Sized), user: &rows::User, other: UserId) -> R
 }
 
 /// The channels that somebody is in, in order.
-fn channels_of(view: &(impl View + ?Sized), user: UserId) -> Result<Vec<ChannelId>, ViewError> {
+pub(super) fn channels_of(view: &(impl View + ?Sized), user: UserId) -> Result<Vec<ChannelId>, ViewError> {
     let all = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
     let rows = view.scan(all, Direction::Up, usize::MAX)?;
     Ok(rows.into_iter().filter_map(|(key, _)| if let Key::Membership(_, id) = key { Some(id) } else { None }).collect())
@@ -325,7 +338,7 @@ pub fn creator_manages(view: &(impl View + ?Sized), channel: &rows::Channel) -> 
 /// # Errors
 /// A failing state.
 pub fn is_known_to_admins(view: &(impl View + ?Sized), channel: &rows::Channel) -> Result<bool, ViewError> {
-    if channel.kind() != ChannelKind::Private {
+    if channel.kind() != ChannelKind::Private || channel.is_group() {
         return Ok(is_open(channel.kind()));
     }
     let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(channel.id)))?;
@@ -407,7 +420,7 @@ mod tests {
         let all = KINDS.into_iter().flat_map(|kind| ROLES.into_iter().map(move |role| (kind, role)));
         let all = all.flat_map(|pair| MEMBERS.into_iter().map(move |member| (pair, member)));
         all.flat_map(|((kind, role), member)| {
-            [false, true].into_iter().map(move |archived| Seat { role, member, kind, archived })
+            [false, true].into_iter().map(move |archived| Seat { role, member, kind, archived, group: false })
         })
     }
 
@@ -438,9 +451,28 @@ mod tests {
 
     #[test]
     fn announcements_are_read_by_all_and_written_by_few() {
-        let seat = |role, member| Seat { role, member: Some(member), kind: ChannelKind::Announcement, archived: false };
+        let seat = |role, member| {
+            let kind = ChannelKind::Announcement;
+            Seat { role, member: Some(member), kind, archived: false, group: false }
+        };
         assert_eq!(seat(Role::Member, MemberRole::Member).write(), Err(RefusalCode::ChannelReadOnly));
         assert_eq!(seat(Role::Guest, MemberRole::Manager).write(), Ok(()));
         assert_eq!(seat(Role::Admin, MemberRole::Member).write(), Ok(()));
+    }
+
+    #[test]
+    fn a_group_belongs_to_its_people_alike_and_lets_nobody_in() {
+        for role in ROLES {
+            let seat = |member| Seat { role, member, kind: ChannelKind::Private, archived: false, group: true };
+            let (inside, outside) = (seat(Some(MemberRole::Member)), seat(None));
+            assert!(inside.write().is_ok() && inside.pin().is_ok() && inside.rename().is_ok());
+            assert_eq!(inside.add(), Err(RefusalCode::WrongChannelKind));
+            assert_eq!(
+                (inside.manage(), inside.moderate()),
+                (Err(RefusalCode::Forbidden), Err(RefusalCode::Forbidden))
+            );
+            let answers = [outside.read(), outside.rename(), outside.add(), outside.join(), outside.manage()];
+            assert!(answers.iter().all(|answer| *answer == Err(RefusalCode::ChannelNotFound)));
+        }
     }
 }

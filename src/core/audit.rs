@@ -38,6 +38,22 @@ fn moment(ms: u64) -> Option<u64> {
     (ms > 0).then_some(ms)
 }
 
+/// A directory, as far as it decides who gets in and with which rights.
+pub(crate) fn directory(row: &rows::DirectorySettings) -> Json {
+    let rule = |rule: &rows::GroupRule| json!({"group": rule.group, "role": rule.role.map(|_| rule.role()), "channel_ids": ids(&rule.channel_ids)});
+    json!({
+        "name": row.name, "kind": row.kind(), "urls": row.urls, "account": row.account, "base": row.base,
+        "people_filter": row.people_filter, "disabled_filter": row.disabled_filter, "sign_in_group": row.sign_in_group,
+        "groups": row.groups.iter().map(rule).collect::<Json>(),
+    })
+}
+
+/// Accounts that have followed their directory, with the channels that it has put them in.
+pub(crate) fn synced(people: &[(rows::User, Vec<u64>)]) -> Json {
+    let one = |(row, channels): &(rows::User, Vec<u64>)| json!({"username": row.username, "role": row.role(), "disabled": row.disabled, "channel_ids": ids(channels)});
+    json!({"people": people.iter().map(one).collect::<Json>()})
+}
+
 /// A user.
 pub(crate) fn user(row: &rows::User) -> Json {
     json!({
@@ -85,8 +101,29 @@ pub(crate) fn file_rules(row: &rows::FileRules) -> Json {
 
 /// How people are to chat.
 pub(crate) fn chat_rules(row: &rows::ChatRules) -> Json {
-    let rows::ChatRules { version, read_marks_hidden, everybody_by_managers } = row;
-    json!({"version": version, "read_marks_hidden": read_marks_hidden, "everybody_by_managers": everybody_by_managers})
+    let rows::ChatRules { version, read_marks_hidden, everybody_by_managers, messages_per_minute: most } = row;
+    let record = json!({
+        "version": version, "read_marks_hidden": read_marks_hidden, "everybody_by_managers": everybody_by_managers,
+    });
+    grown(record, "messages_per_minute", (*most > 0).then(|| (*most).into()))
+}
+
+/// The pace of a channel.
+pub(crate) fn slow_mode(seconds: u32) -> Json {
+    json!({ "slow_seconds": seconds })
+}
+
+/// Somebody who is kept out of a channel.
+pub(crate) fn suspension(user: UserId, row: &rows::Suspension) -> Json {
+    json!({ "user_id": user, "until_ms": row.until_ms })
+}
+
+/// A report, without who made it and what the message said.
+pub(crate) fn report(row: &rows::Report) -> Json {
+    json!({
+        "channel_id": ChannelId(row.channel), "seq": row.seq, "sender_id": UserId(row.author), "reason": row.reason(),
+        "deleted": row.deleted, "suspended_until_ms": moment(row.suspended_until_ms),
+    })
 }
 
 /// Which fields cards have.
@@ -125,6 +162,31 @@ pub(crate) fn webhook(row: &rows::Webhook) -> Json {
         "id": WebhookId(row.id), "channel_id": ChannelId(row.channel), "name": row.name,
         "creator_id": UserId(row.creator), "created_ms": row.created_ms, "ended": row.token_hash.is_empty(),
     })
+}
+
+/// An outgoing webhook, without its secret and what may be one in its address.
+pub(crate) fn outgoing(row: &rows::Outgoing) -> Json {
+    let spec = row.spec.clone().unwrap_or_default();
+    json!({
+        "id": WebhookId(row.id), "name": spec.name, "address": super::chat::outgoing::origin(&spec.url),
+        "channel_ids": ids(&spec.channels), "hears": spec.hears().collect::<Vec<_>>(), "words": spec.words,
+        "calls": UserId(spec.calls), "off": row.off, "creator_id": UserId(row.creator), "created_ms": row.created_ms,
+    })
+}
+
+/// A slash command, likewise.
+pub(crate) fn slash(row: &rows::Slash) -> Json {
+    let spec = row.spec.clone().unwrap_or_default();
+    json!({
+        "id": WebhookId(row.id), "name": spec.name, "description": spec.description, "hint": spec.hint,
+        "address": super::chat::outgoing::origin(&spec.url), "ended": !Secret::is_set(row.secret.as_ref()),
+        "creator_id": UserId(row.creator), "created_ms": row.created_ms,
+    })
+}
+
+/// Where both may lead.
+pub(crate) fn address_rules(row: &rows::AddressRules) -> Json {
+    json!({ "version": row.version, "allowed": row.allowed, "ca_pem": row.ca_pem })
 }
 
 /// A channel and its head.
@@ -300,7 +362,12 @@ mod tests {
             (_, Value::CardRules(row)) => vec![("", card_rules(row))],
             (_, Value::Session(row)) => vec![("", session(row, true)), ("_ended", session(row, false))],
             (_, Value::Invite(row)) => vec![("", invite(row))],
+            (_, Value::Report(row)) => vec![("", report(row))],
+            (Key::Suspension(_, user), Value::Suspension(row)) => vec![("", suspension(user, row))],
             (_, Value::Webhook(row)) => vec![("", webhook(row))],
+            (_, Value::Outgoing(row)) => vec![("", outgoing(row))],
+            (_, Value::Slash(row)) => vec![("", slash(row))],
+            (_, Value::AddressRules(row)) => vec![("", address_rules(row))],
             (_, Value::Channel(row)) => {
                 vec![("", channel(row, &rows::ChannelHead { last_seq: 300, last_ms: 15, members: 7 }))]
             }

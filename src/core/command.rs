@@ -4,16 +4,23 @@
 
 #![allow(clippy::too_many_arguments, reason = "the derived decoder of an enum takes five")]
 
+mod accounts;
 mod backups;
 mod bots;
 mod cards;
 mod dated;
+mod directories;
 mod entrance;
 mod extras;
+mod factors;
 mod facts;
 mod files;
+mod groups;
 mod marks;
 mod messages;
+mod moderation;
+mod notices;
+mod outgoing;
 mod people;
 mod planned;
 mod sidebar;
@@ -23,16 +30,23 @@ mod webhooks;
 
 use bytes::Bytes;
 
+pub use accounts::{CreateSession, NewUser, RevokeSession, SetPassword, SetUp, UpdateUser};
 pub use backups::{BackupAct, NoteBackup, NoteRestore, RestoreMessages, RestoredBy, RestoredMessage, UpdateBackups};
 pub use bots::{NoteBotUse, SetBotToken};
 pub use cards::{FieldText, SetStatus, UpdateCard, UpdateCardRules};
 pub use dated::Dated;
+pub use directories::{EnterByDirectory, LinkAccounts, Linking, Retold, SetDirectory, SyncDirectory};
 pub use entrance::{AcceptInvite, CreateInvite, RevokeInvite};
 pub use extras::{ConfirmMessage, UpdateChatRules};
+pub use factors::{SetFactor, UpdateFactorRules, UseFactor};
 pub use facts::{Facts, Late};
 pub use files::{SetPicture, UpdateFileRules};
+pub use groups::OpenGroup;
 pub use marks::{PinMessage, React, SaveMessage};
 pub use messages::{DeleteMessage, EditMessage, MarkRead, ReadMark, SendMessage};
+pub use moderation::{CloseReport, DecideReport, ReportMessage, SetSlowMode, SuspendMember};
+pub use notices::{NoteMail, UpdateMailRules, UpdatePhoneRules};
+pub use outgoing::{DeliveryNote, NoteDeliveries, SetOutgoing, SetSlash, UpdateAddressRules};
 pub use people::{CreateUsers, NoteCertificate, SetManager, UpdateWelcome};
 pub use planned::{EndPlan, Plan, SaveDraft};
 pub use sidebar::{ArrangeSidebar, MarkUnread};
@@ -40,7 +54,7 @@ pub use threads::{FollowThread, OpenThread};
 pub use updates::{NoteUpdate, UpdateAct};
 pub use webhooks::{CreateWebhook, UpdateWebhook};
 
-use super::ids::{InviteId, SessionId, UserId};
+use super::ids::UserId;
 
 /// The level of commands that this program understands: it grows with every release that adds a command, or a field to one.
 /// [`Command::facts`] says which command needs which.
@@ -56,7 +70,11 @@ use super::ids::{InviteId, SessionId, UserId};
 ///   are to chat (`UpdateChatRules`), drafts and what is put off (`SaveDraft`, `Plan`, `EndPlan`);
 ///   cards of people (`UpdateCard`, `UpdateCardRules`), what they do just now (`SetStatus`),
 ///   their list of conversations (`ArrangeSidebar`, `MarkUnread`);
-///   webhooks (`CreateWebhook`, `UpdateWebhook`); tokens of bots (`SetBotToken`, `NoteBotUse`).
+///   webhooks (`CreateWebhook`, `UpdateWebhook`); tokens of bots (`SetBotToken`, `NoteBotUse`);
+///   conversations of several people (`OpenGroup`); reports of messages (`ReportMessage`, `DecideReport`, `CloseReport`),
+///   people who are kept out for a time (`SuspendMember`), slow mode (`SetSlowMode`);
+///   outgoing webhooks and slash commands (`SetOutgoing`, `NoteDeliveries`, `SetSlash`, `UpdateAddressRules`);
+///   directories and second factors (tags 130 to 136); phones and mail (`CreateSession::phone`, tags 140 to 143).
 pub const LEVEL: u32 = 4;
 
 /// Who asked for a change.
@@ -114,7 +132,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143"
     )]
     pub command: Option<Command>,
 }
@@ -305,111 +323,69 @@ pub enum Command {
     /// Note that a bot's token is in use. Level 4.
     #[prost(message, tag = "83")]
     NoteBotUse(NoteBotUse),
-}
-
-/// A user to be made.
-#[derive(Clone, PartialEq, prost::Message)]
-pub struct NewUser {
-    /// The sign-in name, in lower case.
-    #[prost(string, tag = "1")]
-    pub username: String,
-    /// The name others see.
-    #[prost(string, tag = "2")]
-    pub display_name: String,
-    /// What the user may do.
-    #[prost(enumeration = "super::rows::Role", tag = "3")]
-    pub role: i32,
-    /// The argon2id hash in PHC form.
-    #[prost(string, tag = "4")]
-    pub password_hash: String,
-    /// A BCP 47 tag, or empty.
-    #[prost(string, tag = "5")]
-    pub locale: String,
-    /// The password was chosen by somebody else.
-    #[prost(bool, tag = "6")]
-    pub must_change_password: bool,
-}
-
-/// Name the organisation and make its owner.
-#[derive(Clone, PartialEq, prost::Message)]
-pub struct SetUp {
-    /// The organisation's name.
-    #[prost(string, tag = "1")]
-    pub organisation: String,
-    /// The language of people who chose none.
-    #[prost(string, tag = "2")]
-    pub default_locale: String,
-    /// An IANA time zone.
-    #[prost(string, tag = "3")]
-    pub time_zone: String,
-    /// The owner; its role is always owner.
-    #[prost(message, optional, tag = "4")]
-    pub owner: Option<NewUser>,
-}
-
-/// Change a user; what is absent stays.
-#[derive(Clone, PartialEq, prost::Message)]
-pub struct UpdateUser {
-    /// Who.
-    #[prost(fixed64, tag = "1")]
-    pub user: u64,
-    /// The version the editor saw.
-    #[prost(uint64, tag = "2")]
-    pub version: u64,
-    /// The name others see.
-    #[prost(string, optional, tag = "3")]
-    pub display_name: Option<String>,
-    /// What the user may do.
-    #[prost(enumeration = "super::rows::Role", optional, tag = "4")]
-    pub role: Option<i32>,
-    /// A BCP 47 tag, or empty.
-    #[prost(string, optional, tag = "5")]
-    pub locale: Option<String>,
-    /// May not sign in.
-    #[prost(bool, optional, tag = "6")]
-    pub disabled: Option<bool>,
-}
-
-/// Set a password.
-#[derive(Clone, PartialEq, prost::Message)]
-pub struct SetPassword {
-    /// Whose.
-    #[prost(fixed64, tag = "1")]
-    pub user: u64,
-    /// The argon2id hash in PHC form.
-    #[prost(string, tag = "2")]
-    pub password_hash: String,
-    /// The session that stays signed in; all others of the user end. 0: all end.
-    #[prost(fixed64, tag = "3")]
-    pub keep_session: u64,
-    /// It was chosen by somebody else.
-    #[prost(bool, tag = "4")]
-    pub must_change: bool,
-}
-
-/// Sign a device in.
-#[derive(Clone, PartialEq, prost::Message)]
-pub struct CreateSession {
-    /// Whose device.
-    #[prost(fixed64, tag = "1")]
-    pub user: u64,
-    /// The lookup hash of the bearer token, 16 bytes.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub token_hash: Bytes,
-    /// What the device calls itself.
-    #[prost(string, tag = "3")]
-    pub device: String,
-}
-
-/// Sign a device out.
-#[derive(Clone, PartialEq, prost::Message)]
-pub struct RevokeSession {
-    /// Whose device.
-    #[prost(fixed64, tag = "1")]
-    pub user: u64,
-    /// Which.
-    #[prost(fixed64, tag = "2")]
-    pub session: u64,
+    /// Open the conversation of several people. Level 4.
+    #[prost(message, tag = "110")]
+    OpenGroup(OpenGroup),
+    /// Report a message. Level 4.
+    #[prost(message, tag = "111")]
+    ReportMessage(ReportMessage),
+    /// Decide what follows from a report. Level 4.
+    #[prost(message, tag = "112")]
+    DecideReport(DecideReport),
+    /// Whoever reported a message has seen the answer. Level 4.
+    #[prost(message, tag = "113")]
+    CloseReport(CloseReport),
+    /// Keep somebody out of a channel for a time. Level 4.
+    #[prost(message, tag = "114")]
+    SuspendMember(SuspendMember),
+    /// Let each person write in a channel only now and then. Level 4.
+    #[prost(message, tag = "115")]
+    SetSlowMode(SetSlowMode),
+    /// Make, change or end an outgoing webhook. Level 4.
+    #[prost(message, tag = "120")]
+    SetOutgoing(SetOutgoing),
+    /// Note how far outgoing webhooks have come. Level 4.
+    #[prost(message, tag = "121")]
+    NoteDeliveries(NoteDeliveries),
+    /// Make, change or end a slash command. Level 4.
+    #[prost(message, tag = "122")]
+    SetSlash(SetSlash),
+    /// Change where both may lead. Level 4.
+    #[prost(message, tag = "123")]
+    UpdateAddressRules(UpdateAddressRules),
+    /// Add, change or remove a directory.
+    #[prost(message, tag = "130")]
+    SetDirectory(Box<SetDirectory>),
+    /// Make the account of somebody of a directory.
+    #[prost(message, tag = "131")]
+    EnterByDirectory(EnterByDirectory),
+    /// Make accounts follow their directory.
+    #[prost(message, tag = "132")]
+    SyncDirectory(SyncDirectory),
+    /// Give accounts to people of a directory.
+    #[prost(message, tag = "133")]
+    LinkAccounts(LinkAccounts),
+    /// Set up or end a second factor.
+    #[prost(message, tag = "134")]
+    SetFactor(SetFactor),
+    /// Use up one of its codes.
+    #[prost(message, tag = "135")]
+    UseFactor(UseFactor),
+    /// Say who has to have one.
+    #[prost(message, tag = "136")]
+    UpdateFactorRules(UpdateFactorRules),
+    /// Say whether and how phones are notified.
+    #[prost(message, tag = "140")]
+    UpdatePhoneRules(UpdatePhoneRules),
+    /// Say whether and how mail is sent.
+    #[prost(message, tag = "141")]
+    UpdateMailRules(UpdateMailRules),
+    /// Say how one wants to be notified.
+    #[prost(message, tag = "142")]
+    SetNoticeWishes(super::rows::NoticeWishes),
+    /// Note a mail.
+    #[prost(message, tag = "143")]
+    NoteMail(NoteMail),
 }
 
 /// Make a private, public or announcement channel. The actor becomes its manager.
@@ -750,21 +726,4 @@ pub const RULES: u32 = RULES_SINCE.len() as u32;
 #[must_use]
 pub fn rules_at(level: u32) -> u32 {
     RULES_SINCE.iter().filter(|since| **since <= level).count() as u32
-}
-
-/// Short forms for building commands.
-impl RevokeSession {
-    /// Ends `session` of `user`.
-    #[must_use]
-    pub const fn new(user: UserId, session: SessionId) -> Self {
-        Self { user: user.0, session: session.0 }
-    }
-}
-
-impl RevokeInvite {
-    /// Ends `invite`.
-    #[must_use]
-    pub const fn new(invite: InviteId) -> Self {
-        Self { invite: invite.0 }
-    }
 }

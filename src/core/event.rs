@@ -5,7 +5,9 @@ mod conflicts;
 mod entrance;
 mod extras;
 mod files;
+mod groups;
 mod marks;
+mod outgoing;
 mod pair;
 mod people;
 mod planned;
@@ -23,7 +25,9 @@ pub use conflicts::{Conflict, ConflictField};
 pub use entrance::{Invite, Session, Welcome};
 pub use extras::{ChatRules, Mention, Quote, Receipt, Source};
 pub use files::{File, FileRules};
+pub use groups::Group;
 pub use marks::Reaction;
+pub use outgoing::AddressRules;
 pub use pair::{Pair, PairMember, PairTimings};
 pub use people::{Card, CardMore, CardRules, NamedField, Status};
 pub use planned::{Draft, Planned};
@@ -139,6 +143,14 @@ pub struct Channel {
     /// What names the picture: another one has another name. Absent: there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
+    /// It is the conversation of several people, without a manager: its `kind` is `private`. Absent: it is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub group: Option<Group>,
+    /// Slow mode: each person may write once in so many seconds; who manages the channel as often as needed. Absent: all may.
+    #[serde(skip_serializing_if = "groups::is_zero")]
+    #[schema(required = false)]
+    pub slow_seconds: u32,
 }
 
 impl Channel {
@@ -154,11 +166,17 @@ impl Channel {
             created_ms: row.created_ms,
             archived: row.archived,
             version: row.version,
-            direct_user_ids: row.direct.iter().map(|&id| UserId(id)).collect(),
+            direct_user_ids: if row.is_group() {
+                Vec::new()
+            } else {
+                row.direct.iter().map(|&id| UserId(id)).collect()
+            },
             last_seq: head.last_seq,
             last_ms: head.last_ms,
             member_count: head.members,
             picture,
+            group: row.is_group().then(|| Group::of(row)),
+            slow_seconds: 0,
         }
     }
 }
@@ -465,6 +483,8 @@ pub enum Audience {
     User(UserId),
     /// Everyone signed in, guests aside.
     Everyone,
+    /// Admins and owners.
+    Admins,
     /// Nobody outside: the node itself acts on it.
     Node,
 }
@@ -617,6 +637,8 @@ pub enum Event {
         thread_id: ChannelId,
         /// How far one has read in it; null: one does not follow it any more.
         read_seq: Option<u64>,
+        /// One is not notified of answers.
+        quiet: bool,
     },
     /// What one is writing in a conversation changed, perhaps on another device.
     #[serde(rename = "draft.updated")]
@@ -713,6 +735,14 @@ pub enum Event {
         /// How it is now.
         rules: ChatRules,
     },
+    /// There are other reports to decide than before, one's own report was looked at, or one is kept out of a channel for a time or no
+    /// longer: `GET /moderation` says which.
+    #[serde(rename = "moderation.changed")]
+    ModerationChanged {
+        /// Whom it concerns.
+        #[serde(skip)]
+        audience: Audience,
+    },
     /// A session ended; the node closes its sockets.
     #[serde(skip)]
     SessionEnded {
@@ -755,6 +785,7 @@ impl Event {
             | Self::SettingsUpdated { .. }
             | Self::StatusUpdated { .. }
             | Self::ChatRulesUpdated { .. } => Audience::Everyone,
+            Self::ModerationChanged { audience } => *audience,
             Self::SessionEnded { .. } => Audience::Node,
         }
     }

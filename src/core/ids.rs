@@ -112,6 +112,10 @@ id_type!(
     /// One webhook. Its messages have it as their sender.
     WebhookId
 );
+id_type!(
+    /// One of the company's directories.
+    DirectoryId
+);
 
 /// A hybrid logical clock reading: 48 bits of Unix milliseconds, 16 bits of counter. Readings of one node only grow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -182,6 +186,12 @@ pub const fn earlier_id(id: u64, steps: u64) -> u64 {
     let reading = (id >> (COUNTER_BITS + NODE_BITS) << COUNTER_BITS) | (id & Hlc::COUNTER_MAX);
     let earlier = reading.wrapping_sub(steps);
     (earlier >> COUNTER_BITS << (COUNTER_BITS + NODE_BITS)) | (id & NODE) | (earlier & Hlc::COUNTER_MAX)
+}
+
+/// The lowest id of a millisecond.
+#[must_use]
+pub const fn first_id_at(unix_ms: u64) -> u64 {
+    Hlc(0).next(unix_ms).id(0)
 }
 
 #[cfg(test)]

@@ -7,10 +7,13 @@
 use prost::Message as _;
 
 use super::chat::{
-    Context, Reply, Ruled, bots, cards, channels, extras, files, habits, imports, invites, messages, pictures, pins,
-    planned, reactions, restores, saved, sessions, settings, sidebar, statuses, threads, users, webhooks, welcome,
+    Context, Reply, Ruled, bots, cards, channels, directories, extras, factors, files, groups, habits, hearing,
+    imports, invites, links, messages, notices, outgoing, pictures, pins, planned, reactions, reports, restores, saved,
+    sessions, settings, sidebar, slash, slow_mode, statuses, suspensions, threads, users, webhooks, welcome,
 };
-use super::command::{Actor, Command, Envelope, EpochRecord, PayloadError, RULES, StateHashRecord};
+use super::command::{
+    Actor, Command, Envelope, EpochRecord, NotePair, PairEvent, PayloadError, RULES, StateHashRecord,
+};
 use super::entry::{Digest, Entry, EntryKind};
 use super::event::Event;
 use super::keys::Key;
@@ -105,7 +108,8 @@ impl Machine {
             changes: Changes::new(view),
             events: Vec::new(),
         };
-        match self.rule(&mut ctx, command) {
+        let ruled = self.rule(&mut ctx, command);
+        match ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply)) {
             Ok(reply) => Ok(Applied {
                 writes: ctx.changes.into_writes(),
                 outcome: Ok(reply),
@@ -152,12 +156,7 @@ impl Machine {
             Command::SetPicture(c) => pictures::set(ctx, c),
             Command::NoteUpdate(c) => updates::note(ctx, c),
             Command::UpdatePair(c) => pair::update(ctx, c),
-            Command::NotePair(c) => {
-                if c.what() == super::command::PairEvent::Salvaged {
-                    self.arrived.forget();
-                }
-                pair::note(ctx, c)
-            }
+            Command::NotePair(c) => self.note_pair(ctx, c),
             Command::Salvage(c) => merge::apply(self, ctx, c),
             Command::ResolveConflict(c) => merge::resolve(self, ctx, c),
             Command::UpdateBackups(c) => backups::update(ctx, c),
@@ -178,7 +177,35 @@ impl Machine {
             Command::UpdateWebhook(c) => webhooks::update(ctx, c),
             Command::SetBotToken(c) => bots::set_token(ctx, c),
             Command::NoteBotUse(_) => bots::note_use(ctx),
+            Command::OpenGroup(c) => groups::open(ctx, c),
+            Command::ReportMessage(c) => reports::report(ctx, c),
+            Command::DecideReport(c) => reports::decide(ctx, *c),
+            Command::CloseReport(c) => reports::close(ctx, *c),
+            Command::SuspendMember(c) => suspensions::suspend(ctx, *c),
+            Command::SetSlowMode(c) => slow_mode::set(ctx, *c),
+            Command::SetOutgoing(c) => outgoing::set(ctx, c),
+            Command::NoteDeliveries(c) => hearing::note(ctx, c),
+            Command::SetSlash(c) => slash::set(ctx, c),
+            Command::UpdateAddressRules(c) => outgoing::update_rules(ctx, c),
+            Command::SetDirectory(c) => directories::set(ctx, c),
+            Command::EnterByDirectory(c) => links::enter(ctx, c),
+            Command::SyncDirectory(c) => links::sync(ctx, c),
+            Command::LinkAccounts(c) => links::link(ctx, c),
+            Command::SetFactor(c) => factors::set(ctx, c),
+            Command::UseFactor(c) => factors::use_up(ctx, c),
+            Command::UpdateFactorRules(c) => factors::update_rules(ctx, c),
+            Command::UpdatePhoneRules(c) => notices::update_phones(ctx, c),
+            Command::UpdateMailRules(c) => notices::update_mail(ctx, c),
+            Command::SetNoticeWishes(c) => notices::set_wishes(ctx, c),
+            Command::NoteMail(c) => notices::note_mail(ctx, c),
         }
+    }
+
+    fn note_pair(&mut self, ctx: &mut Context<'_>, note: &NotePair) -> Ruled<Reply> {
+        if note.what() == PairEvent::Salvaged {
+            self.arrived.forget();
+        }
+        pair::note(ctx, note)
     }
 }
 
@@ -229,7 +256,9 @@ pub fn check(view: &dyn View, envelope: &Envelope, now_ms: u64) -> Result<(), Ru
         None => Err(super::refusal::RefusalCode::InvalidCommand.into()),
         Some(Command::SendMessage(c)) => {
             let sender = super::ids::UserId(actor.user);
-            match messages::check_send(view, sender, c) {
+            let checked = messages::check_send(view, sender, c)
+                .and_then(|found| slow_mode::check(view, &found.stream.channel, (sender, now_ms)));
+            match checked {
                 // A resend goes through even where a first send would now be refused: its answer is the first message.
                 Err(RuleError::Refused(_)) if messages::was_sent(view, sender, &c.client_id)? => Ok(()),
                 checked => checked.map(drop),

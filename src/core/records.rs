@@ -12,6 +12,7 @@ use prost::Message as _;
 
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::keys::{KeyBytes, LookupHash, Part};
+use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
 use super::rows::{
     Audit, Backups, Blob, Bot, Channel, ChannelHead, ChannelMarks, ChatRules, Confirmed, Conflict, Draft, Earlier,
     Extras, FileRules, FileUsage, Files, Following, Invite, Member, Membership, Message, Pair, Picture, Place, Planned,
@@ -19,6 +20,8 @@ use super::rows::{
     TypedRow, User, Webhook, Welcome,
 };
 use super::rows::{Card, CardRules, Sidebar, Status, UnreadFrom};
+use super::rows::{Directory, Factor, FactorRules, Link, MailRules, Mailed, NoticeWishes, PhoneRules};
+use super::rows::{LastSent, Report, Suspension};
 #[cfg(test)]
 use super::rows::{Probe, ProbeV1};
 
@@ -29,7 +32,9 @@ use super::rows::{Probe, ProbeV1};
 /// - 2: the rows of the pair, of salvage, of conflicts and of backups; what arrived late says so.
 /// - 3: the rules in force; how people find their way in; files; pictures of people and channels; reactions, pins and saved
 ///   messages; threads; what messages have beside their text; what they said before;
-///   drafts and what is put off; webhooks; bots with tokens.
+///   drafts and what is put off; webhooks; bots with tokens;
+///   conversations of several people; reports of messages, people who are kept out for a time, slow mode;
+///   outgoing webhooks and slash commands.
 pub const FORMAT: u32 = 3;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -380,6 +385,52 @@ records! {
     73 Sidebar(user: UserId) => Sidebar = 1, Long, "sidebars", since 3;
     /// From where on somebody wants to read a conversation again; absent: not at all.
     74 UnreadFrom(user: UserId, channel: ChannelId) => UnreadFrom = 1, Small, "unread_from", since 3;
+    /// The id of the conversation of several people, by who they are.
+    80 GroupOf(people: LookupHash) => Reference, Small, "groups", since 3;
+    /// A report by id.
+    81 Report(id: u64) => Report = 1, Long, "reports", since 3;
+    /// The channels of the reports that nobody has decided.
+    82 OpenReport(id: u64) => Reference, Small, "open_reports", since 3;
+    /// The messages that somebody has reported, until it has seen the answer.
+    83 OwnReport(user: UserId, report: u64) => Reference, Small, "own_reports", since 3;
+    /// Who is kept out of a channel for a time.
+    84 Suspension(channel: ChannelId, user: UserId) => Suspension = 1, Small, "suspensions", since 3;
+    /// From which channels somebody is kept out.
+    85 SuspendedFrom(user: UserId, channel: ChannelId) => Reference, Small, "suspended_from", since 3;
+    /// When somebody last wrote in a channel with slow mode.
+    86 LastSent(channel: ChannelId, user: UserId) => LastSent = 1, Small, "last_sent", since 3;
+    /// Where outgoing webhooks and slash commands may lead; absent: nowhere.
+    90 AddressRules => AddressRules = 1, Long, "address_rules", since 3;
+    /// An outgoing webhook by id.
+    91 Outgoing(id: WebhookId) => Outgoing = 1, Long, "outgoing_webhooks", since 3;
+    /// How far an outgoing webhook has come.
+    92 Delivery(id: WebhookId) => Delivery = 1, Small, "deliveries", since 3;
+    /// Which channels outgoing webhooks hear; absent: none.
+    93 Hearing => Hearing = 1, Long, "hearing", since 3;
+    /// What happened there, by the log index and its place among the events of that record.
+    94 Heard(index: u64, place: u64) => Heard = 1, Small, "heard", since 3;
+    /// A slash command by id.
+    95 Slash(id: WebhookId) => Slash = 1, Long, "slash_commands", since 3;
+    /// A slash command's id by name.
+    96 SlashName(name: LookupHash) => Reference, Small, "slash_names", since 3;
+    /// One of the company's directories by id.
+    100 Directory(id: u64) => Directory = 1, Long, "directories", since 3;
+    /// An account's id by directory and person.
+    101 Identity(person: LookupHash) => Reference, Small, "identities", since 3;
+    /// Whose an account is in a directory; absent: it is a local one.
+    102 Link(user: UserId) => Link = 1, Small, "links", since 3;
+    /// Somebody's second factor.
+    103 Factor(user: UserId) => Factor = 1, Long, "second_factors", since 3;
+    /// Who has to have one; absent: nobody.
+    104 FactorRules => FactorRules = 1, Small, "second_factor_rules", since 3;
+    /// Whether and how phones are notified; absent: not.
+    110 PhoneRules => PhoneRules = 1, Small, "phone_rules", since 3;
+    /// Whether and how mail is sent; absent: not.
+    111 MailRules => MailRules = 1, Long, "mail_rules", since 3;
+    /// How somebody wants to be notified.
+    112 NoticeWishes(user: UserId) => NoticeWishes = 1, Small, "notice_wishes", since 3;
+    /// The last mail to somebody.
+    113 Mailed(user: UserId) => Mailed = 1, Small, "mailed", since 3;
     /// Only in tests: a row that has got a second version.
     #[cfg(test)]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 3;

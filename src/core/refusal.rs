@@ -2,7 +2,8 @@
 //! not have is never a refusal; it is a [`ViewError`](super::view::ViewError), and stops the node that has it.
 
 use super::event::{
-    Backups, CardRules, Channel, ChatRules, Conflict, FileRules, Message, Pair, Settings, Sidebar, User, Welcome,
+    AddressRules, Backups, CardRules, Channel, ChatRules, Conflict, Draft, FileRules, Message, Pair, Settings, Sidebar,
+    User, Welcome,
 };
 
 macro_rules! refusal_codes {
@@ -113,6 +114,12 @@ refusal_codes! {
     WebhookNotFound = "webhook_not_found", 404, "There is no such webhook.";
     /// A channel has as many webhooks as it may have.
     TooManyWebhooks = "too_many_webhooks", 409, "This channel has too many webhooks: end one first.";
+    /// There are as many outgoing webhooks or slash commands as there may be.
+    TooManyPrograms = "too_many_programs", 409, "There are too many of these: end one first.";
+    /// No such slash command.
+    CommandNotFound = "command_not_found", 404, "There is no such command.";
+    /// Another slash command has this name.
+    CommandNameTaken = "command_name_taken", 409, "There is a command of this name already.";
     /// Too late to edit.
     EditWindowClosed = "edit_window_closed", 403, "It is too late to edit this message.";
     /// It would leave the organisation without an owner.
@@ -151,6 +158,36 @@ refusal_codes! {
     BackupRetentionInvalid = "backup_retention_invalid", 422, "The number of backups to keep is too large.";
     /// The target was moved: its password or key must be entered again.
     BackupSecretNeeded = "backup_secret_needed", 422, "The target is another one: enter its password or key again.";
+    /// More people than a conversation without a manager may have.
+    TooManyInGroup = "too_many_in_group", 422, "This is a conversation for up to 20 people: make a channel for more.";
+    /// No such report, or not for the actor's eyes.
+    ReportNotFound = "report_not_found", 404, "There is no such report.";
+    /// Somebody has decided it already.
+    ReportDecided = "report_decided", 409, "This report has been decided already.";
+    /// Somebody has reported as much as one may.
+    TooManyReports = "too_many_reports", 409, "You have reported too many messages: wait until somebody has looked at them.";
+    /// The person is kept out of the channel for a time.
+    Suspended = "suspended", 403, "This person may not come back to the channel yet.";
+    /// The channel has slow mode, and the person wrote just now.
+    SlowMode = "slow_mode", 429, "This channel has slow mode: wait before you write again.";
+    /// No such directory.
+    DirectoryNotFound = "directory_not_found", 404, "There is no such directory.";
+    /// There are as many directories as there may be.
+    TooManyDirectories = "too_many_directories", 409, "There are too many directories: remove one first.";
+    /// The address of a directory or of the mail server is new, or its authority is.
+    DirectorySecretNeeded = "directory_secret_needed", 422, "Address or authority are new: enter the service account's password.";
+    /// Somebody of a directory has another account.
+    PersonLinked = "person_linked", 409, "This person has an account already.";
+    /// The account has no password here.
+    PasswordInDirectory = "password_in_directory", 409, "The password of this account is that of the company's directory.";
+    /// No second factor.
+    FactorNotFound = "second_factor_not_found", 404, "There is no second factor.";
+    /// Another second factor.
+    FactorExists = "second_factor_exists", 409, "There is a second factor already: end it first.";
+    /// A code that is wrong, or was used.
+    FactorWrong = "second_factor_wrong", 403, "This code is wrong or used. Try the next one.";
+    /// No admin has turned them on.
+    PhonesOff = "phones_off", 409, "Notifications on phones are not turned on.";
     /// The command's form is wrong in a way that only a faulty client produces.
     InvalidCommand = "invalid_command", 422, "The request does not make sense.";
 }
@@ -176,6 +213,10 @@ pub enum Current {
     CardRules(CardRules),
     /// One's list of conversations.
     Sidebar(Sidebar),
+    /// Where outgoing webhooks and slash commands may lead.
+    AddressRules(AddressRules),
+    /// What one was writing.
+    Draft(Draft),
     /// The pair.
     Pair(Pair),
     /// A conflict.
@@ -191,11 +232,13 @@ pub struct Refusal {
     pub code: RefusalCode,
     /// With [`RefusalCode::StaleVersion`]: the record as it is now.
     pub current: Option<Box<Current>>,
+    /// After how many seconds it is allowed, where that is known.
+    pub wait_seconds: Option<u64>,
 }
 
 impl From<RefusalCode> for Refusal {
     fn from(code: RefusalCode) -> Self {
-        Self { code, current: None }
+        Self { code, current: None, wait_seconds: None }
     }
 }
 
@@ -203,7 +246,13 @@ impl Refusal {
     /// A stale version, with the record as it is now.
     #[must_use]
     pub fn stale(current: Current) -> Self {
-        Self { code: RefusalCode::StaleVersion, current: Some(Box::new(current)) }
+        Self { current: Some(Box::new(current)), ..RefusalCode::StaleVersion.into() }
+    }
+
+    /// What is allowed after so many milliseconds.
+    #[must_use]
+    pub fn for_now(code: RefusalCode, wait_ms: u64) -> Self {
+        Self { wait_seconds: Some(wait_ms.div_ceil(1_000).max(1)), ..code.into() }
     }
 }
 

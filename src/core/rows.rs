@@ -5,9 +5,14 @@
 
 mod backups;
 mod bots;
+mod directories;
 mod extras;
+mod factors;
 mod files;
 mod marks;
+mod moderation;
+mod notices;
+mod outgoing;
 mod pair;
 mod people;
 mod planned;
@@ -22,9 +27,14 @@ pub use backups::{
     Secret, SftpPlace, WebdavPlace,
 };
 pub use bots::Bot;
+pub use directories::{Directory, DirectoryKind, DirectorySettings, GroupRule, Link, Told};
 pub use extras::{Called, Calls, ChatRules, Confirmed, Earlier, Everybody, Extras, Forwarded, Place};
+pub use factors::{Factor, FactorRules};
 pub use files::{Blob, File, FileRules, FileUsage, Files, Picture};
 pub use marks::{ChannelMarks, Pin, Reaction, Reactions, Reactor, Saved, SavedCount};
+pub use moderation::{LastSent, Report, ReportReason, Suspension};
+pub use notices::{MailRules, MailSettings, Mailed, NoticeWishes, PhoneRules, Shows};
+pub use outgoing::{AddressRules, Delivery, Happened, Heard, Hearing, Hears, Outgoing, OutgoingSpec, Slash, SlashSpec};
 pub use pair::{Conflict, ConflictKind, ConflictState, Pair, PairMember, PairMemberKind, PairTimings, TailMark};
 pub use people::{CARD_FIELDS_OWN_AFTER, Card, CardField, CardRules, CardText, NamedField, Status};
 pub use planned::{Draft, Planned};
@@ -350,9 +360,18 @@ pub struct Channel {
     /// Counts the changes; for `If-Match`.
     #[prost(uint64, tag = "8")]
     pub version: u64,
-    /// The two people of a direct channel, in order; empty otherwise.
+    /// The people of a direct channel or of a group, in order; empty otherwise.
     #[prost(fixed64, repeated, tag = "9")]
     pub direct: Vec<u64>,
+}
+
+impl Channel {
+    /// Whether it is the conversation of several people: a private channel that names them. While there is one, there is a
+    /// `GroupOf` row too, so that a program which does not know groups refuses the state.
+    #[must_use]
+    pub fn is_group(&self) -> bool {
+        self.kind() == ChannelKind::Private && !self.direct.is_empty()
+    }
 }
 
 /// The part of a channel that every message changes, apart so that it stays small.

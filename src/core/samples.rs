@@ -9,7 +9,15 @@ pub(crate) type Sample = (&'static str, Key, Value);
 
 /// All of them.
 pub(crate) fn every_row() -> Vec<Sample> {
-    [samples(), samples_of_format_2(), samples_of_format_3()].concat()
+    [
+        samples(),
+        samples_of_format_2(),
+        samples_of_format_3(),
+        samples_of_moderation(),
+        samples_of_signing_in(),
+        samples_of_notices(),
+    ]
+    .concat()
 }
 
 /// One row of every kind, every field set.
@@ -292,7 +300,7 @@ fn samples_of_format_3() -> Vec<Sample> {
         ("saved_count", Key::SavedCount(UserId(9)), rows::SavedCount { messages: 2 }.into()),
         ("thread", Key::Thread(ChannelId(11)), rows::Thread { channel: 8, seq: 300, people: vec![9, 10] }.into()),
         ("thread_at", Key::ThreadAt(ChannelId(8), 300), rows::Reference { id: 11 }.into()),
-        ("following", Key::Following(UserId(9), ChannelId(11)), rows::Following { read_seq: 7 }.into()),
+        ("following", Key::Following(UserId(9), ChannelId(11)), rows::Following { read_seq: 7, quiet: true }.into()),
         ("follower", Key::Follower(ChannelId(11), UserId(9)), rows::Reference { id: 9 }.into()),
         ("extras", Key::Extras(ChannelId(8), 301), extras().into()),
         ("confirmed", Key::Confirmed(10, UserId(9)), rows::Confirmed { at_ms: 300 }.into()),
@@ -301,7 +309,13 @@ fn samples_of_format_3() -> Vec<Sample> {
         (
             "chat_rules",
             Key::ChatRules,
-            rows::ChatRules { version: 2, read_marks_hidden: true, everybody_by_managers: true }.into(),
+            rows::ChatRules {
+                version: 2,
+                read_marks_hidden: true,
+                everybody_by_managers: true,
+                messages_per_minute: 0,
+            }
+            .into(),
         ),
         ("draft", Key::Draft(UserId(9), ChannelId(8)), rows::Draft { body: "草稿".to_owned(), at_ms: 300 }.into()),
         ("planned", Key::Planned(UserId(9), 12), planned().into()),
@@ -316,6 +330,132 @@ fn samples_of_format_3() -> Vec<Sample> {
         ("webhook", Key::Webhook(WebhookId(12)), webhook().into()),
         ("webhook_token", Key::WebhookToken([8; 16]), rows::Reference { id: 12 }.into()),
         ("channel_webhook", Key::ChannelWebhook(ChannelId(8), WebhookId(12)), rows::Reference { id: 12 }.into()),
+    ]
+    .into_iter()
+    .chain(programs())
+    .collect()
+}
+
+fn programs() -> Vec<(&'static str, Key, rows::Value)> {
+    let text = |text: &str| text.to_owned();
+    let secret = || Some(rows::Secret::text("hidden"));
+    let url = || text("https://ci.example:8443/hidden");
+    let spec = rows::OutgoingSpec {
+        name: text("发布"),
+        url: url(),
+        channels: vec![8, 11],
+        hears: vec![1, 4],
+        words: vec![text("部署")],
+        calls: 9,
+    };
+    let webhook = rows::Outgoing {
+        id: 12,
+        spec: Some(spec),
+        secret: secret(),
+        off: true,
+        gave_up_ms: 300,
+        creator: 9,
+        created_ms: 4,
+        changed_ms: 5,
+    };
+    let delivery =
+        rows::Delivery { index: 300, place: 1, turn: 2, answer: text("500"), answered_ms: 400, failing_since_ms: 300 };
+    let heard = rows::Heard { what: 2, channel: 8, thread: 11, seq: 300, version: 2, user: 9, at_ms: 400 };
+    let spec =
+        rows::SlashSpec { name: text("部署"), description: text("发布"), hint: text("[主机]"), url: url() };
+    let slash = rows::Slash { id: 12, spec: Some(spec), secret: secret(), creator: 9, created_ms: 4, changed_ms: 5 };
+    let allowed = vec![text("ci.example:8443")];
+    vec![
+        ("address_rules", Key::AddressRules, rows::AddressRules { version: 2, allowed, ca_pem: text("pem") }.into()),
+        ("outgoing", Key::Outgoing(WebhookId(12)), webhook.into()),
+        ("delivery", Key::Delivery(WebhookId(12)), delivery.into()),
+        ("hearing", Key::Hearing, rows::Hearing { channels: vec![8, 11] }.into()),
+        ("heard", Key::Heard(300, 1), heard.into()),
+        ("slash", Key::Slash(WebhookId(12)), slash.into()),
+        ("slash_name", Key::SlashName([8; 16]), rows::Reference { id: 12 }.into()),
+    ]
+}
+
+fn samples_of_notices() -> Vec<Sample> {
+    let settings = serde_json::from_str(include_str!("../../tests/fixtures/mail.json")).expect("the sample is whole");
+    let app =
+        Some(rows::File { hash: vec![7; 32].into(), name: "Ntfy.apk".into(), bytes: 300, ..rows::File::default() });
+    let wishes = rows::NoticeWishes {
+        quiet_from: 1_200,
+        quiet_to: 480,
+        time_zone: "UTC".into(),
+        mail_off: true,
+        mail_address: "li@corp".into(),
+    };
+    vec![
+        ("phone_rules", Key::PhoneRules, rows::PhoneRules { version: 2, on: true, shows: 1, app }.into()),
+        (
+            "mail_rules",
+            Key::MailRules,
+            rows::MailRules { version: 2, settings, secret: Some(rows::Secret::text("hidden")), since: 12 }.into(),
+        ),
+        ("notice_wishes", Key::NoticeWishes(UserId(9)), wishes.into()),
+        (
+            "mailed",
+            Key::Mailed(UserId(9)),
+            rows::Mailed { mark: 12, at_ms: 4, address: "li@corp".into(), refusal: "550".into() }.into(),
+        ),
+    ]
+}
+
+fn samples_of_signing_in() -> Vec<Sample> {
+    let settings =
+        serde_json::from_str(include_str!("../../tests/fixtures/directory.json")).expect("the sample is whole");
+    let secret = || rows::Secret::text("hidden");
+    let told = rows::Told {
+        username: "li".into(),
+        display_name: "李".into(),
+        role: 3,
+        channels: vec![8],
+        out: true,
+        mail: "li@corp".into(),
+    };
+    let link = rows::Link { directory: 12, person: "7".into(), version: 2, told, shut_out: true, joined: vec![8] };
+    let factor = rows::Factor {
+        secret: secret(),
+        step: 300,
+        offset_steps: -2,
+        recovery: vec![secret()],
+        created_ms: 4,
+        index: 5,
+    };
+    vec![
+        (
+            "directory",
+            Key::Directory(12),
+            rows::Directory { id: 12, version: 2, settings, secret: Some(secret()) }.into(),
+        ),
+        ("identity", Key::Identity([8; 16]), rows::Reference { id: 9 }.into()),
+        ("link", Key::Link(UserId(9)), link.into()),
+        ("factor", Key::Factor(UserId(9)), factor.into()),
+        ("factor_rules", Key::FactorRules, rows::FactorRules { version: 2, roles: vec![4, 5] }.into()),
+    ]
+}
+
+/// Groups, and what keeps conversations decent: they came with format 3 too.
+fn samples_of_moderation() -> Vec<Sample> {
+    vec![
+        ("group_of", Key::GroupOf([9; 16]), rows::Reference { id: 12 }.into()),
+        (
+            "channel_marks_slow",
+            Key::ChannelMarks(ChannelId(9)),
+            rows::ChannelMarks { slow_seconds: 30, ..marks() }.into(),
+        ),
+        ("report", Key::Report(12), report().into()),
+        ("open_report", Key::OpenReport(12), rows::Reference { id: 8 }.into()),
+        ("own_report", Key::OwnReport(UserId(9), 12), rows::Reference { id: 10 }.into()),
+        (
+            "suspension",
+            Key::Suspension(ChannelId(8), UserId(9)),
+            rows::Suspension { until_ms: 400, by: 10, since_ms: 300 }.into(),
+        ),
+        ("suspended_from", Key::SuspendedFrom(UserId(9), ChannelId(8)), rows::Reference { id: 8 }.into()),
+        ("last_sent", Key::LastSent(ChannelId(8), UserId(9)), rows::LastSent { at_ms: 300 }.into()),
     ]
 }
 
@@ -370,5 +510,26 @@ fn reactions() -> rows::Reactions {
 }
 
 fn marks() -> rows::ChannelMarks {
-    rows::ChannelMarks { reacted: 300, pins: vec![rows::Pin { seq: 300, user: 9, at_ms: 4 }], threads: 2, extras: 3 }
+    let pins = vec![rows::Pin { seq: 300, user: 9, at_ms: 4 }];
+    rows::ChannelMarks { reacted: 300, pins, threads: 2, extras: 3, slow_seconds: 0 }
+}
+
+fn report() -> rows::Report {
+    rows::Report {
+        id: 12,
+        stream: 11,
+        seq: 300,
+        channel: 8,
+        message: 10,
+        author: 9,
+        reporter: 13,
+        reason: 1,
+        text: "请看一下".to_owned(),
+        body: "你好".to_owned(),
+        created_ms: 300,
+        decided_ms: 400,
+        decider: 14,
+        deleted: true,
+        suspended_until_ms: 500,
+    }
 }

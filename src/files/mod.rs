@@ -5,6 +5,7 @@
 
 mod derived;
 mod error;
+mod receive;
 mod scanner;
 mod sweep;
 mod uploads;
@@ -14,9 +15,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::Body;
-use bytes::Bytes;
-use http_body_util::BodyExt as _;
-use tokio::sync::mpsc;
 
 pub(crate) use derived::{Derived, Preview};
 pub(crate) use error::FileError;
@@ -107,30 +105,10 @@ impl Files {
     }
 
     /// Takes the next part of an upload. What came before a break stays.
-    pub(crate) async fn append(
-        &self,
-        (owner, id): (UserId, String),
-        at: u64,
-        mut body: Body,
-    ) -> Result<Upload, FileError> {
+    pub(crate) async fn append(&self, (owner, id): (UserId, String), at: u64, body: Body) -> Result<Upload, FileError> {
         let this = self.clone();
-        let mut writer = blocking(move || this.uploads()?.writer((owner, &id), at)).await?;
-        let (pieces, mut waiting) = mpsc::channel::<Bytes>(limits::UPLOAD_PIECES_MAX);
-        // On a thread of its own: the disk must not hold up other people. It also outlives a client that hangs up.
-        let written = tokio::task::spawn_blocking(move || {
-            while let Some(piece) = waiting.blocking_recv() {
-                writer.write(&piece)?;
-            }
-            writer.finish()
-        });
-        while let Some(Ok(frame)) = body.frame().await {
-            let Ok(piece) = frame.into_data() else { continue };
-            if pieces.send(piece).await.is_err() {
-                break;
-            }
-        }
-        drop(pieces);
-        let upload = written.await.map_err(FileError::internal)??;
+        let writer = blocking(move || this.uploads()?.writer((owner, &id), at)).await?;
+        let upload = receive::receive(body, writer).await?;
         if upload.received == upload.bytes { self.complete(upload).await } else { Ok(upload) }
     }
 

@@ -23,6 +23,7 @@ use crate::limits;
 use crate::media;
 use crate::node::now_ms;
 use crate::ops::durable_file::{FILE_MODE, create_private_dir, remove_durably, write_private};
+use crate::ops::page_cache;
 
 /// How the name of a picture ends that is being copied without its metadata.
 const CLEANED: &str = "clean";
@@ -201,7 +202,7 @@ impl Uploads {
         file.seek(io::SeekFrom::Start(at))?;
         let known = self.hashers.lock().remove(id).filter(|(bytes, _)| *bytes == at);
         let hasher = if at == 0 { Some(blake3::Hasher::new()) } else { known.map(|(_, hasher)| hasher) };
-        Ok(Writer { held, upload, file, hasher })
+        Ok(Writer { held, upload, file, passed_on: at, hasher })
     }
 
     /// Gives the content its place in the store, and finds out what it is.
@@ -347,6 +348,8 @@ pub(super) struct Writer {
     held: Held,
     upload: Upload,
     file: File,
+    /// So many bytes are on the disk or on their way there.
+    passed_on: u64,
     /// None: what came before has to be read again at the end.
     hasher: Option<blake3::Hasher>,
 }
@@ -362,6 +365,10 @@ impl Writer {
             hasher.update(piece);
         }
         self.upload.received += piece.len() as u64;
+        // The disk works while more is coming, and not all at the end. What is not on it yet stays in memory, for the first reader.
+        if self.upload.received - self.passed_on >= limits::PASSING_BYTES {
+            page_cache::forget_from(&self.file, std::mem::replace(&mut self.passed_on, self.upload.received));
+        }
         Ok(())
     }
 

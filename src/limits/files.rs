@@ -12,8 +12,10 @@ pub const MEDIA_TYPE_BYTES_MAX: usize = 127;
 pub const PLACEHOLDER_BYTES_MAX: usize = 64;
 /// Uploads of one person that are not complete yet.
 pub const UPLOADS_PER_USER_MAX: usize = 100;
-/// Pieces of an upload that wait for the disk: some hundred KiB in memory, whatever the file has.
-pub const UPLOAD_PIECES_MAX: usize = 16;
+/// Pieces of an upload that wait for the disk: 1 MiB in memory, whatever the file has.
+pub const UPLOAD_PIECES_MAX: usize = 4;
+/// How long a piece of an upload is gathered before what there is of it is written, in milliseconds: a break loses no more.
+pub const UPLOAD_GATHER_MS: u64 = 20;
 /// Uploads whose hash goes on in memory (2 KiB each); others are read again at their end.
 pub const UPLOAD_HASHERS_MAX: usize = 1_000;
 /// After so many hours without a byte an upload is forgotten: a weekend, and the day after.
@@ -40,7 +42,7 @@ pub const FILE_SWEEP_PAGE: usize = 4_096;
 pub const FILE_TAKE_SECONDS_MAX: u64 = 600;
 /// How long one part of an upload may take: an hour, at 300 KB/s a file of the largest size.
 pub const UPLOAD_SECONDS_MAX: u64 = 3_600;
-/// Bytes that are read from the disk at once for somebody who downloads.
+/// Bytes that are read from the disk at once for somebody who downloads, and written for somebody who uploads.
 pub const FILE_PIECE_BYTES: usize = 256 << 10;
 /// Such pieces that wait for a slow reader: 1 MiB in memory, whatever the file has.
 pub const FILE_READ_AHEAD: usize = 4;

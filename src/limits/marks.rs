@@ -21,6 +21,8 @@ pub const READ_MARKS_MEMBERS_MAX: u32 = 1_000;
 pub const CALLS_OF_ALL_LISTED: usize = 200;
 /// Characters of a quoted message that are told with the one that quotes it.
 pub const QUOTE_CHARS_MAX: usize = 300;
+/// Messages that one request asks for because others have links to them: as many as fit into an address.
+pub const LINKED_MESSAGES_MAX: usize = 70;
 /// Earlier texts of a message: who changes one more often changes single letters.
 pub const EARLIER_TEXTS_MAX: u64 = 50;
 

@@ -14,6 +14,8 @@ pub const SEARCH_MEANT_MAX: usize = 200;
 /// Messages that are read for one page. Mostly as many as are shown; more when the terms of a long search stand apart in many texts, or
 /// much was edited lately.
 pub const SEARCH_ROWS_READ_MAX: usize = 1_000;
+/// Messages that a search passes over in one part of the index before it asks whether the others have newer ones.
+pub const SEARCH_STRIDE_MESSAGES: usize = 16;
 /// Places in one message that are marked: more than anybody looks at.
 pub const SEARCH_HIGHLIGHTS_MAX: usize = 50;
 
@@ -59,8 +61,12 @@ pub const BENCH_SEARCH_RATE: u64 = 200;
 pub const BENCH_SEARCH_SEND_CLIENTS: usize = 100;
 /// Messages a second of all of them.
 pub const BENCH_SEARCH_SEND_RATE: u64 = 2_000;
+/// Messages that SQLite stores at once: about a second of its work, as between two commits of the server's index.
+pub const BENCH_SQLITE_ROWS: u64 = 20_000;
 
 /// Files that wait to be read for the search, some 100 bytes each; others are found by their names.
 pub const SEARCH_FILES_WAITING_MAX: usize = 100_000;
 /// How often it is tried to read a file that is not here yet, a second apart: a standby has a message before its file.
 pub const SEARCH_FILE_TRIES_MAX: u32 = 600;
+/// How long it waits at most for the merges of a new index.
+pub const BENCH_SEARCH_MERGE_SECONDS: u64 = 600;

@@ -53,6 +53,8 @@ pub const HTTP_REQUEST_SECONDS: &str = "holdfast_http_request_seconds";
 pub const LOGIN_FAILURES_TOTAL: &str = "holdfast_login_failures_total";
 /// Log records that the search index is behind the state (gauge).
 pub const SEARCH_BEHIND_RECORDS: &str = "holdfast_search_behind_records";
+/// Seconds that one search spent in the index, without reading messages (histogram).
+pub const SEARCH_INDEX_SECONDS: &str = "holdfast_search_index_seconds";
 /// Free bytes on the data disk (gauge).
 pub const DISK_FREE_BYTES: &str = "holdfast_disk_free_bytes";
 /// 1 while writes are accepted (gauge).
@@ -102,9 +104,15 @@ const fn metric(name: &'static str, kind: Kind, unit: Unit, help: &'static str) 
 }
 
 /// The table. A metric that is not here does not exist.
-const METRICS: [Metric; 33] = [
+const METRICS: [Metric; 34] = [
     metric(LOG_FSYNC_SECONDS, Kind::Histogram(&LATENCY_BUCKETS_SECONDS), Unit::Seconds, "Time of one log fsync."),
     metric(COMMIT_BATCH_ENTRIES, Kind::Histogram(&BATCH_BUCKETS_ENTRIES), Unit::Count, "Entries in one commit batch."),
+    metric(
+        SEARCH_INDEX_SECONDS,
+        Kind::Histogram(&LATENCY_BUCKETS_SECONDS),
+        Unit::Seconds,
+        "Time of one search in the index.",
+    ),
     metric(PROPOSAL_QUEUE_DEPTH, Kind::Gauge, Unit::Count, "Commands waiting for the log writer."),
     metric(PROPOSALS_BUSY_TOTAL, Kind::Counter, Unit::Count, "Commands refused because the queue was full."),
     metric(CHECKPOINT_AGE_SECONDS, Kind::Gauge, Unit::Seconds, "Time since the last checkpoint."),

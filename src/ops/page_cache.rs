@@ -12,8 +12,13 @@ use crate::limits::PASSING_BYTES;
 
 /// Takes `file` out of the system's memory, whoever read or wrote it. What is not on the disk yet stays, and begins to be written.
 pub(crate) fn forget(file: &File) {
+    forget_from(file, 0);
+}
+
+/// The same from the byte `first` on.
+pub(crate) fn forget_from(file: &File, first: u64) {
     // Advice: a file system that takes none keeps the pages, and nothing is wrong.
-    let _ = fadvise(file, 0, None, Advice::DontNeed);
+    let _ = fadvise(file, first, None, Advice::DontNeed);
 }
 
 /// How much of a file was read from its beginning.

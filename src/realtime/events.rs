@@ -51,6 +51,17 @@ pub(super) enum PassingEvent {
         /// The newest `seq` read.
         read_seq: u64,
     },
+    /// A program answers a slash command, later than at once, and only to whoever has used it.
+    #[serde(rename = "command.answered")]
+    Answered {
+        /// Where it was used: the channel or the thread.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// Which, with its `/`.
+        command: String,
+        /// Markdown.
+        text: String,
+    },
     /// People came or went.
     #[serde(rename = "presence")]
     Presence {

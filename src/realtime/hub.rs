@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::task::Waker;
 use std::time::Instant;
 
@@ -18,9 +18,8 @@ use super::frame;
 use super::outbox::CloseReason;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
-use crate::core::event::{Audience, Event};
+use crate::core::event::{Audience, ChatRules, Event};
 use crate::core::ids::{ChannelId, SessionId, UserId};
-use crate::core::rows::Role;
 use crate::limits;
 use crate::node::{EventSink, Published};
 
@@ -55,6 +54,8 @@ struct State {
 pub(crate) struct Hub {
     state: Arc<Mutex<State>>,
     deliveries: Arc<AtomicU64>,
+    /// How many messages each person may send a minute; 0: as the configuration says.
+    messages_per_minute: Arc<AtomicU32>,
 }
 
 /// A session about to join.
@@ -141,9 +142,31 @@ impl Hub {
         wakes.into_iter().for_each(Waker::wake);
     }
 
-    /// Says whether others may be told how far somebody has read; from then on the hub follows what the organisation wants.
-    pub(crate) fn hide_read_marks(&self, hidden: bool) {
-        self.state.lock().read_marks_hidden = hidden;
+    /// Tells somebody, on all devices, what a program answers to a command. Not durable, not kept.
+    pub(crate) fn answered(&self, user: UserId, (channel_id, command, text): (ChannelId, String, String)) {
+        let bytes = encode(&PassingEvent::Answered { channel_id, command, text });
+        let state = self.state.lock();
+        let devices = state.users.get(&user).into_iter().flatten();
+        let wakes: Vec<Waker> = devices.filter_map(|session| session.outbox.push(bytes.clone())).collect();
+        drop(state);
+        wakes.into_iter().for_each(Waker::wake);
+    }
+
+    /// Says how people are to chat; from then on the hub follows what the organisation wants.
+    pub(crate) fn learn_rules(&self, rules: &ChatRules) {
+        self.state.lock().read_marks_hidden = rules.read_marks_hidden;
+        self.messages_per_minute.store(rules.messages_per_minute, Ordering::Relaxed);
+    }
+
+    /// How many messages each person may send a minute; 0: as the configuration says.
+    #[must_use]
+    pub(crate) fn messages_per_minute(&self) -> u32 {
+        self.messages_per_minute.load(Ordering::Relaxed)
+    }
+
+    /// Whether somebody has a page open.
+    pub(crate) fn is_online(&self, user: UserId) -> bool {
+        self.state.lock().users.contains_key(&user)
     }
 
     /// The users who are online.
@@ -220,6 +243,7 @@ fn missed(ring: &mut Ring, pos: u64, who: (&Session, &[ChannelId])) -> Option<Ve
         Audience::Channel(channel) => channels.binary_search(channel).is_ok(),
         Audience::User(user) => *user == session.user,
         Audience::Everyone => !session.is_guest(),
+        Audience::Admins => session.is_admin(),
         Audience::Node => false,
     };
     let frames = ring.after(pos, mine)?;
@@ -249,6 +273,7 @@ impl State {
             Audience::Channel(channel) => self.channels.get(&channel).into_iter().flatten().for_each(&mut push),
             Audience::User(user) => self.users.get(&user).into_iter().flatten().for_each(&mut push),
             Audience::Everyone => self.users.values().flatten().filter(|s| !s.is_guest()).for_each(&mut push),
+            Audience::Admins => self.users.values().flatten().filter(|s| s.is_admin()).for_each(&mut push),
             Audience::Node => {}
         }
         count
@@ -320,7 +345,7 @@ impl State {
             Event::SessionEnded { user, session } => self.end_session(*user, *session),
             Event::UserUpdated { user } => {
                 for session in self.users.get(&user.id).into_iter().flatten() {
-                    session.set_guest(user.role == Role::Guest);
+                    session.set_role(user.role);
                 }
             }
             _ => {}
@@ -364,6 +389,9 @@ impl EventSink for Hub {
             count += state.deliver(event.audience(), &frame, wakes);
             state.tell_read(event, wakes);
             state.follow(event);
+            if let Event::ChatRulesUpdated { rules } = event {
+                self.messages_per_minute.store(rules.messages_per_minute, Ordering::Relaxed);
+            }
             state.keep(published, Content::Frame(frame));
         }
         state.pos = state.pos.max(pos);

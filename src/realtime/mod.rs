@@ -12,6 +12,7 @@ mod read_marks;
 mod ring;
 mod session;
 mod socket;
+pub(crate) mod takeover;
 
 pub(crate) use events::LiveEvent;
 pub(crate) use hub::Hub;

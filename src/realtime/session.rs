@@ -64,6 +64,8 @@ pub(super) struct Session {
     pub(super) expires_ms: u64,
     /// Sees only what concerns its channels; follows the user's role.
     guest: AtomicBool,
+    /// Hears what concerns those who administer; likewise.
+    admin: AtomicBool,
     pub(super) outbox: Outbox,
     /// In order: some people are in thousands.
     channels: Mutex<Vec<ChannelId>>,
@@ -81,6 +83,7 @@ impl Session {
             address,
             expires_ms: identity.session.expires_ms,
             guest: AtomicBool::new(identity.user.role() == Role::Guest),
+            admin: AtomicBool::new(identity.user.role() >= Role::Admin),
             outbox: Outbox::default(),
             channels: Mutex::default(),
             unanswered: AtomicU32::new(0),
@@ -94,9 +97,15 @@ impl Session {
         self.guest.load(Ordering::Relaxed)
     }
 
+    /// Whether the user administers.
+    pub(super) fn is_admin(&self) -> bool {
+        self.admin.load(Ordering::Relaxed)
+    }
+
     /// Follows a change of the user's role.
-    pub(super) fn set_guest(&self, guest: bool) {
-        self.guest.store(guest, Ordering::Relaxed);
+    pub(super) fn set_role(&self, role: Role) {
+        self.guest.store(role == Role::Guest, Ordering::Relaxed);
+        self.admin.store(role >= Role::Admin, Ordering::Relaxed);
     }
 
     /// Notes the first channels, in order.
@@ -186,12 +195,12 @@ async fn greet<S: AsyncRead + AsyncWrite + Unpin>(
         return refuse(socket, Some(&id), &ApiError::unauthenticated(), CloseReason::Unauthenticated);
     };
     let identity = match authenticate(context.node.projection(), &token, now_ms()) {
-        Ok(identity) if identity.user.must_change_password => {
-            return refuse(socket, Some(&id), &ApiError::password_change_required(), CloseReason::Unauthenticated);
-        }
         Ok(identity) => identity,
         Err(error) => return refuse(socket, Some(&id), &error.into(), CloseReason::Unauthenticated),
     };
+    if let Err(error) = ApiError::unless_ready(&identity) {
+        return refuse(socket, Some(&id), &error, CloseReason::Unauthenticated);
+    }
     let session = Arc::new(Session::new(&identity, arrival.address));
     join(context, &session, (&id, pos)).await.map_err(|error| {
         tracing::error!(%error, "a session could not be opened");
@@ -339,7 +348,10 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
 /// Proposes a change; the answer comes through the session's queue.
 fn propose(context: &SessionContext, session: &Arc<Session>, request: (Box<str>, Command)) {
     let (id, command) = request;
-    if let Err(seconds) = context.sends.take(session.user, now_ms()) {
+    let pace = (context.hub.messages_per_minute(), now_ms());
+    let is_message = matches!(command, Command::SendMessage(_));
+    let taken = if is_message { context.sends.take_message(session.user, pace) } else { Ok(()) };
+    if let Err(seconds) = taken.and_then(|()| context.sends.take(session.user, pace.1)) {
         drop(session.outbox.push(protocol::error(Some(&id), &ApiError::too_many_changes(seconds))));
         return;
     }

@@ -10,18 +10,17 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::book::NameBook;
-use super::calls::Calls;
 use super::contents::Mark;
 use super::language::{FilterKey, Piece, pieces};
 use super::names::NameSearch;
 use super::units::Part;
 use crate::core::access::Circle;
-use crate::core::chat::{saved, webhooks};
+use crate::core::chat::{calls, groups, saved, webhooks};
 use crate::core::ids::{ChannelId, Hlc, UserId};
 use crate::core::keys::Key;
 use crate::core::rows::{self, ChannelKind};
 use crate::core::view::{Direction, View, ViewError, ViewExt};
-use crate::limits::{PAGE_CHUNK_ROWS, SEARCH_MEANT_MAX};
+use crate::limits::SEARCH_MEANT_MAX;
 use crate::typed::day::days;
 
 /// Who searches, and when.
@@ -62,8 +61,8 @@ pub(crate) struct Asked {
     pub(super) marks: Vec<Mark>,
     /// The ids of the messages among which it must be; `None`: any.
     pub(super) among: Option<Arc<BTreeSet<u64>>>,
-    /// Whom it must call.
-    pub(super) calls: Option<Calls>,
+    /// Somebody else must have written it.
+    pub(super) by_others: bool,
     /// The words, when there is nothing else: they may be a name.
     pub(crate) name: Option<NameSearch>,
     /// What means nothing; then nothing is to be found.
@@ -74,6 +73,16 @@ impl Asked {
     /// Only messages before the one with this id: the next page.
     pub(crate) fn before(&mut self, id: u64) {
         self.ids.end = self.ids.end.min(id);
+    }
+
+    /// Only these messages.
+    fn only(&mut self, mut ids: BTreeSet<u64>) {
+        if let Some(before) = &self.among {
+            ids.retain(|id| before.contains(id));
+        }
+        let (first, last) = (ids.first().copied().unwrap_or(0), ids.last().map_or(0, |last| last + 1));
+        self.ids = self.ids.start.max(first)..self.ids.end.min(last);
+        self.among = Some(Arc::new(ids));
     }
 }
 
@@ -91,7 +100,7 @@ impl<V: View> Asker<'_, V> {
             ids: 0..u64::MAX,
             marks: Vec::new(),
             among: None,
-            calls: None,
+            by_others: false,
             name: None,
             not_understood: Vec::new(),
         };
@@ -158,15 +167,13 @@ impl<V: View> Asker<'_, V> {
             (FilterKey::Has, "picture") => asked.marks.push(Mark::Picture),
             (FilterKey::Has, _) => return no_value("link, file, picture"),
             (FilterKey::Is, "mentioned") => {
-                asked.marks.push(Mark::Call);
-                asked.calls = Some(self.calls()?);
+                let calls = calls::of_user(self.view, UserId(self.user.id), u64::MAX)?;
+                asked.by_others = true;
+                asked.only(calls.into_iter().map(|(id, _)| id).collect());
             }
             (FilterKey::Is, "saved") => {
                 let saved = saved::between(self.view, UserId(self.user.id), (0, u64::MAX))?;
-                let ids: BTreeSet<u64> = saved.into_iter().map(|(id, _)| id).collect();
-                let (first, last) = (ids.first().copied().unwrap_or(0), ids.last().map_or(0, |last| last + 1));
-                asked.ids = asked.ids.start.max(first)..asked.ids.end.min(last);
-                asked.among = Some(Arc::new(ids));
+                asked.only(saved.into_iter().map(|(id, _)| id).collect());
             }
             (FilterKey::Is, _) => return no_value("mentioned, saved"),
         }
@@ -241,30 +248,6 @@ impl<V: View> Asker<'_, V> {
         Ok(found)
     }
 
-    fn everybody(&self, mut look: impl FnMut(&Arc<rows::User>)) -> Result<(), ViewError> {
-        let mut first = 0;
-        loop {
-            let range = Key::User(UserId(first))..=Key::User(UserId(u64::MAX));
-            let rows = self.view.rows::<rows::User>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
-            rows.iter().for_each(|(_, user)| look(user));
-            match rows.last() {
-                Some((_, user)) if rows.len() == PAGE_CHUNK_ROWS => first = user.id + 1,
-                _ => return Ok(()),
-            }
-        }
-    }
-
-    /// How one is called.
-    fn calls(&self) -> Result<Calls, ViewError> {
-        let mut calls = Calls::of([&self.user.username, &self.user.display_name]);
-        self.everybody(|user| {
-            if user.id != self.user.id {
-                calls.beside([&user.username, &user.display_name]);
-            }
-        })?;
-        Ok(calls)
-    }
-
     /// Which of one's own conversations a name means; one with a single person has that one's names.
     fn channels_meant(&self, typed: &str, own: &BTreeSet<ChannelId>) -> Result<BTreeSet<ChannelId>, ViewError> {
         let search = NameSearch::new(Some(typed.trim_start_matches(['#', '＃', '@', '＠'])));
@@ -286,6 +269,9 @@ impl<V: View> Asker<'_, V> {
     }
 
     fn names_of(&self, channel: &rows::Channel) -> Result<Vec<String>, ViewError> {
+        if channel.is_group() {
+            return Ok(vec![groups::title(self.view, channel)?]);
+        }
         if channel.kind() != ChannelKind::Direct {
             return Ok(vec![channel.name.clone()]);
         }

@@ -1,6 +1,8 @@
 //! The files of messages: their names, and the text that is in them. Each node reads files by itself, beside everything else: a message is
 //! found by its text and the names of its files at once, by what is in them when somebody has looked.
 
+use std::collections::{HashSet, VecDeque};
+
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
@@ -20,6 +22,8 @@ pub(super) type Place = (ChannelId, u64);
 pub(super) struct Attached {
     pub(super) name: String,
     pub(super) is_picture: bool,
+    /// Nobody has looked into it yet.
+    pub(super) is_unread: bool,
     pub(super) text: Option<String>,
 }
 
@@ -31,10 +35,17 @@ struct Waiting {
     tries: u32,
 }
 
+/// The files that wait, the next one last: once for each message that has them.
+#[derive(Default)]
+struct Queue {
+    files: VecDeque<Waiting>,
+    known: HashSet<(BlobHash, Place)>,
+}
+
 /// What is in files.
 pub(super) struct Attachments {
     derived: Derived,
-    waiting: Mutex<Vec<Waiting>>,
+    waiting: Mutex<Queue>,
     /// Messages whose files were read since they went into the index.
     ready: Mutex<Vec<Place>>,
     news: Notify,
@@ -55,24 +66,28 @@ impl Attachments {
     pub(super) fn read(&self, place: Place, row: &rows::Files) -> Vec<Attached> {
         let one = |file: &rows::File| {
             let hash = file.hash.as_ref().try_into().ok().map(BlobHash);
-            let text = hash.and_then(|hash| {
-                self.derived.text(&hash).unwrap_or_else(|_| {
-                    self.wait(Waiting { hash, name: file.name.clone(), place, tries: 0 });
-                    None
-                })
+            let text = hash.map_or(Ok(None), |hash| {
+                let wait = || self.wait(Waiting { hash, name: file.name.clone(), place, tries: 0 });
+                self.derived.text(&hash).inspect_err(|_| wait())
             });
-            Attached { name: file.name.clone(), is_picture: file.media_type.starts_with("image/"), text }
+            let (is_picture, is_unread) = (file.media_type.starts_with("image/"), text.is_err());
+            Attached { name: file.name.clone(), is_picture, is_unread, text: text.unwrap_or_default() }
         };
         row.files.iter().map(one).collect()
     }
 
     fn wait(&self, one: Waiting) {
         let mut waiting = self.waiting.lock();
-        // Beyond that they are found by name; when the index is made anew, they are looked into again.
-        if waiting.len() < SEARCH_FILES_WAITING_MAX && !waiting.iter().any(|known| known.hash == one.hash) {
-            waiting.push(one);
+        // Beyond that they are found by name, and looked into after the next start.
+        if waiting.known.len() < SEARCH_FILES_WAITING_MAX && waiting.known.insert((one.hash, one.place)) {
+            waiting.files.push_back(one);
             self.news.notify_one();
         }
+    }
+
+    /// These messages went into the index before their files were read, and whoever was to read them has ended.
+    pub(super) fn ask_again(&self, places: Vec<Place>) {
+        self.ready.lock().extend(places);
     }
 
     /// Messages that have to go into the index again.
@@ -83,23 +98,23 @@ impl Attachments {
     /// Looks into files one after the other; `done` is told after each. Ends only when it is dropped.
     pub(super) async fn keep_reading(&self, done: impl Fn()) {
         loop {
-            let next = self.waiting.lock().pop();
+            let next = self.waiting.lock().files.pop_back();
             let Some(mut one) = next else {
                 self.news.notified().await;
                 continue;
             };
             self.derived.look(one.hash, &one.name).await;
+            one.tries += 1;
             if self.derived.text(&one.hash).is_ok() {
                 self.ready.lock().push(one.place);
                 done();
+            } else if one.tries < SEARCH_FILE_TRIES_MAX {
+                // A standby has the message before the file.
+                tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+                self.waiting.lock().files.push_front(one);
                 continue;
             }
-            // A standby has the message before the file.
-            one.tries += 1;
-            if one.tries < SEARCH_FILE_TRIES_MAX {
-                tokio::time::sleep(std::time::Duration::from_secs(1)).await;
-                self.waiting.lock().insert(0, one);
-            }
+            self.waiting.lock().known.remove(&(one.hash, one.place));
         }
     }
 }

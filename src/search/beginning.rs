@@ -47,12 +47,16 @@ impl Weight for Begun {
         let Beginning { field, first, end } = &self.query;
         let index = reader.inverted_index(*field)?;
         let range = index.terms().range().ge(first.serialized_value_bytes()).lt(end.serialized_value_bytes());
-        let (mut terms, mut words) = (range.into_stream()?, Vec::new());
-        while terms.advance() {
-            if words.len() == SEARCH_BEGINNING_WORDS_MAX {
-                return self.all.scorer(reader, boost);
-            }
-            words.push(index.read_postings_from_terminfo(terms.value(), IndexRecordOption::Basic)?);
+        let (mut terms, mut found) = (range.into_stream()?, Vec::new());
+        while found.len() <= SEARCH_BEGINNING_WORDS_MAX && terms.advance() {
+            found.push(terms.value().clone());
+        }
+        if found.len() > SEARCH_BEGINNING_WORDS_MAX {
+            return self.all.scorer(reader, boost);
+        }
+        let mut words = Vec::with_capacity(found.len());
+        for word in &found {
+            words.push(index.read_postings_from_terminfo(word, IndexRecordOption::Basic)?);
         }
         Ok(Box::new(Any::of(words)))
     }
@@ -141,9 +145,9 @@ mod tests {
         let text = schema.add_text_field("text", STRING);
         let index = Index::create_in_ram(schema.build());
         let mut writer = index.writer_with_num_threads::<TantivyDocument>(1, 15_000_000).unwrap();
-        for number in 0..6_000_u32 {
+        for number in 0..18_000_u32 {
             let mut document = TantivyDocument::new();
-            // More words begin with "m" than are read side by side, fewer with "m1", and none with "x".
+            // More words begin with "m" than are read side by side.
             document.add_text(text, format!("m{number}"));
             document.add_text(text, ["茶", "茶杯", "绿茶"][number as usize % 3]);
             writer.add_document(document).unwrap();

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use parking_lot::RwLock;
 
 use super::names::{NameSearch, form};
+use crate::core::chat::groups;
 use crate::core::event::Event;
 use crate::core::ids::{ChannelId, UserId};
 use crate::core::keys::Key;
@@ -49,8 +50,9 @@ impl NameBook {
         loop {
             let range = Key::Channel(ChannelId(first))..=Key::Channel(ChannelId(u64::MAX));
             let rows = view.rows::<rows::Channel>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
-            for (_, row) in rows.iter().filter(|(_, row)| !row.name.is_empty()) {
-                self.channels.write().entry(row.id).or_insert_with(|| forms(&[&row.name]));
+            for (_, row) in rows.iter().filter(|(_, row)| !row.name.is_empty() || row.is_group()) {
+                let name = groups::title(view, row)?;
+                self.channels.write().entry(row.id).or_insert_with(|| forms(&[&name]));
             }
             match rows.last() {
                 Some((_, row)) if rows.len() == PAGE_CHUNK_ROWS => first = row.id + 1,

@@ -12,8 +12,8 @@ pub(super) enum Mark {
     File,
     /// A picture.
     Picture,
-    /// `@` and a name: somebody is called.
-    Call,
+    /// A file that nobody had looked into yet. People cannot ask for this: the next start does.
+    Unread,
 }
 
 impl Mark {
@@ -23,7 +23,7 @@ impl Mark {
             Self::Link => "link",
             Self::File => "file",
             Self::Picture => "picture",
-            Self::Call => "call",
+            Self::Unread => "unread",
         }
     }
 }
@@ -44,9 +44,9 @@ pub(super) fn contents<'a>(message: &'a rows::Message, files: &'a [Attached]) ->
     let body = message.body.as_str();
     let marks = [
         (Mark::Link, has_link(body)),
-        (Mark::Call, body.contains(['@', '＠'])),
         (Mark::File, !files.is_empty()),
         (Mark::Picture, files.iter().any(|file| file.is_picture)),
+        (Mark::Unread, files.iter().any(|file| file.is_unread)),
     ];
     let within = files.iter().flat_map(|file| [Some(file.name.as_str()), file.text.as_deref()]);
     let texts = std::iter::once(body).chain(within.flatten()).collect();
@@ -69,9 +69,12 @@ mod tests {
     fn a_message_has_its_text_and_its_marks_until_it_is_deleted() {
         let message = |body: &str| rows::Message { body: body.to_owned(), ..rows::Message::default() };
         let marks = |body| contents(&message(body), &[]).marks;
-        assert_eq!(marks("见HTTPS://wiki.local/x @anna"), [Mark::Link, Mark::Call]);
+        assert_eq!(marks("见HTTPS://wiki.local/x @anna"), [Mark::Link]);
         assert_eq!(marks("ftp://a http:// b"), []);
-        let picture = Attached { name: "海边.jpg".to_owned(), is_picture: true, text: Some("sign".to_owned()) };
+        let picture =
+            Attached {
+                name: "海边.jpg".to_owned(), is_picture: true, is_unread: false, text: Some("sign".to_owned())
+            };
         let (with, files) = (message("hello"), [picture]);
         let has = contents(&with, &files);
         assert_eq!((has.texts, has.marks), (vec!["hello", "海边.jpg", "sign"], vec![Mark::File, Mark::Picture]));

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 
 use tantivy::{Index, IndexReader, ReloadPolicy, TantivyError};
 
+use super::columns::OpenColumns;
 use super::error::SearchError;
 use super::fields::{FORMAT, Fields, teach};
 use super::numbers::Numbers;
@@ -25,9 +26,17 @@ pub(super) struct Opened {
     pub(super) reader: IndexReader,
     pub(super) fields: Fields,
     pub(super) numbers: Numbers,
+    pub(super) columns: OpenColumns,
 }
 
 impl Opened {
+    /// From now on searches see what was committed and merged.
+    pub(super) fn reload(&self) -> Result<(), TantivyError> {
+        self.reader.reload()?;
+        self.columns.keep_those_of(&self.reader.searcher());
+        Ok(())
+    }
+
     /// How far its last commit is; `None`: it has none yet, or one of another build.
     pub(super) fn position(&self) -> Result<Option<Position>, TantivyError> {
         let payload = self.index.load_metas()?.payload;
@@ -104,7 +113,7 @@ impl Folder {
         let numbers = Numbers::open(&numbers).map_err(SearchError::file("open", &numbers))?;
         // We know when there is something new.
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
-        Ok(Opened { index, reader, fields: Fields::schema().1, numbers })
+        Ok(Opened { index, reader, fields: Fields::schema().1, numbers, columns: OpenColumns::default() })
     }
 
     /// Puts the index aside, in the place of an earlier one.

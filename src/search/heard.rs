@@ -17,6 +17,8 @@ pub(super) struct Change {
     pub(super) seq: u64,
     /// The message was not there before.
     pub(super) is_new: bool,
+    /// Of most it is known that they have none, and looking costs as much as reading the message.
+    pub(super) may_have_files: bool,
 }
 
 /// The changes of a stretch of the log.
@@ -50,7 +52,8 @@ impl Heard {
                 Event::MessageUpdated { message } => (message, false),
                 _ => return None,
             };
-            Some(Change { at: one.pos, channel: message.channel_id, seq: message.seq, is_new })
+            let may_have_files = !is_new || !message.files.is_empty();
+            Some(Change { at: one.pos, channel: message.channel_id, seq: message.seq, is_new, may_have_files })
         });
         let mut waiting = self.waiting.lock();
         let before = waiting.changes.len();

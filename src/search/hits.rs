@@ -103,7 +103,9 @@ impl<V: View> Places<'_, V> {
         let Some(channel) = self.readable.channel(proposed.stream)? else { return Ok(None) };
         let key = Key::Message(proposed.stream, proposed.seq);
         let row = self.asker.view.row::<rows::Message>(key)?.filter(|row| row.id == proposed.id);
-        let Some(message) = row else { return Ok(None) };
+        let Some(message) = row.filter(|row| !asked.by_others || row.sender != self.asker.user.id) else {
+            return Ok(None);
+        };
         let files = self.attachments.of(self.asker.view, (proposed.stream, proposed.seq))?;
         Ok(highlights((&message, &files), asked).map(|highlights| Hit {
             channel,
@@ -118,8 +120,7 @@ impl<V: View> Places<'_, V> {
 /// Where a message has what was looked for; `None` when it has not all of it.
 fn highlights((message, files): (&rows::Message, &[Attached]), asked: &Asked) -> Option<Vec<Range<u32>>> {
     let contents = contents(message, files);
-    let calls = asked.calls.as_ref().is_none_or(|calls| calls.finds(&message.body));
-    if contents.texts.is_empty() || !calls || !asked.marks.iter().all(|mark| contents.marks.contains(mark)) {
+    if contents.texts.is_empty() || !asked.marks.iter().all(|mark| contents.marks.contains(mark)) {
         return None;
     }
     let texts: Vec<Units> = contents.texts.iter().map(|text| Units::of(text)).collect();

@@ -10,10 +10,11 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
 use tokio_util::sync::CancellationToken;
 
+use super::contents::Mark;
 use super::error::SearchError;
 use super::trouble::Trouble;
 use super::writing::{Writing, count_messages};
-use super::{Shared, Standing, replay};
+use super::{Shared, Standing, replay, walk};
 use crate::limits::{
     SEARCH_COMMIT_EVERY_MS, SEARCH_FAILURES_MAX, SEARCH_FILL_MS, SEARCH_LOG_RECORDS, SEARCH_RETRY_MS, SEARCH_SWEEP_HOUR,
 };
@@ -181,6 +182,7 @@ impl Keeper {
         if let Some(opened) = shared.opened() {
             let writing = Writing::resume(opened)?;
             if let Some(writing) = writing.filter(|writing| writing.continues(self.node.log())) {
+                shared.attachments.ask_again(walk::marked(&writing.opened, Mark::Unread)?);
                 return Ok(writing);
             }
             tracing::info!("the search index does not continue the log that is here: it is made anew");

@@ -4,11 +4,11 @@
 //! |---|---|
 //! | `contents`, `units`, `simplified` | what a message has; what a text consists of; pure |
 //! | `attached` | its files, and the text that is in them |
-//! | `fields`, `folder`, `numbers`, `position` | the index on the disk, in `search/` |
+//! | `fields`, `columns`, `folder`, `numbers`, `position` | the index on the disk, in `search/` |
 //! | `heard`, `replay` | which messages have changed: from the apply thread, from the log |
 //! | `writing`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
 //! | `language`, `asked` | what was typed; what it means for who asks |
-//! | `walk`, `hits`, `calls` | the newest messages first; the check on their texts |
+//! | `walk`, `hits` | the newest messages first; the check on their texts |
 //! | `names`, `pinyin`, `book` | people and channels by their names |
 //!
 //! - The index only proposes: a message is found when the state still has it, with these words, where one may read.
@@ -19,7 +19,7 @@ mod asked;
 mod attached;
 mod beginning;
 mod book;
-mod calls;
+mod columns;
 mod contents;
 mod error;
 mod fields;

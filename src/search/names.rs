@@ -69,8 +69,11 @@ impl NameSearch {
 
     /// Whether the name without blanks has it, from the beginning of one of its words on.
     fn begins_a_word_of(&self, name: &str) -> bool {
-        let words: Vec<&str> = name.split(' ').collect();
-        words.len() > 1 && (0..words.len()).any(|at| words[at..].concat().starts_with(&self.together))
+        let begins = |at: usize| {
+            let letters = name.bytes().skip(at).filter(|byte| *byte != b' ');
+            letters.take(self.together.len()).eq(self.together.bytes())
+        };
+        begins(0) || name.bytes().enumerate().any(|(at, byte)| byte == b' ' && begins(at))
     }
 }
 

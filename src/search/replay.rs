@@ -40,7 +40,7 @@ fn touched(entry: &Entry) -> Touched {
         Some(C::RestoreMessages(put_back)) =>
             Touched::Messages(put_back.channel, put_back.messages.iter().map(|message| message.seq).collect()),
         // What they change depends on the state at that time; what was erased says nothing.
-        Some(C::Salvage(_) | C::ResolveConflict(_)) | None => Touched::Unknown,
+        Some(C::Salvage(_) | C::ResolveConflict(_) | C::DecideReport(_)) | None => Touched::Unknown,
         Some(C::MarkRead(_) | C::React(_) | C::PinMessage(_) | C::SaveMessage(_) | C::ConfirmMessage(_) | C::UpdateChatRules(_) | C::SetUp(_) | C::CreateUser(_) | C::CreateUsers(_) | C::UpdateUser(_) | C::SetPassword(_)
             | C::CreateSession(_) | C::RevokeSession(_) | C::CreateInvite(_) | C::RevokeInvite(_) | C::AcceptInvite(_)
             | C::CreateChannel(_) | C::OpenDirect(_) | C::UpdateChannel(_) | C::PutMember(_) | C::RemoveMember(_)
@@ -50,7 +50,12 @@ fn touched(entry: &Entry) -> Touched {
             | C::OpenThread(_) | C::FollowThread(_)
             | C::UpdateCard(_) | C::UpdateCardRules(_) | C::SetStatus(_)
             | C::ArrangeSidebar(_) | C::MarkUnread(_) | C::SaveDraft(_) | C::Plan(_) | C::EndPlan(_)
-            | C::CreateWebhook(_) | C::UpdateWebhook(_) | C::SetBotToken(_) | C::NoteBotUse(_)) => Touched::Nothing,
+            | C::CreateWebhook(_) | C::UpdateWebhook(_) | C::SetBotToken(_) | C::NoteBotUse(_)
+            | C::OpenGroup(_) | C::ReportMessage(_) | C::CloseReport(_) | C::SuspendMember(_) | C::SetSlowMode(_)
+            | C::SetOutgoing(_) | C::NoteDeliveries(_) | C::SetSlash(_) | C::UpdateAddressRules(_)
+            | C::SetDirectory(_) | C::EnterByDirectory(_) | C::SyncDirectory(_) | C::LinkAccounts(_)
+            | C::SetFactor(_) | C::UseFactor(_) | C::UpdateFactorRules(_)
+            | C::UpdatePhoneRules(_) | C::UpdateMailRules(_) | C::SetNoticeWishes(_) | C::NoteMail(_)) => Touched::Nothing,
     }
 }
 
@@ -73,13 +78,14 @@ pub(super) fn changes(
                 channel: ChannelId(channel),
                 seq,
                 is_new: false,
+                may_have_files: true,
             })),
             Touched::Unknown => return Ok(None),
         }
     }
     for (channel, (from_ms, to_ms)) in ends {
         arrived(view, ChannelId(channel), (from_ms, to_ms), |seq| {
-            changes.push(Change { at: last, channel: ChannelId(channel), seq, is_new: true });
+            changes.push(Change { at: last, channel: ChannelId(channel), seq, is_new: true, may_have_files: true });
         })?;
     }
     // First what is new: a later change of it takes its place.

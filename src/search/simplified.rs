@@ -1,7 +1,6 @@
 //! Traditional Chinese characters as their simplified forms, one by one and whatever stands beside them: so a text and what somebody looks
 //! for always become the same.
 
-use std::collections::HashMap;
 use std::sync::LazyLock;
 
 /// Pairs of characters, in lines; those that begin with `#` are for people.
@@ -10,12 +9,17 @@ const TABLE: &str = include_str!("simplified.txt");
 /// The simplified form of a character; itself when it has none.
 #[must_use]
 pub(super) fn simplified(c: char) -> char {
-    static KNOWN: LazyLock<HashMap<char, char>> = LazyLock::new(|| {
+    /// By the number of the character: every one of every Chinese text is looked up.
+    static KNOWN: LazyLock<Vec<Option<char>>> = LazyLock::new(|| {
         let pairs: Vec<char> = TABLE.lines().filter(|line| !line.starts_with('#')).flat_map(str::chars).collect();
-        pairs.as_chunks::<2>().0.iter().map(|[from, to]| (*from, *to)).collect()
+        let mut known = Vec::new();
+        for [from, to] in pairs.as_chunks::<2>().0 {
+            known.resize(known.len().max(*from as usize + 1), None);
+            known[*from as usize] = Some(*to);
+        }
+        known
     });
-    // None is below: most texts need not look.
-    if c < '\u{3400}' { c } else { KNOWN.get(&c).copied().unwrap_or(c) }
+    KNOWN.get(c as usize).copied().flatten().unwrap_or(c)
 }
 
 #[cfg(test)]

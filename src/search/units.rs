@@ -44,7 +44,7 @@ pub(super) struct Units {
 impl Units {
     /// The units of a text.
     pub(super) fn of(text: &str) -> Self {
-        let mut found = Self { folded: String::with_capacity(text.len()), units: Vec::new() };
+        let mut found = Self { folded: String::with_capacity(text.len()), units: Vec::with_capacity(text.len() / 3) };
         let (mut glued, mut shown) = (false, 0);
         let mut rest = text.char_indices().peekable();
         while let Some((start, c)) = rest.next() {
@@ -57,6 +57,7 @@ impl Units {
             let alone = end == start + c.len_utf8();
             match c {
                 c if alone && c.is_ascii() => glued = found.push(c.to_ascii_lowercase(), glued, &place),
+                '，' | '。' | '、' | '？' | '！' | '：' if alone => glued = false,
                 // These are composed already, and no other way to write something else.
                 '\u{3041}'..='\u{3096}'
                 | '\u{30a1}'..='\u{30fa}'

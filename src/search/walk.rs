@@ -4,18 +4,23 @@ use std::cmp::Ordering;
 use std::collections::{BTreeSet, BinaryHeap};
 use std::ops::Range;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
-use tantivy::columnar::ColumnValues;
 use tantivy::fastfield::AliveBitSet;
 use tantivy::query::{AllQuery, BooleanQuery, EnableScoring, Occur, Query, Scorer, TermQuery, Weight};
 use tantivy::schema::{Field, IndexRecordOption};
 use tantivy::{DocId, Searcher, SegmentReader, TERMINATED, TantivyError};
 
 use super::asked::Asked;
+use super::attached::Place;
 use super::beginning::Beginning;
+use super::columns::Columns;
+use super::contents::Mark;
 use super::folder::Opened;
 use super::units::{Part, Term};
 use crate::core::ids::ChannelId;
+use crate::limits::SEARCH_STRIDE_MESSAGES;
+use crate::ops::metrics::SEARCH_INDEX_SECONDS;
 
 /// A message that the index proposes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,13 +58,21 @@ struct Filter {
     among: Option<Arc<BTreeSet<u64>>>,
 }
 
-/// The walk. Parts of the index are opened when their turn comes: mostly the newest ones have enough.
+/// The walk. Parts of the index are opened when their turn comes: mostly the newest ones have enough. Nor is a part read further back than
+/// the others: after the index was made anew, each has all times of a few channels, and most have nothing for whoever asks.
 pub(super) struct Walk {
     opened: Arc<Opened>,
     searcher: Searcher,
     weight: Box<dyn Weight>,
     filter: Filter,
     ahead: BinaryHeap<Ahead>,
+    spent: Duration,
+}
+
+impl Drop for Walk {
+    fn drop(&mut self) {
+        metrics::histogram!(SEARCH_INDEX_SECONDS).record(self.spent);
+    }
 }
 
 /// A part of the index with the newest id that it may have.
@@ -71,7 +84,7 @@ struct Ahead {
 enum At {
     /// Not looked into yet: its place among the parts.
     Closed(usize),
-    /// At a message that fits.
+    /// At a message that has the words; no newer one that fits is left there.
     Message(Box<Segment>),
 }
 
@@ -95,95 +108,86 @@ impl PartialEq for Ahead {
 
 impl Eq for Ahead {}
 
-type Column = Arc<dyn ColumnValues<u64>>;
-
 /// One part of the index while it is walked through.
 struct Segment {
     scorer: Box<dyn Scorer>,
     alive: Option<AliveBitSet>,
-    id: Column,
-    channel: Column,
-    thread: Column,
-    sender: Column,
-    seq: Column,
-}
-
-fn column(reader: &SegmentReader, name: &str) -> Result<Column, TantivyError> {
-    Ok(reader.fast_fields().u64(name)?.values)
+    columns: Arc<Columns>,
 }
 
 impl Segment {
-    /// At the first message that fits; `None` when there is none.
-    fn open(reader: &SegmentReader, weight: &dyn Weight, filter: &Filter) -> Result<Option<(u64, Self)>, TantivyError> {
-        let mut segment = Self {
-            scorer: weight.scorer(reader, 1.0)?,
-            alive: reader.alive_bitset().cloned(),
-            id: column(reader, "id")?,
-            channel: column(reader, "channel")?,
-            thread: column(reader, "thread")?,
-            sender: column(reader, "sender")?,
-            seq: column(reader, "seq")?,
-        };
-        // The newest come first: those from the end of the time on are passed over at once.
-        let (mut low, mut high) = (0, reader.max_doc());
-        while low < high {
-            let middle = low + (high - low) / 2;
-            if segment.id.get_val(middle) >= filter.ids.end { low = middle + 1 } else { high = middle }
-        }
-        if low >= reader.max_doc() {
-            return Ok(None);
-        }
-        if segment.scorer.doc() < low {
-            segment.scorer.seek(low);
-        }
-        Ok(segment.fitting(filter).map(|id| (id, segment)))
+    fn open(opened: &Opened, reader: &SegmentReader, weight: &dyn Weight) -> Result<Self, TantivyError> {
+        let (alive, columns) = (reader.alive_bitset().cloned(), opened.columns.of(reader)?);
+        Ok(Self { scorer: weight.scorer(reader, 1.0)?, alive, columns })
     }
 
-    /// The id of the next message that fits, the present one included.
-    fn fitting(&mut self, filter: &Filter) -> Option<u64> {
+    /// Passes over the messages from this id on at once: the newest come first.
+    fn go_before(&mut self, end: u64) {
+        let count = self.columns.id.num_vals();
+        let (mut low, mut high) = (0, count);
+        while low < high {
+            let middle = low + (high - low) / 2;
+            if self.columns.id.get_val(middle) >= end { low = middle + 1 } else { high = middle }
+        }
+        if self.scorer.doc() < low {
+            self.scorer.seek(low);
+        }
+    }
+
+    /// Goes on to the next message that fits, the present one included, or a stride towards it. `None` at the end.
+    fn stride(mut self: Box<Self>, filter: &Filter) -> Option<Ahead> {
         let mut doc = self.scorer.doc();
-        while doc != TERMINATED {
-            // Of a few messages somewhere in the past no other one has to be looked at behind the oldest.
-            if filter.among.is_some() && self.id.get_val(doc) < filter.ids.start {
-                return None;
-            }
-            if self.is_fitting(doc, filter) {
-                let id = self.id.get_val(doc);
-                return (id >= filter.ids.start).then_some(id);
+        for _ in 0..SEARCH_STRIDE_MESSAGES {
+            if doc == TERMINATED || self.is_fitting(doc, filter) {
+                break;
             }
             doc = self.scorer.advance();
         }
-        None
+        (doc != TERMINATED).then(|| Ahead { newest: self.columns.id.get_val(doc), at: At::Message(self) })
     }
 
     fn is_fitting(&self, doc: DocId, filter: &Filter) -> bool {
-        filter.channels.has(self.channel.get_val(doc))
-            && filter.senders.as_ref().is_none_or(|senders| senders.has(self.sender.get_val(doc)))
-            && filter.among.as_ref().is_none_or(|ids| ids.contains(&self.id.get_val(doc)))
-            && self.alive.as_ref().is_none_or(|alive| alive.is_alive(doc))
+        filter.channels.has(self.columns.channel.get_val(doc))
+            && filter.senders.as_ref().is_none_or(|senders| senders.has(self.columns.sender.get_val(doc)))
+            && filter.among.as_ref().is_none_or(|ids| ids.contains(&self.columns.id.get_val(doc)))
+            && self.is_alive(doc)
+    }
+
+    fn is_alive(&self, doc: DocId) -> bool {
+        self.alive.as_ref().is_none_or(|alive| alive.is_alive(doc))
     }
 }
 
 impl Walk {
     /// Begins at the newest message.
     pub(super) fn begin(opened: Arc<Opened>, asked: &Asked) -> Result<Self, TantivyError> {
+        let begun = Instant::now();
         let searcher = opened.reader.searcher();
         let weight = query(&opened, asked).weight(EnableScoring::disabled_from_searcher(&searcher))?;
         let senders = asked.senders.as_ref().map(|people| Numbered::of(people.iter().map(|id| id.0), &opened));
         let channels = Numbered::of(asked.channels.iter().map(|id| id.0), &opened);
         let mut ahead = BinaryHeap::new();
         for (at, reader) in searcher.segment_readers().iter().enumerate() {
-            if reader.max_doc() > 0 {
-                let newest = column(reader, "id")?.get_val(0);
-                ahead.push(Ahead { newest, at: At::Closed(at) });
+            let Some(oldest) = reader.max_doc().checked_sub(1) else { continue };
+            let Columns { id, channel, .. } = &*opened.columns.of(reader)?;
+            let may_have_own = (channel.min_value()..=channel.max_value()).any(|number| channels.has(number));
+            if may_have_own && id.get_val(oldest) < asked.ids.end {
+                ahead.push(Ahead { newest: id.get_val(0), at: At::Closed(at) });
             }
         }
         let filter = Filter { channels, senders, ids: asked.ids.clone(), among: asked.among.clone() };
-        Ok(Self { opened, searcher, weight, filter, ahead })
+        Ok(Self { opened, searcher, weight, filter, ahead, spent: begun.elapsed() })
     }
 
     /// The next older message that the index proposes.
     pub(super) fn next(&mut self) -> Result<Option<Proposed>, TantivyError> {
+        let begun = Instant::now();
+        let next = self.step();
+        self.spent += begun.elapsed();
+        next
+    }
+
+    fn step(&mut self) -> Result<Option<Proposed>, TantivyError> {
         while let Some(Ahead { newest, at }) = self.ahead.pop() {
             if newest < self.filter.ids.start {
                 return Ok(None);
@@ -191,22 +195,17 @@ impl Walk {
             match at {
                 At::Closed(at) => {
                     let reader = self.searcher.segment_reader(at as u32);
-                    if let Some((newest, segment)) = Segment::open(reader, &*self.weight, &self.filter)? {
-                        self.ahead.push(Ahead { newest, at: At::Message(Box::new(segment)) });
-                    }
+                    let mut segment = Box::new(Segment::open(&self.opened, reader, &*self.weight)?);
+                    segment.go_before(self.filter.ids.end);
+                    self.ahead.extend(segment.stride(&self.filter));
                 }
                 At::Message(mut segment) => {
-                    let doc = segment.scorer.doc();
-                    let thread = segment.thread.get_val(doc).checked_sub(1);
-                    let stream = thread.unwrap_or_else(|| segment.channel.get_val(doc));
-                    let seq = segment.seq.get_val(doc);
+                    let doc = Some(segment.scorer.doc()).filter(|doc| segment.is_fitting(*doc, &self.filter));
+                    let place = doc.and_then(|doc| segment.columns.place(doc, &self.opened.numbers));
                     segment.scorer.advance();
-                    if let Some(next) = segment.fitting(&self.filter) {
-                        self.ahead.push(Ahead { newest: next, at: At::Message(segment) });
-                    }
-                    // A number that is not known belongs to a conversation that nobody can be in.
-                    if let Some(stream) = self.opened.numbers.id(stream as u32) {
-                        return Ok(Some(Proposed { id: newest, stream: ChannelId(stream), seq }));
+                    self.ahead.extend(segment.stride(&self.filter));
+                    if let Some((stream, seq)) = place {
+                        return Ok(Some(Proposed { id: newest, stream, seq }));
                     }
                 }
             }
@@ -215,15 +214,27 @@ impl Walk {
     }
 }
 
+/// All messages that have a mark, whoever may read them.
+pub(super) fn marked(opened: &Opened, mark: Mark) -> Result<Vec<Place>, TantivyError> {
+    let searcher = opened.reader.searcher();
+    let weight = term(opened.fields.mark, mark.term()).weight(EnableScoring::disabled_from_searcher(&searcher))?;
+    let mut places = Vec::new();
+    for reader in searcher.segment_readers() {
+        let mut segment = Segment::open(opened, reader, &*weight)?;
+        let mut doc = segment.scorer.doc();
+        while doc != TERMINATED {
+            places.extend(segment.columns.place(doc, &opened.numbers).filter(|_| segment.is_alive(doc)));
+            doc = segment.scorer.advance();
+        }
+    }
+    Ok(places)
+}
+
 /// What the terms of a message must be.
 fn query(opened: &Opened, asked: &Asked) -> Box<dyn Query> {
     let (text, mark) = (opened.fields.text, opened.fields.mark);
     let mut all: Vec<Box<dyn Query>> = asked.parts.iter().map(|part| having(text, part)).collect();
     all.extend(asked.marks.iter().map(|wanted| term(mark, wanted.term())));
-    if let Some(calls) = &asked.calls {
-        let any = calls.parts().iter().map(|part| (Occur::Should, having(text, part))).collect();
-        all.push(Box::new(BooleanQuery::new(any)));
-    }
     every(all)
 }
 
@@ -249,4 +260,50 @@ fn every(mut queries: Vec<Box<dyn Query>>) -> Box<dyn Query> {
 
 fn term(field: Field, text: &str) -> Box<dyn Query> {
     Box::new(TermQuery::new(tantivy::Term::from_field_text(field, text), IndexRecordOption::Basic))
+}
+
+#[cfg(test)]
+mod tests {
+    use tantivy::TantivyDocument;
+
+    use super::super::folder::Folder;
+    use super::*;
+    use crate::core::rows;
+
+    #[test]
+    fn the_few_messages_that_one_may_read_come_in_order_out_of_parts_that_overlap() {
+        const MESSAGES: u64 = 6_000;
+        let data = tempfile::tempdir().unwrap();
+        let opened = Arc::new(Folder::new(data.path()).create().unwrap());
+        let mut writer = opened.index.writer_with_num_threads::<TantivyDocument>(1, 15_000_000).unwrap();
+        let channel_of = |id: u64| ChannelId(if id.is_multiple_of(401) { 9 } else { 1 + id % 3 });
+        for part in 0..3 {
+            for id in (1..=MESSAGES).filter(|id| id % 3 == part) {
+                let message = rows::Message { id, sender: 77, body: "绿茶".to_owned(), ..rows::Message::default() };
+                let place = (channel_of(id), (channel_of(id), id));
+                writer.add_document(opened.fields.document(place, (&message, &[]), &opened.numbers).unwrap()).unwrap();
+            }
+            writer.commit().unwrap();
+        }
+        opened.reload().unwrap();
+        for channels in [&[9][..], &[3], &[1, 9], &[5]] {
+            for ids in [0..u64::MAX, 802..4_010, 0..2, MESSAGES..u64::MAX] {
+                let asked = Asked {
+                    parts: Part::new("茶", true).into_iter().collect(),
+                    channels: channels.iter().copied().map(ChannelId).collect(),
+                    senders: None,
+                    ids: ids.clone(),
+                    marks: Vec::new(),
+                    among: None,
+                    by_others: false,
+                    name: None,
+                    not_understood: Vec::new(),
+                };
+                let mut walk = Walk::begin(Arc::clone(&opened), &asked).unwrap();
+                let all = (1..=MESSAGES).rev().map(|id| Proposed { id, stream: channel_of(id), seq: id });
+                let expected = all.filter(|one| ids.contains(&one.id) && channels.contains(&one.stream.0));
+                assert!(std::iter::from_fn(|| walk.next().unwrap()).eq(expected), "{channels:?}, {ids:?}");
+            }
+        }
+    }
 }

@@ -101,7 +101,8 @@ impl Writing {
                 self.is_changed = true;
             }
             let place = (change.channel, change.seq);
-            self.add(view, place, (&row, &files.of(view, place)?))?;
+            let attached = if change.may_have_files { files.of(view, place)? } else { Vec::new() };
+            self.add(view, place, (&row, &attached))?;
         }
         Ok(())
     }
@@ -188,7 +189,7 @@ impl Writing {
         let mut prepared = behind_chat(|| self.writer.prepare_commit())??;
         prepared.set_payload(&payload);
         prepared.commit()?;
-        self.opened.reader.reload()?;
+        self.opened.reload()?;
         self.channels.clear();
         (self.committed, self.is_changed) = (self.at.clone(), false);
         Ok(())
@@ -217,7 +218,7 @@ impl Writing {
                 self.writer.merge(&[segment.id()]).wait()?;
             }
         }
-        self.opened.reader.reload()?;
+        self.opened.reload()?;
         self.writer.garbage_collect_files().wait()?;
         Ok(removed)
     }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::planned;
+use super::{outgoing, planned};
 use crate::api::App;
 use crate::limits;
 use crate::node::{now_ms, now_seconds};
@@ -13,9 +13,24 @@ const METRICS_UPKEEP_SECONDS: u64 = 5;
 /// How often the certificate is looked at.
 const CERTIFICATE_CHECK_SECONDS: u64 = 6 * 3_600;
 
-/// What is done again and again while the server runs. Sending what is due may have to wait; the rest does not.
+/// What is done again and again while the server runs. Sending what is due, and what programs hear, may have to wait; the rest does not.
 pub(super) async fn chores(app: App) {
-    tokio::join!(every_second(app.clone()), planned::keep(app));
+    tokio::join!(
+        every_second(app.clone()),
+        outgoing::keep(app.clone()),
+        planned::keep(app.clone()),
+        app.directories.keep(&app.pair),
+        app.mailer.keep(&app.node, || app.notifier(None)),
+        wake_phones(&app)
+    );
+}
+
+/// Phones that listen at a standby are told what waits when it takes over.
+async fn wake_phones(app: &App) {
+    let mut role = app.node.watch_role();
+    while role.changed().await.is_ok() {
+        app.phones.wake(None);
+    }
 }
 
 async fn every_second(app: App) {

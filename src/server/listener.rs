@@ -25,6 +25,7 @@ use super::{ServiceError, failed};
 use crate::api::{AtMachine, ClientAddress, ThroughProxy};
 use crate::limits;
 use crate::ops::datadir::with_short_path;
+use crate::realtime::takeover::Takeover;
 use crate::tls::ServerTls;
 
 /// Who is let in, and as whom.
@@ -151,6 +152,7 @@ impl Listener {
         let local = self.local;
         let peer = canonical(address);
         let proxied = self.trusted_proxies.contains(&peer);
+        let (take_over, mut taken_over) = tokio::sync::mpsc::channel(1);
         let service = hyper::service::service_fn(move |mut request: Request<Incoming>| {
             let client = if proxied { forwarded_for(request.headers()).unwrap_or(peer) } else { peer };
             request.extensions_mut().insert(ClientAddress(client));
@@ -160,10 +162,17 @@ impl Listener {
             if local {
                 request.extensions_mut().insert(AtMachine);
             }
-            let router = router.clone();
-            router.oneshot(request.map(axum::body::Body::new))
+            let (answer, take_over) = (router.clone().oneshot(request.map(axum::body::Body::new)), take_over.clone());
+            async move {
+                let Ok(answer) = answer.await;
+                if Takeover::is_in(&answer) {
+                    drop(take_over.try_send(Box::new(answer.into_parts().0)));
+                    return std::future::pending().await;
+                }
+                Ok::<_, std::convert::Infallible>(answer)
+            }
         });
-        let connection = http1::Builder::new()
+        let mut connection = http1::Builder::new()
             .timer(TokioTimer::new())
             .header_read_timeout(Duration::from_secs(limits::HTTP_HEADER_SECONDS_MAX))
             .max_buf_size(limits::HTTP_HEADER_BYTES_MAX)
@@ -171,13 +180,19 @@ impl Listener {
             .half_close(false)
             .serve_connection(TokioIo::new(stream), service)
             .with_upgrades();
-        tokio::pin!(connection);
         // Errors here are the peer's: it sent what is no HTTP (hyper has answered 400), or is gone.
         tokio::select! {
-            _ = connection.as_mut() => return,
-            () = self.shutdown.cancelled() => connection.as_mut().graceful_shutdown(),
+            _ = &mut connection => {}
+            Some(answer) = taken_over.recv() => {
+                if let Some(stream) = connection.into_parts().map(|parts| Box::new(parts.io.into_inner())) {
+                    drop(Takeover::begin(*answer, stream).await);
+                }
+            }
+            () = self.shutdown.cancelled() => {
+                std::pin::Pin::new(&mut connection).graceful_shutdown();
+                drop(connection.await);
+            }
         }
-        drop(connection.await);
     }
 }
 

@@ -8,6 +8,7 @@ mod listener;
 mod notices;
 mod open;
 mod options;
+mod outgoing;
 mod pair;
 mod planned;
 mod run;

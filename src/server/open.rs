@@ -18,6 +18,7 @@ use super::pair::{pair_options, place_of, settle_log};
 use super::{Service, ServiceError, ServiceOptions, failed};
 use crate::address::{Reach, ReachOptions};
 use crate::api::{App, AppParts, StartNotice};
+use crate::auth::codes::Codes;
 use crate::auth::names::SignInNames;
 use crate::auth::passwords::Passwords;
 use crate::auth::rate_limit::{LoginLimiter, SendLimiter};
@@ -31,9 +32,12 @@ use crate::core::entry::Origin;
 use crate::core::keys::Key;
 use crate::core::rows;
 use crate::core::view::ViewExt;
+use crate::directory::Directories;
 use crate::figures::FigureKeeper;
 use crate::files::{Derived, Files};
 use crate::node::{EventSink, Execution, Node, NodeOptions, Published, Role, StartReport, now_seconds};
+use crate::notices::Phones;
+use crate::notices::mail::Mailer;
 use crate::ops::datadir::DataDir;
 use crate::ops::disk::DiskWatch;
 use crate::ops::metrics::Metrics;
@@ -53,15 +57,13 @@ impl Service {
     pub(crate) async fn open(options: ServiceOptions) -> Result<Self, ServiceError> {
         let data = options.dir.root().to_owned();
         let metrics = Metrics::install().map_err(failed)?;
-        let listen = TcpListener::bind(options.listen).await.map_err(|e| {
-            ServiceError(format!("cannot listen on {}: {e}; is another program there?", options.listen))
-        })?;
+        let listen = listen(&options).await?;
         let reach = reach_of(&options, listen.local_addr().map_err(failed)?);
         let place = place_of(&options.dir)?;
         let (cluster, rejoined) = (place.cluster, settle_log(place.clone()).await?);
         install_web_ca(&data.join("pair"), &data.join("tls")).map_err(failed)?;
         let tls = options.tls.then(|| open_tls(&options, &reach)).transpose()?;
-        let (hub, names) = (Hub::default(), SignInNames::default());
+        let (hub, names, phones) = (Hub::default(), SignInNames::default(), Phones::default());
         let figures = FigureKeeper::new(&data, options.dir.identity().node);
         let blobs = BlobStore::open(&options.dir.path("blobs")).map_err(failed)?;
         let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
@@ -70,30 +72,32 @@ impl Service {
         let face = Face::alone(client_url.clone());
         let pair = PairService::open(pair_options(&options, (place, client_url), (&hub, &face))).map_err(failed)?;
         let (alone, lone) = (pair.is_alone(), pair.is_lone());
-        let told = Told { hub: hub.clone(), names: names.clone(), figures: figures.clone(), search: search.clone() };
-        let (node, report) = start_node(&options.dir, &pair, told).await?;
+        let told = Told { hub, names, figures, search, phones };
+        let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
         let (runtime, pair) = pair.with_node(node.clone()).map_err(failed)?;
         let backups = open_backups(&options, (&node, &pair), blobs.clone())?;
         let pair_thread = runtime.spawn().map_err(failed)?;
         if lone {
-            let mut role = node.watch_role();
-            role.wait_for(|role| *role == Role::Active).await.map_err(failed)?;
+            node.watch_role().wait_for(|role| *role == Role::Active).await.map_err(failed)?;
         }
         let setup = setup_link(&data, &node, alone)?;
         let started_with = notices(&report, rejoined);
         let (site, admission) = (options.dir.identity().site, admission(&options));
-        let updates = updates(&options, (&node, &pair, &backups));
         let app = App::new(AppParts {
-            updates,
+            updates: updates(&options, (&node, &pair, &backups)),
+            phones: told.phones,
+            mailer: Mailer::default(),
+            directories: Directories::new(node.clone(), told.names.clone()),
+            codes: Codes::default(),
             files: Files::open((&node, &pair), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
             node,
-            hub,
+            hub: told.hub,
             read_marks: ReadMarks::default(),
             passwords: Passwords::new(options.password_load).map_err(failed)?,
             password_policy: options.password_policy,
             limiter: LoginLimiter::new(options.login_limits),
             sends: Arc::new(SendLimiter::new(options.sends_per_second)),
-            names,
+            names: told.names,
             setup,
             tls,
             face,
@@ -106,8 +110,8 @@ impl Service {
             request_ids: RequestIds::new(),
             notices: Arc::new(parking_lot::Mutex::new(texts(&started_with))),
             started_with,
-            figures,
-            search,
+            figures: told.figures,
+            search: told.search,
             restores: RestoreDesk::default(),
             first_run: FirstRun::at(&data),
             data: data.clone(),
@@ -176,8 +180,15 @@ fn open_backups(
     .map_err(failed)
 }
 
+async fn listen(options: &ServiceOptions) -> Result<TcpListener, ServiceError> {
+    let taken = |e| ServiceError(format!("cannot listen on {}: {e}; is another program there?", options.listen));
+    TcpListener::bind(options.listen).await.map_err(taken)
+}
+
 /// Who is told what happens.
+#[derive(Clone)]
 struct Told {
+    phones: Phones,
     hub: Hub,
     names: SignInNames,
     figures: FigureKeeper,
@@ -192,6 +203,7 @@ impl EventSink for Told {
 
     fn publish(&self, events: &[Published], pos: u64, wakes: &mut Vec<Waker>) {
         self.names.follow(events);
+        self.phones.follow(events);
         self.figures.follow(events);
         self.search.follow(events, pos);
         self.hub.publish(events, pos, wakes);
@@ -218,7 +230,7 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
         Ok::<_, ServiceError>((node, report))
     });
     let (node, report) = started.await.map_err(failed)??;
-    hub.hide_read_marks(habits::rules(node.projection()).map_err(failed)?.read_marks_hidden);
+    hub.learn_rules(&(&habits::rules(node.projection()).map_err(failed)?).into());
     tracing::info!(
         replayed = report.replayed,
         milliseconds = report.took.as_millis() as u64,

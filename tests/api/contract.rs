@@ -109,11 +109,14 @@ async fn unknown_ids_are_404() {
                 "session_id" => "session_not_found",
                 "invite_id" => "invite_not_found",
                 "webhook_id" => "webhook_not_found",
+                "command_id" => "command_not_found",
+                "directory_id" => "directory_not_found",
                 "conflict_id" => "conflict_not_found",
                 "number" => "pair_member_not_found",
                 "job" => "backup_job_not_found",
                 "owner_id" => "file_not_found",
                 "plan_id" => "plan_not_found",
+                "report_id" => "report_not_found",
                 _ => "message_not_found",
             };
             // The own sessions belong to the caller.
@@ -305,11 +308,15 @@ async fn odd_values_in_any_field_never_break_the_server() {
                 let mut changed = body.clone();
                 changed.insert(name.clone(), odd.clone());
                 let answer = send_body(&api, &places, route, &Value::Object(changed)).await;
-                assert!(answer.status < 500, "{name} = {odd:.60}: {answer}");
+                // That the program behind a command is away is nobody's fault here.
+                assert!(
+                    answer.status < 500 || answer.json()["code"] == "command_unanswered",
+                    "{name} = {odd:.60}: {answer}"
+                );
                 if answer.status >= 400 {
                     answer.problem();
                 }
-                if !odd.is_null() && !same_type(&odd, right) {
+                if !odd.is_null() && !right.is_null() && !same_type(&odd, right) {
                     answer.refused(400, "invalid_body");
                 }
             }
@@ -334,7 +341,7 @@ async fn edits_name_the_version_they_are_based_on() {
         {
             owner.api.send(call().header("if-match", value)).await.refused(400, "invalid_header");
         }
-        if route.path.contains("conflict_id") || route.path == "/admin/pair" {
+        if ["conflict_id", "directory_id"].iter().any(|id| route.path.contains(id)) || route.path == "/admin/pair" {
             continue; // there is none without a fork, or a second machine: other tests make them
         }
         let now = owner.api.try_get(&path).await.unwrap().expect(200);
@@ -359,7 +366,6 @@ async fn queries_are_read_strictly() {
         if names.is_empty() {
             continue;
         }
-        assert_eq!(method, "GET");
         let path = places.fill(path.trim_start_matches("/api/v1"), None);
         let mut bad = vec!["nonsense=1".to_owned(), format!("{0}=1&{0}=1", names[0])];
         let numbers = ["limit", "cursor", "before", "after", "around", "from_ms", "to_ms"];
@@ -372,7 +378,7 @@ async fn queries_are_read_strictly() {
             bad.extend(["before=1&after=1", "after=1&around=1", "before=1&around=1"].map(str::to_owned));
         }
         for query in bad {
-            owner.api.try_get(&format!("{path}?{query}")).await.unwrap().refused(400, "invalid_query");
+            owner.api.send(Call::new(&method, &format!("{path}?{query}"))).await.refused(400, "invalid_query");
         }
         let long = format!("{path}?limit={}", "1".repeat(3_000));
         owner.api.try_get(&long).await.unwrap().refused(414, "uri_too_long");

@@ -1,56 +1,11 @@
 //! A full disk: writes stop before it is full, reads go on, and when there is room everything goes on by itself.
 
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
 use serde_json::{Value, json};
 
 use crate::support::backup::back_up_on;
 use crate::support::people::client_id;
-use crate::support::{Options, Person, Server, Ws, until};
+use crate::support::{Options, Person, Server, SmallDisk, Ws, until};
 use crate::websocket::send_op;
-
-/// A small file system in memory. It is unmounted when this is dropped.
-struct SmallDisk {
-    dir: tempfile::TempDir,
-}
-
-impl SmallDisk {
-    /// None when this user may not mount.
-    fn mount(mib: u32) -> Option<Self> {
-        let dir = tempfile::Builder::new().prefix("holdfast-disk-").tempdir().unwrap();
-        let size = format!("size={mib}m");
-        let done = Command::new("mount").args(["-t", "tmpfs", "-o", &size, "tmpfs"]).arg(dir.path()).output();
-        match done {
-            Ok(done) if done.status.success() => Some(Self { dir }),
-            Ok(done) => {
-                eprintln!("skipped, a disk cannot be mounted here: {}", String::from_utf8_lossy(&done.stderr).trim());
-                None
-            }
-            Err(error) => {
-                eprintln!("skipped, there is no `mount` here: {error}");
-                None
-            }
-        }
-    }
-
-    fn path(&self) -> &Path {
-        self.dir.path()
-    }
-
-    /// Takes `mib` of it.
-    fn fill(&self, mib: usize) -> PathBuf {
-        let path = self.path().join("somebody-elses");
-        std::fs::write(&path, vec![1; mib << 20]).unwrap();
-        path
-    }
-}
-
-impl Drop for SmallDisk {
-    fn drop(&mut self) {
-        let _ = Command::new("umount").arg(self.dir.path()).status();
-    }
-}
 
 /// Whether the search finds a message with this word.
 async fn finds(person: &Person, word: &str) -> Option<()> {
@@ -69,8 +24,7 @@ async fn a_full_disk_refuses_writes_keeps_reads_and_recovers_by_itself() {
     let mut acknowledged = vec![owner.say(&channel, "before").await];
     until("the search finds it", async || finds(&owner, "before").await).await;
     let mut ws = Ws::connect(&owner.api).await;
-    let free = owner.api.get("/admin/status").await.expect(200)["disk"]["free_bytes"].as_u64().unwrap();
-    let filler = disk.fill((free >> 20) as usize - 50);
+    let filler = disk.leave(50);
     // Writes go on until the watch has looked; each is acknowledged or refused, never lost.
     until("writes are refused", async || {
         let answer = owner.api.post(&path, json!({"client_id": client_id(), "body": "meanwhile"})).await;
@@ -139,8 +93,7 @@ async fn a_disk_that_fills_up_trims_what_a_lost_backup_target_lacks() {
     server.make_log_long().await;
     server.restart().await;
     let owner = Person { api: server.api().with_token(owner.token()), ..owner };
-    let free = owner.api.get("/admin/status").await.expect(200)["disk"]["free_bytes"].as_u64().unwrap();
-    disk.fill((free >> 20) as usize - 80);
+    disk.leave(80);
     assert_eq!(server.log_begins(), 1, "it waits for the target as long as there is room");
     server.trims_its_log().await;
     until("there is an alarm", async || {

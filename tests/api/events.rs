@@ -50,7 +50,7 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
     member.say(channel, "We are out.").await;
     owner.api.post(&format!("/channels/{channel}/read"), json!({"seq": 3})).await.expect(202);
     frames.push(ws.event("read_by").await);
-    member.api.put(&format!("/channels/{channel}/draft"), json!({"body": "I would"})).await.expect(204);
+    member.api.put(&format!("/channels/{channel}/draft"), json!({"body": "I would"})).await.expect(200);
     frames.push(ws.event("draft.updated").await);
     let at_ms = holdfast::node::now_ms() + 60_000;
     let later = json!({"body": "Good morning", "at_ms": at_ms});
@@ -103,12 +103,13 @@ async fn the_examples_are_what_the_server_sends() {
     frames.push(ws.event("membership.updated").await);
     frames.extend(later(&owner, &member, (&channel, &mut ws)).await);
     let thread = owner.thread(&channel, 1).await;
-    member.api.send(Call::new("PUT", &format!("/api/v1/threads/{thread}/following"))).await.expect(204);
+    member.api.put(&format!("/threads/{thread}/following"), json!({"quiet": false})).await.expect(204);
     frames.push(ws.event("following.updated").await);
     let hook = owner.api.post(&format!("/channels/{channel}/webhooks"), json!({"name": "Tides"})).await.expect(201);
     let hook = format!("/api/v1/webhooks/{}", hook["webhook"]["id"].as_str().unwrap());
     owner.api.send(Call::new("PATCH", &hook).json(&json!({"name": "Tide gauge"}))).await.expect(200);
     frames.push(ws.event("webhook.updated").await);
+    frames.push(crate::outgoing::answered_later(&owner, &member, (&channel, &mut ws)).await);
     owner.api.patch("/me", 1, json!({"display_name": "Olga"})).await.expect(200);
     frames.push(ws.event("user.updated").await);
     let meeting = json!({"emoji": "📅", "text": "In a meeting", "until_ms": 1_900_000_000_000_u64});
@@ -119,6 +120,9 @@ async fn the_examples_are_what_the_server_sends() {
     frames.push(ws.event("settings.updated").await);
     owner.api.patch("/settings/chat", 1, json!({"read_marks_hidden": true})).await.expect(200);
     frames.push(ws.event("chat_rules.updated").await);
+    let suspension = format!("/channels/{channel}/suspensions/{}", member.id);
+    owner.api.put(&suspension, json!({"seconds": 60})).await.expect(204);
+    frames.push(ws.event("moderation.changed").await);
     let _third = Ws::connect(&third.api).await;
     frames.push(ws.event("presence").await);
 

@@ -40,6 +40,16 @@ async fn whoever_is_called_by_name_finds_it_also_under_another_name() {
     let list = mia.api.get("/mentions").await.expect(200);
     let texts: Vec<&Value> = list["items"].as_array().unwrap().iter().map(|message| &message["body"]).collect();
     assert_eq!(texts, ["＠林晓雨 again", "@all lunch", "请@林晓雨看一下"]);
+    // The search goes by the same, whatever she is called now.
+    let found = async |person: &Person| {
+        let found = person.api.get("/search?q=is:mentioned").await.expect(200);
+        let items = found["items"].as_array().unwrap().iter();
+        items.map(|hit| hit["message"]["body"].as_str().unwrap().to_owned()).collect::<Vec<String>>()
+    };
+    let same = ["＠林晓雨 again", "@all lunch", "请@林晓雨看一下"];
+    until("the search has them", async || (found(&mia).await == same).then_some(())).await;
+    assert_eq!(found(&max).await, ["@all lunch"]);
+    assert_eq!(found(&owner).await, [""; 0], "nobody calls oneself");
     let first = mia.api.get("/mentions?limit=2").await.expect(200);
     let rest = mia.api.get(&format!("/mentions?cursor={}", first["next_cursor"].as_str().unwrap())).await.expect(200);
     assert_eq!(rest["items"][0]["seq"], 1);
@@ -144,7 +154,7 @@ async fn what_is_put_off_comes_at_its_time_also_after_a_crash() {
     let mia = owner.invite("member", &[]).await;
     let hall = owner.channel("private", &[&mia]).await;
     mia.say(&hall, "Lunch at noon?").await;
-    mia.api.put(&format!("/channels/{hall}/draft"), json!({"body": "and then"})).await.expect(204);
+    mia.api.put(&format!("/channels/{hall}/draft"), json!({"body": "and then"})).await.expect(200);
     assert_eq!(mia.api.get("/drafts").await.expect(200)["items"][0]["body"], "and then");
     assert_eq!(owner.api.get("/drafts").await.expect(200)["items"], json!([]));
 
@@ -170,5 +180,24 @@ async fn what_is_put_off_comes_at_its_time_also_after_a_crash() {
     assert_eq!(sent, [(&json!("Lunch at noon?"), &Value::Null), (&json!("@all good morning"), &json!("all"))]);
     mia.api.delete(&format!("/planned/{}", waits[0]["id"].as_str().unwrap())).await.expect(204);
 
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn mentions_count_behind_hundreds_of_unread_quotes_and_in_threads() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let mia = owner.invite("member", &[]).await;
+    let hall = owner.channel("private", &[&mia]).await;
+    mia.say(&hall, "I am away until May").await;
+    let quotes = holdfast::limits::PAGE_CHUNK_ROWS;
+    for _ in 0..quotes {
+        send(&owner, &hall, json!({"body": "Enjoy", "quote_seq": 1})).await.expect(201);
+    }
+    owner.say(&hall, &format!("@{} welcome back", mia.username)).await;
+    owner.say(&hall, "@all cake").await;
+    assert_eq!(entry(&mia, &hall).await["mention_seqs"], json!([quotes + 2, quotes + 3]));
+
+    owner.say(&owner.thread(&hall, 1).await, "@all who follow this").await;
+    assert_eq!(mia.api.get("/mentions").await.expect(200)["items"][0]["body"], "@all who follow this");
     server.stop().await;
 }

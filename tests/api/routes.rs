@@ -78,8 +78,8 @@ impl Places {
             // There is none without a fork: `conflicts.rs` makes one.
             "conflict_id" => "1".to_owned(),
             // `webhooks.rs` makes some.
-            "webhook_id" => "1".to_owned(),
-            "number" | "plan_id" => "77".to_owned(),
+            "webhook_id" | "command_id" | "directory_id" => "1".to_owned(),
+            "number" | "plan_id" | "report_id" => "77".to_owned(),
             // None is set up: `backups.rs` does.
             "target" | "backup" | "drill" | "upload_id" | "file_id" | "picture" => "none".to_owned(),
             "emoji" => "%F0%9F%91%8D".to_owned(),
@@ -139,6 +139,9 @@ pub(crate) fn all() -> Vec<Route> {
         messages(),
         cards(),
         webhooks(),
+        programs(),
+        signing_in(),
+        notices(),
         files(),
         backups(),
         insight(),
@@ -167,14 +170,24 @@ fn open() -> Vec<Route> {
         route("GET", "/server", Anyone),
         route("GET", "/tls/ca.pem", Anyone),
         with_body("POST", "/setup", Anyone, set_up),
-        with_body("POST", "/promotion", Anyone, json!({"username": "nobody", "password": "x", "force": true})),
+        with_body(
+            "POST",
+            "/promotion",
+            Anyone,
+            json!({"username": "nobody", "password": "x", "force": true, "code": ""}),
+        ),
         with_body("POST", "/setup/check", Anyone, json!({"token": "hfs_x"})),
         with_body("POST", "/setup/address", Anyone, json!({"token": "hfs_x", "url": ""})),
         with_body("POST", "/setup/restore/look", Anyone, restore.clone()),
         with_body("POST", "/setup/restore", Anyone, restore),
         with_body("POST", "/setup/restore/job", Anyone, json!({"token": "hfs_x"})),
         with_body("POST", "/setup/restore/cancel", Anyone, json!({"token": "hfs_x"})),
-        with_body("POST", "/login", Anyone, json!({"username": "nobody", "password": "wrong", "device": "x"})),
+        with_body(
+            "POST",
+            "/login",
+            Anyone,
+            json!({"username": "nobody", "password": "wrong", "device": "x", "code": ""}),
+        ),
         with_body("POST", "/invites/check", Anyone, json!({"token": "hfi_x"})),
         with_body("POST", "/invites/accept", Anyone, accept),
     ]
@@ -228,6 +241,7 @@ fn channels() -> Vec<Route> {
         with_body("POST", "/channels", Member, create),
         route("GET", "/channels/browse", Member),
         with_body("POST", "/channels/direct", Guest, json!({"user_id": "1"})),
+        with_body("POST", "/channels/group", Guest, json!({"user_ids": ["1", "2"]})),
         route("GET", "/channels/{channel_id}", Guest),
         versioned(with_body("PATCH", "/channels/{channel_id}", Guest, update)),
         route("GET", "/channels/{channel_id}/members", Guest),
@@ -252,7 +266,7 @@ fn messages() -> Vec<Route> {
         route("GET", "/threads", Guest),
         route("GET", "/threads/followed", Guest),
         route("GET", "/threads/{thread_id}", Guest),
-        route("PUT", "/threads/{thread_id}/following", Guest),
+        with_body("PUT", "/threads/{thread_id}/following", Guest, json!({"quiet": true})),
         route("DELETE", "/threads/{thread_id}/following", Guest),
         route("GET", "/channels/{channel_id}/messages/{seq}/reactions", Guest),
         route("PUT", "/channels/{channel_id}/messages/{seq}/reactions/{emoji}", Guest),
@@ -262,8 +276,9 @@ fn messages() -> Vec<Route> {
         route("DELETE", "/channels/{channel_id}/pins/{seq}", Guest),
         route("GET", "/saved", Guest),
         route("GET", "/mentions", Guest),
+        route("GET", "/linked", Guest),
         route("GET", "/drafts", Guest),
-        with_body("PUT", "/channels/{channel_id}/draft", Guest, json!({"body": "text"})),
+        with_body("PUT", "/channels/{channel_id}/draft", Guest, json!({"body": "text", "seen_ms": null})),
         route("GET", "/planned", Guest),
         with_body("POST", "/channels/{channel_id}/planned", Guest, json!({"at_ms": 1, "body": "text", "seq": 1})),
         route("DELETE", "/planned/{plan_id}", Guest),
@@ -276,8 +291,22 @@ fn messages() -> Vec<Route> {
             "PATCH",
             "/settings/chat",
             Who::Admin,
-            json!({"read_marks_hidden": false, "everybody_by_managers": false}),
+            json!({"read_marks_hidden": false, "everybody_by_managers": false, "messages_per_minute": 0}),
         )),
+        with_body(
+            "POST",
+            "/channels/{channel_id}/messages/{seq}/report",
+            Guest,
+            json!({"reason": "spam", "text": "look"}),
+        ),
+        route("GET", "/moderation", Guest),
+        route("GET", "/reports", Guest),
+        with_body("POST", "/reports/{report_id}/decision", Guest, json!({"delete": true, "suspend_seconds": 0})),
+        route("DELETE", "/reports/{report_id}", Guest),
+        route("GET", "/channels/{channel_id}/suspensions", Guest),
+        with_body("PUT", "/channels/{channel_id}/suspensions/{user_id}", Guest, json!({"seconds": 60})),
+        route("DELETE", "/channels/{channel_id}/suspensions/{user_id}", Guest),
+        with_body("PUT", "/channels/{channel_id}/slow-mode", Guest, json!({"seconds": 0})),
         route("PUT", "/channels/{channel_id}/messages/{seq}/saved", Guest),
         route("DELETE", "/channels/{channel_id}/messages/{seq}/saved", Guest),
     ]
@@ -316,6 +345,87 @@ fn webhooks() -> Vec<Route> {
         with_body("PATCH", "/webhooks/{webhook_id}", Guest, json!({"name": "Alarms"})),
         route("POST", "/webhooks/{webhook_id}/address", Guest),
         route("DELETE", "/webhooks/{webhook_id}", Guest),
+    ]
+}
+
+fn signing_in() -> Vec<Route> {
+    use Who::{Admin, Anyone, Auditor, Guest};
+    let (code, back) = (json!({"code": "123456"}), "https://chat.example.lan/login/oidc");
+    let settings = json!({"name": "Corp", "urls": ["ldaps://127.0.0.1:1"], "account": "chat", "base": "dc=corp"});
+    let directory = json!({"settings": settings, "secret": "", "directory_id": "1"});
+    let came = json!({
+        "provider_id": "1", "code": "c", "verifier": "v", "nonce": "n", "redirect_uri": back, "iss": "i", "device": "d",
+    });
+    vec![
+        with_body("POST", "/login/oidc/start", Anyone, json!({"provider_id": "1", "redirect_uri": back})),
+        with_body("POST", "/login/oidc", Anyone, came),
+        route("GET", "/me/sign-in", Guest),
+        route("POST", "/me/second-factor/secret", Guest),
+        with_body("PUT", "/me/second-factor", Guest, json!({"secret": "AAAA", "code": "123456"})),
+        with_body("POST", "/me/second-factor/recovery-codes", Guest, code.clone()),
+        with_body("POST", "/me/second-factor/end", Guest, code),
+        route("GET", "/users/{user_id}/sign-in", Auditor),
+        route("DELETE", "/users/{user_id}/second-factor", Admin),
+        route("DELETE", "/users/{user_id}/directory", Admin),
+        route("GET", "/admin/second-factor", Auditor),
+        versioned(with_body("PUT", "/admin/second-factor", Admin, json!({"roles": []}))),
+        route("GET", "/admin/directories", Auditor),
+        with_body("POST", "/admin/directories", Admin, directory.clone()),
+        with_body("POST", "/admin/directories/test", Admin, directory.clone()),
+        versioned(with_body("PUT", "/admin/directories/{directory_id}", Admin, directory)),
+        route("DELETE", "/admin/directories/{directory_id}", Admin),
+        route("GET", "/admin/directories/{directory_id}/accounts", Auditor),
+        with_body("POST", "/admin/directories/{directory_id}/sync", Admin, json!({"confirm": 6})),
+        with_body("POST", "/admin/directories/{directory_id}/links", Admin, json!({"pairs": [], "dry_run": true})),
+    ]
+}
+
+fn notices() -> Vec<Route> {
+    use Who::{Admin, Auditor, Guest};
+    let mail = json!({"settings": {"host": "127.0.0.1", "port": 1, "from": "chat@corp.test"}, "secret": "", "to": ""});
+    vec![
+        route("GET", "/me/notices", Guest),
+        with_body(
+            "PUT",
+            "/me/notices",
+            Guest,
+            json!({"quiet_from": 1200, "quiet_to": 480, "mail_off": false, "time_zone": "UTC", "mail_address": ""}),
+        ),
+        with_body("POST", "/me/phones", Guest, json!({"device": "Pixel"})),
+        route("GET", "/phones/app", Guest),
+        route("GET", "/admin/phones", Auditor),
+        versioned(with_body("PUT", "/admin/phones", Admin, json!({"on": false, "shows": "text", "app": ""}))),
+        route("GET", "/admin/mail", Auditor),
+        versioned(with_body("PUT", "/admin/mail", Admin, mail.clone())),
+        with_body("POST", "/admin/mail/test", Admin, mail),
+    ]
+}
+
+fn programs() -> Vec<Route> {
+    use Who::{Admin, Auditor, Guest};
+    let url = "https://ci.example";
+    let webhook = json!({
+        "name": "CI", "url": url, "channel_ids": ["1"], "hears": ["messages"], "words": ["deploy"], "calls": "0",
+    });
+    let mut change = webhook.clone();
+    change["off"] = true.into();
+    let command = json!({"name": "deploy", "description": "Deploys", "hint": "[service]", "url": url});
+    vec![
+        route("GET", "/outgoing", Auditor),
+        with_body("POST", "/outgoing", Admin, webhook),
+        with_body("PATCH", "/outgoing/{webhook_id}", Admin, change),
+        route("DELETE", "/outgoing/{webhook_id}", Admin),
+        route("POST", "/outgoing/{webhook_id}/secret", Admin),
+        route("POST", "/outgoing/{webhook_id}/test", Admin),
+        with_body("POST", "/outgoing/{webhook_id}/replay", Admin, json!({"from_ms": 1})),
+        route("GET", "/settings/addresses", Auditor),
+        versioned(with_body("PATCH", "/settings/addresses", Admin, json!({"allowed": [], "ca_pem": ""}))),
+        route("GET", "/commands", Guest),
+        with_body("POST", "/commands", Admin, command.clone()),
+        with_body("PUT", "/commands/{command_id}", Admin, command),
+        route("DELETE", "/commands/{command_id}", Admin),
+        route("POST", "/commands/{command_id}/secret", Admin),
+        with_body("POST", "/channels/{channel_id}/commands", Guest, json!({"command": "deploy", "text": "web"})),
     ]
 }
 

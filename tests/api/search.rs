@@ -272,3 +272,30 @@ async fn answers_in_threads_are_found_by_whoever_reads_the_channel() {
     finds(&stranger, "绿茶", &[]).await;
     server.stop().await;
 }
+
+#[tokio::test]
+async fn a_file_that_was_not_read_before_a_restart_is_found_in_each_of_its_messages() {
+    let mut options = Options::plain();
+    options.site.port = crate::support::server::free_port();
+    let (mut server, owner) = Server::start_set_up(options).await;
+    let channel = owner.channel("private", &[]).await;
+    let content = "会议纪要".as_bytes();
+    for name in ["信.txt", "copy.txt"] {
+        crate::support::files::send_file(&owner, &channel, name, content).await;
+    }
+    server.stop().await;
+    // As on a standby that has the messages, and not yet their file.
+    let blobs = holdfast::blobs::BlobStore::open(&server.data().join("blobs")).unwrap();
+    std::fs::remove_file(blobs.path(&holdfast::blobs::BlobHash(blake3::hash(content).into()))).unwrap();
+    for derived in ["search", "previews"] {
+        std::fs::remove_dir_all(server.data().join(derived)).unwrap();
+    }
+    server.start_again().await;
+    finds(&owner, "has:file", &["", ""]).await;
+    finds(&owner, "会议纪要", &[]).await;
+    server.stop().await;
+    blobs.put(content, 1 << 20).unwrap();
+    server.start_again().await;
+    finds(&owner, "会议纪要", &["", ""]).await;
+    server.stop().await;
+}

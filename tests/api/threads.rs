@@ -79,7 +79,11 @@ async fn answers_have_a_stream_of_their_own() {
     for path in [format!("/threads/{thread}"), format!("/channels/{thread}/messages")] {
         stranger.api.get(&path).await.refused(404, "channel_not_found");
     }
-    stranger.api.send(Call::new("PUT", &place)).await.refused(404, "channel_not_found");
+    stranger
+        .api
+        .put(&format!("/threads/{thread}/following"), json!({"quiet": false}))
+        .await
+        .refused(404, "channel_not_found");
     owner.api.send(Call::new("DELETE", &format!("/api/v1/channels/{channel}/members/{}", max.id))).await.expect(204);
     max.api.get(&format!("/channels/{thread}/messages")).await.refused(404, "channel_not_found");
     assert!(followed(&max).await.is_empty());

@@ -10,14 +10,20 @@ use crate::support::load::flood;
 use crate::support::pair::admin_status;
 use crate::support::{Pair, PairOptions, until};
 
-/// Changes one bit in the middle of the newest segment's records, while the node may be writing behind them. Returns up to which place
-/// something is written.
+/// Changes one bit in the middle of the newest segment's records, while the node may be writing behind them.
 fn rot(data: &Path) {
+    rot_later(data)();
+}
+
+/// The same at the place that is the middle now.
+fn rot_later(data: &Path) -> impl FnOnce() + use<> {
     let list = std::fs::read_dir(data.join("log")).unwrap().map(|entry| entry.unwrap().path());
     let newest = list.filter(|path| path.extension().is_some_and(|ending| ending == "seg")).max().expect("a segment");
     let bytes = std::fs::read(&newest).unwrap();
     let place = bytes.iter().rposition(|byte| *byte != 0).unwrap() / 2;
-    File::options().write(true).open(&newest).unwrap().write_all_at(&[bytes[place] ^ 0x10], place as u64).unwrap();
+    move || {
+        File::options().write(true).open(&newest).unwrap().write_all_at(&[bytes[place] ^ 0x10], place as u64).unwrap()
+    }
 }
 
 /// The first record that a log has; `None` while another log takes its place.
@@ -38,8 +44,10 @@ async fn a_standby_with_a_damaged_log_is_filled_again_while_the_active_serves() 
     let mut pair = Pair::start(PairOptions::default()).await;
     let load = load_on(&pair);
     load.until_more(300).await;
+    // In what its state has: while it ends it may still get many records, which it does not apply.
+    let rot = rot_later(pair.nodes[1].data());
     pair.nodes[1].stop().await;
-    rot(pair.nodes[1].data());
+    rot();
     pair.nodes[1].command(&["log", "verify"]).run().await.expect(1);
     pair.nodes[1].start_again().await;
     filled_again(&pair, 1).await;

@@ -25,6 +25,7 @@ mod insight;
 mod join;
 mod marks;
 mod members;
+mod outgoing;
 mod pause;
 mod search;
 mod switchover;

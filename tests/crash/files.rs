@@ -1,6 +1,8 @@
 //! Files while the server is killed: what was acknowledged with a message is whole, and nothing is left of what no message has.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, SystemTime};
 
 use crate::support::files::{FileSender, read};
@@ -37,14 +39,16 @@ async fn kills_lose_no_file_and_leave_none_over() {
     let (mut server, owner) = Server::start_set_up(options).await;
     let channel = owner.channel("private", &[]).await;
     let (end, ended) = tokio::sync::watch::channel(false);
+    let count = Arc::new(AtomicUsize::new(0));
     let senders: Vec<_> = (0..3)
         .map(|number| {
             let mut sender = FileSender::new(vec![owner.api.clone()], &channel, SEED + number);
-            let ended = ended.clone();
+            let (ended, count) = (ended.clone(), count.clone());
             tokio::spawn(async move {
                 let mut sent = Vec::new();
                 while !*ended.borrow() {
                     sent.push(sender.send().await);
+                    count.fetch_add(1, Ordering::Relaxed);
                 }
                 (sent, sender.resumed)
             })
@@ -56,6 +60,8 @@ async fn kills_lose_no_file_and_leave_none_over() {
         server.kill9();
         server.start_again().await;
     }
+    // On a busy machine few arrive between two kills.
+    until("enough files are sent", async || (count.load(Ordering::Relaxed) > KILLS).then_some(())).await;
     end.send_replace(true);
     let (mut sent, mut resumed) = (Vec::new(), 0);
     for sender in senders {

@@ -17,7 +17,7 @@ use crate::process::{Server, holdfast, said};
 use crate::world::{Load, World, on_one_thread};
 
 /// Segments of this size instead of 64 MiB: some of them are sealed after a few hundred messages.
-const SEGMENT_BYTES: u64 = 16 << 10;
+const SEGMENT_BYTES: u64 = 14 << 10;
 /// Entries of one append when the log is written again.
 const APPEND_ENTRIES: usize = 16;
 
@@ -60,14 +60,21 @@ fn cut_into_small_segments(data: &Path) {
     let cluster = datadir::read_identity(data).expect("node.toml").cluster_id_bytes().expect("a cluster id");
     let (old, new) = (data.join("log"), data.join("log.new"));
     let (from, _) = LogWriter::open(LogOptions::new(old.clone(), cluster)).expect("the log opens");
-    let options = LogOptions { dir: new.clone(), cluster, segment_bytes: SEGMENT_BYTES };
-    let (mut to, _) = LogWriter::open(options).expect("a new log");
     let entries: Result<Vec<Entry>, _> = from.reader().read_from(1).expect("the first entry").collect();
-    for some in entries.expect("the log is whole").chunks(APPEND_ENTRIES) {
-        to.append(some).expect("the entries are appended");
-    }
-    assert_eq!(from.position(), to.position(), "the same entries, the same chain");
-    drop((from, to));
+    let entries = entries.expect("the log is whole");
+    let write = |options, entries: &[Entry]| {
+        let (mut to, _) = LogWriter::open(options).expect("the new log opens");
+        for some in entries.chunks(APPEND_ENTRIES) {
+            to.append(some).expect("the entries are appended");
+        }
+        to.position()
+    };
+    // However many there are, the last segment has messages behind its first frame.
+    let (most, last) = entries.split_at(entries.len() - 2 * APPEND_ENTRIES);
+    write(LogOptions { dir: new.clone(), cluster, segment_bytes: SEGMENT_BYTES }, most);
+    let end = write(LogOptions::new(new.clone(), cluster), last);
+    assert_eq!(from.position(), end, "the same entries, the same chain");
+    drop(from);
     std::fs::remove_dir_all(&old).expect("the old log goes");
     std::fs::rename(&new, &old).expect("the new one takes its place");
 }

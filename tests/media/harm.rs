@@ -14,9 +14,9 @@ fn assert_plain(looked: &Looked, kind: Kind) {
 }
 
 /// A PNG whose header tells of this size, and of eight bytes for each point.
-fn png_of(side: u32, data: &[u8]) -> Vec<u8> {
+fn png_of((width, height): (u32, u32), data: &[u8]) -> Vec<u8> {
     let mut file = b"\x89PNG\r\n\x1a\n".to_vec();
-    let head = [&side.to_be_bytes()[..], &side.to_be_bytes(), &[16, 6, 0, 0, 0]].concat();
+    let head = [&width.to_be_bytes()[..], &height.to_be_bytes(), &[16, 6, 0, 0, 0]].concat();
     for (name, content) in [(b"IHDR", &head[..]), (b"IDAT", data), (b"IEND", &[])] {
         let mut sum = flate2::Crc::new();
         sum.update(&[name, content].concat());
@@ -38,8 +38,8 @@ fn packed_zeros(length: u64) -> Vec<u8> {
 async fn pictures_that_claim_to_be_huge_are_plain_files() {
     let desk = Desk::new();
     let started = Instant::now();
-    assert_plain(&desk.look("a.png", &png_of(30_000, &packed_zeros(1_000))).await, Kind::Picture);
-    assert_plain(&desk.look("a.png", &png_of(15_000, &packed_zeros(1_000))).await, Kind::Picture);
+    assert_plain(&desk.look("a.png", &png_of((30_000, 30_000), &packed_zeros(1_000))).await, Kind::Picture);
+    assert_plain(&desk.look("a.png", &png_of((15_000, 15_000), &packed_zeros(1_000))).await, Kind::Picture);
     let mut jpeg = std::fs::read(stored("held-1.jpg")).unwrap();
     let size = memchr::memmem::find(&jpeg, b"\xff\xc0").unwrap() + 5;
     jpeg[size..size + 4].copy_from_slice(&[0x75, 0x30, 0x75, 0x30]);
@@ -51,17 +51,18 @@ async fn pictures_that_claim_to_be_huge_are_plain_files() {
 }
 
 /// Rows of such a picture, all transparent.
-fn rows_of(side: u64) -> Vec<u8> {
-    packed_zeros(side * (side * 8 + 1))
+fn rows_of((width, height): (u32, u32)) -> Vec<u8> {
+    packed_zeros(u64::from(height) * (u64::from(width) * 8 + 1))
 }
 
 #[tokio::test]
 async fn a_png_that_would_not_fit_into_memory_has_a_preview() {
     let desk = Desk::new();
-    let side: u32 = 4_600;
-    assert!(u64::from(side * side) * 8 > holdfast::limits::PICTURE_BYTES_MAX);
-    let looked = desk.look("wall.png", &png_of(side, &rows_of(side.into()))).await;
-    assert_eq!((looked.size, looked.previews.len()), (Some((side, side)), 3));
+    // A panorama has small previews: the program of the tests is not optimised, and gets no more time for them than the release.
+    let size: (u32, u32) = (16_000, 1_250);
+    assert!(u64::from(size.0 * size.1) * 8 > holdfast::limits::PICTURE_BYTES_MAX);
+    let looked = desk.look("wall.png", &png_of(size, &rows_of(size))).await;
+    assert_eq!((looked.size, looked.previews.len()), (Some(size), 3));
 }
 
 #[tokio::test]
@@ -112,7 +113,7 @@ async fn nothing_is_left_behind() {
     assert!(desk.left().is_empty());
     // Given up while it works: a picture that takes a second or more.
     let path = desk.dir.path().join("slow.png");
-    std::fs::write(&path, png_of(4_600, &rows_of(4_600))).unwrap();
+    std::fs::write(&path, png_of((4_600, 4_600), &rows_of((4_600, 4_600)))).unwrap();
     let given_up = tokio::time::timeout(Duration::from_millis(300), desk.media.look(&path, "slow.png")).await;
     assert!(given_up.is_err(), "it was too quick to be given up");
     assert!(desk.left().is_empty());

@@ -1,6 +1,6 @@
 //! One node's disk fills up: what the other one and the people notice.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
@@ -10,43 +10,17 @@ use crate::cuts::{notices, summary};
 use crate::lan::{Place, on_a_lan};
 use crate::load::Load;
 use crate::pair::{Pair, Plan};
+use crate::support::SmallDisk;
 use crate::support::people::client_id;
-
-/// A small file system in memory. It is unmounted when this is dropped.
-struct SmallDisk {
-    dir: tempfile::TempDir,
-}
-
-impl SmallDisk {
-    fn mount(mib: u32) -> Self {
-        let dir = tempfile::Builder::new().prefix("holdfast-disk-").tempdir().unwrap();
-        let size = format!("size={mib}m");
-        let done = Command::new("mount").args(["-t", "tmpfs", "-o", &size, "tmpfs"]).arg(dir.path()).output().unwrap();
-        assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
-        Self { dir }
-    }
-
-    fn path(&self) -> &Path {
-        self.dir.path()
-    }
-
-    /// Takes so much of it that writes are refused; gives what to remove.
-    fn fill(&self, free_bytes: u64) -> PathBuf {
-        let path = self.path().join("somebody-elses");
-        let left_mib = u64::from(RESERVE_MIB) - 10;
-        std::fs::write(&path, vec![1; (free_bytes - (left_mib << 20)) as usize]).unwrap();
-        path
-    }
-}
-
-impl Drop for SmallDisk {
-    fn drop(&mut self) {
-        let _ = Command::new("umount").arg("--lazy").arg(self.dir.path()).status();
-    }
-}
 
 const DISK_MIB: u32 = 300;
 const RESERVE_MIB: u32 = 64;
+/// What is left of a disk on which writes are refused.
+const LEFT_MIB: u64 = RESERVE_MIB as u64 - 10;
+
+fn small_disk() -> SmallDisk {
+    SmallDisk::mount(DISK_MIB).expect("root mounts disks in memory")
+}
 
 fn plan(disks: &[(Place, &SmallDisk)]) -> Plan {
     let config = format!("[storage]\ndisk_reserve_mib = {RESERVE_MIB}\n");
@@ -60,13 +34,12 @@ fn plan(disks: &[(Place, &SmallDisk)]) -> Plan {
 #[test]
 fn a_standby_with_a_full_disk_is_left_behind_and_catches_up_when_there_is_room() {
     on_a_lan(async |lan| {
-        let disk = SmallDisk::mount(DISK_MIB);
+        let disk = small_disk();
         let pair = Pair::start(&lan, plan(&[(Place::B, &disk)])).await;
         let load = Load::start(&pair, "w", &[Place::A, Place::B], 3);
         load.more(50).await;
-        let (epoch, free) =
-            (pair.a.status().await["pair"]["epoch"].clone(), pair.b.status().await["disk"]["free_bytes"].clone());
-        let filler = disk.fill(free.as_u64().unwrap());
+        let epoch = pair.a.status().await["pair"]["epoch"].clone();
+        let filler = disk.leave(LEFT_MIB);
         let full = pair.b.until_status("it has no room", |status| status["pair"]["has_room"] == false).await;
         assert_eq!(full["disk"]["accepting"], false, "{full:#}");
         let alone = pair.a.until_status("exposed", |status| status["pair"]["exposed_since_ms"].is_u64()).await;
@@ -95,13 +68,13 @@ fn a_standby_with_a_full_disk_is_left_behind_and_catches_up_when_there_is_room()
 #[test]
 fn an_active_with_a_full_disk_hands_over_and_stays_standby() {
     on_a_lan(async |lan| {
-        let disk = SmallDisk::mount(DISK_MIB);
+        let disk = small_disk();
         let pair = Pair::start(&lan, plan(&[(Place::A, &disk)])).await;
         let load = Load::start(&pair, "w", &[Place::A, Place::B], 3);
         load.more(50).await;
         let before = pair.a.status().await;
         let begun = Instant::now();
-        let filler = disk.fill(before["disk"]["free_bytes"].as_u64().unwrap());
+        let filler = disk.leave(LEFT_MIB);
         let now = pair.b.until_status("it is active", |status| status["role"] == "active").await;
         eprintln!("handed over {:?} after the disk was full", begun.elapsed());
         let epoch = before["pair"]["epoch"].as_u64().unwrap();
@@ -132,11 +105,11 @@ fn an_active_with_a_full_disk_hands_over_and_stays_standby() {
 #[test]
 fn when_both_disks_are_full_writes_are_refused_and_nobody_hands_over() {
     on_a_lan(async |lan| {
-        let disks = [SmallDisk::mount(DISK_MIB), SmallDisk::mount(DISK_MIB)];
+        let disks = [small_disk(), small_disk()];
         let pair = Pair::start(&lan, plan(&[(Place::A, &disks[0]), (Place::B, &disks[1])])).await;
         let epoch = pair.a.status().await["pair"]["epoch"].clone();
         let fill = async |place: Place, disk: &SmallDisk| {
-            let filler = disk.fill(pair.node(place).status().await["disk"]["free_bytes"].as_u64().unwrap());
+            let filler = disk.leave(LEFT_MIB);
             let told = |status: &serde_json::Value| status["pair"]["peer_takes_records"] == false;
             let other = pair.other(place).until_status("told", told).await;
             assert_eq!(other["pair"]["protected"], true, "{other:#}");

@@ -278,17 +278,21 @@ impl Pair {
     pub(crate) async fn equal_at_the_end(&self) {
         let figures =
             |status: &Value| [&status["applied_index"], &status["durable_index"]].map(|v| v.as_u64().unwrap());
-        let mut before = None;
-        until("nothing moves any more", async || {
+        let level = async || {
             let [a, b] = [figures(&self.a.try_status().await?), figures(&self.b.try_status().await?)];
-            let now = (a == b && a[0] == a[1]).then_some(a);
-            tokio::time::sleep(Duration::from_millis(300)).await;
-            (now.is_some() && std::mem::replace(&mut before, now) == now).then_some(())
+            (a == b && a[0] == a[1]).then_some(a)
+        };
+        until("nothing moves any more", async || {
+            let before = level().await?;
+            // The nodes write records of their own for a moment after the last send.
+            tokio::time::sleep(Duration::from_millis(1_500)).await;
+            (level().await? == before).then_some(())
         })
         .await;
+        self.a.signal(Signal::STOP);
+        self.b.signal(Signal::STOP);
         for machine in [&self.a, &self.b] {
             assert!(!machine.stderr().contains("panicked at"), "{:?} panicked", machine.place);
-            machine.signal(Signal::STOP);
         }
         self.a.kill9();
         self.b.kill9();

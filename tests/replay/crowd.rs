@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 use holdfast::core::chat::Reply;
+use holdfast::core::command::OpenGroup;
 use holdfast::core::command::{
     AcceptInvite, Actor, Command, ConfirmMessage, CreateChannel, CreateInvite, CreateSession, CreateUsers,
     CreateWebhook, DeleteMessage, EditMessage, EndPlan, Envelope, FollowThread, MarkRead, NewUser, NoteBackup,
@@ -70,6 +71,8 @@ pub(crate) struct Crowd {
     sessions: Vec<(u64, u64)>,
     invites: Vec<u64>,
     webhooks: Vec<u64>,
+    /// Outgoing webhooks and slash commands.
+    programs: Vec<u64>,
     /// Counts what needs to be unique: tokens, client ids of bursts.
     unique: u64,
 }
@@ -149,6 +152,15 @@ impl Crowd {
 
     /// The commands of a step.
     pub(crate) fn commands(&mut self, step: Step, view: &dyn View) -> Vec<Envelope> {
+        // What is left of a byte when each kind has had its share. Mostly by admins.
+        if step.what >= u8::MAX / KINDS * KINDS {
+            let about = (pick(&self.users, step.a), pick(&self.channels, step.a));
+            let actor = self.actor(Step { what: 15, ..step }, view);
+            return vec![match step.what {
+                u8::MAX => crate::notices::command(step, actor, about.0),
+                _ => crate::sign_in::command(step, actor, about, view),
+            }];
+        }
         let actor = self.actor(step, view);
         let commands = match step.what % KINDS {
             0 => return self.burst(step, view),
@@ -160,14 +172,18 @@ impl Crowd {
         };
         // Now and then a webhook says it.
         let posted = matches!(commands.as_slice(), [Command::SendMessage(_)]) && step.gap.is_multiple_of(8);
-        let actor = if posted { Actor::user_only(UserId(pick(&self.webhooks, step.actor))) } else { actor };
+        let writers = if step.c & 1 == 0 { &self.webhooks } else { &self.programs };
+        let actor = if posted { Actor::user_only(UserId(pick(writers, step.actor))) } else { actor };
         let is_bot = matches!(commands.as_slice(), [Command::NoteBotUse(_)]);
         let actor = if is_bot { Actor::user_only(UserId(self.bob())) } else { actor };
         // Only the node itself notes a restore.
-        let restored = matches!(commands.as_slice(), [Command::NoteRestore(_)]) && step.b & 1 == 0;
+        let restored = matches!(commands.as_slice(), [Command::NoteRestore(_)]) && step.b & 1 == 0
+            || matches!(commands.as_slice(), [Command::NoteDeliveries(_)]) && step.a & 2 == 0;
         let planner = match commands.as_slice() {
             // What somebody has put off is nobody else's, but now and then somebody tries.
             [Command::EndPlan(c)] if step.a & 3 > 0 => Self::planner(c.plan, view),
+            [Command::CloseReport(c)] if step.a & 3 > 0 => crate::decency::reporter(c.report, view),
+            [Command::SuspendMember(c)] if step.a & 3 > 0 => crate::decency::manager(c.channel, view),
             _ => None,
         };
         let actor = if restored { Actor::system() } else { planner.unwrap_or(actor) };
@@ -189,6 +205,7 @@ impl Crowd {
             Ok(Reply::User(user)) if !self.users.contains(&user.id.0) => self.users.push(user.id.0),
             Ok(Reply::People(people)) => self.users.extend(people.iter().map(|user| user.id.0)),
             Ok(Reply::Session(session)) => self.sessions.push((session.user_id.0, session.id.0)),
+            Ok(Reply::Program(id)) if !self.programs.contains(&id.0) => self.programs.push(id.0),
             Ok(Reply::Webhook(made)) if !self.webhooks.contains(&made.id.0) => self.webhooks.push(made.id.0),
             Ok(Reply::Invite(invite)) if !self.invites.contains(&invite.id.0) => self.invites.push(invite.id.0),
             Ok(Reply::Entry { entry, created: true }) => self.channels.push(entry.channel.id.0),
@@ -268,6 +285,7 @@ impl Crowd {
                 body: Self::body(step),
                 calls: (step.c & 3 == 1).then(|| self.calls(step)),
             }),
+            12 if step.c & 1 == 0 => crate::decency::command(step, (channel, seq), (pick(&self.users, step.c), view)),
             11 | 12 => Command::DeleteMessage(DeleteMessage { channel, seq, version }),
             13 if step.b & 3 == 0 => Command::OpenThread(OpenThread { channel, seq }),
             13 if step.b & 3 == 1 => {
@@ -276,6 +294,7 @@ impl Crowd {
                 Command::FollowThread(FollowThread {
                     thread: newest.copied().unwrap_or(channel),
                     follow: step.c & 4 == 0,
+                    quiet: step.c & 8 == 0,
                 })
             }
             13 => {
@@ -302,7 +321,11 @@ impl Crowd {
     fn put_off(&self, step: Step, (channel, seq): (u64, u64), view: &dyn View) -> Command {
         if step.b & 2 == 0 {
             let body = if step.c & 1 == 0 { String::new() } else { Self::body(step) };
-            return Command::SaveDraft(SaveDraft { channel, body });
+            // Half of the devices go on from what is there, some from what is not there any more.
+            let user = UserId(self.actor(step, view).user);
+            let held = view.row::<rows::Draft>(Key::Draft(user, ChannelId(channel))).unwrap();
+            let seen_ms = (step.c & 2 == 0).then(|| held.map_or(0, |row| row.at_ms));
+            return Command::SaveDraft(SaveDraft { channel, body, seen_ms });
         }
         let all = Key::DueAt(0, 0)..=Key::DueAt(u64::MAX, u64::MAX);
         let first = view.scan(all, Direction::Up, 1).unwrap().first().map(|(key, _)| *key);
@@ -400,7 +423,12 @@ impl Crowd {
                 // Now and then a token that is in use, or none at all.
                 let token = if step.c < 8 { u64::from(step.c) } else { self.fresh() };
                 let token_hash = if step.c == 255 { Bytes::new() } else { sixteen(token) };
-                Command::CreateSession(CreateSession { user, token_hash, device: "device".to_owned() })
+                Command::CreateSession(CreateSession {
+                    user,
+                    token_hash,
+                    device: "device".to_owned(),
+                    phone: step.c > 240,
+                })
             }
             _ => {
                 let (owner, session) = self.session(step);
@@ -465,6 +493,10 @@ impl Crowd {
                 topic: String::new(),
                 members: (0..step.c % 4).map(|at| pick(&self.users, step.b.rotate_left(at.into()))).collect(),
             }),
+            33 if step.c & 1 == 0 => {
+                let people = (0..2 + step.c % 3).map(|at| pick(&self.users, step.b.wrapping_add(at))).collect();
+                Command::OpenGroup(OpenGroup { people })
+            }
             32 | 33 => Command::OpenDirect(OpenDirect { user }),
             34 | 35 => {
                 let row = view.row::<rows::Channel>(Key::Channel(ChannelId(channel))).unwrap();
@@ -520,6 +552,9 @@ impl Crowd {
             43 if step.c & 3 == 1 => crate::cards::command(step, pick(&self.users, step.a), view),
             43 if step.c & 3 == 2 => self.sidebar(step, view),
             43 => Self::backups(step, view),
+            48 if step.a & 1 == 0 => {
+                crate::outgoing::command(step, (pick(&self.channels, step.a), pick(&self.programs, step.c)), view)
+            }
             44 if step.c & 1 == 0 => {
                 let target = if step.a > 8 { "disk" } else { "No name" }.to_owned();
                 Command::NoteBackup(NoteBackup { what: i32::from(step.b % 9), target, text: backup() })

@@ -7,11 +7,16 @@
 
 mod cards;
 mod crowd;
+mod decency;
 mod marks;
 mod merge;
+mod naive;
 mod node;
+mod notices;
+mod outgoing;
 mod payloads;
 mod properties;
+mod sign_in;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -64,7 +64,8 @@ pub(crate) fn agree(node: &Node, messages: &Messages) {
                 let pinned: BTreeSet<u64> = row.pins.iter().map(|pin| pin.seq).collect();
                 assert!(pinned.len() == row.pins.len() && pinned.len() <= limits::PINS_PER_CHANNEL_MAX);
                 assert!(pinned.iter().all(|seq| messages[&channel.0][seq].deleted_ms == 0), "a deleted one is pinned");
-                assert!(said != (0, 0, 0) || !pinned.is_empty(), "a row that says nothing");
+                let says = said != (0, 0, 0) || !pinned.is_empty() || row.slow_seconds > 0;
+                assert!(says, "a row that says nothing");
             }
             (Key::SavedCount(user), Value::SavedCount(row)) => assert_eq!(saved.remove(&user.0), Some(row.messages)),
             _ => {}

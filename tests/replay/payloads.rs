@@ -14,6 +14,7 @@ use holdfast::core::command::{
     UpdateWelcome,
 };
 use holdfast::core::command::{ArrangeSidebar, FieldText, MarkUnread, SetStatus, UpdateCard, UpdateCardRules};
+use holdfast::core::command::{CloseReport, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember};
 use holdfast::core::rows::{
     BackupPlace, BackupRetention, BackupSchedule, BackupTarget, Backups, Called, Calls, ChatRules, DirectoryPlace,
     Extras, File, FileRules, Forwarded, PairMember, S3Place, Secret, SftpPlace, WebdavPlace, Welcome,
@@ -55,7 +56,7 @@ fn new_user() -> NewUser {
 /// One command of every kind, every field set to something that is not its default.
 pub(crate) fn samples() -> Vec<Command> {
     let text = |text: &str| text.to_owned();
-    let mut all = chat_samples();
+    let mut all = [chat_samples(), decency_samples()].concat();
     all.extend([
         Command::SetUp(SetUp {
             organisation: text("磐信"),
@@ -78,7 +79,7 @@ pub(crate) fn samples() -> Vec<Command> {
             keep_session: OTHER,
             must_change: true,
         }),
-        Command::CreateSession(CreateSession { user: ID, token_hash: sixteen(), device: text("Firefox") }),
+        Command::CreateSession(session()),
         Command::RevokeSession(RevokeSession { user: ID, session: OTHER }),
         Command::CreateInvite(CreateInvite {
             token_hash: sixteen(),
@@ -113,7 +114,7 @@ pub(crate) fn samples() -> Vec<Command> {
     let face = File { hash: vec![7; 32].into(), name: text("脸.png"), bytes: 300, ..File::default() };
     all.push(Command::SetPicture(SetPicture { of: ID, is_channel: true, file: Some(face) }));
     all.push(Command::OpenThread(OpenThread { channel: ID, seq: 300 }));
-    all.push(Command::FollowThread(FollowThread { thread: ID, follow: true }));
+    all.push(Command::FollowThread(FollowThread { thread: ID, follow: true, quiet: true }));
     all.push(Command::React(React { channel: ID, seq: 300, emoji: text("👍"), back: true }));
     all.push(Command::PinMessage(PinMessage { channel: ID, seq: 300, back: true }));
     all.push(Command::SaveMessage(SaveMessage { channel: ID, seq: 300, back: true }));
@@ -148,21 +149,38 @@ fn program_samples() -> Vec<Command> {
         Command::SetBotToken(SetBotToken { user: ID, token_hash: sixteen(), channels: vec![OTHER] }),
         Command::NoteBotUse(NoteBotUse {}),
     ]
+    .into_iter()
+    .chain(crate::outgoing::samples(ID))
+    .chain(crate::sign_in::samples(ID))
+    .chain(crate::notices::samples(ID, 2))
+    .collect()
 }
 
 /// What messages have beside their text.
 fn beside_samples() -> Vec<Command> {
-    let rules = ChatRules { version: 2, read_marks_hidden: true, everybody_by_managers: true };
+    let rules = ChatRules { version: 2, read_marks_hidden: true, everybody_by_managers: true, messages_per_minute: 0 };
     vec![
         Command::ConfirmMessage(ConfirmMessage { channel: ID, seq: 300 }),
         Command::UpdateChatRules(UpdateChatRules { rules: Some(rules) }),
     ]
 }
 
+/// Conversations of several people, and what keeps conversations decent.
+fn decency_samples() -> Vec<Command> {
+    vec![
+        Command::OpenGroup(OpenGroup { people: vec![ID, OTHER] }),
+        Command::ReportMessage(ReportMessage { channel: ID, seq: 300, reason: 1, text: "请看一下".to_owned() }),
+        Command::DecideReport(DecideReport { report: ID, delete: true, suspend_seconds: 3_600 }),
+        Command::CloseReport(CloseReport { report: ID }),
+        Command::SuspendMember(SuspendMember { channel: ID, user: OTHER, seconds: 3_600 }),
+        Command::SetSlowMode(SetSlowMode { channel: ID, seconds: 30 }),
+    ]
+}
+
 fn put_off_samples() -> Vec<Command> {
     let text = |text: &str| text.to_owned();
     vec![
-        Command::SaveDraft(SaveDraft { channel: ID, body: text("草稿") }),
+        Command::SaveDraft(SaveDraft { channel: ID, body: text("草稿"), seen_ms: Some(1_800_000_000_000) }),
         Command::Plan(Plan { channel: ID, seq: 300, body: text("明天见"), at_ms: 1_800_000_000_000 }),
         Command::EndPlan(EndPlan { plan: ID, due: true, refused: text("channel_archived") }),
     ]
@@ -432,7 +450,7 @@ fn every_command_reads_and_writes_as_it_always_did() {
 /// A field that a later version added to a command: doing the rest of it would make another state.
 #[test]
 fn a_payload_with_more_in_it_is_refused() {
-    let more = [0xfa, 0x06, 0x02, 0x68, 0x69]; // field 111, length-delimited, "hi"
+    let more = [0xc2, 0x0c, 0x02, 0x68, 0x69]; // field 200, length-delimited, "hi"
     let refused = |bytes: Vec<u8>| assert_eq!(Envelope::read(&bytes.into()), Err(PayloadError::More));
     for (name, bytes) in lines().into_iter().filter(|(name, _)| !name.ends_with("_record")) {
         assert!(Envelope::read(&bytes.clone().into()).is_ok(), "{name}");
@@ -444,4 +462,8 @@ fn a_payload_with_more_in_it_is_refused() {
     let mut inside = [&bare[..], &more].concat();
     inside[command - 1] += more.len() as u8;
     refused(inside);
+}
+
+fn session() -> CreateSession {
+    CreateSession { user: ID, token_hash: sixteen(), device: "Firefox".to_owned(), phone: false }
 }

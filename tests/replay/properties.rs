@@ -73,6 +73,7 @@ impl Watched {
             authority.over_messages(&write.key, write.before.as_ref());
             authority.over_joining(&write.key, write.before.as_ref());
             authority.over_marks(&write.key);
+            authority.over_settings(&write.key);
             if let Some(Value::Audit(row)) = &write.after {
                 let told = |text: &str| row.before.contains(text) || row.after.contains(text);
                 assert!(!told(SECRET) && !told(FROM_A_BACKUP), "the audit trail tells too much: {row:?}");
@@ -89,19 +90,19 @@ impl Watched {
             let row = view.row::<rows::Channel>(Key::Channel(ChannelId(id))).unwrap();
             let secret =
                 row.is_some_and(|row| guest || matches!(row.kind(), ChannelKind::Direct | ChannelKind::Private));
-            secret && view.get(&Key::Member(ChannelId(id), UserId(actor))).unwrap().is_none()
+            let inside = view.get(&Key::Member(ChannelId(id), UserId(actor))).unwrap().is_some();
+            secret && !inside && !crate::decency::was_inside(view, id, actor)
+        };
+        let hidden_stream = |id: u64| {
+            let thread = view.row::<rows::Thread>(Key::Thread(ChannelId(id))).unwrap();
+            hidden_channel(thread.map_or(id, |row| row.channel))
         };
         let hidden_user = |id: u64| guest && id != actor && !shares_a_channel(view, actor, id);
         let mut other = envelope.clone();
-        let hides = |slot: &mut u64, hidden: &dyn Fn(u64) -> bool| {
-            let found = hidden(*slot);
-            if found {
-                *slot = NOBODY;
-            }
-            found
-        };
+        let some = |ids: &mut [u64]| ids.iter_mut().fold(false, |any, id| any | hides(id, &hidden_channel));
         let changed = match other.command.as_mut().unwrap() {
-            Command::SendMessage(c) if !was_sent(view, actor, &c.client_id) => {
+            // What a program posts goes where people let it.
+            Command::SendMessage(c) if user(view, actor).is_some() && !was_sent(view, actor, &c.client_id) => {
                 let from = c.extras.as_mut().and_then(|extras| extras.forwarded.as_mut());
                 hides(&mut c.channel, &hidden_channel)
                     | from.is_some_and(|from| hides(&mut from.channel, &hidden_channel))
@@ -112,19 +113,32 @@ impl Watched {
             Command::PinMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::SaveMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::ConfirmMessage(c) => hides(&mut c.channel, &hidden_channel),
-            Command::SaveDraft(c) => hides(&mut c.channel, &hidden_channel),
+            Command::SaveDraft(c) => hides(&mut c.channel, &hidden_stream),
+            Command::FollowThread(c) => hides(&mut c.thread, &hidden_stream),
             Command::Plan(c) => hides(&mut c.channel, &hidden_channel),
             Command::UpdateChannel(c) => hides(&mut c.channel, &hidden_channel),
             Command::RemoveMember(c) => hides(&mut c.channel, &hidden_channel),
             Command::UpdateMembership(c) => hides(&mut c.channel, &hidden_channel),
             Command::PutMember(c) => hides(&mut c.channel, &hidden_channel) | hides(&mut c.user, &hidden_user),
             Command::SetManager(c) => hides(&mut c.channel, &|id| hidden_channel(id) && !is_left_alone(view, id)),
-            Command::CreateUsers(c) => c.channels.iter_mut().fold(false, |any, id| any | hides(id, &hidden_channel)),
+            Command::CreateUsers(c) => some(&mut c.channels),
             Command::OpenDirect(c) => hides(&mut c.user, &hidden_user),
+            Command::OpenGroup(c) => (1..).zip(&mut c.people).fold(false, |any, (number, id)| {
+                let found = hides(id, &hidden_user);
+                *id += if found { number } else { 0 }; // several whom nobody knows are not one
+                any | found
+            }),
             Command::MarkUnread(c) => hides(&mut c.channel, &hidden_channel),
+            Command::ReportMessage(c) => hides(&mut c.channel, &hidden_channel),
+            Command::SuspendMember(c) => hides(&mut c.channel, &hidden_channel),
+            Command::SetSlowMode(c) => hides(&mut c.channel, &hidden_channel),
             Command::UpdateCard(c) => hides(&mut c.user, &hidden_user),
             Command::CreateWebhook(c) => hides(&mut c.channel, &hidden_channel),
-            Command::CreateInvite(c) => c.channels.iter_mut().fold(false, |any, id| any | hides(id, &hidden_channel)),
+            Command::SetDirectory(c) => {
+                c.settings.iter_mut().flat_map(|all| &mut all.groups).any(|rule| some(&mut rule.channel_ids))
+            }
+            Command::SetOutgoing(c) => c.spec.iter_mut().any(|spec| some(&mut spec.channels)),
+            Command::CreateInvite(c) => some(&mut c.channels),
             _ => false,
         };
         if changed {
@@ -161,7 +175,9 @@ fn is_left_alone(view: &holdfast::projection::memory_view::MemoryView, id: u64) 
     let manages = |(member, role): &(u64, MemberRole)| {
         *role == MemberRole::Manager && user(view, *member).is_some_and(|row| !row.disabled)
     };
-    row.is_some_and(|row| row.kind() == ChannelKind::Private) && !seats.is_empty() && !seats.iter().any(manages)
+    row.is_some_and(|row| row.kind() == ChannelKind::Private && row.direct.is_empty())
+        && !seats.is_empty()
+        && !seats.iter().any(manages)
 }
 
 fn shares_a_channel(view: &holdfast::projection::memory_view::MemoryView, one: u64, other: u64) -> bool {
@@ -214,6 +230,9 @@ impl Authority<'_> {
         let (before, after) = (row(change.0), row(change.1).expect("users are never removed"));
         let old = before.as_ref().map_or(Role::Guest, |row| row.role());
         match self.command {
+            command if crate::sign_in::is_of_node(command) => {
+                assert!(self.actor.is_system() && (old == Role::Owner) == (after.role() == Role::Owner));
+            }
             Command::SetUp(_) => assert!(before.is_none() && after.role() == Role::Owner),
             Command::AcceptInvite(_) => {
                 let maker = self.inviting(|row| assert_eq!(row.role(), after.role()));
@@ -246,6 +265,16 @@ impl Authority<'_> {
         is_it
     }
 
+    /// It makes a conversation with people in it.
+    const fn opens(&self) -> bool {
+        matches!(self.command, Command::CreateChannel(_) | Command::OpenDirect(_) | Command::OpenGroup(_))
+    }
+
+    /// Who looks after reports reaches where they come from.
+    const fn decides(&self) -> bool {
+        matches!(self.command, Command::DecideReport(_))
+    }
+
     /// Others' messages: taken away by managers, and by admins where the channel is no secret; never edited.
     fn over_messages(&self, key: &Key, before: Option<&Value>) {
         let (Key::Message(id, _), Some(Value::Message(message))) = (key, before) else { return };
@@ -254,9 +283,14 @@ impl Authority<'_> {
         }
         let channel = holdfast::core::access::stream(self.view, *id).unwrap().channel;
         let seat = Key::Member(ChannelId(channel.id), UserId(self.actor.user));
-        let member = self.view.row::<rows::Member>(seat).unwrap().unwrap();
+        let member = self.view.row::<rows::Member>(seat).unwrap();
         let public = matches!(channel.kind(), ChannelKind::Public | ChannelKind::Announcement);
-        let may = member.role() == MemberRole::Manager || (public && self.role() >= Some(Role::Admin));
+        let manages = member.as_ref().is_some_and(|member| member.role() == MemberRole::Manager);
+        if matches!(self.command, Command::DecideReport(_)) {
+            assert!(manages || self.role() >= Some(Role::Admin), "{:?} decided about a report", self.actor);
+            return;
+        }
+        let may = member.is_some() && (manages || public && self.role() >= Some(Role::Admin));
         assert!(may && matches!(self.command, Command::DeleteMessage(_)), "{:?} changed another's message", self.actor);
     }
 
@@ -289,15 +323,31 @@ impl Authority<'_> {
             let id = ChannelId(holdfast::core::access::stream(self.view, id).unwrap().channel.id);
             self.view.get(&Key::Member(id, UserId(self.actor.user))).unwrap().is_some()
         };
-        let deletes = matches!(self.command, Command::DeleteMessage(_));
+        let deletes = matches!(self.command, Command::DeleteMessage(_) | Command::DecideReport(_));
+        let manages = matches!(self.command, Command::SetSlowMode(_) | Command::DecideReport(_));
         match *key {
             Key::Reactions(id, _) | Key::ChannelMarks(id) | Key::Extras(id, _) => {
-                assert!(own(id), "{:?} reacted from outside", self.actor);
+                assert!(own(id) || manages, "{:?} reacted from outside", self.actor);
             }
             Key::Reactor(_, user) => assert!(user.0 == self.actor.user || deletes, "somebody else's reaction changed"),
             Key::Confirmed(_, user) => assert!(user.0 == self.actor.user || deletes, "somebody else's receipt changed"),
             Key::Draft(user, _) | Key::Planned(user, _) => assert_eq!(user.0, self.actor.user),
             Key::Saved(user, _) | Key::SavedCount(user) => assert_eq!(user.0, self.actor.user),
+            _ => {}
+        }
+    }
+
+    /// What holds for all is said by admins.
+    fn over_settings(&self, key: &Key) {
+        match key {
+            Key::Outgoing(_) | Key::Slash(_) | Key::AddressRules => {
+                let itself = matches!(self.command, Command::NoteDeliveries(_)) && self.actor.is_system();
+                assert!(itself || self.role() >= Some(Role::Admin), "{:?} changed what programs are told", self.actor);
+            }
+            Key::Directory(_) | Key::FactorRules | Key::PhoneRules | Key::MailRules => {
+                assert!(self.role() >= Some(Role::Admin))
+            }
+            Key::Mailed(_) => assert!(self.actor.is_system()),
             _ => {}
         }
     }
@@ -309,39 +359,54 @@ impl Authority<'_> {
             self.view.row::<rows::Channel>(Key::Channel(id)).unwrap().map(|row| (row.kind(), row.archived))
         };
         match *key {
-            Key::Message(..) if self.puts_back() => {}
+            Key::Message(..) if self.puts_back() || self.decides() => {}
             Key::Message(id, _) => {
                 // In a thread that holds which holds in its channel.
                 let id = ChannelId(holdfast::core::access::stream(self.view, id).unwrap().channel.id);
                 let posted = self.view.row::<rows::Webhook>(Key::Webhook(WebhookId(self.actor.user))).unwrap();
                 let posted = posted.is_some_and(|row| row.channel == id.0 && !row.token_hash.is_empty());
+                let slash = self.view.row::<rows::Slash>(Key::Slash(WebhookId(self.actor.user))).unwrap();
+                let posted = posted || slash.is_some_and(|row| rows::Secret::is_set(row.secret.as_ref()));
                 assert!(own(id) || posted, "{:?} wrote into a channel from outside", self.actor);
                 assert_eq!(kind(id).map(|kind| kind.1), Some(false), "a message changed in an archived channel");
+            }
+            Key::Member(..) | Key::Membership(..) if crate::sign_in::is_of_node(self.command) => {
+                assert!(self.actor.is_system())
+            }
+            // `over_messages` and the rule say who may.
+            Key::Member(..) if self.decides() => {}
+            Key::Member(id, who) if after.is_some() && crate::decency::was_inside(self.view, id.0, who.0) => {
+                assert!(own(id) || who.0 == self.actor.user || self.role() >= Some(Role::Admin));
             }
             Key::Member(id, _) if matches!(self.command, Command::SetManager(_)) => {
                 let open = matches!(kind(id), Some((ChannelKind::Public | ChannelKind::Announcement, _)));
                 assert!(self.role() >= Some(Role::Admin) && (open || is_left_alone(self.view, id.0)));
             }
             Key::Member(id, _) if !matches!(self.command, Command::AcceptInvite(_)) => match kind(id) {
-                None => assert!(matches!(self.command, Command::CreateChannel(_) | Command::OpenDirect(_))),
+                None => assert!(self.opens()),
                 Some((ChannelKind::Direct, _)) => panic!("the people of a direct channel changed"),
                 Some((ChannelKind::Private, _)) => assert!(own(id), "a private channel changed from outside"),
                 Some((_, archived)) => {
                     assert!(after.is_none() || !archived, "somebody joined an archived channel");
-                    assert!(
-                        own(id) || self.role() > Some(Role::Guest),
-                        "a guest changed a public channel from outside"
-                    );
+                    assert!(own(id) || self.role() > Some(Role::Guest), "a guest changed a public channel");
                 }
             },
             Key::Membership(member, _) => {
-                let adds = matches!(self.command, Command::CreateChannel(_) | Command::OpenDirect(_));
-                let members =
-                    matches!(self.command, Command::PutMember(_) | Command::RemoveMember(_) | Command::SetBotToken(_));
+                let members = matches!(
+                    self.command,
+                    Command::PutMember(_)
+                        | Command::RemoveMember(_)
+                        | Command::SetBotToken(_)
+                        | Command::SuspendMember(_)
+                        | Command::DecideReport(_)
+                );
                 // A new colleague is in the channels that are everybody's.
                 let accepts =
                     matches!(self.command, Command::AcceptInvite(_) | Command::CreateUser(_) | Command::CreateUsers(_));
-                assert!(adds || members || accepts || member.0 == self.actor.user, "somebody else's side changed");
+                assert!(
+                    self.opens() || members || accepts || member.0 == self.actor.user,
+                    "somebody else's side changed"
+                );
             }
             Key::Webhook(_) => {
                 let Some(Value::Webhook(row)) = after else { panic!("a webhook is gone") };
@@ -357,6 +422,15 @@ impl Authority<'_> {
             _ => {}
         }
     }
+}
+
+/// Puts an id that nothing has in the place of a hidden one.
+fn hides(slot: &mut u64, hidden: &dyn Fn(u64) -> bool) -> bool {
+    let found = hidden(*slot);
+    if found {
+        *slot = NOBODY;
+    }
+    found
 }
 
 /// The state, sorted by what it holds.
@@ -415,6 +489,7 @@ impl State {
         }
         indexes_agree(node, self);
         crate::marks::agree(node, &self.messages);
+        crate::outgoing::agree(node);
     }
 
     fn check_channel(&self, id: u64, channel: &rows::Channel) {
@@ -431,8 +506,8 @@ impl State {
             assert!(side.read_seq <= head.last_seq, "read beyond the newest message");
         }
         let people: BTreeSet<u64> = self.members.range((id, 0)..=(id, u64::MAX)).map(|member| member.1).collect();
-        if channel.kind() == ChannelKind::Direct {
-            assert_eq!(people, channel.direct.iter().copied().collect(), "a direct channel is for its people");
+        if !channel.direct.is_empty() {
+            assert_eq!(people, channel.direct.iter().copied().collect(), "a conversation is for its people");
         }
         for message in messages.values() {
             assert!(message.deleted_ms == 0 || message.body.is_empty(), "the text of a deleted message is kept");
@@ -497,12 +572,14 @@ fn indexes_agree(node: &Node, state: &State) {
                     expected.insert(Key::WebhookToken(token), id.0);
                 }
             }
+            (Key::Slash(id), Value::Slash(row)) if rows::Secret::is_set(row.secret.as_ref()) => {
+                expected.insert(Key::SlashName(name_hash(&row.spec.as_ref().unwrap().name)), id.0);
+            }
             (Key::Conflict(id), Value::Conflict(row)) if row.state() == rows::ConflictState::Open => {
                 expected.insert(Key::OpenConflict(*id), *id);
             }
             (Key::ChannelAlias(_), Value::Reference(row)) => {
-                let is_direct =
-                    state.channels.get(&row.id).is_some_and(|channel| channel.kind() == ChannelKind::Direct);
+                let is_direct = state.channels.get(&row.id).is_some_and(|channel| !channel.direct.is_empty());
                 assert!(is_direct || node.view.get(&Key::Thread(ChannelId(row.id))).unwrap().is_some());
                 expected.insert(*key, row.id);
             }
@@ -527,11 +604,29 @@ fn indexes_agree(node: &Node, state: &State) {
             _ => {}
         }
     }
+    groups_are_found(node, state, &mut expected);
+    crate::decency::expect(&node.view, &mut expected);
+    crate::sign_in::expect(node, &mut expected);
     let reference = |(key, value): (&Key, &Value)| match value {
         Value::Reference(row) => Some((*key, row.id)),
         _ => None,
     };
     assert_eq!(node.view.iter().filter_map(reference).collect::<BTreeMap<_, _>>(), expected);
+}
+
+/// The same people have one group, and every group's people have one.
+fn groups_are_found(node: &Node, state: &State, expected: &mut BTreeMap<Key, u64>) {
+    let is_group = |channel: &&rows::Channel| channel.is_group();
+    let mut sets: BTreeSet<&[u64]> =
+        state.channels.values().filter(is_group).map(|channel| &channel.direct[..]).collect();
+    for (key, value) in node.view.iter() {
+        if let (Key::GroupOf(_), Value::Reference(row)) = (key, value) {
+            let people = &state.channels[&row.id].direct[..];
+            assert!(sets.remove(people), "two groups stand for {people:?}");
+            expected.insert(*key, row.id);
+        }
+    }
+    assert!(sets.is_empty(), "nobody finds the group of {sets:?}");
 }
 
 fn steps(most: usize) -> impl Strategy<Value = Vec<Step>> {

@@ -15,6 +15,7 @@ mod lost_pair;
 mod manual;
 #[path = "../support/mod.rs"]
 mod support;
+mod uploads;
 mod versions;
 
 use std::path::Path;

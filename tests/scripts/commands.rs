@@ -3,16 +3,19 @@
 //! present one. `makes` names what a command makes, so that later lines can use it.
 
 mod cards;
+mod groups;
+mod outgoing;
 mod sidebar;
+mod sign_in;
 
 use holdfast::core::command::{
-    AcceptInvite, Actor, Command, ConfirmMessage, CreateChannel, CreateInvite, CreateSession, CreateUsers,
-    CreateWebhook, Decision, DeleteMessage, EditMessage, EndPlan, Envelope, EpochRecord, FollowThread, MarkRead,
-    NewUser, NoteBackup, NoteBotUse, NotePair, NoteRestore, NoteUpdate, OpenDirect, OpenThread, PinMessage, Plan,
-    PutMember, React, ReadMark, RemoveMember, ResolveConflict, RestoreMessages, RestoredMessage, RevokeInvite,
-    RevokeSession, SaveDraft, SaveMessage, SendMessage, SetBotToken, SetManager, SetPassword, SetPicture, SetUp,
-    StateHashRecord, UpdateBackups, UpdateChannel, UpdateChatRules, UpdateFileRules, UpdateMembership, UpdatePair,
-    UpdateSettings, UpdateUser, UpdateWebhook, UpdateWelcome,
+    AcceptInvite, Actor, Command, ConfirmMessage, CreateChannel, CreateInvite, CreateSession, CreateUsers, Decision,
+    DeleteMessage, EditMessage, EndPlan, Envelope, EpochRecord, FollowThread, MarkRead, NewUser, NoteBackup,
+    NoteBotUse, NotePair, NoteRestore, NoteUpdate, OpenDirect, OpenThread, PinMessage, Plan, PutMember, React,
+    ReadMark, RemoveMember, ResolveConflict, RestoreMessages, RestoredMessage, RevokeInvite, RevokeSession, SaveDraft,
+    SaveMessage, SendMessage, SetManager, SetPassword, SetPicture, SetUp, StateHashRecord, UpdateBackups,
+    UpdateChannel, UpdateChatRules, UpdateFileRules, UpdateMembership, UpdatePair, UpdateSettings, UpdateUser,
+    UpdateWelcome,
 };
 use holdfast::core::entry::EntryKind;
 use holdfast::core::ids::{ChannelId, UserId};
@@ -21,7 +24,7 @@ use holdfast::core::rows::{self, ChannelKind, MemberRole, NotifyLevel, Role};
 use holdfast::core::view::ViewExt;
 use prost::Message as _;
 
-use crate::world::{Order, World};
+use crate::world::{Order, START_MS, World};
 
 type Made<T> = Result<T, String>;
 
@@ -275,8 +278,12 @@ fn command(world: &mut World, line: &Line) -> Made<(Command, Option<String>)> {
         "thread" | "follow" | "unfollow" => threads(world, line)?,
         "react" | "pin" | "save" | "confirm" => (mark(world, line)?, None),
         "draft" | "plan" | "end-plan" => put_off(world, line)?,
-        "webhook" | "webhook-set" => webhook(world, line)?,
-        "bot" => (bot(world, line)?, None),
+        "webhook" | "webhook-set" => outgoing::webhook(world, line)?,
+        "outgoing" | "outgoing-set" | "slash" | "slash-set" | "addresses" | "delivered" => {
+            outgoing::command(world, line)?
+        }
+        "directory" | "enter" | "told" | "link" | "factor" | "code" | "demand" => sign_in::command(world, line)?,
+        "bot" => (outgoing::bot(world, line)?, None),
         "bot-use" => (Command::NoteBotUse(NoteBotUse {}), None),
         "settings" => (settings(world, line)?, None),
         "welcome" => (welcome(world, line)?, None),
@@ -300,7 +307,7 @@ fn command(world: &mut World, line: &Line) -> Made<(Command, Option<String>)> {
         }
         "restored" => (note_restore(line)?, None),
         "put-back" => (put_back(world, line)?, None),
-        other => return Err(format!("unknown command {other}")),
+        _ => groups::command(world, line)?,
     };
     Ok(made)
 }
@@ -355,7 +362,12 @@ fn people(world: &mut World, line: &Line) -> Made<(Command, Option<String>)> {
             let session = line.word(2)?;
             let token = line.option("token").unwrap_or(session);
             let token_hash = world.names.bytes_of(token);
-            let command = CreateSession { user: world.names.id('@', name)?, token_hash, device: session.to_owned() };
+            let command = CreateSession {
+                user: world.names.id('@', name)?,
+                token_hash,
+                device: session.to_owned(),
+                phone: line.flag("phone")? == Some(true),
+            };
             (Command::CreateSession(command), Some(format!("${session}")))
         }
         _ => {
@@ -431,14 +443,15 @@ fn channels(world: &mut World, line: &Line) -> Made<(Command, Option<String>)> {
     Ok((command, None))
 }
 
-/// `thread tea hall 3`: the thread of the third message there, which is called so from now on; `follow tea`, `unfollow tea`.
+/// `thread tea hall 3`: the thread of the third message there, which is called so from now on; `follow tea`, `follow tea quiet=true`, `unfollow tea`.
 fn threads(world: &World, line: &Line) -> Made<(Command, Option<String>)> {
     let name = line.word(1)?;
     if line.word(0)? == "thread" {
         let command = OpenThread { channel: world.names.id('#', line.word(2)?)?, seq: number(line.word(3)?)? };
         return Ok((Command::OpenThread(command), Some(format!("#{name}"))));
     }
-    let command = FollowThread { thread: world.names.id('#', name)?, follow: line.word(0)? == "follow" };
+    let (follow, quiet) = (line.word(0)? == "follow", line.flag("quiet")?.unwrap_or_default());
+    let command = FollowThread { thread: world.names.id('#', name)?, follow, quiet };
     Ok((Command::FollowThread(command), None))
 }
 
@@ -479,28 +492,6 @@ fn messages(world: &mut World, line: &Line) -> Made<Command> {
         }),
         _ => Command::DeleteMessage(DeleteMessage { channel, seq, version }),
     })
-}
-
-/// `bot builder token=t1 channels=hall,lobby`; `bot builder token=none`.
-fn bot(world: &mut World, line: &Line) -> Made<Command> {
-    let token = line.option("token").ok_or("a bot needs a token")?;
-    let token_hash = if token == "none" { bytes::Bytes::new() } else { world.names.bytes_of(token) };
-    let (user, channels) = (world.names.id('@', line.word(1)?)?, ids(world, '#', line.option("channels"))?);
-    Ok(Command::SetBotToken(SetBotToken { user, token_hash, channels }))
-}
-
-/// `webhook alarms hall token=t1`; `webhook-set alarms name=Alarms token=t2`, `webhook-set alarms token=none`. It acts by its name.
-fn webhook(world: &mut World, line: &Line) -> Made<(Command, Option<String>)> {
-    let name = line.word(1)?;
-    let mut token = |name: &str| if name == "none" { bytes::Bytes::new() } else { world.names.bytes_of(name) };
-    let token_hash = line.option("token").map(&mut token);
-    if line.word(0)? == "webhook" {
-        let channel = world.names.id('#', line.word(2)?)?;
-        let command = CreateWebhook { channel, name: name.to_uppercase(), token_hash: token_hash.unwrap_or_default() };
-        return Ok((Command::CreateWebhook(command), Some(format!("@{name}"))));
-    }
-    let command = UpdateWebhook { webhook: world.names.id('@', name)?, name: line.text("name"), token_hash };
-    Ok((Command::UpdateWebhook(command), None))
 }
 
 /// `react hall 3 👍`, `pin hall 3`, `save hall 3`, `confirm hall 3`; with `back=true` it is taken back.
@@ -634,11 +625,13 @@ fn files(line: &Line) -> Made<Vec<rows::File>> {
     line.option("files").map_or(Ok(Vec::new()), |text| text.split(',').map(file).collect())
 }
 
-/// `draft hall "text"`, `plan later hall "text" in=3600000`, `plan later hall 3 in=..` for a reminder, `end-plan later due=true`.
+/// `draft hall "text"`, `draft hall "text" seen=9000` when it goes on from the draft of t+9000ms (0: there was none),
+/// `plan later hall "text" in=3600000`, `plan later hall 3 in=..` for a reminder, `end-plan later due=true`.
 fn put_off(world: &World, line: &Line) -> Made<(Command, Option<String>)> {
     let name = line.word(1)?;
     if line.word(0)? == "draft" {
-        let draft = SaveDraft { channel: world.names.id('#', name)?, body: body(line.word(2)?) };
+        let seen_ms = line.number::<u64>("seen")?.map(|ms| if ms == 0 { 0 } else { START_MS + ms });
+        let draft = SaveDraft { channel: world.names.id('#', name)?, body: body(line.word(2)?), seen_ms };
         return Ok((Command::SaveDraft(draft), None));
     }
     if line.word(0)? == "end-plan" {
@@ -691,6 +684,7 @@ fn chat_rules(world: &World, line: &Line) -> Made<Command> {
         version: line.number("v")?.unwrap_or(now.version),
         read_marks_hidden: line.flag("hidden")?.unwrap_or(now.read_marks_hidden),
         everybody_by_managers: line.flag("managers")?.unwrap_or(now.everybody_by_managers),
+        messages_per_minute: line.number("pace")?.unwrap_or(now.messages_per_minute),
     };
     Ok(Command::UpdateChatRules(UpdateChatRules { rules: Some(rules) }))
 }

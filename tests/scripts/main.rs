@@ -107,7 +107,11 @@ scripts!(
     statuses,
     sidebar,
     webhooks,
+    outgoing,
+    sign_in,
     bots,
+    groups,
+    moderation,
 );
 
 /// A script that nobody runs proves nothing.

@@ -47,6 +47,7 @@ fn reply_line(reply: &Reply) -> String {
         Reply::FileRules(rules) => json("file rules", serde_json::to_string(rules)),
         Reply::Welcome(welcome) => json("welcome", serde_json::to_string(welcome)),
         Reply::Planned(planned) => json("planned", serde_json::to_string(planned)),
+        Reply::Draft(draft) => json("draft", serde_json::to_string(draft)),
         Reply::ChatRules(rules) => json("chat rules", serde_json::to_string(rules)),
         Reply::Pair(pair) => json("pair", serde_json::to_string(pair)),
         Reply::Conflict(conflict) => json("conflict", serde_json::to_string(conflict)),
@@ -57,6 +58,9 @@ fn reply_line(reply: &Reply) -> String {
         Reply::Sidebar(sidebar) => json("sidebar", serde_json::to_string(sidebar)),
         Reply::CardRules(rules) => json("card rules", serde_json::to_string(rules)),
         Reply::Webhook(webhook) => json("webhook", serde_json::to_string(webhook)),
+        Reply::Directory(id) => format!("ok directory {id}"),
+        Reply::Program(id) => format!("ok program {id}"),
+        Reply::AddressRules(rules) => json("addresses", serde_json::to_string(rules)),
         Reply::PutBack(done) => json("put back", serde_json::to_string(done)),
     }
 }
@@ -64,7 +68,10 @@ fn reply_line(reply: &Reply) -> String {
 fn refusal_line(refusal: &Refusal) -> String {
     use holdfast::core::refusal::Current;
     let current = match refusal.current.as_deref() {
-        None => return format!("refused {}", refusal.code.as_str()),
+        None => {
+            let wait = refusal.wait_seconds.map_or_else(String::new, |seconds| format!(" for {seconds} s"));
+            return format!("refused {}{wait}", refusal.code.as_str());
+        }
         Some(Current::User(user)) => serde_json::to_string(user),
         Some(Current::Channel(channel)) => serde_json::to_string(channel),
         Some(Current::Message(message)) => serde_json::to_string(message),
@@ -75,6 +82,8 @@ fn refusal_line(refusal: &Refusal) -> String {
         Some(Current::Pair(pair)) => serde_json::to_string(pair),
         Some(Current::Conflict(conflict)) => serde_json::to_string(conflict),
         Some(Current::Sidebar(sidebar)) => serde_json::to_string(sidebar),
+        Some(Current::AddressRules(rules)) => serde_json::to_string(rules),
+        Some(Current::Draft(draft)) => serde_json::to_string(draft),
         Some(Current::CardRules(rules)) => serde_json::to_string(rules),
         Some(Current::Backups(backups)) => serde_json::to_string(backups),
     };
@@ -86,6 +95,7 @@ fn audience(audience: Audience) -> String {
         Audience::Channel(channel) => format!("the members of {channel}"),
         Audience::User(user) => format!("{user}"),
         Audience::Everyone => "everyone".to_owned(),
+        Audience::Admins => "the administrators".to_owned(),
         Audience::Node => "the node".to_owned(),
     }
 }

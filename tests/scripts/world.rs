@@ -17,7 +17,7 @@ use crate::names::Names;
 use crate::trace;
 
 /// When every script begins: a round number far from the zero of the ids.
-const START_MS: u64 = 1_800_000_000_000;
+pub(crate) const START_MS: u64 = 1_800_000_000_000;
 
 /// The state and everything around it.
 pub(crate) struct World {
@@ -172,6 +172,8 @@ impl World {
             Ok(Reply::Entry { entry, .. }) => self.names.set(&name, entry.channel.id.0),
             Ok(Reply::Thread { id, .. }) => self.names.set(&name, id.0),
             Ok(Reply::Planned(planned)) => self.names.set(&name, planned.id.parse().unwrap()),
+            Ok(Reply::Directory(id)) => self.names.set(&name, id.0),
+            Ok(Reply::Program(id)) => self.names.set(&name, id.0),
             Ok(Reply::Webhook(webhook)) => self.names.set(&name, webhook.id.0),
             _ => {}
         }

@@ -16,7 +16,9 @@ pub(crate) mod pair;
 pub(crate) mod people;
 pub(crate) mod pictures;
 pub(crate) mod random;
+pub(crate) mod receiver;
 pub(crate) mod server;
+pub(crate) mod small_disk;
 pub(crate) mod wait;
 pub(crate) mod ws;
 
@@ -26,5 +28,6 @@ pub(crate) use load::{Book, Load};
 pub(crate) use pair::{Pair, PairOptions, Witness};
 pub(crate) use people::{Owner, PASSWORD, Person, unique};
 pub(crate) use server::{Command, Finished, Options, Server, Site};
+pub(crate) use small_disk::SmallDisk;
 pub(crate) use wait::{PATIENCE, until, within};
 pub(crate) use ws::{Frame, Ws};

@@ -28,7 +28,9 @@ fn give(folder: &Path) {
 
 /// The machine. Everything on it ends when this is dropped.
 pub(crate) struct Machine {
-    root: tempfile::TempDir,
+    root: PathBuf,
+    /// What the root is on. It goes with it.
+    _disk: Box<dyn Send + Sync>,
     manager: Child,
     /// The owner, signed in.
     pub(crate) owner: Owner,
@@ -89,17 +91,22 @@ pub(crate) fn script(path: &Path, text: &str) {
 impl Machine {
     /// Installs the first version, sets it up, and lets the service manager run it.
     pub(crate) async fn start() -> Self {
-        let root = tempfile::Builder::new().prefix("holdfast-machine-").tempdir().unwrap();
-        let at = |path: &str| root.path().join(path);
+        let folder = tempfile::Builder::new().prefix("holdfast-machine-").tempdir().unwrap();
+        Self::start_in(folder.path().to_owned(), Box::new(folder)).await
+    }
+
+    /// The same on a disk with other things.
+    pub(crate) async fn start_in(root: PathBuf, disk: Box<dyn Send + Sync>) -> Self {
+        let at = |path: &str| root.join(path);
         let line = key(&at("key"), "release").await;
-        install(root.path(), &line);
+        install(&root, &line);
         let data = at("var/lib/holdfast/data");
         let (mut first, owner) = Server::start_set_up(Options::plain().data(&data)).await;
         first.stop().await;
         // The server has no rights, as with the real unit.
         give(&at("var/lib/holdfast"));
-        fs::set_permissions(root.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
-        let (top, port) = (root.path().display().to_string(), free_port());
+        fs::set_permissions(&root, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+        let (top, port) = (root.display().to_string(), free_port());
         let restart = format!("restart={top}/restart\nwindow_seconds=8\n");
         fs::write(at("etc/holdfast/update.conf"), restart).unwrap();
         fs::write(at("on"), "").unwrap();
@@ -128,14 +135,14 @@ impl Machine {
         let endpoint = Endpoint::new(&format!("http://127.0.0.1:{port}"), &Trust::AnyCertificate).unwrap();
         let mut owner = owner;
         owner.api = Api::new(endpoint).with_token(owner.token());
-        let machine = Self { root, manager, owner, line };
+        let machine = Self { root, _disk: disk, manager, owner, line };
         machine.runs(FIRST).await;
         machine
     }
 
     /// A path below the machine's root.
     pub(crate) fn path(&self, below: &str) -> PathBuf {
-        self.root.path().join(below)
+        self.root.join(below)
     }
 
     /// A new folder that the server may write.
@@ -182,7 +189,9 @@ impl Machine {
         let view = self.owner.api.send(upload).await.expect(200);
         assert_eq!(view["offered"]["version"], version, "{view}");
         let wish = json!({"version": version, "without_backup": true});
-        self.owner.api.post("/admin/update", wish).await.expect(202);
+        let ask = async || Some(self.owner.api.post("/admin/update", wish.clone()).await);
+        let has_room = async || ask().await.filter(|answer| answer.json()["code"] != "disk_full");
+        until("the server has seen that its disk has room", has_room).await.expect(202);
         until("it is handed to the helper", async || {
             self.path("var/lib/holdfast/update/wanted.json").exists().then_some(())
         })
@@ -191,7 +200,7 @@ impl Machine {
 
     /// Starts root's helper.
     pub(crate) fn helper(&self) -> Child {
-        start_helper(self.root.path())
+        start_helper(&self.root)
     }
 
     /// The step at which the helper is, from its own file.

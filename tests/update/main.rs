@@ -11,12 +11,13 @@ mod support;
 
 use std::fs::{self, File};
 use std::path::Path;
+use std::sync::Arc;
 
 use serde_json::json;
 
 use machine::{FIRST, Machine, ended, key};
 use releases::{Release, small_program};
-use support::{Call, until};
+use support::{Call, SmallDisk, until};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_version_is_installed_and_the_one_before_can_come_back() {
@@ -119,6 +120,54 @@ async fn a_wrong_file_is_refused_and_changes_nothing() {
     assert!(refused.expect(1).stderr.contains("at most 200 MB"), "{refused:?}");
     assert_eq!(machine.current(), FIRST);
     machine.runs(FIRST).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_full_disk_refuses_an_update_or_ends_it_and_nothing_is_changed() {
+    let disk = SmallDisk::mount(1_500).expect("root mounts disks in memory");
+    let root = disk.path().join("root");
+    fs::create_dir(&root).unwrap();
+    let disk = Arc::new(disk);
+    let machine = Machine::start_in(root, Box::new(disk.clone())).await;
+    let away = tempfile::tempdir().unwrap();
+    let bundle = away.path().join("holdfast-0.2.0.tar.gz");
+    let made = machine.release("0.2.0").await;
+    fs::copy(&made, &bundle).unwrap();
+    fs::remove_file(made).unwrap();
+    let upload =
+        || Call::new("PUT", "/api/v1/admin/update/bundle").raw("application/octet-stream", fs::read(&bundle).unwrap());
+    let nothing_changed = async || {
+        assert_eq!(machine.current(), FIRST);
+        assert!(!machine.path("opt/holdfast/0.2.0").exists() && !machine.path("opt/holdfast/incoming").exists());
+        machine.runs(FIRST).await
+    };
+    // No room for the file.
+    let filler = disk.leave(10);
+    machine.owner.api.send(upload()).await.refused(507, "update_no_room");
+    assert_eq!(nothing_changed().await["offered"], json!(null));
+    // Room for the file, none for what is in it.
+    fs::remove_file(&filler).unwrap();
+    machine.owner.api.send(upload()).await.expect(200);
+    disk.leave(40);
+    let wish = json!({"version": "0.2.0", "without_backup": true});
+    machine.owner.api.post("/admin/update", wish).await.refused(507, "update_no_room");
+    nothing_changed().await;
+    // The disk fills up between the check and the work.
+    fs::remove_file(&filler).unwrap();
+    machine.ask_for("0.2.0", &bundle).await;
+    disk.leave(40);
+    assert_eq!(ended(machine.helper()).await, Some(0));
+    let view = nothing_changed().await;
+    assert_eq!(
+        (&view["run"]["state"], &view["run"]["error"]["code"]),
+        (&json!("failed"), &json!("update_no_room")),
+        "{view}"
+    );
+    // With room it goes on as if nothing had been.
+    fs::remove_file(&filler).unwrap();
+    machine.ask_for("0.2.0", &bundle).await;
+    assert_eq!(ended(machine.helper()).await, Some(0));
+    machine.runs("0.2.0").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -6,12 +6,15 @@ use crate::address::WebAddress;
 use crate::api::{ApiError, App};
 use crate::backup::restore::desk::JobState;
 use crate::backup::service::{Alarm, BackupStatus};
-use crate::core::ids::UserId;
+use crate::core::chat::outgoing;
+use crate::core::ids::{UserId, WebhookId};
 use crate::core::keys::Key;
 use crate::core::rows::{self, Role};
 use crate::core::view::{Direction, View as _, ViewError, ViewExt as _};
 use crate::files::Scans;
-use crate::limits::{DISK_FILLING_DAYS, DOCTOR_CERTIFICATE_WARN_DAYS, PAGE_CHUNK_ROWS, SCAN_CAUGHT_SHOWN_MS};
+use crate::limits::{
+    DISK_FILLING_DAYS, DOCTOR_CERTIFICATE_WARN_DAYS, OUTGOING_FAILING_TOLD_MS, PAGE_CHUNK_ROWS, SCAN_CAUGHT_SHOWN_MS,
+};
 use crate::ops::disk::DiskState;
 use crate::projection::Projection;
 use crate::replication::PairStatus;
@@ -40,6 +43,10 @@ pub(super) struct Facts {
     pub(super) conflicts: usize,
     /// Sign-in names that count as one, in groups.
     pub(super) doubles: Vec<Vec<String>>,
+    /// Outgoing webhooks whose events nobody takes, and since when.
+    pub(super) webhooks_failing: Option<(Vec<String>, u64)>,
+    /// Of the servers that this one talks to.
+    pub(super) outside: Vec<Finding>,
     /// What the virus scanner has found.
     pub(super) scans: Scans,
     pub(super) started_with: Vec<StartNotice>,
@@ -71,6 +78,21 @@ fn census(view: &Projection) -> Result<(u64, u64), ViewError> {
             _ => return Ok((people, owners)),
         }
     }
+}
+
+/// Outgoing webhooks that were switched off because nobody took their events, or have waited for long; and since when the first of them has.
+fn webhooks_failing(view: &Projection, now_ms: u64) -> Result<Option<(Vec<String>, u64)>, ViewError> {
+    let (mut names, mut since_ms) = (Vec::new(), now_ms);
+    for row in outgoing::all(view)? {
+        let delivery = view.row::<rows::Delivery>(Key::Delivery(WebhookId(row.id)))?.unwrap_or_default();
+        let since = delivery.failing_since_ms;
+        let waits = !row.off && since > 0 && now_ms.saturating_sub(since) > OUTGOING_FAILING_TOLD_MS;
+        if waits || row.gave_up_ms > 0 {
+            names.extend(row.spec.as_ref().map(|spec| spec.name.clone()));
+            since_ms = since_ms.min(if since > 0 { since } else { row.gave_up_ms });
+        }
+    }
+    Ok((!names.is_empty()).then_some((names, since_ms)))
 }
 
 impl Facts {
@@ -108,6 +130,8 @@ impl Facts {
             last_drill: app.backups.last_drill(),
             conflicts: open.len(),
             doubles: app.names.doubles(view)?,
+            webhooks_failing: webhooks_failing(view, now_ms)?,
+            outside: [super::outside::of_directories(app)?, super::outside::of_mail(app)?].concat(),
             scans: app.files.scans(),
             started_with: app.started_with.clone(),
             restoring: is_running(app.restores.look().filter(|job| !job.dry_run).map(|job| job.state))
@@ -166,6 +190,7 @@ impl Facts {
         found.extend(self.backups.alarms.iter().map(|alarm| self.of_alarm(alarm)));
         found.extend(self.of_backups());
         found.extend(self.of_records());
+        found.extend(self.outside.iter().cloned());
         found.extend(self.of_scans());
         found.extend(self.started_with.iter().map(|notice| Finding::new(notice.code, sentence(&notice.text))));
         found.sort_by_key(|finding| finding.code);
@@ -282,6 +307,14 @@ impl Facts {
                 names.join(" and ")
             );
             Finding::new(FindingCode::NamesDouble, text).about(names.iter().cloned())
+        }));
+        found.extend(self.webhooks_failing.iter().map(|(names, since_ms)| {
+            let text = format!(
+                "Nobody takes what these outgoing webhooks post: {}. Start the program behind each, or correct its address on the page of the \
+                 integrations; what waits is kept.",
+                names.join(", ")
+            );
+            Finding::new(FindingCode::WebhooksFailing, text).about(names.iter().cloned()).since(Some(*since_ms))
         }));
         found
     }

@@ -27,7 +27,9 @@ pub(crate) enum FindingLevel {
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
 /// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
 /// `certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
-/// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\].
+/// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
+/// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
+/// `mail_failing`, `mail_refused` \[people\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `restoring`, `proposing_again`, `no_standby`, `no_backups`, `backups_paused`,
 /// `records_set_aside`, `state_rebuilt`, `write_cut_off`.
@@ -64,6 +66,14 @@ pub(crate) enum FindingCode {
     NoAutomaticFailover,
     /// The witness is not heard, so nobody would take over by itself.
     WitnessSilent,
+    /// A directory refuses the service account, so none of its people gets in.
+    DirectoryAccountRefused,
+    /// A directory cannot be used, for another reason.
+    DirectoryFailing,
+    /// So many are missing in a directory that an admin has to confirm it.
+    DirectoryHeld,
+    /// The standby cannot use a directory.
+    DirectoryStandby,
     /// The disk is full within weeks.
     DiskFilling,
     /// The newest backup is damaged.
@@ -104,6 +114,14 @@ pub(crate) enum FindingCode {
     VirusFound,
     /// Several accounts have names that count as one now.
     NamesDouble,
+    /// Nobody takes the events of an outgoing webhook, or it was switched off for that.
+    WebhooksFailing,
+    /// People of a directory cannot sign in until an admin does something.
+    DirectoryPeople,
+    /// The mail server does not take mails.
+    MailFailing,
+    /// It has refused those to some people.
+    MailRefused,
     /// A planned switchover is under way.
     SwitchingOver,
     /// The standby fetches what it missed.

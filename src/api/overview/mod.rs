@@ -3,6 +3,7 @@
 
 mod facts;
 mod finding;
+pub(super) mod outside;
 mod pair;
 
 use serde::Serialize;

@@ -95,6 +95,8 @@ fn well() -> Facts {
         last_drill: Some((NOW - DAY_MS, true)),
         conflicts: 0,
         doubles: Vec::new(),
+        webhooks_failing: None,
+        outside: Vec::new(),
         scans: Scans::default(),
         started_with: Vec::new(),
         restoring: false,

@@ -299,6 +299,7 @@ pub(super) async fn status(State(app): State<App>, _auditor: Auditor) -> Result<
     let mut notices = app.notices.lock().clone();
     notices.extend(app.pair.log_notice());
     notices.extend(app.first_run.notice());
+    notices.extend(crate::api::overview::outside::of_directories(&app)?.into_iter().map(|finding| finding.detail));
     notices.extend(app.names.doubles(app.node.projection())?.iter().map(|names| same_name(names)));
     Ok(axum::Json(NodeStatus {
         version: env!("CARGO_PKG_VERSION"),

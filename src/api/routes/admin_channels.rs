@@ -107,7 +107,7 @@ fn seen(
     row: &rows::Channel,
     (show, looked): (Show, &mut usize),
 ) -> Result<Option<AdminChannel>, ViewError> {
-    if row.kind() == rows::ChannelKind::Direct {
+    if row.kind() == rows::ChannelKind::Direct || row.is_group() {
         return Ok(None);
     }
     let id = ChannelId(row.id);

@@ -8,7 +8,7 @@ use axum::response::{IntoResponse, Response};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use super::unread;
+use super::{groups, unread};
 use crate::api::extract::{Authed, IfMatch, Json, Params, Place};
 use crate::api::page::{self, Collector, Page};
 use crate::api::{ApiError, App, Problem, expect_reply};
@@ -224,10 +224,17 @@ pub(super) async fn update(
     IfMatch(version): IfMatch,
     Json(body): Json<ChannelUpdate>,
 ) -> Result<axum::Json<Channel>, ApiError> {
+    let name = |name: String| {
+        if groups::unnames(&app, id, &name)? {
+            Ok(String::new())
+        } else {
+            Ok::<_, ApiError>(forms::channel_name(&name)?)
+        }
+    };
     let command = Command::UpdateChannel(UpdateChannel {
         channel: id.0,
         version,
-        name: body.name.map(|name| forms::channel_name(&name)).transpose()?,
+        name: body.name.map(name).transpose()?,
         topic: body.topic.map(|topic| forms::topic(&topic)).transpose()?,
         archived: body.archived,
     });

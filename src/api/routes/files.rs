@@ -38,9 +38,7 @@ impl FromRequestParts<App> for Reader {
             return Authed::from_request_parts(parts, app).await.map(Self);
         };
         let identity = auth::by_ticket(app.node.projection(), &ticket, now_ms())?;
-        if identity.user.must_change_password {
-            return Err(ApiError::password_change_required());
-        }
+        ApiError::unless_ready(&identity)?;
         let ClientAddress(address) = ClientAddress::from_request_parts(parts, app).await?;
         Ok(Self(Authed(AnyUser { identity, address })))
     }

@@ -27,6 +27,8 @@ pub(super) struct ChatRulesUpdate {
     read_marks_hidden: Option<bool>,
     /// Only managers call everybody in a channel.
     everybody_by_managers: Option<bool>,
+    /// How many messages each person may send a minute, up to 6,000; 0: as the server's configuration says.
+    messages_per_minute: Option<u32>,
 }
 
 /// Changes how people are to chat.
@@ -44,6 +46,7 @@ pub(super) async fn update(
         version,
         read_marks_hidden: body.read_marks_hidden.unwrap_or(now.read_marks_hidden),
         everybody_by_managers: body.everybody_by_managers.unwrap_or(now.everybody_by_managers),
+        messages_per_minute: body.messages_per_minute.unwrap_or(now.messages_per_minute),
     };
     let command = Command::UpdateChatRules(UpdateChatRules { rules: Some(wanted) });
     expect_reply!(app.act(caller, command).await?, Reply::ChatRules(rules) => axum::Json(rules))

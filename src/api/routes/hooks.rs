@@ -21,6 +21,7 @@ use crate::core::rows;
 use crate::core::view::ViewExt as _;
 use crate::limits;
 use crate::node::{Role, now_ms};
+use crate::outgoing::LATER_PREFIX;
 use crate::posted::{self, Language, Manners, Outcome, Posted};
 
 /// Where webhooks are: the token follows.
@@ -44,19 +45,30 @@ pub(super) async fn post(State(app): State<App>, Path(token): Path<String>, requ
         }
     }
     let Posted { manners, text } = posted::read(content_type, &body, language(&app));
-    match say(&app, &token, (text, address)).await {
+    let said = if token.starts_with(LATER_PREFIX) {
+        answer_later(&app, &token, (text, &body)).await
+    } else {
+        say(&app, &token, (text, address)).await
+    };
+    match said {
         Ok(()) => told((manners, Outcome::Sent), None),
         Err((outcome, wait)) => told((manners, outcome), wait),
     }
 }
 
-fn language(app: &App) -> Language {
+pub(super) fn language(app: &App) -> Language {
     let settings = app.node.projection().row::<rows::Settings>(Key::Settings).ok().flatten();
     settings.map_or(Language::English, |settings| Language::of(&settings.default_locale))
 }
 
 /// Why a post is no message, and after how many seconds trying again makes sense.
 type Refused = (Outcome, Option<u64>);
+
+/// Passes on what a program answers later to a command.
+async fn answer_later(app: &App, token: &str, (text, body): (Option<String>, &[u8])) -> Result<(), Refused> {
+    let text = text.ok_or((Outcome::NoText, None))?;
+    super::slash::answer_later(app, token, (text, body)).await.map_err(|error| refused(&error))
+}
 
 /// Writes a text into the channel of the webhook that has this token.
 async fn say(app: &App, token: &str, (text, address): (Option<String>, Option<IpAddr>)) -> Result<(), Refused> {
@@ -80,7 +92,8 @@ fn refused(error: &ApiError) -> Refused {
         "channel_archived" => (Outcome::Archived, None),
         "message_empty" | "message_too_long" => (Outcome::NoText, None),
         // Ended while it was on its way.
-        "forbidden" | "channel_not_found" | "user_not_found" => (Outcome::NoWebhook, None),
+        "forbidden" | "channel_not_found" | "user_not_found" | "command_not_found" | "not_a_member"
+        | "channel_read_only" => (Outcome::NoWebhook, None),
         "rate_limited" => (Outcome::TooMany, error.retry_after_seconds()),
         _ => (Outcome::Unavailable, error.retry_after_seconds().or(Some(limits::WEBHOOK_RETRY_SECONDS))),
     }

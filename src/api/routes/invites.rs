@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::account::{SignedIn, sign_in};
+use super::login::{SignedIn, sign_in};
 use crate::acts::Caller;
 use crate::api::extract::{Admin, CameBy, ClientAddress, Json, Params, Place};
 use crate::api::page::{self, Collector, Page, PageParams};

@@ -11,22 +11,31 @@ mod bots;
 mod cards;
 mod channels;
 mod conflicts;
+mod directories;
+mod factors;
 mod figures;
 mod file_lists;
 mod files;
+mod groups;
 mod health;
 mod hooks;
 mod invites;
+mod linked;
+mod login;
+mod mail;
 mod member_order;
 mod members;
 mod messages;
+mod outgoing;
 mod overview;
 mod pair;
 mod people_import;
+mod phones;
 mod pictures;
 mod pins;
 mod reactions;
 mod released;
+mod reports;
 mod restores;
 mod saved;
 mod search;
@@ -35,7 +44,10 @@ mod server_restore;
 mod setup;
 mod setup_restore;
 mod sidebar;
+mod slash;
 mod statuses;
+mod suspensions;
+mod topics;
 mod unread;
 mod update;
 mod uploads;
@@ -62,40 +74,71 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
+use axum::routing::{MethodFilter, get, post};
 use bytes::Bytes;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
+use utoipa::Path as _;
+use utoipa::openapi::{HttpMethod, Paths};
+use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouter};
 
 pub(super) use hooks::PLACE as HOOKS;
 pub(super) use released::released;
 
 use super::{ApiError, App};
+use audit::export;
 
 /// Where each upload is, below its id.
 pub(super) const UPLOADS: &str = "/api/v1/files/uploads/";
 
+/// The handlers of one path, with their description or, where `DESCRIBED` is false, without.
+macro_rules! routes {
+    ($($file:ident::$handler:ident),+) => {
+        if DESCRIBED {
+            utoipa_axum::routes!($($file::$handler),+)
+        } else {
+            let mut bare = UtoipaMethodRouter::default();
+            $(utoipa_axum::paste! {
+                let method = note(&mut bare.1, $file::[<__path_ $handler>]::path(), $file::[<__path_ $handler>]::methods());
+                bare.2 = bare.2.on(method, $file::$handler);
+            })+
+            bare
+        }
+    };
+}
+
+/// Notes the path of a handler, and gives its method.
+fn note(paths: &mut Paths, path: String, methods: Vec<HttpMethod>) -> MethodFilter {
+    paths.paths.entry(path).or_default();
+    methods
+        .iter()
+        .map(utoipa_axum::PathItemExt::to_method_filter)
+        .reduce(MethodFilter::or)
+        .expect("a handler has a method")
+}
+
 /// Everything below `/api/v1` that OpenAPI describes.
-pub(super) fn all() -> OpenApiRouter<App> {
-    of_the_active().merge(of_every_node()).merge(of_overview()).merge(of_the_server_itself())
+pub(super) fn all<const DESCRIBED: bool>() -> OpenApiRouter<App> {
+    of_the_active::<DESCRIBED>()
+        .merge(of_every_node::<DESCRIBED>())
+        .merge(of_overview::<DESCRIBED>())
+        .merge(of_the_server_itself::<DESCRIBED>())
 }
 
 /// How it stands and how it was: each node answers from what it knows.
-fn of_overview() -> OpenApiRouter<App> {
+fn of_overview<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(overview::one)).routes(routes!(figures::one))
 }
 
 /// Whether a node that is not active answers this route also where it changes something. `path` is the matched one.
 pub(super) fn is_of_every_node(path: &str) -> bool {
     static PATHS: LazyLock<Vec<String>> = LazyLock::new(|| {
-        let described = of_every_node().into_openapi().paths.paths;
+        let described = of_every_node::<false>().into_openapi().paths.paths;
         described.into_keys().map(|path| format!("/api/v1{path}")).collect()
     });
     PATHS.iter().any(|known| known == path)
 }
 
 /// Routes that a standby answers whole: an admin must be able to talk to it about the pair itself, and about what each node has of its own.
-fn of_every_node() -> OpenApiRouter<App> {
+fn of_every_node<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(pair::invite))
         .routes(routes!(pair::remove))
@@ -103,11 +146,11 @@ fn of_every_node() -> OpenApiRouter<App> {
         .routes(routes!(pair::promotion, pair::promote))
         .routes(routes!(pair::rescue))
         .routes(routes!(log_check::look, log_check::begin))
-        .merge(of_updates())
+        .merge(of_updates::<DESCRIBED>())
 }
 
 /// Each machine of a pair gets the new version by itself.
-fn of_updates() -> OpenApiRouter<App> {
+fn of_updates<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(update::one, update::begin))
         .routes(routes!(update::upload, update::forget))
@@ -117,7 +160,7 @@ fn of_updates() -> OpenApiRouter<App> {
 }
 
 /// All others: a node that is not active answers what only reads, from what it has.
-fn of_the_active() -> OpenApiRouter<App> {
+fn of_the_active<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(server::server))
         .routes(routes!(server::ca))
@@ -128,8 +171,7 @@ fn of_the_active() -> OpenApiRouter<App> {
         .routes(routes!(setup_restore::begin))
         .routes(routes!(setup_restore::job))
         .routes(routes!(setup_restore::cancel))
-        .routes(routes!(account::login))
-        .routes(routes!(account::logout))
+        .merge(of_signing_in::<DESCRIBED>())
         .routes(routes!(account::me, account::update_me))
         .routes(routes!(account::change_password))
         .routes(routes!(account::sessions))
@@ -154,7 +196,7 @@ fn of_the_active() -> OpenApiRouter<App> {
         .routes(routes!(messages::one, messages::edit, messages::delete))
         .routes(routes!(messages::read))
         .routes(routes!(messages::typing))
-        .merge(of_threads())
+        .merge(of_threads::<DESCRIBED>())
         .routes(routes!(server::presence))
         .routes(routes!(search::find))
         .routes(routes!(admin::settings, admin::update_settings))
@@ -179,16 +221,53 @@ fn of_the_active() -> OpenApiRouter<App> {
         .routes(routes!(backups::job, backups::cancel))
         .routes(routes!(backups::pause))
         .routes(routes!(backups::resume))
-        .merge(of_files())
-        .merge(of_webhooks())
-        .merge(on_messages())
-        .merge(of_people())
-        .merge(ahead_and_back())
-        .merge(many_at_once())
+        .merge(of_files::<DESCRIBED>())
+        .merge(of_webhooks::<DESCRIBED>())
+        .merge(on_messages::<DESCRIBED>())
+        .merge(of_people::<DESCRIBED>())
+        .merge(of_notices::<DESCRIBED>())
+        .merge(of_moderation::<DESCRIBED>())
+        .merge(ahead_and_back::<DESCRIBED>())
+        .merge(many_at_once::<DESCRIBED>())
+}
+
+/// The ways in: passwords, directories, the second factor.
+fn of_signing_in<const DESCRIBED: bool>() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(login::login))
+        .routes(routes!(account::logout))
+        .routes(routes!(login::start))
+        .routes(routes!(login::finish))
+        .routes(routes!(factors::own_way))
+        .routes(routes!(factors::way_of))
+        .routes(routes!(factors::secret))
+        .routes(routes!(factors::enrol))
+        .routes(routes!(factors::new_codes))
+        .routes(routes!(factors::end))
+        .routes(routes!(factors::reset))
+        .routes(routes!(factors::rules, factors::update_rules))
+        .routes(routes!(directories::list, directories::create))
+        .routes(routes!(directories::update, directories::remove))
+        .routes(routes!(directories::accounts))
+        .routes(routes!(directories::test))
+        .routes(routes!(directories::sync))
+        .routes(routes!(directories::link))
+        .routes(routes!(directories::unlink))
+}
+
+/// Phones and mail.
+fn of_notices<const DESCRIBED: bool>() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(phones::own, phones::wish))
+        .routes(routes!(phones::add))
+        .routes(routes!(phones::download))
+        .routes(routes!(phones::list, phones::update))
+        .routes(routes!(mail::one, mail::update))
+        .routes(routes!(mail::test))
 }
 
 /// Answers to messages.
-fn of_threads() -> OpenApiRouter<App> {
+fn of_threads<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(threads::open))
         .routes(routes!(threads::list))
@@ -198,7 +277,7 @@ fn of_threads() -> OpenApiRouter<App> {
 }
 
 /// Files of messages, and pictures of people and channels.
-fn of_files() -> OpenApiRouter<App> {
+fn of_files<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(uploads::begin))
         .routes(routes!(uploads::one, uploads::append, uploads::remove))
@@ -215,7 +294,7 @@ fn of_files() -> OpenApiRouter<App> {
 }
 
 /// Addresses by which programs write.
-fn of_webhooks() -> OpenApiRouter<App> {
+fn of_webhooks<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(webhooks::list))
         .routes(routes!(webhooks::of_channel, webhooks::create))
@@ -224,10 +303,26 @@ fn of_webhooks() -> OpenApiRouter<App> {
         .routes(routes!(bots::list, bots::create))
         .routes(routes!(bots::new_token_of))
         .routes(routes!(bots::end))
+        .merge(of_programs::<DESCRIBED>())
+}
+
+/// What programs are told, and asked.
+fn of_programs<const DESCRIBED: bool>() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(outgoing::list, outgoing::create))
+        .routes(routes!(outgoing::update, outgoing::end))
+        .routes(routes!(outgoing::new_secret_of))
+        .routes(routes!(outgoing::try_out))
+        .routes(routes!(outgoing::replay))
+        .routes(routes!(outgoing::rules, outgoing::update_rules))
+        .routes(routes!(slash::list, slash::create))
+        .routes(routes!(slash::update, slash::end))
+        .routes(routes!(slash::new_secret_of))
+        .routes(routes!(slash::run))
 }
 
 /// What people put on messages.
-fn on_messages() -> OpenApiRouter<App> {
+fn on_messages<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(reactions::list))
         .routes(routes!(reactions::add, reactions::remove))
@@ -239,6 +334,7 @@ fn on_messages() -> OpenApiRouter<App> {
         .routes(routes!(receipts::confirm))
         .routes(routes!(messages::earlier))
         .routes(routes!(mentions::list))
+        .routes(routes!(linked::list))
         .routes(routes!(planned::drafts))
         .routes(routes!(planned::save))
         .routes(routes!(planned::list))
@@ -249,7 +345,7 @@ fn on_messages() -> OpenApiRouter<App> {
 }
 
 /// What people say of themselves.
-fn of_people() -> OpenApiRouter<App> {
+fn of_people<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(cards::one, cards::update))
         .routes(routes!(cards::rules, cards::update_rules))
@@ -260,17 +356,31 @@ fn of_people() -> OpenApiRouter<App> {
         .routes(routes!(sidebar::mark_unread, sidebar::forget_unread))
 }
 
+/// Conversations of several people, and what keeps conversations decent.
+fn of_moderation<const DESCRIBED: bool>() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(groups::open))
+        .routes(routes!(reports::report))
+        .routes(routes!(reports::list))
+        .routes(routes!(reports::decide))
+        .routes(routes!(reports::close))
+        .routes(routes!(reports::news))
+        .routes(routes!(suspensions::list))
+        .routes(routes!(suspensions::put, suspensions::end))
+        .routes(routes!(suspensions::slow_mode))
+}
+
 /// Many people at once, channels as administrators see them, the whole trail.
-fn many_at_once() -> OpenApiRouter<App> {
+fn many_at_once<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(people_import::import))
         .routes(routes!(admin_channels::list))
         .routes(routes!(admin_channels::set_manager))
-        .routes(routes!(audit::export::whole))
+        .routes(routes!(export::whole))
 }
 
 /// Looking ahead at what settings of the backups would do, and ways back: to an earlier moment, to the own certificate.
-fn ahead_and_back() -> OpenApiRouter<App> {
+fn ahead_and_back<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(backup_previews::schedule))
         .routes(routes!(backup_previews::retention))
@@ -280,7 +390,7 @@ fn ahead_and_back() -> OpenApiRouter<App> {
 }
 
 /// What a server tells of itself.
-fn of_the_server_itself() -> OpenApiRouter<App> {
+fn of_the_server_itself<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(logs::list))
         .routes(routes!(work::list))
@@ -289,7 +399,7 @@ fn of_the_server_itself() -> OpenApiRouter<App> {
         .routes(routes!(support::bundle))
 }
 
-/// What OpenAPI does not describe: the document itself, the WebSocket, what programs post, health and metrics.
+/// What OpenAPI does not describe: the document itself, the WebSocket, what programs post, where phones listen, health and metrics.
 pub(super) fn plain(document: Bytes) -> Router<App> {
     let shown = document.clone();
     let serve = async move || ([(header::CONTENT_TYPE, "application/json")], document.clone());
@@ -297,6 +407,7 @@ pub(super) fn plain(document: Bytes) -> Router<App> {
         .route("/api/v1/openapi.json", get(serve))
         .route("/api/v1/ws", get(ws::upgrade))
         .route(hooks::ROUTE, post(hooks::post).layer(DefaultBodyLimit::disable()))
+        .route(topics::ROUTE, get(topics::subscribe))
         .route("/api/docs", get(async move || crate::web::api_docs(&shown)))
         .route("/healthz", get(health::healthz))
         .route("/readyz", get(health::readyz))
@@ -328,7 +439,7 @@ mod tests {
 
     #[test]
     fn a_standby_carries_out_what_is_about_the_pair_or_its_own_log_and_nothing_else() {
-        let all = all().into_openapi().paths.paths.into_keys().map(|path| format!("/api/v1{path}"));
+        let all = all::<false>().into_openapi().paths.paths.into_keys().map(|path| format!("/api/v1{path}"));
         let answered: Vec<String> = all.filter(|path| is_of_every_node(path)).collect();
         let own = ["log/check", "pair/invitations", "pair/members/{number}", "pair/promotion", "pair/switchover"];
         let updates = ["update", "update/accept", "update/back", "update/bundle", "update/look"];

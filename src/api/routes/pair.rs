@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::account::proven;
+use super::login::proven;
 use crate::api::extract::{Admin, Auditor, ClientAddress, IfMatchUnlessOperator, Json, Place};
 use crate::api::{ApiError, App, Problem};
 use crate::core::event;
@@ -234,6 +234,8 @@ pub(super) struct Rescue {
     username: String,
     /// The password.
     password: String,
+    /// Of a second factor. It is not used up, as nothing can be written.
+    code: Option<String>,
     /// `false` looks what would be lost, `true` makes this node active.
     force: bool,
 }
@@ -250,6 +252,7 @@ pub(super) async fn rescue(
     if user.disabled || user.role() < Role::Admin {
         return Err(ApiError::forbidden());
     }
+    super::factors::judge(&app, crate::core::ids::UserId(user.id), body.code.as_deref())?;
     let report = app.pair.force_report().await.map_err(|error| refused(&error))?;
     // Who can sign in does it there.
     if !body.force || report.active {

@@ -26,20 +26,25 @@ pub(super) async fn drafts(State(app): State<App>, user: Authed) -> Result<axum:
 pub(super) struct DraftBody {
     /// Markdown; empty: nothing any more.
     body: String,
+    /// The `saved_ms` of the draft that this text goes on from; 0: there was none. When another device has replaced it, the text is
+    /// refused. Absent: whatever is there is replaced.
+    #[serde(default)]
+    seen_ms: Option<u64>,
 }
 
-/// Keeps what one is writing, for all devices.
+/// Keeps what one is writing, for all devices. Gives the draft as it is kept.
 #[utoipa::path(put, path = "/channels/{channel_id}/draft", tag = "messages", request_body = DraftBody,
     params(("channel_id" = String, Path)), security(("bearer" = [])),
-    responses((status = 204), (status = "4XX", body = Problem)))]
+    responses((status = 200, body = Draft), (status = "4XX", body = Problem)))]
 pub(super) async fn save(
     State(app): State<App>,
     user: Authed,
     Place(id): Place<ChannelId>,
     Json(body): Json<DraftBody>,
-) -> Result<StatusCode, ApiError> {
-    app.act(user.caller(), Command::SaveDraft(SaveDraft { channel: id.0, body: body.body })).await?;
-    Ok(StatusCode::NO_CONTENT)
+) -> Result<axum::Json<Draft>, ApiError> {
+    let draft = SaveDraft { channel: id.0, body: body.body, seen_ms: body.seen_ms };
+    let reply = app.act(user.caller(), Command::SaveDraft(draft)).await?;
+    expect_reply!(reply, Reply::Draft(draft) => axum::Json(draft))
 }
 
 /// What one has put off: messages that are sent later, and reminders. Those whose time has come wait to be seen.

@@ -15,13 +15,11 @@ use super::{admin, backups, pair, restores};
 use crate::acts::Caller;
 use crate::api::extract::{Admin, Json, Place};
 use crate::api::{ApiError, App, expect_reply};
-use crate::core::chat::Reply;
+use crate::core::chat::{Reply, users};
 use crate::core::command::{Command, UpdateUser};
 use crate::core::event::User;
 use crate::core::ids::UserId;
-use crate::core::keys::Key;
 use crate::core::rows::{self, Role};
-use crate::core::view::{Direction, ViewExt};
 
 /// The released paths, each with the route that it is another name of, or with its own form.
 pub(in crate::api) fn released() -> Router<App> {
@@ -80,9 +78,8 @@ impl From<User> for Account {
 /// All users: the operator's list is meant for scripts, so it has no pages.
 async fn list(State(app): State<App>, _admin: Admin) -> Result<axum::Json<Users>, ApiError> {
     let all = |app: &App| {
-        let range = Key::User(UserId(0))..=Key::User(UserId(u64::MAX));
-        let rows = app.node.projection().rows::<rows::User>(range, Direction::Up, usize::MAX)?;
-        Ok(Users { users: rows.iter().map(|(_, row)| User::of(row, None).into()).collect() })
+        let rows = users::all(app.node.projection())?;
+        Ok(Users { users: rows.iter().map(|row| User::of(row, None).into()).collect() })
     };
     app.look(all).await.map(axum::Json)
 }

@@ -9,6 +9,7 @@ use utoipa::ToSchema;
 use crate::api::extract::Authed;
 use crate::api::{ApiError, App, Problem};
 use crate::core::access::Circle;
+use crate::core::chat::directories;
 use crate::core::ids::UserId;
 use crate::core::keys::Key;
 use crate::core::rows::{self, Role};
@@ -42,6 +43,19 @@ pub(super) struct ServerInfo {
     min_password_chars: usize,
     /// The most bytes of a message.
     message_bytes_max: usize,
+    /// People may sign in with the password of the company's directory.
+    has_directory: bool,
+    /// Where else they may sign in.
+    sign_in_providers: Vec<SignInProvider>,
+}
+
+/// An OpenID provider.
+#[derive(Serialize, ToSchema)]
+pub(super) struct SignInProvider {
+    /// Its id.
+    id: String,
+    /// What people call it.
+    name: String,
 }
 
 /// What a node is.
@@ -58,6 +72,8 @@ pub(super) async fn server(State(app): State<App>) -> Result<axum::Json<ServerIn
     let set_up = settings.is_some();
     let settings = settings.unwrap_or_default();
     let locale = if set_up { settings.default_locale.clone() } else { "en".to_owned() };
+    let (providers, others): (Vec<_>, Vec<_>) =
+        directories::all(app.node.projection())?.into_iter().partition(|one| one.is_provider());
     Ok(axum::Json(ServerInfo {
         name: "holdfast",
         version: env!("CARGO_PKG_VERSION"),
@@ -71,6 +87,11 @@ pub(super) async fn server(State(app): State<App>) -> Result<axum::Json<ServerIn
         contact: super::welcome::contact(app.node.projection())?,
         min_password_chars: app.password_policy.chars_min,
         message_bytes_max: limits::MESSAGE_BYTES_MAX,
+        has_directory: !others.is_empty(),
+        sign_in_providers: providers
+            .iter()
+            .map(|one| SignInProvider { id: one.id.to_string(), name: one.settings.name.clone() })
+            .collect(),
     }))
 }
 

@@ -5,8 +5,8 @@ use axum::http::StatusCode;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use super::account::{SignedIn, sign_in};
 use super::admin::known_time_zone;
+use super::login::{SignedIn, sign_in};
 use super::welcome::Beginning;
 use crate::acts::Caller;
 use crate::address::{Judged, judge};

@@ -9,7 +9,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::channels::{readable, refused};
 use super::messages::stored;
-use crate::api::extract::{Authed, Params, Place};
+use crate::api::extract::{Authed, Json, Params, Place};
 use crate::api::page::{self, Page};
 use crate::api::{ApiError, App, Problem, expect_reply};
 use crate::core::access::Readable;
@@ -30,13 +30,16 @@ pub(super) struct ThreadEntry {
     root: Message,
     /// How far one has read in it; null: one does not follow it.
     read_seq: Option<u64>,
+    /// One follows it without being notified of answers.
+    quiet: bool,
 }
 
 fn entry(app: &App, user: UserId, thread: ChannelId) -> Result<ThreadEntry, ApiError> {
     let view = app.node.projection();
     let root = threads::root(view, thread)?.ok_or_else(|| refused(RefusalCode::ChannelNotFound))?;
     let following = view.row::<rows::Following>(Key::Following(user, thread))?;
-    Ok(ThreadEntry { root: stored(app, root.channel_id, root.seq)?, read_seq: following.map(|row| row.read_seq) })
+    let (read_seq, quiet) = (following.as_ref().map(|row| row.read_seq), following.is_some_and(|row| row.quiet));
+    Ok(ThreadEntry { root: stored(app, root.channel_id, root.seq)?, read_seq, quiet })
 }
 
 /// Opens the thread of a message, or finds it. Its id is that of `root.thread`.
@@ -72,15 +75,24 @@ async fn follow_or_not(app: &App, user: &Authed, command: FollowThread) -> Resul
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Follows a thread. What was said so far counts as read.
-#[utoipa::path(put, path = "/threads/{thread_id}/following", tag = "threads", params(("thread_id" = String, Path)),
-    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+/// How one follows a thread.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct FollowBody {
+    /// Without being notified of answers: they are only unread.
+    quiet: bool,
+}
+
+/// Follows a thread, or changes how one does. What was said before one followed it counts as read.
+#[utoipa::path(put, path = "/threads/{thread_id}/following", tag = "threads", request_body = FollowBody,
+    params(("thread_id" = String, Path)), security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
 pub(super) async fn follow(
     State(app): State<App>,
     user: Authed,
     Place(id): Place<ChannelId>,
+    Json(body): Json<FollowBody>,
 ) -> Result<StatusCode, ApiError> {
-    follow_or_not(&app, &user, FollowThread { thread: id.0, follow: true }).await
+    follow_or_not(&app, &user, FollowThread { thread: id.0, follow: true, quiet: body.quiet }).await
 }
 
 /// Does not follow a thread any more, until one writes in it again.
@@ -91,7 +103,7 @@ pub(super) async fn unfollow(
     user: Authed,
     Place(id): Place<ChannelId>,
 ) -> Result<StatusCode, ApiError> {
-    follow_or_not(&app, &user, FollowThread { thread: id.0, follow: false }).await
+    follow_or_not(&app, &user, FollowThread { thread: id.0, follow: false, quiet: false }).await
 }
 
 /// A thread that one follows.
@@ -104,6 +116,8 @@ pub(super) struct Followed {
     root: Root,
     /// How far one has read.
     read_seq: u64,
+    /// One is not notified of answers.
+    quiet: bool,
     /// The newest answer.
     last_seq: u64,
     /// When that was, in Unix milliseconds.
@@ -131,7 +145,8 @@ fn followed<V: View>(view: &V, person: (UserId, Role)) -> Result<Vec<Followed>, 
         let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
         if head.last_seq > 0 && readable.channel(root.channel_id)?.is_some() {
             let (last_seq, last_ms) = (head.last_seq, head.last_ms);
-            found.push(Followed { thread_id: id, root, read_seq: row.read_seq, last_seq, last_ms });
+            let (read_seq, quiet) = (row.read_seq, row.quiet);
+            found.push(Followed { thread_id: id, root, read_seq, quiet, last_seq, last_ms });
         }
     }
     found.sort_by_key(|one| Reverse((one.last_ms, one.thread_id)));

@@ -1,6 +1,6 @@
 //! Which unread messages are nothing to read, and which call one.
 
-use crate::core::chat::extras;
+use crate::core::chat::calls;
 use crate::core::event::ChannelEntry;
 use crate::core::ids::UserId;
 use crate::core::keys::Key;
@@ -44,7 +44,7 @@ pub(super) fn mentions(
     for entry in entries {
         let Some(member) = &entry.member else { continue };
         let unread = (member.read_seq + 1, entry.channel.last_seq);
-        entry.mention_seqs = extras::calls_between(view, (entry.channel.id, user), unread)?;
+        entry.mention_seqs = calls::between(view, (entry.channel.id, user), unread)?;
     }
     Ok(())
 }

@@ -166,7 +166,9 @@ pub(super) async fn end(
 /// The sender of a webhook's messages, for whoever reads its channel.
 pub(super) fn sender(app: &App, asking: &Authed, id: UserId) -> Result<Option<User>, ViewError> {
     let view = app.node.projection();
-    let Some(row) = view.row::<rows::Webhook>(Key::Webhook(WebhookId(id.0)))? else { return Ok(None) };
+    let Some(row) = view.row::<rows::Webhook>(Key::Webhook(WebhookId(id.0)))? else {
+        return super::slash::sender(app, id);
+    };
     let reads = access::Readable::new(view, (asking.id(), asking.role())).channel(ChannelId(row.channel))?.is_some();
     reads.then(|| Ok(User::of_webhook(&row, pictures::name(view, id.0)?))).transpose()
 }

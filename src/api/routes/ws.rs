@@ -21,6 +21,21 @@ pub(super) async fn upgrade(
     mut request: Request,
 ) -> Result<Response, ApiError> {
     let headers = request.headers();
+    let answer = handshake(headers)?;
+    let arrival = Arrival { token: bearer(headers).map(str::to_owned), address };
+    let on_upgrade = hyper::upgrade::on(&mut request);
+    let context = app.session_context();
+    tokio::spawn(async move {
+        // The client may be gone before the handshake is over: then there is nobody to serve.
+        if let Ok(upgraded) = on_upgrade.await {
+            serve(context, TokioIo::new(upgraded), arrival).await;
+        }
+    });
+    Ok(answer)
+}
+
+/// The answer to a request for a WebSocket.
+pub(super) fn handshake(headers: &HeaderMap) -> Result<Response, ApiError> {
     let asked = has_token(headers, header::CONNECTION, "upgrade") && has_token(headers, header::UPGRADE, "websocket");
     let key = headers.get(header::SEC_WEBSOCKET_KEY).filter(|key| key.len() == 24);
     let (Some(key), true) = (key, asked) else {
@@ -32,15 +47,6 @@ pub(super) async fn upgrade(
         return Err(ApiError::new(StatusCode::UPGRADE_REQUIRED, "upgrade_required", title));
     }
     let accept = handshake_accept(key.as_bytes());
-    let arrival = Arrival { token: bearer(headers).map(str::to_owned), address };
-    let on_upgrade = hyper::upgrade::on(&mut request);
-    let context = app.session_context();
-    tokio::spawn(async move {
-        // The client may be gone before the handshake is over: then there is nobody to serve.
-        if let Ok(upgraded) = on_upgrade.await {
-            serve(context, TokioIo::new(upgraded), arrival).await;
-        }
-    });
     let answer = [
         (header::CONNECTION, "upgrade"),
         (header::UPGRADE, "websocket"),

@@ -19,8 +19,8 @@ const TEXT: &str = include_str!("README.txt");
 const BEGINS: &str = "Holdfast ";
 /// Bytes of a note that is read back.
 const NOTE_BYTES_MAX: usize = 64 << 10;
-/// Bytes of a program that is left: twice what a release has. One with what only debuggers read is larger.
-const PROGRAM_BYTES_MAX: u64 = 80 << 20;
+/// Bytes of a program that is left: three times what a release has. One with what only debuggers read is larger.
+const PROGRAM_BYTES_MAX: u64 = 128 << 20;
 /// So many times its size must be free: it never takes the room of the next backups.
 const ROOM: u64 = 8;
 

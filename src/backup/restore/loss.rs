@@ -2,7 +2,8 @@
 
 use serde::Serialize;
 
-use crate::core::ids::{ChannelId, UserId};
+use crate::core::chat::users;
+use crate::core::ids::ChannelId;
 use crate::core::keys::Key;
 use crate::core::rows;
 use crate::core::view::{Direction, ViewError, ViewExt as _};
@@ -33,13 +34,12 @@ impl Loss {
     pub(crate) fn since(node: &Node, (since_ms, index): (u64, u64)) -> Result<Self, ViewError> {
         // A log that cannot be read there is a reason to restore, not one to say nothing.
         let found = records_after(node.log(), since_ms).unwrap_or(0);
-        let people = Key::User(UserId(0))..=Key::User(UserId(u64::MAX));
-        let people = node.projection().rows::<rows::User>(people, Direction::Up, usize::MAX)?;
+        let people = users::all(node.projection())?;
         Ok(Self {
             since_ms,
             records: found.max(node.applied_index().saturating_sub(index)),
             messages: messages_after(node.projection(), since_ms)?,
-            people: people.iter().filter(|(_, user)| user.created_ms > since_ms).count() as u64,
+            people: people.iter().filter(|user| user.created_ms > since_ms).count() as u64,
         })
     }
 

@@ -34,6 +34,7 @@ pub use s3::S3Settings;
 pub use settings::{TargetSettings, open, open_with};
 pub use sftp::SftpSettings;
 pub use trust::check_ca_pem;
+pub(crate) use trust::{tls_config, tls_config_of};
 pub use webdav::WebdavSettings;
 
 use super::manifest::is_safe_path;

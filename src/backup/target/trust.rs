@@ -45,11 +45,20 @@ fn add_authorities(roots: &mut RootCertStore, ca_pem: &str) -> Result<Vec<Certif
 }
 
 /// TLS to a server for which `ca_pem` is trusted beside what this machine trusts.
-pub(super) fn tls_config(ca_pem: &str) -> Result<ClientConfig, TargetError> {
-    let bad = |why: String| TargetError::BadSettings(why);
+pub(crate) fn tls_config(ca_pem: &str) -> Result<ClientConfig, TargetError> {
     let mut roots = RootCertStore::empty();
     // A machine may have none, or some that are damaged: what is trusted in the end, the handshake tells.
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    trusting(roots, ca_pem)
+}
+
+/// TLS to a server for which `ca_pem` alone is trusted; if that is empty, what this machine trusts.
+pub(crate) fn tls_config_of(ca_pem: &str) -> Result<ClientConfig, TargetError> {
+    if ca_pem.is_empty() { tls_config(ca_pem) } else { trusting(RootCertStore::empty(), ca_pem) }
+}
+
+fn trusting(mut roots: RootCertStore, ca_pem: &str) -> Result<ClientConfig, TargetError> {
+    let bad = |why: String| TargetError::BadSettings(why);
     let given = add_authorities(&mut roots, ca_pem)?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let builder = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions();

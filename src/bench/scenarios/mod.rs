@@ -5,6 +5,7 @@ mod failover;
 mod fanout;
 mod history;
 mod idle;
+mod phones;
 mod restart;
 mod search;
 mod send;

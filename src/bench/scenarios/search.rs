@@ -15,11 +15,12 @@ use crate::bench::error::BenchError;
 use crate::bench::finding::sought;
 use crate::bench::machine;
 use crate::bench::progress::Progress;
+use crate::bench::sqlite::Sqlite;
 use crate::bench::stats::{Latency, Phase, Stats};
 use crate::bench::text::Picker;
 use crate::limits::{
-    BENCH_FILL_CONNECTIONS, BENCH_RESTART_BODY_BYTES, BENCH_SEARCH_CLIENTS, BENCH_SEARCH_MESSAGES, BENCH_SEARCH_RATE,
-    BENCH_SEARCH_SEND_CLIENTS, BENCH_SEARCH_SEND_RATE, BENCH_STATUS_MS,
+    BENCH_FILL_CONNECTIONS, BENCH_RESTART_BODY_BYTES, BENCH_SEARCH_CLIENTS, BENCH_SEARCH_MERGE_SECONDS,
+    BENCH_SEARCH_MESSAGES, BENCH_SEARCH_RATE, BENCH_SEARCH_SEND_CLIENTS, BENCH_SEARCH_SEND_RATE, BENCH_STATUS_MS,
 };
 
 /// Somebody with a token.
@@ -27,6 +28,22 @@ type Token = Rc<str>;
 
 pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     let messages = run.options.messages.unwrap_or(BENCH_SEARCH_MESSAGES);
+    let failed = |error| BenchError::io("run the program sqlite3", &error);
+    // First: that it is missing is not to be heard after an hour.
+    let sqlite = match run.target.data().filter(|_| run.options.sqlite) {
+        Some(data) => Some(Sqlite::start(&data.join("bench.sqlite")).await.map_err(failed)?),
+        None => None,
+    };
+    measure(run, messages).await?;
+    if let Some(sqlite) = sqlite {
+        let texts = (messages, run.options.body_bytes.unwrap_or(BENCH_RESTART_BODY_BYTES));
+        let figures = sqlite.measure(texts, Duration::from_secs(run.options.seconds()), &mut run.progress).await;
+        run.report.search.sqlite = Some(figures.map_err(failed)?);
+    }
+    Ok(())
+}
+
+async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
     let filler = restart::store(run, BENCH_FILL_CONNECTIONS, messages).await?;
     run.report.count(&filler.crew.stats);
     let tokens: Vec<Token> = filler.people.iter().map(|person| person.token.clone()).collect();
@@ -51,6 +68,7 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     }
     let mut probe = Probe { http: run.target.http().await?, token: tokens[0].clone(), channel, latest: Duration::ZERO };
     let seconds = run.options.seconds();
+    searches.enter(Phase::Load);
     let (usage, probed) = crew
         .measure_during(&run.target, &mut run.progress, async |progress| {
             searches.enter(Phase::Measure);
@@ -94,6 +112,15 @@ async fn make_anew(run: &mut Run<'_>, token: &str) -> Result<(), BenchError> {
         }
         run.progress.say(|| format!("the index has {} of {} messages", progress["done"], progress["total"]));
         tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
+    }
+    // Its parts are still being merged, which belongs to making it.
+    for _ in 0..BENCH_SEARCH_MERGE_SECONDS {
+        let Some(before) = run.target.cpu_seconds() else { break };
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        if run.target.cpu_seconds().is_none_or(|now| now - before < 0.1) {
+            break;
+        }
+        run.progress.say(|| "the parts of the index are merged".to_owned());
     }
     run.report.search.index_filled_ms = Some(started.elapsed().as_secs_f64() * 1_000.0);
     run.report.search.index_bytes = Some(machine::allocated_bytes(&index));

@@ -69,6 +69,12 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     let body = run.body(BENCH_BODY_BYTES);
     let manner = Manner { clients, body, window: BENCH_SEND_WINDOW, rate: run.options.rate, side: None };
     let (watched, plans) = people_in_twos(run, &manner).await?;
+    let _listening = match run.options.phones {
+        Some(count) => {
+            Some(super::phones::connect(run, count, plans.iter().map(|(plan, _)| plan.token.clone()).collect()).await?)
+        }
+        None => None,
+    };
     let mut crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
     let usage = crew.measure(run.options.seconds(), &run.target, &mut run.progress).await;
     crew.drain(1, &mut run.progress).await;

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, active_user, bots, head, pictures};
+use super::{Context, Reply, Ruled, active_user, bots, groups, head, pictures, suspensions};
 use crate::core::access::{self, channel, is_open, knows};
 use crate::core::audit::{self, Act};
 use crate::core::command::{
@@ -40,9 +40,10 @@ pub(crate) fn join(ctx: &mut Context<'_>, joining: Joining<'_>) -> Ruled<Channel
     head.members += 1;
     let member = rows::Member { role: role.into(), joined_ms: ctx.now_ms };
     let notify = if row.kind() == ChannelKind::Announcement { NotifyLevel::All } else { NotifyLevel::Mentions };
-    let notify = if row.kind() == ChannelKind::Direct { NotifyLevel::All } else { notify };
+    let notify = if row.kind() == ChannelKind::Direct || row.is_group() { NotifyLevel::All } else { notify };
     let membership = rows::Membership { read_seq: head.last_seq, notify: notify.into() };
     let view = event::Member::of(user, &member);
+    suspensions::forget(ctx, (id, user))?;
     ctx.changes.put(Key::Member(id, user), member)?;
     ctx.changes.put(Key::Membership(user, id), membership)?;
     ctx.changes.put(Key::ChannelHead(id), head)?;
@@ -159,8 +160,8 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateChannel) -> Ruled<Re
     if !ctx.actor.is_operator() {
         ctx.acting_user()?;
     }
-    let id = ChannelId(command.channel);
-    let row = managed(ctx, id)?;
+    let row = channel(&ctx.changes, ChannelId(command.channel))?;
+    ctx.acting_seat(&row)?.rename()?;
     change(ctx, &row, command)
 }
 
@@ -172,7 +173,8 @@ pub(crate) fn change(ctx: &mut Context<'_>, row: &rows::Channel, command: &Updat
     if row.version != command.version {
         return Err(Refusal::stale(Current::Channel(before)).into());
     }
-    if row.kind() == ChannelKind::Direct {
+    // People leave a group; nobody closes it for the others.
+    if row.kind() == ChannelKind::Direct || row.is_group() && command.archived.is_some() {
         return Err(RefusalCode::WrongChannelKind.into());
     }
     let mut new = row.clone();
@@ -186,10 +188,13 @@ pub(crate) fn change(ctx: &mut Context<'_>, row: &rows::Channel, command: &Updat
             ctx.changes.delete(Key::ChannelName(name_hash(&row.name)))?;
         }
     }
-    let after = event::Channel::of(&new, &head, before.picture.clone());
+    let after = pictures::shown(&ctx.changes, &new, &head)?;
     let (was, is) = (Some(audit::channel(row, &head)), Some(audit::channel(&new, &head)));
     ctx.changes.put(Key::Channel(id), new)?;
-    ctx.audit(Act { action: "channel.update", kind: "channel", target: id.0, before: was, after: is });
+    // What people call their own conversation is no administrative act.
+    if !row.is_group() {
+        ctx.audit(Act { action: "channel.update", kind: "channel", target: id.0, before: was, after: is });
+    }
     ctx.events.push(Event::ChannelUpdated { channel: after.clone() });
     Ok(Reply::Channel(after))
 }
@@ -200,7 +205,7 @@ pub(crate) fn put_member(ctx: &mut Context<'_>, command: &PutMember) -> Ruled<Re
     let (id, user) = (ChannelId(command.channel), UserId(command.user));
     let row = channel(&ctx.changes, id)?;
     let seat = ctx.acting_seat(&row)?;
-    if acting.id == user.0 { seat.join() } else { seat.add() }?;
+    suspensions::may_come(ctx, &seat, ((id, user), &acting))?;
     let role = command.role.map(MemberRole::try_from).transpose().map_err(|_| RefusalCode::InvalidCommand)?;
     if role == Some(MemberRole::Manager) {
         seat.manage()?;
@@ -279,20 +284,34 @@ pub(crate) fn remove_member(ctx: &mut Context<'_>, command: &RemoveMember) -> Ru
     if row.kind() == ChannelKind::Direct {
         return Err(RefusalCode::WrongChannelKind.into());
     }
+    if !own {
+        let before = Some(audit::member(user, &member));
+        ctx.audit(Act { action: "member.remove", kind: "channel", target: id.0, before, after: None });
+    }
+    take_out(ctx, &row, (user, &member))?;
+    Ok(Reply::Done)
+}
+
+/// Takes a member out of a channel, whoever may.
+pub(super) fn take_out(
+    ctx: &mut Context<'_>,
+    row: &rows::Channel,
+    (user, member): (UserId, &rows::Member),
+) -> Ruled<()> {
+    let id = ChannelId(row.id);
     let mut head = (*head(&ctx.changes, id)?).clone();
     head.members = head.members.saturating_sub(1);
     ctx.changes.delete(Key::Member(id, user))?;
     ctx.changes.delete(Key::Membership(user, id))?;
     ctx.changes.put(Key::ChannelHead(id), head)?;
-    if !own {
-        let before = Some(audit::member(user, &member));
-        ctx.audit(Act { action: "member.remove", kind: "channel", target: id.0, before, after: None });
-    }
     ctx.events.push(Event::MemberRemoved { channel_id: id, user_id: user });
+    if row.is_group() {
+        groups::left(ctx, row, user)?;
+    }
     if row.kind() == ChannelKind::Private && member.role() == MemberRole::Manager {
         hand_over(ctx, id, user)?;
     }
-    Ok(Reply::Done)
+    Ok(())
 }
 
 /// A private channel has always a manager, as nobody outside could name one: when the last one goes, the member who has

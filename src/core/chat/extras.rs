@@ -222,12 +222,24 @@ pub(crate) fn tell(view: &(impl View + ?Sized), extras: &rows::Extras, message: 
 }
 
 /// The message that another one quotes, in short.
-fn quoted(view: &(impl View + ?Sized), (id, seq): (ChannelId, u64)) -> Result<Option<Box<event::Quote>>, ViewError> {
-    let Some(row) = view.row::<rows::Message>(Key::Message(id, seq))? else { return Ok(None) };
+fn quoted(view: &(impl View + ?Sized), place: (ChannelId, u64)) -> Result<Option<Box<event::Quote>>, ViewError> {
+    let row = view.row::<rows::Message>(Key::Message(place.0, place.1))?;
+    row.map(|row| in_short(view, place, &row).map(Box::new)).transpose()
+}
+
+/// A message in short, as it is now.
+///
+/// # Errors
+/// A failing state.
+pub fn in_short(
+    view: &(impl View + ?Sized),
+    (id, seq): (ChannelId, u64),
+    row: &rows::Message,
+) -> Result<event::Quote, ViewError> {
     let body: String = row.body.chars().take(limits::QUOTE_CHARS_MAX).collect();
     let files = if body.is_empty() { view.row::<rows::Files>(Key::Files(id, seq))? } else { None };
     let file = files.and_then(|row| row.files.first().map(|file| file.name.clone()));
-    Ok(Some(Box::new(event::Quote { seq, sender_id: UserId(row.sender), body, file, deleted: row.deleted_ms > 0 })))
+    Ok(event::Quote { seq, sender_id: UserId(row.sender), body, file, deleted: row.deleted_ms > 0 })
 }
 
 /// Adds it to messages in the order of a channel, as `reader` sees them.
@@ -247,33 +259,6 @@ pub(super) fn add(
         }
     }
     Ok(())
-}
-
-/// The numbers of messages from one to another in a conversation that call somebody.
-///
-/// # Errors
-/// A failing state.
-pub fn calls_between(
-    view: &(impl View + ?Sized),
-    (id, user): (ChannelId, UserId),
-    (first, last): (u64, u64),
-) -> Result<Vec<u64>, ViewError> {
-    if first > last || marks::of_channel(view, id)?.extras == 0 {
-        return Ok(Vec::new());
-    }
-    let calls = |row: &rows::Extras| {
-        let calls = row.calls.as_ref();
-        calls.is_some_and(|calls| {
-            calls.everybody() == Everybody::All || calls.people.iter().any(|one| one.user == user.0)
-        })
-    };
-    let range = Key::Extras(id, first)..=Key::Extras(id, last);
-    let found = view.rows::<rows::Extras>(range, Direction::Up, limits::PAGE_CHUNK_ROWS)?;
-    Ok(found
-        .iter()
-        .filter(|(_, row)| calls(row))
-        .filter_map(|(key, _)| if let Key::Extras(_, seq) = key { Some(*seq) } else { None })
-        .collect())
 }
 
 /// A message that is still there, as clients see it.

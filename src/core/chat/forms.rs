@@ -83,6 +83,17 @@ pub fn channel_name(text: &str) -> Result<String, FormError> {
         .ok_or(FormError { code: "invalid_channel_name", expected: "1 to 80 characters on one line" })
 }
 
+/// What somebody says about a message that it reports.
+///
+/// # Errors
+/// `invalid_report_text` above 1,000 characters.
+pub fn report_text(text: &str) -> Result<String, FormError> {
+    let text = text.trim();
+    let fits = text.chars().count() <= limits::REPORT_TEXT_CHARS_MAX;
+    let refused = FormError { code: "invalid_report_text", expected: "at most 1,000 characters" };
+    if fits { Ok(text.to_owned()) } else { Err(refused) }
+}
+
 /// A channel's topic.
 ///
 /// # Errors

@@ -8,6 +8,7 @@ use crate::core::keys::Key;
 use crate::core::refusal::{Current, Refusal, RefusalCode};
 use crate::core::rows;
 use crate::core::view::{View, ViewError, ViewExt};
+use crate::limits;
 
 /// How it is now.
 ///
@@ -25,6 +26,9 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: UpdateChatRules) -> Ruled<R
     let old = rules(&ctx.changes)?;
     if old.version != wanted.version {
         return Err(Refusal::stale(Current::ChatRules((&old).into())).into());
+    }
+    if wanted.messages_per_minute > limits::MESSAGES_PER_MINUTE_MAX {
+        return Err(RefusalCode::InvalidCommand.into());
     }
     let new = rows::ChatRules { version: old.version + 1, ..wanted };
     ctx.changes.put(Key::ChatRules, new)?;

@@ -22,7 +22,7 @@ pub(crate) fn create(ctx: &mut Context<'_>, command: &CreateInvite) -> Ruled<Rep
     for id in &command.channels {
         let row = channel(&ctx.changes, ChannelId(*id))?;
         ctx.acting_seat(&row)?.see()?;
-        if row.kind() == ChannelKind::Direct {
+        if row.kind() == ChannelKind::Direct || row.is_group() {
             return Err(RefusalCode::WrongChannelKind.into());
         }
     }

@@ -13,7 +13,7 @@ use crate::core::rows;
 use crate::core::view::{View, ViewError, ViewExt};
 
 /// What there is in a channel beside its messages.
-pub(super) fn of_channel(view: &(impl View + ?Sized), id: ChannelId) -> Result<rows::ChannelMarks, ViewError> {
+pub(crate) fn of_channel(view: &(impl View + ?Sized), id: ChannelId) -> Result<rows::ChannelMarks, ViewError> {
     Ok(view.row::<rows::ChannelMarks>(Key::ChannelMarks(id))?.map_or_else(Default::default, |row| (*row).clone()))
 }
 

@@ -8,7 +8,9 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, marks, threads, webhooks};
+use super::{
+    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, marks, slow_mode, threads, webhooks,
+};
 use crate::core::access::{Seat, Stream, stream};
 use crate::core::audit::{self, Act};
 use crate::core::command::{DeleteMessage, EditMessage, MarkRead, SendMessage};
@@ -169,6 +171,7 @@ pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendM
         }));
     }
     let Sendable { stream, filled } = check_send(&ctx.changes, sender, command)?;
+    slow_mode::sends(ctx, &stream.channel)?;
     let command = filled.as_ref().unwrap_or(command);
     let id = ChannelId(command.channel);
     let old_head = ctx.changes.row::<rows::ChannelHead>(Key::ChannelHead(id))?;
@@ -293,21 +296,31 @@ pub(crate) fn delete(ctx: &mut Context<'_>, command: &DeleteMessage) -> Ruled<Re
     if !own {
         seat.moderate()?;
     }
-    let mut new = (*message).clone();
-    new.edits += 1;
-    new.body = String::new();
-    new.deleted_ms = ctx.now_ms;
-    files::detach(ctx, (id, command.seq), &message)?;
-    marks::forget(ctx, (id, command.seq), &message)?;
-    let view = files::message(&ctx.changes, (id, command.seq), &new)?;
+    let (view, new) = take_away(ctx, (id, command.seq), &message)?;
     if !own {
         let kept = |row| Some(audit::message_without_text((id, command.seq), row));
         let (before, after) = (kept(&message), kept(&new));
         ctx.audit(Act { action: "message.delete", kind: "message", target: message.id, before, after });
     }
-    ctx.changes.replace(Key::Message(id, command.seq), Some(Value::Message(message)), new);
-    ctx.events.push(Event::MessageUpdated { message: view.clone() });
     Ok(Reply::Message(view))
+}
+
+/// Takes text, files and marks of a message away, whoever may.
+pub(super) fn take_away(
+    ctx: &mut Context<'_>,
+    (id, seq): (ChannelId, u64),
+    message: &Arc<rows::Message>,
+) -> Ruled<(event::Message, rows::Message)> {
+    let mut new = (**message).clone();
+    new.edits += 1;
+    new.body = String::new();
+    new.deleted_ms = ctx.now_ms;
+    files::detach(ctx, (id, seq), message)?;
+    marks::forget(ctx, (id, seq), message)?;
+    let view = files::message(&ctx.changes, (id, seq), &new)?;
+    ctx.changes.replace(Key::Message(id, seq), Some(Value::Message(message.clone())), new.clone());
+    ctx.events.push(Event::MessageUpdated { message: view.clone() });
+    Ok((view, new))
 }
 
 /// Moves the actor's read marks. A mark never goes back, never beyond the newest message; one for a channel that the

@@ -1,28 +1,40 @@
 //! The rules of chat: who may do what, and what it changes. One file per kind of record.
 
 pub mod bots;
+pub mod calls;
 pub mod cards;
 pub mod channels;
+pub mod directories;
 pub mod earlier;
 pub mod emoji;
 pub mod extras;
+pub mod factors;
 pub mod files;
 pub mod forms;
+pub mod groups;
 pub mod habits;
+pub mod hearing;
 pub mod imports;
 pub mod invites;
+pub mod links;
 pub mod marks;
 pub mod messages;
+pub mod notices;
+pub mod outgoing;
 pub mod pictures;
 pub mod pins;
 pub mod planned;
 pub mod reactions;
+pub mod reports;
 pub mod restores;
 pub mod saved;
 pub mod sessions;
 pub mod settings;
 pub mod sidebar;
+pub mod slash;
+pub mod slow_mode;
 pub mod statuses;
+pub mod suspensions;
 pub mod threads;
 pub mod users;
 pub mod webhooks;
@@ -86,6 +98,8 @@ pub enum Reply {
     FileRules(super::event::FileRules),
     /// What somebody has put off.
     Planned(super::event::Planned),
+    /// What somebody was writing, as it is kept now.
+    Draft(super::event::Draft),
     /// How people are to chat, as it is now.
     ChatRules(super::event::ChatRules),
     /// What the card of somebody says now.
@@ -103,6 +117,12 @@ pub enum Reply {
     },
     /// How many people reacted to a message with an emoji now.
     Reaction(super::event::Reaction),
+    /// An outgoing webhook or a slash command was made or changed.
+    Program(super::ids::WebhookId),
+    /// Where these may lead, as it is now.
+    AddressRules(super::event::AddressRules),
+    /// A directory was added, changed or removed.
+    Directory(super::ids::DirectoryId),
     /// What became of messages that a backup still has.
     PutBack(restores::PutBack),
 }

@@ -4,7 +4,7 @@
 //! - A content that is somebody's picture counts as one that is referred to, like a file of a message.
 //! - Of two that were chosen on both sides of a fork, the later one stays.
 
-use super::{Context, Reply, Ruled, files, head, users};
+use super::{Context, Reply, Ruled, files, groups, head, slow_mode, users};
 use crate::core::access::channel;
 use crate::core::audit::{self, Act};
 use crate::core::command::SetPicture;
@@ -49,7 +49,12 @@ pub fn shown(
     row: &rows::Channel,
     head: &rows::ChannelHead,
 ) -> Result<event::Channel, ViewError> {
-    Ok(event::Channel::of(row, head, name(view, row.id)?))
+    let shown = event::Channel::of(row, head, name(view, row.id)?);
+    // A client that does not know groups shows it as any private channel.
+    if row.is_group() {
+        return Ok(event::Channel { name: groups::title(view, row)?, ..shown });
+    }
+    slow_mode::tell(view, row, shown)
 }
 
 /// Chooses a picture, or takes it away.

@@ -11,14 +11,15 @@ use crate::core::command::{EndPlan, Plan, SaveDraft};
 use crate::core::event::{self, Event};
 use crate::core::ids::{ChannelId, UserId};
 use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
+use crate::core::refusal::{Current, Refusal, RefusalCode};
 use crate::core::rows;
 use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits;
 
 const DAY_MS: u64 = 86_400_000;
 
-/// Keeps what somebody is writing, or that it is nothing any more.
+/// Keeps what somebody is writing, or that it is nothing any more. A text that goes on from one which another device has replaced
+/// meanwhile is refused: nobody's text is lost under the other's hands.
 pub(crate) fn save_draft(ctx: &mut Context<'_>, command: &SaveDraft) -> Ruled<Reply> {
     let user = UserId(ctx.acting_user()?.id);
     let id = ChannelId(command.channel);
@@ -27,18 +28,23 @@ pub(crate) fn save_draft(ctx: &mut Context<'_>, command: &SaveDraft) -> Ruled<Re
         return Err(RefusalCode::MessageTooLong.into());
     }
     let key = Key::Draft(user, id);
-    let before = ctx.changes.row::<rows::Draft>(key)?.map_or_else(String::new, |row| row.body.clone());
-    if before == command.body {
-        return Ok(Reply::Done);
+    let before = ctx.changes.row::<rows::Draft>(key)?.unwrap_or_default();
+    let shown = |row: &rows::Draft| event::Draft { channel_id: id, body: row.body.clone(), saved_ms: row.at_ms };
+    if before.body == command.body || ctx.late_ms > 0 && before.at_ms > ctx.now_ms {
+        return Ok(Reply::Draft(shown(&before)));
     }
-    if command.body.is_empty() {
+    if ctx.late_ms == 0 && command.seen_ms.is_some_and(|seen_ms| seen_ms != before.at_ms) {
+        return Err(Refusal::stale(Current::Draft(shown(&before))).into());
+    }
+    let row = rows::Draft { body: command.body.clone(), at_ms: ctx.now_ms };
+    let draft = shown(&row);
+    if row.body.is_empty() {
         ctx.changes.delete(key)?;
     } else {
-        ctx.changes.put(key, rows::Draft { body: command.body.clone(), at_ms: ctx.now_ms })?;
+        ctx.changes.put(key, row)?;
     }
-    let draft = event::Draft { channel_id: id, body: command.body.clone(), saved_ms: ctx.now_ms };
-    ctx.events.push(Event::DraftUpdated { user, draft });
-    Ok(Reply::Done)
+    ctx.events.push(Event::DraftUpdated { user, draft: draft.clone() });
+    Ok(Reply::Draft(draft))
 }
 
 /// The drafts of somebody.

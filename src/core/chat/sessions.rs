@@ -1,7 +1,9 @@
 //! Sessions: one per signed-in device. The password was checked before the command was built; the log holds only the
 //! hash of the token.
 
-use super::{Context, Reply, Ruled, active_user};
+use std::sync::Arc;
+
+use super::{Context, Reply, Ruled, active_user, links, notices};
 use crate::core::audit::{self, Act};
 use crate::core::command::{CreateSession, RevokeSession};
 use crate::core::event::{self, Event};
@@ -9,16 +11,31 @@ use crate::core::ids::{SessionId, UserId};
 use crate::core::keys::{Key, LookupHash};
 use crate::core::refusal::RefusalCode;
 use crate::core::rows::{self, Role};
-use crate::core::view::{Direction, ViewExt};
+use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits;
 
 const DAY_MS: u64 = 86_400_000;
+/// The end by which the session of a phone is known: a second before that of a bot's token.
+const PHONE_END_MS: u64 = super::bots::NEVER_MS - 1_000;
+
+impl rows::Session {
+    /// Whether it is the topic of a phone, which may only listen.
+    #[must_use]
+    pub const fn is_phone(&self) -> bool {
+        self.expires_ms == PHONE_END_MS
+    }
+}
 
 /// Signs a device in. Beyond the limit of sessions per user the oldest one ends.
 pub(crate) fn create(ctx: &mut Context<'_>, command: &CreateSession) -> Ruled<Reply> {
     let user = active_user(&ctx.changes, UserId(command.user))?;
     let settings = ctx.changes.row::<rows::Settings>(Key::Settings)?.ok_or(RefusalCode::SetupRequired)?;
-    let expires_ms = ctx.now_ms + u64::from(settings.session_days) * DAY_MS;
+    // A provider does not tell who has left.
+    let days = if links::is_of_provider(&ctx.changes, UserId(user.id))? { 1 } else { settings.session_days };
+    let expires_ms = if command.phone { PHONE_END_MS } else { ctx.now_ms + u64::from(days) * DAY_MS };
+    if command.phone && !notices::phone_rules(&ctx.changes)?.on {
+        return Err(RefusalCode::PhonesOff.into());
+    }
     let (token_hash, device) = (&command.token_hash, command.device.as_str());
     let row = open(ctx, Opening { user: UserId(user.id), token_hash, device, expires_ms })?;
     let after = Some(audit::session(&row, true));
@@ -50,10 +67,11 @@ pub(super) fn open(ctx: &mut Context<'_>, opening: Opening<'_>) -> Ruled<rows::S
         created_ms: ctx.now_ms,
         expires_ms,
     };
-    let sessions = all_of(ctx, owner)?;
-    let surplus = (sessions.len() + 1).saturating_sub(limits::SESSIONS_PER_USER_MAX);
-    for session in sessions.into_iter().take(surplus) {
-        end(ctx, owner, session)?;
+    let mut alike = of_user(&ctx.changes, owner)?;
+    alike.retain(|other| other.is_phone() == row.is_phone());
+    let most = if row.is_phone() { limits::PHONES_PER_USER_MAX } else { limits::SESSIONS_PER_USER_MAX };
+    for session in alike.iter().take((alike.len() + 1).saturating_sub(most)) {
+        end(ctx, owner, SessionId(session.id))?;
     }
     ctx.changes.put(Key::SessionToken(hash), rows::Reference { id: ctx.id })?;
     ctx.changes.put(Key::UserSession(owner, SessionId(ctx.id)), rows::Reference { id: ctx.id })?;
@@ -81,7 +99,7 @@ pub(crate) fn revoke(ctx: &mut Context<'_>, command: &RevokeSession) -> Ruled<Re
 
 /// Ends all sessions of a user but one.
 pub(crate) fn end_all(ctx: &mut Context<'_>, user: UserId, keep: SessionId) -> Ruled<()> {
-    for session in all_of(ctx, user)? {
+    for session in of_user(&ctx.changes, user)?.iter().map(|row| SessionId(row.id)) {
         if session != keep {
             end(ctx, user, session)?;
         }
@@ -100,10 +118,10 @@ pub(crate) fn end_everybodys(ctx: &mut Context<'_>) -> Ruled<u64> {
 }
 
 /// A user's sessions, the oldest first.
-fn all_of(ctx: &Context<'_>, user: UserId) -> Ruled<Vec<SessionId>> {
+pub(crate) fn of_user(view: &(impl View + ?Sized), user: UserId) -> Result<Vec<Arc<rows::Session>>, ViewError> {
     let range = Key::UserSession(user, SessionId(0))..=Key::UserSession(user, SessionId(u64::MAX));
-    let rows = ctx.changes.rows::<rows::Reference>(range, Direction::Up, usize::MAX)?;
-    Ok(rows.into_iter().map(|(_, row)| SessionId(row.id)).collect())
+    let all = view.rows::<rows::Reference>(range, Direction::Up, usize::MAX)?;
+    all.iter().filter_map(|(_, one)| view.row(Key::Session(SessionId(one.id))).transpose()).collect()
 }
 
 fn end(ctx: &mut Context<'_>, user: UserId, session: SessionId) -> Ruled<()> {

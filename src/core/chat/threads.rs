@@ -4,6 +4,8 @@
 //!   channel of the message that it answers, so it has no members.
 //! - Who writes in a thread follows it, and so does whoever wrote the message that it answers. Who follows it has a read mark.
 
+use std::sync::Arc;
+
 use super::{Context, Reply, Ruled, head, marks};
 use crate::core::access::{channel, stream};
 use crate::core::command::{FollowThread, OpenThread};
@@ -89,17 +91,29 @@ pub(crate) fn open_at(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64)) -> Rul
     Ok(Reply::Thread { id: thread, created: true })
 }
 
-/// Somebody follows a thread, or goes on following it, and has read so far.
+/// Somebody follows a thread, or goes on following it as before, and has read so far.
 fn follow_from(ctx: &mut Context<'_>, (thread, user): (ChannelId, UserId), read_seq: u64) -> Ruled<()> {
-    let key = Key::Following(user, thread);
-    let before = ctx.changes.row::<rows::Following>(key)?;
-    if before.as_ref().is_some_and(|row| row.read_seq == read_seq) {
+    let before = ctx.changes.row::<rows::Following>(Key::Following(user, thread))?;
+    let quiet = before.as_ref().is_some_and(|row| row.quiet);
+    follow_as(ctx, (thread, user), (before, rows::Following { read_seq, quiet }))
+}
+
+/// The same, with how it was and how it is to be.
+fn follow_as(
+    ctx: &mut Context<'_>,
+    (thread, user): (ChannelId, UserId),
+    (before, row): (Option<Arc<rows::Following>>, rows::Following),
+) -> Ruled<()> {
+    if before.as_deref() == Some(&row) {
         return Ok(());
     }
-    ctx.changes.put(key, rows::Following { read_seq })?;
+    let (read_seq, quiet) = (Some(row.read_seq), row.quiet);
+    ctx.changes.put(Key::Following(user, thread), row)?;
     if before.is_none() {
         ctx.changes.put(Key::Follower(thread, user), rows::Reference { id: user.0 })?;
-        ctx.events.push(Event::FollowingUpdated { user, thread_id: thread, read_seq: Some(read_seq) });
+    }
+    if before.is_none_or(|before| before.quiet != quiet) {
+        ctx.events.push(Event::FollowingUpdated { user, thread_id: thread, read_seq, quiet });
     }
     Ok(())
 }
@@ -131,27 +145,27 @@ pub(super) fn call(ctx: &mut Context<'_>, (thread, user): (ChannelId, UserId), s
     follow_from(ctx, (thread, user), seq - 1)
 }
 
-/// Follows a thread, or does not any more. What was said before counts as read.
+/// Follows a thread, with or without being notified, or does not any more. What was said before counts as read.
 pub(crate) fn follow(ctx: &mut Context<'_>, command: FollowThread) -> Ruled<Reply> {
     let user = UserId(ctx.acting_user()?.id);
     let id = ChannelId(command.thread);
     let stream = stream(&ctx.changes, id)?;
+    ctx.acting_seat(&stream.channel)?.read()?;
     if stream.thread.is_none() {
         return Err(RefusalCode::WrongChannelKind.into());
     }
-    ctx.acting_seat(&stream.channel)?.read()?;
     let key = Key::Following(user, id);
-    match (ctx.changes.get(&key)?.is_some(), command.follow) {
-        (false, true) => {
-            let newest = head(&ctx.changes, id)?.last_seq;
-            follow_from(ctx, (id, user), newest)?;
-        }
-        (true, false) => {
-            ctx.changes.delete(key)?;
-            ctx.changes.delete(Key::Follower(id, user))?;
-            ctx.events.push(Event::FollowingUpdated { user, thread_id: id, read_seq: None });
-        }
-        _ => {}
+    let before = ctx.changes.row::<rows::Following>(key)?;
+    if command.follow {
+        let read_seq = match &before {
+            Some(row) => row.read_seq,
+            None => head(&ctx.changes, id)?.last_seq,
+        };
+        follow_as(ctx, (id, user), (before, rows::Following { read_seq, quiet: command.quiet }))?;
+    } else if before.is_some() {
+        ctx.changes.delete(key)?;
+        ctx.changes.delete(Key::Follower(id, user))?;
+        ctx.events.push(Event::FollowingUpdated { user, thread_id: id, read_seq: None, quiet: false });
     }
     Ok(Reply::Done)
 }
@@ -162,7 +176,7 @@ pub(crate) fn mark_read(ctx: &mut Context<'_>, (thread, user): (ChannelId, UserI
     let Some(row) = ctx.changes.row::<rows::Following>(key)? else { return Ok(()) };
     let seq = seq.min(head(&ctx.changes, thread)?.last_seq);
     if seq > row.read_seq {
-        ctx.changes.put(key, rows::Following { read_seq: seq })?;
+        ctx.changes.put(key, rows::Following { read_seq: seq, ..(*row).clone() })?;
         ctx.events.push(Event::Read { channel_id: thread, user_id: user, read_seq: seq });
     }
     Ok(())

@@ -1,10 +1,12 @@
 //! Users: made, changed, given a password.
 //!
 //! - Sign-in names are unique without regard to case.
-//! - There is always at least one owner who may sign in.
+//! - There is always at least one owner who may sign in, with a password of this server.
 //! - Only owners (and the operator) touch admins and owners.
 
-use super::{Context, Reply, Ruled, pictures, sessions, welcome};
+use std::sync::Arc;
+
+use super::{Context, Reply, Ruled, links, pictures, sessions, welcome};
 use crate::core::audit::{self, Act};
 use crate::core::command::{NewUser, SetPassword, UpdateUser};
 use crate::core::event::{self, Event};
@@ -12,7 +14,7 @@ use crate::core::ids::{SessionId, UserId};
 use crate::core::keys::{Key, name_hash};
 use crate::core::refusal::{Current, Refusal, RefusalCode};
 use crate::core::rows::{self, Role};
-use crate::core::view::{Direction, ViewExt};
+use crate::core::view::{Direction, View, ViewError, ViewExt};
 
 /// A user to be made, with the role that the rules decided on.
 pub(crate) struct Creation<'a> {
@@ -105,6 +107,9 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateUser) -> Ruled<Reply
     if after.disabled && !before.disabled {
         sessions::end_all(ctx, UserId(command.user), SessionId(0))?;
     }
+    if command.disabled.is_some() {
+        links::overrule(ctx, UserId(command.user))?;
+    }
     if administrative {
         ctx.audit(Act { action: "user.update", kind: "user", target: command.user, before: was, after: is });
     }
@@ -112,14 +117,18 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateUser) -> Ruled<Reply
     Ok(Reply::User(after))
 }
 
-/// Whether somebody else is an owner who may sign in.
-fn another_owner(ctx: &Context<'_>, except: u64) -> Ruled<bool> {
+/// Whether somebody else is an owner who may sign in whatever becomes of a directory.
+pub(super) fn another_owner(ctx: &Context<'_>, except: u64) -> Ruled<bool> {
     let mut first = Key::User(UserId(0));
     loop {
         let page =
             ctx.changes.rows::<rows::User>(first..=Key::User(UserId(u64::MAX)), Direction::Up, OWNER_SCAN_ROWS)?;
-        if page.iter().any(|(_, user)| user.role() == Role::Owner && !user.disabled && user.id != except) {
-            return Ok(true);
+        for (_, user) in
+            page.iter().filter(|(_, user)| user.role() == Role::Owner && !user.disabled && user.id != except)
+        {
+            if !user.password_hash.is_empty() && links::of(&ctx.changes, UserId(user.id))?.is_none() {
+                return Ok(true);
+            }
         }
         match page.last() {
             Some((Key::User(last), _)) if page.len() == OWNER_SCAN_ROWS => first = Key::User(UserId(last.0 + 1)),
@@ -143,6 +152,9 @@ pub(crate) fn set_password(ctx: &mut Context<'_>, command: &SetPassword) -> Rule
     if !own {
         require_owner_for(acting, &[row.role()])?;
     }
+    if links::of(&ctx.changes, UserId(command.user))?.is_some() {
+        return Err(RefusalCode::PasswordInDirectory.into());
+    }
     let mut new = (*row).clone();
     new.version += 1;
     new.password_hash.clone_from(&command.password_hash);
@@ -155,4 +167,11 @@ pub(crate) fn set_password(ctx: &mut Context<'_>, command: &SetPassword) -> Rule
     }
     ctx.events.push(Event::UserUpdated { user: view });
     Ok(Reply::Done)
+}
+
+/// Every account, disabled ones and bots too, by id.
+pub(crate) fn all(view: &dyn View) -> Result<Vec<Arc<rows::User>>, ViewError> {
+    let rows =
+        view.rows::<rows::User>(Key::User(UserId(0))..=Key::User(UserId(u64::MAX)), Direction::Up, usize::MAX)?;
+    Ok(rows.into_iter().map(|(_, user)| user).collect())
 }

@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, pictures};
+use super::{Context, Reply, Ruled, pictures, slash};
 use crate::core::access::{self, Stream, channel};
 use crate::core::audit::{self, Act};
 use crate::core::command::{CreateWebhook, SendMessage, UpdateWebhook};
@@ -155,7 +155,9 @@ pub fn by_token(view: &(impl View + ?Sized), token: LookupHash) -> Result<Option
 
 /// Whether what has no account may send this: a webhook writes texts in its own channel, also where only managers do.
 pub(super) fn check_send(view: &(impl View + ?Sized), sender: UserId, command: &SendMessage) -> Ruled<Stream> {
-    let row = view.row::<rows::Webhook>(Key::Webhook(WebhookId(sender.0)))?.ok_or(RefusalCode::UserNotFound)?;
+    let Some(row) = view.row::<rows::Webhook>(Key::Webhook(WebhookId(sender.0)))? else {
+        return slash::check_send(view, sender, command);
+    };
     if row.token_hash.is_empty() || row.channel != command.channel || !command.files.is_empty() {
         return Err(RefusalCode::Forbidden.into());
     }

@@ -2,7 +2,8 @@
 
 use bytes::Bytes;
 
-use super::NewUser;
+use super::{NewUser, RevokeSession};
+use crate::core::ids::{InviteId, SessionId, UserId};
 
 /// Make an invitation.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -41,4 +42,21 @@ pub struct AcceptInvite {
     /// The user; its role is the invitation's.
     #[prost(message, optional, tag = "2")]
     pub user: Option<NewUser>,
+}
+
+/// Short forms for building commands.
+impl RevokeSession {
+    /// Ends `session` of `user`.
+    #[must_use]
+    pub const fn new(user: UserId, session: SessionId) -> Self {
+        Self { user: user.0, session: session.0 }
+    }
+}
+
+impl RevokeInvite {
+    /// Ends `invite`.
+    #[must_use]
+    pub const fn new(invite: InviteId) -> Self {
+        Self { invite: invite.0 }
+    }
 }

@@ -13,7 +13,11 @@ use super::{
     SetPicture, SetUp, TailId, UpdateBackups, UpdateChannel, UpdateChatRules, UpdateFileRules, UpdateMembership,
     UpdatePair, UpdateSettings, UpdateUser, UpdateWebhook, UpdateWelcome,
 };
-use super::{ArrangeSidebar, FieldText, MarkUnread, SetStatus, UpdateCard, UpdateCardRules};
+use super::{
+    ArrangeSidebar, FieldText, MarkUnread, SetStatus, UpdateCard, UpdateCardRules, directories, factors, notices,
+    outgoing,
+};
+use super::{CloseReport, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember};
 use crate::core::ids::ChannelId;
 use crate::core::refusal::RefusalCode;
 use crate::core::rows::{
@@ -63,11 +67,11 @@ const fn about(kind: ConflictKind, subject: u64) -> Late {
 }
 
 /// A conflict about what the command would have made.
-const fn makes(kind: ConflictKind) -> Late {
+pub(super) const fn makes(kind: ConflictKind) -> Late {
     Late::Conflict { kind, subject: None, seq: 0, moot: None }
 }
 
-const fn moot(kind: ConflictKind, subject: u64, code: RefusalCode) -> Late {
+pub(super) const fn moot(kind: ConflictKind, subject: u64, code: RefusalCode) -> Late {
     Late::Conflict { kind, subject: Some(subject), seq: 0, moot: Some(code) }
 }
 
@@ -75,7 +79,7 @@ const fn text(seq: u64) -> Late {
     Late::Conflict { kind: ConflictKind::Message, subject: Some(0), seq, moot: None }
 }
 
-const fn facts(name: &'static str, level: u32, late: Late) -> Facts {
+pub(super) const fn facts(name: &'static str, level: u32, late: Late) -> Facts {
     Facts { name, level, channel: None, late, ids: 1 }
 }
 
@@ -133,8 +137,8 @@ impl Command {
                 facts("update_user", update_user(change), about(Kind::User, *user)),
             Self::SetPassword(SetPassword { user, password_hash: _, keep_session: _, must_change: _ }) =>
                 facts("set_password", 1, about(Kind::Password, *user)),
-            Self::CreateSession(CreateSession { user: _, token_hash: _, device: _ }) =>
-                facts("create_session", 1, Late::Gone),
+            Self::CreateSession(CreateSession { user: _, token_hash: _, device: _, phone }) =>
+                facts("create_session", if *phone { 4 } else { 1 }, Late::Gone),
             Self::RevokeSession(RevokeSession { user: _, session }) =>
                 facts("revoke_session", 1, moot(Kind::Other, *session, RefusalCode::SessionNotFound)),
             Self::CreateInvite(CreateInvite { token_hash: _, role: _, channels: _, expires_in_seconds: _, uses_max: _ }) =>
@@ -173,7 +177,7 @@ impl Command {
                     Late::Overruled("what is allowed of files is what the active says")),
             Self::UpdateChatRules(UpdateChatRules { rules }) =>
                 facts("update_chat_rules",
-                    4.max(highest(rules, |ChatRules { version: _, read_marks_hidden: _, everybody_by_managers: _ }| 4)),
+                    4.max(highest(rules, |ChatRules { version: _, read_marks_hidden: _, everybody_by_managers: _, messages_per_minute: _ }| 4)),
                     Late::Overruled("how people are to chat is what the active says")),
             // Of two pictures the later one counts: the rule says so.
             Self::SetPicture(SetPicture { of, is_channel, file: picture }) => Facts {
@@ -210,9 +214,10 @@ impl Command {
                     Late::Gone).at(*channel),
             Self::OpenThread(OpenThread { channel, seq: _ }) =>
                 facts("open_thread", 4, Late::Gone).at(*channel),
-            Self::FollowThread(FollowThread { thread: _, follow: _ }) =>
+            Self::FollowThread(FollowThread { thread: _, follow: _, quiet: _ }) =>
                 facts("follow_thread", 4, Late::Gone),
-            Self::SaveDraft(SaveDraft { channel, body: _ }) =>
+            // Of two drafts the later one counts: the rule says so.
+            Self::SaveDraft(SaveDraft { channel, body: _, seen_ms: _ }) =>
                 facts("save_draft", 4, Late::Gone).at(*channel),
             Self::Plan(Plan { channel, seq: _, body: _, at_ms: _ }) =>
                 facts("plan", 4, Late::Gone).at(*channel),
@@ -224,13 +229,11 @@ impl Command {
             Self::UpdateCardRules(UpdateCardRules { rules }) =>
                 facts("update_card_rules", 4.max(highest(rules, card_rules)),
                     Late::Overruled("which fields cards have is what the active says")),
-            Self::SetStatus(SetStatus { emoji: _, text: _, until_ms: _ }) =>
-                facts("set_status", 4, Late::Gone),
+            Self::SetStatus(SetStatus { emoji: _, text: _, until_ms: _ }) => facts("set_status", 4, Late::Gone),
             // A list that was arranged on the active meanwhile stays as it is.
             Self::ArrangeSidebar(ArrangeSidebar { sidebar: list }) =>
                 facts("arrange_sidebar", 4.max(highest(list, sidebar)), Late::Gone),
-            Self::MarkUnread(MarkUnread { channel, seq: _ }) =>
-                facts("mark_unread", 4, Late::Gone).at(*channel),
+            Self::MarkUnread(MarkUnread { channel, seq: _ }) => facts("mark_unread", 4, Late::Gone).at(*channel),
             // Whoever made it finds it missing in the list, and makes it again.
             Self::CreateWebhook(CreateWebhook { channel, name: _, token_hash: _ }) =>
                 facts("create_webhook", 4, Late::Gone).at(*channel),
@@ -239,18 +242,40 @@ impl Command {
                 facts("update_webhook", 4, moot(Kind::Other, *webhook, RefusalCode::WebhookNotFound)),
             Self::SetBotToken(SetBotToken { user, token_hash: _, channels: _ }) =>
                 facts("set_bot_token", 4, moot(Kind::Other, *user, RefusalCode::UserNotFound)),
-            Self::NoteBotUse(NoteBotUse {}) =>
-                facts("note_bot_use", 4, Late::Gone),
+            Self::NoteBotUse(NoteBotUse {}) => facts("note_bot_use", 4, Late::Gone),
+            Self::OpenGroup(OpenGroup { people: _ }) => facts("open_group", 4, makes(Kind::Channel)),
+            // The active's side may have decided already.
+            Self::ReportMessage(ReportMessage { channel, seq: _, reason: _, text: _ }) => facts("report_message", 4, Late::Gone).at(*channel),
+            Self::DecideReport(DecideReport { report: _, delete: _, suspend_seconds: _ }) => facts("decide_report", 4, Late::Gone),
+            Self::CloseReport(CloseReport { report: _ }) => facts("close_report", 4, Late::Gone),
+            // Somebody who was to be kept out must not stay without anybody knowing.
+            Self::SuspendMember(SuspendMember { channel, user: _, seconds: _ }) => facts("suspend_member", 4, moot(Kind::Channel, *channel, RefusalCode::UserNotFound)).at(*channel),
+            Self::SetSlowMode(SetSlowMode { channel, seconds: _ }) => facts("set_slow_mode", 4, Late::Gone).at(*channel),
+            Self::SetOutgoing(c) => outgoing::set_outgoing(c),
+            Self::NoteDeliveries(c) => outgoing::note_deliveries(c),
+            Self::SetSlash(c) => outgoing::set_slash(c),
+            Self::UpdateAddressRules(c) => outgoing::update_address_rules(c),
+            Self::SetDirectory(c) => directories::set(c),
+            Self::EnterByDirectory(c) => directories::enter(c),
+            Self::SyncDirectory(c) => directories::sync(c),
+            Self::LinkAccounts(c) => directories::link(c),
+            Self::SetFactor(c) => factors::set(c),
+            Self::UseFactor(c) => factors::used(c),
+            Self::UpdateFactorRules(c) => factors::rules(c),
+            Self::UpdatePhoneRules(c) => notices::phones(c),
+            Self::UpdateMailRules(c) => notices::mail(c),
+            Self::SetNoticeWishes(c) => notices::wishes(c),
+            Self::NoteMail(c) => notices::mailed(c),
         }
     }
 }
 
 /// The highest level of some shapes within a command.
-fn highest<'a, T: 'a>(shapes: impl IntoIterator<Item = &'a T>, level: impl Fn(&'a T) -> u32) -> u32 {
+pub(super) fn highest<'a, T: 'a>(shapes: impl IntoIterator<Item = &'a T>, level: impl Fn(&'a T) -> u32) -> u32 {
     shapes.into_iter().map(level).max().unwrap_or(1)
 }
 
-const fn file(shape: &File) -> u32 {
+pub(super) const fn file(shape: &File) -> u32 {
     let File { hash: _, name: _, media_type: _, bytes: _, width: _, height: _, placeholder: _ } = shape;
     4
 }

@@ -1,6 +1,6 @@
 //! What people put on messages: reactions, pins, and the marks that are only for oneself.
 
-use super::{Command, ConfirmMessage, MarkUnread, OpenThread};
+use super::{Command, ConfirmMessage, MarkUnread, OpenThread, ReportMessage};
 
 impl Command {
     /// Where the message is that it puts something on, if it does: on the other side of a fork that place may be another message's.
@@ -11,6 +11,7 @@ impl Command {
             | Self::PinMessage(PinMessage { channel, seq, .. })
             | Self::SaveMessage(SaveMessage { channel, seq, .. })
             | Self::ConfirmMessage(ConfirmMessage { channel, seq })
+            | Self::ReportMessage(ReportMessage { channel, seq, .. })
             | Self::MarkUnread(MarkUnread { channel, seq }) => Some((channel, seq)),
             _ => None,
         }

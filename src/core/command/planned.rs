@@ -9,6 +9,9 @@ pub struct SaveDraft {
     /// The text.
     #[prost(string, tag = "2")]
     pub body: String,
+    /// When the draft was kept that this text goes on from; 0: there was none. Absent: whatever is there is replaced.
+    #[prost(uint64, optional, tag = "3")]
+    pub seen_ms: Option<u64>,
 }
 
 /// Send a message later, or be reminded of one. Level 4.

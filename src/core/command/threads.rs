@@ -20,4 +20,7 @@ pub struct FollowThread {
     /// It is followed from now on.
     #[prost(bool, tag = "2")]
     pub follow: bool,
+    /// Without being notified of answers.
+    #[prost(bool, tag = "3")]
+    pub quiet: bool,
 }

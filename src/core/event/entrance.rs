@@ -25,6 +25,9 @@ pub struct Session {
     pub expires_ms: u64,
     /// It is the session that asked.
     pub current: bool,
+    /// It is a phone, which may only listen and does not expire; absent otherwise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub phone: bool,
 }
 
 impl Session {
@@ -39,6 +42,7 @@ impl Session {
             created_ms: row.created_ms,
             expires_ms: row.expires_ms,
             current: row.id == current.0,
+            phone: row.is_phone(),
         }
     }
 }

@@ -73,11 +73,13 @@ pub struct ChatRules {
     pub read_marks_hidden: bool,
     /// Only managers call everybody in a channel.
     pub everybody_by_managers: bool,
+    /// How many messages each person may send a minute; 0: as the server's configuration says.
+    pub messages_per_minute: u32,
 }
 
 impl From<&rows::ChatRules> for ChatRules {
     fn from(row: &rows::ChatRules) -> Self {
-        let rows::ChatRules { version, read_marks_hidden, everybody_by_managers } = *row;
-        Self { version, read_marks_hidden, everybody_by_managers }
+        let rows::ChatRules { version, read_marks_hidden, everybody_by_managers, messages_per_minute } = *row;
+        Self { version, read_marks_hidden, everybody_by_managers, messages_per_minute }
     }
 }

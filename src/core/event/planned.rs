@@ -14,7 +14,7 @@ pub struct Draft {
     pub channel_id: ChannelId,
     /// The text; empty: there is none any more.
     pub body: String,
-    /// When it was kept, in Unix milliseconds.
+    /// When it was kept or taken away, in Unix milliseconds; 0: there was never one.
     pub saved_ms: u64,
 }
 

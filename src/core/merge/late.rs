@@ -8,14 +8,16 @@ use crate::core::access::{is_open, stream};
 use crate::core::audit::{self, Act};
 use crate::core::chat::channels::{self, Joining};
 use crate::core::chat::files;
+use crate::core::chat::groups;
 use crate::core::chat::marks;
 use crate::core::chat::messages::{self, Origin};
 use crate::core::chat::users::{self, Creation};
 use crate::core::chat::{Context, Reply, Ruled, Sent, head, threads};
-use crate::core::chat::{earlier, extras};
+use crate::core::chat::{earlier, extras, factors, links};
 use crate::core::command::{
-    AcceptInvite, Command, CreateChannel, CreateSession, CreateUsers, EditMessage, Envelope, FollowThread, NewUser,
-    NotePair, OpenDirect, PairEvent, Salvage, SendMessage, SetPassword, UpdateChannel, UpdateUser,
+    AcceptInvite, Command, CreateChannel, CreateSession, CreateUsers, EditMessage, EnterByDirectory, Envelope,
+    FollowThread, NewUser, NotePair, OpenDirect, PairEvent, Salvage, SendMessage, SetPassword, UpdateChannel,
+    UpdateUser,
 };
 use crate::core::event::{self, Event};
 use crate::core::ids::{ChannelId, InviteId, MessageId, UserId};
@@ -43,8 +45,10 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         Command::CreateUser(new) => create_user(ctx, new, Role::try_from(new.role).unwrap_or(Role::Guest)),
         Command::CreateUsers(c) => create_imported(ctx, c),
         Command::AcceptInvite(c) => accept(ctx, c),
+        Command::EnterByDirectory(c) => enter(ctx, c),
         Command::CreateChannel(c) => create_channel(ctx, c),
         Command::OpenDirect(c) => open_direct(ctx, c),
+        Command::OpenGroup(c) => groups::open_late(ctx, c),
         Command::SetPassword(c) => set_password(machine, ctx, (item, c)),
         Command::CreateSession(c) => create_session(machine, ctx, (item, c)),
         Command::UpdateMembership(c) => {
@@ -63,6 +67,7 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         | Command::PinMessage(_)
         | Command::SaveMessage(_)
         | Command::ConfirmMessage(_)
+        | Command::ReportMessage(_)
         | Command::MarkUnread(_) => put_on(machine, ctx, (item, command.clone())),
         Command::FollowThread(c) => {
             let thread = alias(ctx, ChannelId(c.thread))?.0;
@@ -393,6 +398,20 @@ fn accept(ctx: &mut Context<'_>, command: &AcceptInvite) -> Ruled<Reply> {
     Ok(Reply::User(event::User::of(&user, None)))
 }
 
+/// A first sign-in with a directory. Who has got an account on both sides keeps the active's; the other one is made for its messages,
+/// without rights.
+fn enter(ctx: &mut Context<'_>, command: &EnterByDirectory) -> Ruled<Reply> {
+    let is_first = ctx.changes.get(&Key::Directory(command.directory))?.is_some()
+        && links::account(&ctx.changes, command.directory, &command.person)?.is_none();
+    let role = links::given(command.told.role())?;
+    let (user, clash) = make_user(ctx, &links::newcomer(&command.told), is_first.then_some(role).ok_or(role))?;
+    if is_first {
+        links::take_in(ctx, &user, command)?;
+    }
+    clash.map_or(Ok(()), |clash| conflict::put(ctx, clash))?;
+    Ok(Reply::User(event::User::of(&user, None)))
+}
+
 /// Makes a channel under the original id, with those of its members who are still there. A taken name gets a number.
 fn create_channel(ctx: &mut Context<'_>, command: &CreateChannel) -> Ruled<Reply> {
     let id = ChannelId(ctx.id);
@@ -487,7 +506,11 @@ fn set_password(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, &
 /// Signs a device in that was signed in on the other side, unless the password that it used is no longer valid.
 fn create_session(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, &CreateSession)) -> Ruled<Reply> {
     let (item, command) = work;
-    if !same_password(ctx, command.user, item)? {
+    let factor = factors::of(&ctx.changes, UserId(command.user))?;
+    // A second factor that the other side did not know was not asked for there.
+    if !same_password(ctx, command.user, item)?
+        || factor.is_some_and(|factor| factor.index >= item.tail.unwrap_or_default().fork)
+    {
         return Ok(Reply::Done);
     }
     machine.rule(ctx, &Command::CreateSession(command.clone()))

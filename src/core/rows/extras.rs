@@ -128,4 +128,7 @@ pub struct ChatRules {
     /// Only managers call everybody in a channel.
     #[prost(bool, tag = "3")]
     pub everybody_by_managers: bool,
+    /// How many messages each person may send a minute; 0: as the server's configuration says.
+    #[prost(uint32, tag = "4")]
+    pub messages_per_minute: u32,
 }

@@ -45,6 +45,9 @@ pub struct ChannelMarks {
     /// How many messages have something beside text and files.
     #[prost(uint64, tag = "4")]
     pub extras: u64,
+    /// Slow mode: each person may write once in so many seconds; 0: as often as one likes.
+    #[prost(uint32, tag = "5")]
+    pub slow_seconds: u32,
 }
 
 /// A pinned message.

@@ -20,4 +20,7 @@ pub struct Following {
     /// The newest sequence number read.
     #[prost(uint64, tag = "1")]
     pub read_seq: u64,
+    /// Without being notified of answers.
+    #[prost(bool, tag = "2")]
+    pub quiet: bool,
 }

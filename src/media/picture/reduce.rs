@@ -50,9 +50,9 @@ impl Reducer {
             left -= 1;
             let Some(sum) = &mut sum else { break };
             let seen = u64::from(seen);
-            for (sum, colour) in sum.iter_mut().zip([red, green, blue]) {
-                *sum += u64::from(colour) * seen;
-            }
+            sum[0] += u64::from(red) * seen;
+            sum[1] += u64::from(green) * seen;
+            sum[2] += u64::from(blue) * seen;
             sum[3] += seen;
         }
         self.rows += 1;

@@ -13,8 +13,23 @@ use crate::projection::unit::{Packer, UnitKey};
 const RELEASED: &str = include_str!("../../../tests/fixtures/rows-v1.txt");
 const RELEASED_BLAKE3: &str = "4532a20a17b18f3b0b40c19ba9ed151cebafc4e7db02a013c063f9aef909152a";
 const RELEASED_FORMAT: u32 = 2;
-/// The rows that came with the present format.
-const PRESENT: &str = include_str!("../../../tests/fixtures/rows-v3.txt");
+/// The rows that came with the present format. `UPDATE_GOLDEN=1` writes them anew, as long as it is not released.
+const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/rows-v3.txt");
+
+fn present() -> String {
+    let text = std::fs::read_to_string(PRESENT).unwrap();
+    if std::env::var_os("UPDATE_GOLDEN").is_none() {
+        return text;
+    }
+    let rows = every_row().into_iter().map(|(name, key, value)| {
+        format!("{name} {} {}", HEXLOWER.encode(&key.encode()), HEXLOWER.encode(&value.encode()))
+    });
+    let new = rows.filter(|line| !RELEASED.lines().any(|released| released == line));
+    let lines: Vec<String> = text.lines().filter(|line| line.starts_with('#')).map(str::to_owned).chain(new).collect();
+    let text = lines.join("\n") + "\n";
+    std::fs::write(PRESENT, &text).unwrap();
+    text
+}
 
 fn pairs(unit: UnitKey, rows: &[(u8, Vec<u8>)], old_parts: u16) -> Vec<(String, Option<Vec<u8>>)> {
     let mut batch = Batch::new();
@@ -26,11 +41,12 @@ fn pairs(unit: UnitKey, rows: &[(u8, Vec<u8>)], old_parts: u16) -> Vec<(String, 
 /// they go into the file of the present format, and that has to be a new one.
 #[test]
 fn rows_of_every_format_keep_their_bytes_and_can_be_read() {
-    const { assert!(FORMAT > RELEASED_FORMAT || PRESENT.is_empty(), "FORMAT has to grow") };
+    let present = present();
+    assert!(FORMAT > RELEASED_FORMAT || present.is_empty(), "FORMAT has to grow");
     let hash = blake3::hash(RELEASED.as_bytes()).to_hex();
     assert_eq!(hash.as_str(), RELEASED_BLAKE3, "these rows are released: what is new belongs to the next FORMAT");
     let mut kinds = std::collections::BTreeSet::new();
-    let mut fresh = PRESENT.lines().filter(|line| !line.starts_with('#'));
+    let mut fresh = present.lines().filter(|line| !line.starts_with('#'));
     for (name, key, value) in every_row() {
         kinds.insert(key.kind());
         let line = format!("{name} {} {}", HEXLOWER.encode(&key.encode()), HEXLOWER.encode(&value.encode()));
@@ -46,7 +62,7 @@ fn rows_of_every_format_keep_their_bytes_and_can_be_read() {
     }
     assert_eq!(fresh.next(), None, "a row without a sample");
     assert_eq!(kinds.len() + 1, Key::KINDS, "each kind has a sample, but for the one of the tests");
-    for line in RELEASED.lines().chain(PRESENT.lines()).filter(|line| !line.starts_with('#')) {
+    for line in RELEASED.lines().chain(present.lines()).filter(|line| !line.starts_with('#')) {
         let mut fields = line.split(' ').skip(1).map(|hex| HEXLOWER.decode(hex.as_bytes()).unwrap());
         let (key, bytes) = (Key::decode(&fields.next().unwrap()).unwrap(), fields.next().unwrap());
         let read = Value::decode(&key, &bytes).unwrap();

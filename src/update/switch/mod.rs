@@ -230,8 +230,9 @@ impl<'a> Helper<'a> {
 
     fn ended(&self, mut state: State) -> State {
         state.run.ended_ms.get_or_insert_with(now_ms);
-        self.write(&state);
+        // First, as it may be what filled the disk.
         self.versions.clear();
+        self.write(&state);
         self.meeting.forget();
         state
     }

@@ -123,7 +123,7 @@ impl Rig {
         let Reply::User(user) = self.propose(Actor::default(), Command::SetUp(set_up)) else { panic!("no user") };
         self.owner = user.id.0;
         let token_hash = Bytes::from_static(&[7; 16]);
-        let session = CreateSession { user: self.owner, token_hash, device: "phone".to_owned() };
+        let session = CreateSession { user: self.owner, token_hash, device: "phone".to_owned(), phone: false };
         self.propose(Actor::default(), Command::CreateSession(session));
         let create = CreateChannel { kind: 2, name: "room".to_owned(), ..CreateChannel::default() };
         let made = self.propose(Actor::user_only(UserId(self.owner)), Command::CreateChannel(create));

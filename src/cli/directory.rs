@@ -1,0 +1,322 @@
+//! `holdfast directory`: the company's directories from the server's own shell, through the running server.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use hyper::Method;
+use serde_json::{Value, json};
+
+use super::admin_client::AdminClient;
+use super::{CliError, Global, Output, output, user};
+use crate::core::rows::{DirectoryKind as Kind, DirectorySettings};
+use crate::directory::settings::preset;
+use crate::typed::text_of;
+
+const PATH: &str = "/api/v1/admin/directories";
+
+/// `holdfast directory …`
+#[derive(Clone, Debug, Args)]
+#[command(after_help = "\
+Examples:
+  holdfast directory example active_directory > corp.toml     then edit it
+  holdfast directory test corp.toml --ca ca.cer --password-stdin < secret
+  holdfast directory add corp.toml --ca ca.cer --password-stdin < secret
+  holdfast directory link Corp --by-name --dry-run")]
+pub struct DirectoryArgs {
+    #[command(subcommand)]
+    command: DirectoryCommand,
+}
+
+#[derive(Clone, Debug, Subcommand)]
+enum DirectoryCommand {
+    /// List the directories, and how each is
+    List,
+    /// Print settings to begin with
+    Example {
+        /// What it speaks
+        #[arg(value_parser = ["active_directory", "openldap", "freeipa", "oidc"])]
+        kind: String,
+    },
+    /// Say what would happen, with a file or the name of a directory
+    Test(Given),
+    /// Add a directory: its people can sign in at once
+    Add(Given),
+    /// Print the settings of a directory
+    Show(Named),
+    /// Replace the settings of a directory
+    Set {
+        #[command(flatten)]
+        which: Named,
+        #[command(flatten)]
+        given: Given,
+    },
+    /// Read a directory now
+    Sync {
+        #[command(flatten)]
+        which: Named,
+        /// Disable the accounts that are held, if they are so many
+        #[arg(long, value_name = "N")]
+        confirm: Option<usize>,
+    },
+    /// Give accounts that are there to people of a directory
+    Link(LinkArgs),
+    /// Make an account a local one again
+    Unlink {
+        /// Its sign-in name
+        account: String,
+    },
+    /// Remove a directory; its accounts stay, without a password
+    Remove {
+        #[command(flatten)]
+        which: Named,
+        /// Although it has accounts
+        #[arg(long)]
+        force: bool,
+    },
+}
+
+#[derive(Clone, Debug, Args)]
+struct Named {
+    /// The directory's name or id
+    name: String,
+}
+
+#[derive(Clone, Debug, Args)]
+struct Given {
+    /// The settings, as `example` and `show` print them
+    file: PathBuf,
+    /// The certificate of the company's authority, PEM or DER
+    #[arg(long, value_name = "FILE")]
+    ca: Option<PathBuf>,
+    /// Read the service account's password, or the client's secret, from standard input
+    #[arg(long)]
+    password_stdin: bool,
+}
+
+#[derive(Clone, Debug, Args)]
+struct LinkArgs {
+    #[command(flatten)]
+    which: Named,
+    /// All whose names are equal, but for admins, owners and bots
+    #[arg(long, required_unless_present = "person", conflicts_with = "person")]
+    by_name: bool,
+    /// One person: the name in the directory, or the OpenID subject
+    #[arg(long, requires = "account")]
+    person: Option<String>,
+    /// The account that is this person's
+    #[arg(long, requires = "person")]
+    account: Option<String>,
+    /// Only say what would be done
+    #[arg(long)]
+    dry_run: bool,
+}
+
+/// Runs it.
+pub(crate) fn run(global: &Global, args: &DirectoryArgs, output: &Output) -> Result<(), CliError> {
+    let server = Server(AdminClient::new(&global.data));
+    let (answer, text) = match &args.command {
+        DirectoryCommand::Example { kind } => {
+            as_file(&example(serde_json::from_value(json!(kind)).map_err(CliError::usage)?))?
+        }
+        DirectoryCommand::Show(which) => {
+            as_file(&serde_json::from_value(server.named(&which.name)?["settings"].take()).map_err(CliError::failed)?)?
+        }
+        DirectoryCommand::List => told(server.ask(Method::GET, "", None)?, |all| match items(&all["items"]) {
+            [] => "There is no directory. `holdfast directory --help` shows how to add one.".to_owned(),
+            all => all.iter().map(state).collect(),
+        }),
+        DirectoryCommand::Test(given) => server.test(given)?,
+        DirectoryCommand::Add(given) => server.sync(&server.ask(Method::POST, "", Some(given.body(None)?))?, None)?,
+        DirectoryCommand::Set { which, given } => server
+            .sync(&server.ask(Method::PUT, &place(&server.named(&which.name)?), Some(given.body(None)?))?, None)?,
+        DirectoryCommand::Sync { which, confirm } => server.sync(&server.named(&which.name)?, *confirm)?,
+        DirectoryCommand::Link(link) => server.link(link)?,
+        DirectoryCommand::Unlink { account } => {
+            user::take_away(&server.0, account, "directory")?;
+            (json!({}), format!("{account} is a local account. `holdfast user passwd {account}` gives it a password."))
+        }
+        DirectoryCommand::Remove { which, force } => server.remove(&which.name, *force)?,
+    };
+    output.show(&answer, &text)?;
+    if answer["trouble"].is_null() && answer["state"]["trouble"].is_null() { Ok(()) } else { Err(CliError::Reported) }
+}
+
+/// An answer for programs, and for people.
+type Told = (Value, String);
+
+fn told(answer: Value, tell: impl Fn(&Value) -> String) -> Told {
+    let text = tell(&answer);
+    (answer, text)
+}
+
+struct Server(AdminClient);
+
+impl Server {
+    fn ask(&self, method: Method, below: &str, body: Option<Value>) -> Result<Value, CliError> {
+        Ok(self.0.request_blocking(method, &format!("{PATH}{below}"), body.as_ref())?)
+    }
+
+    fn named(&self, name: &str) -> Result<Value, CliError> {
+        let all = self.ask(Method::GET, "", None)?;
+        let is_it =
+            |one: &&Value| one["id"] == name || text(&one["settings"]["name"]).to_lowercase() == name.to_lowercase();
+        match items(&all["items"]).iter().filter(is_it).collect::<Vec<_>>()[..] {
+            [one] => Ok(one.clone()),
+            [] => Err(CliError::failed(format!("no directory is called {name}: `holdfast directory list` shows them"))),
+            _ => Err(CliError::failed(format!("several directories are called {name}: use the id"))),
+        }
+    }
+
+    fn test(&self, given: &Given) -> Result<Told, CliError> {
+        let stored = self.named(&given.file.to_string_lossy()).ok().filter(|_| !given.file.exists());
+        let mut body = given.body(stored.as_ref().map(|stored| stored["settings"].clone()))?;
+        body["directory_id"] =
+            stored.or_else(|| self.named(&text(&body["settings"]["name"])).ok()).unwrap_or_default()["id"].take();
+        Ok(told(self.ask(Method::POST, "/test", Some(body))?, tested))
+    }
+
+    fn sync(&self, directory: &Value, confirm: Option<usize>) -> Result<Told, CliError> {
+        Ok(told(
+            self.ask(Method::POST, &format!("{}/sync", place(directory)), Some(json!({ "confirm": confirm })))?,
+            state,
+        ))
+    }
+
+    fn link(&self, link: &LinkArgs) -> Result<Told, CliError> {
+        let pairs = (!link.by_name).then(|| json!([{ "person": link.person, "account": link.account }]));
+        let body = json!({ "dry_run": link.dry_run, "pairs": pairs });
+        let answer = self.ask(Method::POST, &format!("{}/links", place(&self.named(&link.which.name)?)), Some(body))?;
+        let done = if link.dry_run { "Accounts that would be linked" } else { "Accounts linked" };
+        Ok(told(answer, |all| {
+            format!("{done}: {}\n{}", items(&all["items"]).len(), section("", &all["items"], CANDIDATE))
+        }))
+    }
+
+    fn remove(&self, name: &str, force: bool) -> Result<Told, CliError> {
+        let place = place(&self.named(name)?);
+        let accounts = self.ask(Method::GET, &format!("{place}/accounts"), None)?;
+        let names = text(&items(&accounts["items"]).iter().map(|user| user["username"].clone()).collect());
+        if !force && !names.is_empty() {
+            return Err(CliError::failed(format!(
+                "these accounts would have no way in: {names}\n--force removes it all the same"
+            )));
+        }
+        self.ask(Method::DELETE, &format!("{place}?force={force}"), None)?;
+        Ok((accounts, format!("{name} is removed.")))
+    }
+}
+
+impl Given {
+    fn body(&self, stored: Option<Value>) -> Result<Value, CliError> {
+        let failed = |path: &Path, why: &dyn std::fmt::Display| CliError::usage(format!("{}: {why}", path.display()));
+        let read = |path: &Path| std::fs::read(path).map_err(|why| failed(path, &why));
+        let mut settings = match stored {
+            Some(stored) => stored,
+            None => {
+                let text = text_of(&read(&self.file)?).ok_or_else(|| failed(&self.file, &"save it as UTF-8"))?;
+                json!(text.parse::<toml::Table>().map_err(|why| failed(&self.file, &why))?)
+            }
+        };
+        if let Some(bytes) = self.ca.as_deref().map(read).transpose()? {
+            let of_der = || {
+                format!(
+                    "-----BEGIN CERTIFICATE-----\n{}-----END CERTIFICATE-----",
+                    data_encoding::BASE64_MIME.encode(&bytes)
+                )
+            };
+            settings["ca_pem"] = text_of(&bytes).unwrap_or_else(of_der).into();
+        }
+        Ok(json!({ "settings": settings, "secret": user::read_password(self.password_stdin)? }))
+    }
+}
+
+fn example(kind: Kind) -> DirectorySettings {
+    let [url, account, base] = match kind {
+        Kind::ActiveDirectory => ["ldaps://dc1.corp.example", "chat@corp.example", "dc=corp,dc=example"],
+        Kind::Openldap => ["ldaps://ldap.corp.example", "cn=chat,dc=corp,dc=example", "ou=people,dc=corp,dc=example"],
+        Kind::Freeipa => [
+            "ldaps://ipa.corp.example",
+            "uid=chat,cn=sysaccounts,cn=etc,dc=corp,dc=example",
+            "cn=users,cn=accounts,dc=corp,dc=example",
+        ],
+        Kind::Oidc => ["https://login.corp.example/realms/corp", "holdfast", ""],
+    }
+    .map(str::to_owned);
+    DirectorySettings { name: "Corp".to_owned(), urls: vec![url], account, base, ..preset(kind) }
+}
+
+fn as_file(settings: &DirectorySettings) -> Result<Told, CliError> {
+    let more = "\n# For each group that gives a role or channels:\n# [[groups]]\n# group = \"cn=ops,ou=groups,dc=corp,dc=example\"\n\
+                # role = \"admin\"\n# channel_ids = [\"392\"]\n";
+    Ok((json!(settings), toml::to_string(settings).map_err(CliError::failed)?.replace("\ngroups = []\n", "\n") + more))
+}
+
+const CANDIDATE: &[&str] = &["person", "display_name", "account", "account_display_name"];
+
+fn place(directory: &Value) -> String {
+    format!("/{}", text(&directory["id"]))
+}
+
+fn items(list: &Value) -> &[Value] {
+    list.as_array().map_or(&[], Vec::as_slice)
+}
+
+/// A value for people. What a directory says must not steer the terminal.
+fn text(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.replace(char::is_control, " "),
+        Value::Array(all) => all.iter().map(text).collect::<Vec<_>>().join(", "),
+        other => other.to_string(),
+    }
+}
+
+/// A line, if there is something to say.
+fn line(before: &str, value: &Value) -> String {
+    Some(text(value)).filter(|text| !text.is_empty()).map_or_else(String::new, |text| format!("{before}{text}\n"))
+}
+
+/// A table, likewise.
+fn section(title: &str, list: &Value, columns: &[&str]) -> String {
+    let mut rows = vec![columns.iter().map(|name| name.replace('_', " ").to_uppercase()).collect()];
+    rows.extend(items(list).iter().map(|one| columns.iter().map(|name| text(&one[name])).collect()));
+    if rows.len() == 1 { String::new() } else { format!("\n{title}{}", output::table(&rows)) }
+}
+
+fn state(directory: &Value) -> String {
+    let (settings, state) = (&directory["settings"], &directory["state"]);
+    let how = match (&state["trouble"], &state["people"]) {
+        _ if state["checked_ms"] == 0 => "not asked yet".to_owned(),
+        (Value::Null, people) if *people == 0 => "it answers".to_owned(),
+        (Value::Null, people) => format!("{people} people"),
+        (trouble, _) => text(&trouble["detail"]),
+    };
+    let held = format!("  missing, and disabled only by `sync --confirm {}`: ", items(&state["held"]).len());
+    [
+        format!("{} ({}, id {}): {how}\n", text(&settings["name"]), text(&settings["urls"]), text(&directory["id"])),
+        line("  at the standby: ", &state["standby_trouble"]["detail"]),
+        line(&held, &state["held"]),
+        line("  outside the base: ", &state["moved"]),
+        section("Could not get in, as an account has their name:\n", &state["waiting"], CANDIDATE),
+    ]
+    .concat()
+}
+
+fn tested(test: &Value) -> String {
+    let summary = match (&test["trouble"], &test["people"]) {
+        (Value::Null, people) if *people == 0 => "It answers.".to_owned(),
+        (Value::Null, people) => {
+            format!("{people} people, read in {} ms; {} could sign in.", test["took_ms"], test["allowed"])
+        }
+        (trouble, _) => text(&trouble["detail"]),
+    };
+    [
+        summary + "\n",
+        section("Some of them:\n", &test["sample"], &["username", "role", "groups", "display_name"]),
+        section("Groups:\n", &test["groups"], &["people", "name", "dn"]),
+        section("`link --by-name` would link:\n", &test["links"], CANDIDATE),
+        section(&format!("Left out: {}\n", test["left_out_count"]), &test["left_out"], &["reason", "person"]),
+        line("\nWould be disabled: ", &test["would_disable"]),
+    ]
+    .concat()
+}

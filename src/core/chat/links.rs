@@ -1,0 +1,234 @@
+//! Accounts that belong to people of a directory. The node asks the directory; the rules see only what it has concluded.
+//!
+//! - An account hangs on the person's id in the directory, never on a name.
+//! - Only a change in the directory changes an account: what people and admins set here stays until then.
+//! - The directory undoes only what it did itself. It enables nobody whom an admin disabled, and takes nobody out of a channel who came
+//!   in otherwise or manages it.
+//! - It makes and unmakes no owner, and one owner stays local.
+
+use std::sync::Arc;
+
+use super::channels::{self, Joining};
+use super::users::{self, Creation};
+use super::{Context, Reply, Ruled, directories, pictures, sessions, welcome};
+use crate::core::audit::{self, Act};
+use crate::core::command::{EnterByDirectory, LinkAccounts, Linking, NewUser, SyncDirectory};
+use crate::core::event::Event;
+use crate::core::ids::{ChannelId, SessionId, UserId};
+use crate::core::keys::{Key, name_hash};
+use crate::core::refusal::RefusalCode;
+use crate::core::rows::{self, Directory, Link, MemberRole, Role, Told};
+use crate::core::view::{Direction, View, ViewError, ViewExt as _};
+
+fn key_of(directory: u64, person: &[u8]) -> Key {
+    let mut hash = [0; 16];
+    blake3::Hasher::new().update(&directory.to_be_bytes()).update(person).finalize_xof().fill(&mut hash);
+    Key::Identity(hash)
+}
+
+/// The account of somebody of a directory.
+pub(crate) fn account(view: &(impl View + ?Sized), directory: u64, person: &[u8]) -> Result<Option<UserId>, ViewError> {
+    Ok(view.row::<rows::Reference>(key_of(directory, person))?.map(|found| UserId(found.id)))
+}
+
+/// Whose an account is; none: it is a local one.
+pub(crate) fn of(view: &(impl View + ?Sized), user: UserId) -> Result<Option<Arc<Link>>, ViewError> {
+    view.row(Key::Link(user))
+}
+
+/// The directory of an account.
+pub(crate) fn directory_of(view: &(impl View + ?Sized), user: UserId) -> Result<Option<Arc<Directory>>, ViewError> {
+    of(view, user)?.map_or(Ok(None), |link| view.row(Key::Directory(link.directory)))
+}
+
+/// Whether somebody signs in on the page of an OpenID provider.
+pub(crate) fn is_of_provider(view: &(impl View + ?Sized), user: UserId) -> Result<bool, ViewError> {
+    Ok(directory_of(view, user)?.is_some_and(|directory| directory.is_provider()))
+}
+
+/// All accounts of a directory.
+pub(crate) fn of_directory(view: &(impl View + ?Sized), id: u64) -> Result<Vec<(UserId, Arc<Link>)>, ViewError> {
+    let all = view.rows::<Link>(Key::Link(UserId(0))..=Key::Link(UserId(u64::MAX)), Direction::Up, usize::MAX)?;
+    let own = all.into_iter().filter_map(|(key, link)| match key {
+        Key::Link(user) if link.directory == id => Some((user, link)),
+        _ => None,
+    });
+    Ok(own.collect())
+}
+
+/// A role that a directory may give.
+pub(crate) fn given(role: Role) -> Ruled<Role> {
+    if matches!(role, Role::Owner | Role::Bot) { Err(RefusalCode::InvalidCommand.into()) } else { Ok(role) }
+}
+
+fn user(ctx: &Context<'_>, id: UserId) -> Ruled<Arc<rows::User>> {
+    Ok(ctx.changes.row(Key::User(id))?.ok_or(RefusalCode::UserNotFound)?)
+}
+
+fn require_node(ctx: &Context<'_>) -> Ruled<()> {
+    if ctx.actor.is_system() { Ok(()) } else { Err(RefusalCode::Forbidden.into()) }
+}
+
+/// The account that a first sign-in makes.
+pub(crate) fn newcomer(told: &Told) -> NewUser {
+    NewUser { username: told.username.clone(), display_name: told.display_name.clone(), ..NewUser::default() }
+}
+
+/// Makes somebody's account, or finds it: two first sign-ins at once give one.
+pub(crate) fn enter(ctx: &mut Context<'_>, command: &EnterByDirectory) -> Ruled<Reply> {
+    require_node(ctx)?;
+    directories::one(&ctx.changes, command.directory)?;
+    if let Some(found) = account(&ctx.changes, command.directory, &command.person)? {
+        return Ok(Reply::User(pictures::user(&ctx.changes, &*user(ctx, found)?)?));
+    }
+    let made = users::create(ctx, Creation { new: &newcomer(&command.told), role: given(command.told.role())? })?;
+    take_in(ctx, &made, command)
+}
+
+/// Gives a new account to its person.
+pub(crate) fn take_in(ctx: &mut Context<'_>, made: &rows::User, command: &EnterByDirectory) -> Ruled<Reply> {
+    let (EnterByDirectory { directory, person, told }, id) = (command.clone(), UserId(made.id));
+    welcome::join(ctx, made)?;
+    let joined = follow_channels(ctx, id, (&Link::default(), &told))?;
+    ctx.changes.put(key_of(directory, &person), rows::Reference { id: made.id })?;
+    ctx.changes.put(Key::Link(id), Link { directory, person, version: 1, told, shut_out: false, joined })?;
+    let after = Some(audit::user(made));
+    ctx.audit(Act { action: "directory.enter", kind: "user", target: made.id, before: None, after });
+    Ok(Reply::User(pictures::user(&ctx.changes, made)?))
+}
+
+/// Makes accounts follow their directory. Whose link has changed since it was asked is left for the next time.
+pub(crate) fn sync(ctx: &mut Context<'_>, command: &SyncDirectory) -> Ruled<Reply> {
+    require_node(ctx)?;
+    let mut changed = Vec::new();
+    for new in &command.people {
+        let id = UserId(new.user);
+        let link =
+            of(&ctx.changes, id)?.filter(|link| (link.directory, link.version) == (command.directory, new.version));
+        let Some(link) = link else { continue };
+        let (row, shut_out) = follow(ctx, id, (&link, &new.told))?;
+        let joined = follow_channels(ctx, id, (&link, &new.told))?;
+        changed.push((row, joined.clone()));
+        let link = Link { version: link.version + 1, told: new.told.clone(), shut_out, joined, ..(*link).clone() };
+        ctx.changes.put(Key::Link(id), link)?;
+    }
+    if !changed.is_empty() {
+        let after = Some(audit::synced(&changed));
+        ctx.audit(Act { action: "directory.sync", kind: "directory", target: command.directory, before: None, after });
+    }
+    Ok(Reply::Done)
+}
+
+/// Changes an account where the directory says something new. Gives it, and whether it is the directory that keeps it disabled.
+fn follow(ctx: &mut Context<'_>, id: UserId, (link, told): (&Link, &Told)) -> Ruled<(rows::User, bool)> {
+    let (old, was) = (user(ctx, id)?, &link.told);
+    let mut new = (*old).clone();
+    let name = Key::Username(name_hash(&told.username));
+    if told.username != was.username && ctx.changes.get(&name)?.is_none() {
+        ctx.changes.delete(Key::Username(name_hash(&old.username)))?;
+        ctx.changes.put(name, rows::Reference { id: id.0 })?;
+        new.username.clone_from(&told.username);
+    }
+    if told.display_name != was.display_name {
+        new.display_name.clone_from(&told.display_name);
+    }
+    if told.role != was.role && old.role() != Role::Owner {
+        new.set_role(given(told.role())?);
+    }
+    let shut_out = told.out && (link.shut_out || !old.disabled);
+    new.disabled = told.out || old.disabled && !link.shut_out;
+    if new.disabled && !old.disabled {
+        sessions::end_all(ctx, id, SessionId(0))?;
+    }
+    if new != *old {
+        store(ctx, new.clone())?;
+    }
+    Ok((new, shut_out))
+}
+
+fn store(ctx: &mut Context<'_>, mut row: rows::User) -> Ruled<()> {
+    row.version += 1;
+    ctx.events.push(Event::UserUpdated { user: pictures::user(&ctx.changes, &row)? });
+    Ok(ctx.changes.put(Key::User(UserId(row.id)), row)?)
+}
+
+/// Takes somebody into the channels that are new, and out of those that are gone. Gives where the directory has put the person.
+fn follow_channels(ctx: &mut Context<'_>, user: UserId, (link, told): (&Link, &Told)) -> Ruled<Vec<u64>> {
+    let (mut joined, gone): (Vec<u64>, Vec<u64>) = link.joined.iter().partition(|id| told.channels.contains(id));
+    for id in gone.into_iter().map(ChannelId) {
+        let member = ctx.changes.row::<rows::Member>(Key::Member(id, user))?;
+        if let Some(member) = member.filter(|member| member.role() != MemberRole::Manager)
+            && let Some(channel) = ctx.changes.row::<rows::Channel>(Key::Channel(id))?
+        {
+            channels::take_out(ctx, &channel, (user, &member))?;
+        }
+    }
+    for id in told.channels.iter().filter(|id| !link.told.channels.contains(id)).copied().map(ChannelId) {
+        let Some(channel) = ctx.changes.row::<rows::Channel>(Key::Channel(id))? else { continue };
+        let suspension = ctx.changes.row::<rows::Suspension>(Key::Suspension(id, user))?;
+        let is_closed = channel.archived || suspension.is_some_and(|row| row.until_ms > ctx.now_ms);
+        if !is_closed && channel.direct.is_empty() && !channels::is_member(ctx, id, user)? {
+            channels::join(ctx, Joining { channel: &channel, user, role: MemberRole::Member })?;
+            joined.push(id.0);
+        }
+    }
+    Ok(joined)
+}
+
+/// An admin has said whether an account is disabled: the directory does not undo that. Whom it still keeps out, it disables again.
+pub(super) fn overrule(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
+    if let Some(link) = of(&ctx.changes, user)? {
+        let told = Told { out: false, ..link.told.clone() };
+        ctx.changes
+            .put(Key::Link(user), Link { version: link.version + 1, told, shut_out: false, ..(*link).clone() })?;
+    }
+    Ok(())
+}
+
+/// Makes an account a local one. Gives whose it was.
+pub(super) fn forget(ctx: &mut Context<'_>, user: UserId) -> Ruled<Option<Arc<Link>>> {
+    let link = of(&ctx.changes, user)?;
+    if let Some(link) = &link {
+        ctx.changes.delete(key_of(link.directory, &link.person))?;
+        ctx.changes.delete(Key::Link(user))?;
+    }
+    Ok(link)
+}
+
+/// Gives accounts to people of a directory, or takes them back. Their passwords are gone.
+pub(crate) fn link(ctx: &mut Context<'_>, command: &LinkAccounts) -> Ruled<Reply> {
+    let acting = ctx.require_admin()?;
+    let directory = directories::one(&ctx.changes, command.directory)?.id;
+    let mut names = Vec::new();
+    for Linking { user: id, person } in &command.accounts {
+        let row = user(ctx, UserId(*id))?;
+        users::require_owner_for(acting, &[row.role()])?;
+        names.push(row.username.clone());
+        let before = forget(ctx, UserId(*id))?;
+        if person.is_empty() {
+            continue;
+        }
+        if row.role() == Role::Bot {
+            return Err(RefusalCode::Forbidden.into());
+        }
+        if row.role() == Role::Owner && !users::another_owner(ctx, *id)? {
+            return Err(RefusalCode::LastOwner.into());
+        }
+        if account(&ctx.changes, directory, person)?.is_some() {
+            return Err(RefusalCode::PersonLinked.into());
+        }
+        let told = Told { role: Role::Member.into(), ..Told::default() };
+        let before = before.map_or(Link { told, ..Link::default() }, Arc::unwrap_or_clone);
+        let link = Link { directory, person: person.clone(), version: before.version + 1, ..before };
+        ctx.changes.put(key_of(directory, person), rows::Reference { id: *id })?;
+        ctx.changes.put(Key::Link(UserId(*id)), link)?;
+        store(ctx, rows::User { password_hash: String::new(), must_change_password: false, ..(*row).clone() })?;
+        // Who signed in as the one whose account it was must not get the rights of the one whose it is.
+        sessions::end_all(ctx, UserId(*id), SessionId(ctx.actor.session))?;
+    }
+    let is_back = command.accounts.iter().all(|one| one.person.is_empty());
+    let action = if is_back { "directory.unlink" } else { "directory.link" };
+    let after = Some(serde_json::json!({ "usernames": names }));
+    ctx.audit(Act { action, kind: "directory", target: directory, before: None, after });
+    Ok(Reply::Done)
+}

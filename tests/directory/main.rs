@@ -1,0 +1,15 @@
+//! Signing in with the company's directory and a second factor, against real servers: OpenLDAP, a domain controller of Samba (needs
+//! root), a certified OpenID provider; codes are those of `oathtool`.
+
+#![allow(clippy::unwrap_used, clippy::print_stderr, reason = "tests fail by panicking and say why")]
+
+#[path = "../support/mod.rs"]
+mod support;
+
+mod accounts;
+mod company;
+mod domain;
+mod factor;
+mod pair;
+mod provider;
+mod sick;

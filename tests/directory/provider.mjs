@@ -1,0 +1,81 @@
+// An OpenID provider at https://127.0.0.1:PORT, for the client `chat` with the secret `Secret.123`. Its authority is FOLDER/ca.pem.
+// usage: node provider.mjs FOLDER PORT REDIRECT_URI...
+//
+// Whoever types NAME or NAME/ID on its page is that person, all with one mail address. `outsider` is in no group, `zhang.wei` also in `ops`.
+// While there is a file FOLDER/spoil, ID tokens are spoiled in the way that it names.
+import { execFileSync } from 'node:child_process';
+import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+
+const { default: Provider } = await import(createRequire(new URL('../../web-ui/', import.meta.url)).resolve('oidc-provider'));
+const [folder, port, ...redirects] = process.argv.slice(2);
+execFileSync(fileURLToPath(new URL('certificate.sh', import.meta.url)), [folder]);
+const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey;
+const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
+const client = { client_id: 'chat', client_secret: 'Secret.123', redirect_uris: redirects };
+const GROUPS = { outsider: [], 'zhang.wei': ['staff', 'ops'] };
+const names = new Map();
+
+const provider = new Provider(`https://127.0.0.1:${port}`, {
+  clients: [client, { ...client, client_id: 'chat-ec', id_token_signed_response_alg: 'ES256' }],
+  jwks: { keys: [rsa, ec].map((key) => key.export({ format: 'jwk' })) },
+  claims: { openid: ['sub'], profile: ['name', 'preferred_username', 'email', 'groups'] },
+  features: { devInteractions: { enabled: false } },
+  pkce: { required: () => true },
+  findAccount(_context, sub) {
+    const username = names.get(sub);
+    const name = username === 'zhang.wei' ? '张伟' : username;
+    const claims = { sub, name, preferred_username: username, email: 'all@corp.test', groups: GROUPS[username] ?? ['staff'] };
+    return { accountId: sub, claims: () => claims };
+  },
+});
+
+const packed = (value) => Buffer.from(JSON.stringify(value)).toString('base64url');
+
+function spoiled(token, how) {
+  const [head, body, signature] = token.split('.');
+  const claims = JSON.parse(Buffer.from(body, 'base64url'));
+  const signed = (text, by) => `${text}.${by(Buffer.from(text)).toString('base64url')}`;
+  const saying = (other) => signed(`${head}.${packed({ ...claims, ...other })}`, (text) => sign('sha256', text, rsa));
+  const later = (seconds) => saying({ iat: claims.iat + seconds, exp: claims.exp + seconds });
+  return {
+    none: `${packed({ alg: 'none' })}.${body}.`,
+    hs256: signed(`${packed({ alg: 'HS256' })}.${body}`, (text) => createHmac('sha256', client.client_secret).update(text).digest()),
+    claims: `${head}.${packed({ ...claims, name: 'another' })}.${signature}`,
+    audience: saying({ aud: 'another' }),
+    issuer: saying({ iss: `${claims.iss}/` }),
+    nonce: saying({ nonce: 'another' }),
+    subject: saying({ sub: 'another' }),
+    yesterday: later(-86_400),
+    tomorrow: later(86_400),
+    minutes: later(300),
+  }[how];
+}
+
+async function signIn(context) {
+  if (!context.query.login) {
+    context.body = '<!doctype html><title>Corp</title><form><input name="login" aria-label="Name" autofocus><button>Go</button></form>';
+    return;
+  }
+  const [name, accountId = name] = context.query.login.split('/');
+  names.set(accountId, name);
+  const { params } = await provider.interactionDetails(context.req, context.res);
+  const grant = new provider.Grant({ accountId, clientId: params.client_id });
+  grant.addOIDCScope(params.scope);
+  const result = { login: { accountId }, consent: { grantId: await grant.save() } };
+  context.redirect(await provider.interactionResult(context.req, context.res, result));
+}
+
+provider.use(async (context, next) => {
+  if (context.path.startsWith('/interaction/')) return signIn(context);
+  await next();
+  if (context.body?.id_token && existsSync(`${folder}/spoil`)) {
+    context.body.id_token = spoiled(context.body.id_token, readFileSync(`${folder}/spoil`, 'utf8'));
+  }
+});
+
+const tls = { key: readFileSync(`${folder}/server.key`), cert: readFileSync(`${folder}/server.pem`) };
+createServer(tls, provider.callback()).listen(Number(port), '127.0.0.1');

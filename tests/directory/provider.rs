@@ -1,0 +1,104 @@
+//! OpenID Connect, with `curl` as the browser.
+
+use serde_json::{Value, json};
+
+use crate::company::{Corp, Directory, me};
+use crate::support::{Answer, Api, Call, Person, unique};
+
+pub(crate) const BACK: &str = "https://chat.example.lan/login/oidc";
+
+/// Signs in at the provider, and gives what the page would send afterwards.
+pub(crate) async fn visit(corp: &Corp, directory: &Directory, name: &str) -> Value {
+    let start = json!({"provider_id": directory.id, "redirect_uri": BACK});
+    let start = directory.api.anonymous().post("/login/oidc/start", start).await.expect(200);
+    let cookies = corp.file(&unique("cookies"));
+    let next = |url: &str| {
+        let mut curl = std::process::Command::new("curl");
+        curl.args(["-sS", "--noproxy", "*", "-o", "/dev/null", "-w", "%{redirect_url}", url, "--cacert"])
+            .arg(corp.file("ca.pem"));
+        String::from_utf8(curl.arg("-b").arg(&cookies).arg("-c").arg(&cookies).output().unwrap().stdout).unwrap()
+    };
+    let back = next(&next(&format!("{}?login={name}", next(start["url"].as_str().unwrap()))));
+    let came: Value = url::Url::parse(&back).unwrap().query_pairs().into_owned().collect();
+    assert_eq!(came["state"], start["state"]);
+    json!({
+        "provider_id": directory.id, "redirect_uri": BACK, "code": came["code"], "iss": came["iss"],
+        "verifier": start["verifier"], "nonce": start["nonce"],
+    })
+}
+
+pub(crate) async fn finish(api: &Api, came: Value) -> Answer {
+    api.anonymous().post("/login/oidc", came).await
+}
+
+#[tokio::test]
+async fn only_issuer_and_subject_say_who_somebody_is() {
+    let corp = Corp::provider(BACK).await;
+    let (_server, owner, directory) =
+        corp.chat(json!({"sign_in_group": "staff", "groups": [{"group": "ops", "role": "auditor"}]})).await;
+    let api = &owner.api;
+    assert_eq!(
+        api.get("/server").await.expect(200)["sign_in_providers"],
+        json!([{"id": directory.id, "name": "Corp"}])
+    );
+    api.send(Call::new("PUT", "/api/v1/admin/second-factor").if_match(1).json(&json!({"roles": ["auditor"]})))
+        .await
+        .expect(200);
+    let sign_in = async |name: &str| finish(api, visit(&corp, &directory, name).await).await;
+    let first = sign_in("zhang.wei/7").await.expect(200);
+    assert_eq!(json!([first["user"]["display_name"], first["user"]["role"]]), json!(["张伟", "auditor"]));
+    assert_eq!(first["session"]["expires_ms"], first["session"]["created_ms"].as_u64().unwrap() + 86_400_000);
+    let zhang = Person::from_answer(api, &first);
+    zhang.api.get("/channels").await.expect(200);
+    assert_ne!(sign_in("li.na").await.expect(200)["user"]["id"], zhang.id, "although they have one mail address");
+    sign_in("zhang.wei/8").await.refused(409, "directory_name_taken");
+    sign_in("outsider").await.refused(403, "directory_not_allowed");
+    sign_in("wang.wei/7").await.expect(200);
+    let renamed = me(&zhang).await;
+    assert_eq!(json!([renamed["username"], renamed["role"]]), json!(["wang.wei", "member"]));
+    let local = owner.invite("member", &[]).await;
+    api.post(&directory.path("/links"), json!({"pairs": [{"person": "8", "account": local.username}]}))
+        .await
+        .expect(200);
+    assert_eq!(sign_in("zhang.wei/8").await.expect(200)["user"]["id"], local.id);
+}
+
+#[tokio::test]
+async fn a_token_that_is_not_for_this_sign_in_is_refused() {
+    let corp = Corp::provider(BACK).await;
+    let (_server, owner, directory) = corp.chat(json!({"account": "chat-ec"})).await;
+    let (api, came) = (&owner.api, visit(&corp, &directory, "li.na").await);
+    finish(api, came.clone()).await.expect(200);
+    finish(api, came).await.refused(403, "provider_refused");
+    for (settings, code) in [
+        (json!({"urls": [format!("https://127.0.0.1:{}/", corp.port)]}), json!("issuer_differs")),
+        (json!({"account": "unknown"}), json!("account_refused")),
+        (json!({"ca_pem": ""}), json!("certificate")),
+        (json!({}), json!(null)),
+    ] {
+        directory.put(corp.body(settings)).await.expect(200);
+        assert_eq!(directory.sync().await["trouble"]["code"], code);
+    }
+    let spoiled = async |how: &str| {
+        std::fs::write(corp.file("spoil"), how).unwrap();
+        finish(api, visit(&corp, &directory, "li.na").await).await
+    };
+    spoiled("minutes").await.expect(200);
+    for (how, says) in [
+        ("none", "signature"),
+        ("hs256", "signature"),
+        ("claims", "signature"),
+        ("audience", "another client"),
+        ("issuer", "another issuer"),
+        ("nonce", "another sign-in"),
+        ("subject", "somebody else"),
+        ("yesterday", "clocks"),
+        ("tomorrow", "clocks"),
+    ] {
+        let problem = spoiled(how).await.refused(403, "provider_refused");
+        assert!(problem["detail"].as_str().unwrap().contains(says), "{how}: {problem}");
+    }
+    let came = visit(&corp, &directory, "li.na").await;
+    drop(corp);
+    finish(api, came).await.refused(503, "directory_unavailable");
+}

@@ -1,0 +1,90 @@
+//! What random people do about what others write: reports, people who are kept out for a time, slow mode.
+
+use std::collections::BTreeMap;
+
+use holdfast::core::command::{Actor, CloseReport, Command, DecideReport, ReportMessage, SetSlowMode, SuspendMember};
+use holdfast::core::ids::{ChannelId, UserId};
+use holdfast::core::keys::Key;
+use holdfast::core::rows::{self, MemberRole, Value};
+use holdfast::core::view::{Direction, View, ViewExt};
+use holdfast::projection::memory_view::MemoryView;
+
+use crate::crowd::{NOBODY, Step};
+
+/// One of them, about this message or this member.
+pub(crate) fn command(step: Step, (channel, seq): (u64, u64), (user, view): (u64, &dyn View)) -> Command {
+    let reports = view.rows::<rows::Report>(Key::Report(0)..=Key::Report(u64::MAX), Direction::Down, 4).unwrap();
+    let closes = step.b % 8 == 4;
+    let report = reports.iter().find(|(_, row)| (row.decided_ms > 0) == closes).or(reports.first());
+    let report = report.map_or(NOBODY, |(_, row)| row.id);
+    match step.b % 8 {
+        0 | 1 => {
+            let text = if step.c & 64 == 0 { String::new() } else { "look at this".to_owned() };
+            Command::ReportMessage(ReportMessage { channel, seq, reason: i32::from(step.c % 5), text })
+        }
+        2 | 3 => {
+            let suspend_seconds = if step.c & 6 == 0 { u64::from(step.c) * 60 } else { 0 };
+            Command::DecideReport(DecideReport { report, delete: step.c & 1 == 0, suspend_seconds })
+        }
+        4 => Command::CloseReport(CloseReport { report }),
+        5 => Command::SetSlowMode(SetSlowMode { channel, seconds: u32::from(step.c % 4) * 60 }),
+        _ => {
+            // Mostly somebody who is there.
+            let seats = Key::Member(ChannelId(channel), UserId(0))..=Key::Member(ChannelId(channel), UserId(u64::MAX));
+            let members = view.rows::<rows::Member>(seats, Direction::Down, 4).unwrap();
+            let member = members.get(usize::from(step.b / 8 % 5)).map(|(key, _)| match key {
+                Key::Member(_, member) => member.0,
+                other => panic!("{other:?} is no member"),
+            });
+            let seconds = u64::from(step.c / 2 % 4) * 600;
+            Command::SuspendMember(SuspendMember { channel, user: member.unwrap_or(user), seconds })
+        }
+    }
+}
+
+/// Whoever made a report.
+pub(crate) fn reporter(report: u64, view: &dyn View) -> Option<Actor> {
+    let row = view.row::<rows::Report>(Key::Report(report)).unwrap()?;
+    Some(Actor::user_only(UserId(row.reporter)))
+}
+
+/// Whoever looks after a channel.
+pub(crate) fn manager(channel: u64, view: &dyn View) -> Option<Actor> {
+    let seats = Key::Member(ChannelId(channel), UserId(0))..=Key::Member(ChannelId(channel), UserId(u64::MAX));
+    let members = view.rows::<rows::Member>(seats, Direction::Up, 50).unwrap();
+    members.into_iter().find_map(|(key, row)| match key {
+        Key::Member(_, user) if row.role() == MemberRole::Manager => Some(Actor::user_only(user)),
+        _ => None,
+    })
+}
+
+/// The references that lead to reports, and to channels from which somebody is kept out.
+pub(crate) fn expect(view: &MemoryView, expected: &mut BTreeMap<Key, u64>) {
+    for (key, value) in view.iter() {
+        match (key, value) {
+            (Key::Report(id), Value::Report(row)) => {
+                let own = Key::OwnReport(UserId(row.reporter), *id);
+                if row.decided_ms == 0 {
+                    expected.insert(Key::OpenReport(*id), row.channel);
+                } else {
+                    assert!(row.body.is_empty(), "the text of a reported message is kept after the decision");
+                }
+                if row.decided_ms == 0 || view.get(&own).unwrap().is_some() {
+                    expected.insert(own, row.message);
+                }
+                assert_ne!(row.author, row.reporter);
+                assert_ne!(row.author, row.decider, "somebody decided about its own message");
+            }
+            (Key::Suspension(channel, user), _) => {
+                expected.insert(Key::SuspendedFrom(*user, *channel), channel.0);
+                assert!(view.get(&Key::Member(*channel, *user)).unwrap().is_none(), "kept out, and yet a member");
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Who was shut out of a channel knows that it is there.
+pub(crate) fn was_inside(view: &dyn View, channel: u64, user: u64) -> bool {
+    view.get(&Key::Suspension(ChannelId(channel), UserId(user))).unwrap().is_some()
+}

@@ -1,0 +1,50 @@
+//! Conversations of several people, and what keeps conversations decent.
+
+use holdfast::core::command::{
+    CloseReport, Command, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember,
+};
+use holdfast::core::keys::Key;
+use holdfast::core::rows;
+use holdfast::core::view::{Direction, ViewExt};
+
+use super::{Line, Made, body, number};
+use crate::world::World;
+
+/// `group trio mia max`: with these people.
+pub(super) fn command(world: &World, line: &Line) -> Made<(Command, Option<String>)> {
+    Ok(match line.word(0)? {
+        "group" => {
+            let people = line.words.iter().skip(2).map(|name| world.names.id('@', name)).collect::<Made<_>>()?;
+            (Command::OpenGroup(OpenGroup { people }), Some(format!("#{}", line.word(1)?)))
+        }
+        // `report hall 3 reason=1 text=rude`, `decide 1 delete=true suspend=3600`, `close 1`.
+        "report" => {
+            let (channel, seq) = (world.names.id('#', line.word(1)?)?, number(line.word(2)?)?);
+            let (reason, text) = (line.number("reason")?.unwrap_or_default(), line.text("text").unwrap_or_default());
+            (Command::ReportMessage(ReportMessage { channel, seq, reason, text: body(&text) }), None)
+        }
+        "decide" => {
+            let delete = line.flag("delete")?.unwrap_or_default();
+            let suspend_seconds = line.number("suspend")?.unwrap_or_default();
+            (Command::DecideReport(DecideReport { report: report(world, line)?, delete, suspend_seconds }), None)
+        }
+        "close" => (Command::CloseReport(CloseReport { report: report(world, line)? }), None),
+        // `suspend hall mia 3600`, `slow hall 30`.
+        "suspend" => {
+            let (channel, user) = (world.names.id('#', line.word(1)?)?, world.names.id('@', line.word(2)?)?);
+            (Command::SuspendMember(SuspendMember { channel, user, seconds: number(line.word(3)?)? }), None)
+        }
+        "slow" => {
+            let channel = world.names.id('#', line.word(1)?)?;
+            (Command::SetSlowMode(SetSlowMode { channel, seconds: number(line.word(2)?)? }), None)
+        }
+        other => return Err(format!("unknown command {other}")),
+    })
+}
+
+/// A report by its number, from 1 in the order in which they were made.
+fn report(world: &World, line: &Line) -> Made<u64> {
+    let at: usize = number(line.word(1)?)?;
+    let all = world.view.rows::<rows::Report>(Key::Report(0)..=Key::Report(u64::MAX), Direction::Up, 100).unwrap();
+    Ok(all.get(at.wrapping_sub(1)).map_or(1, |(_, row)| row.id))
+}
