@@ -9,7 +9,7 @@ const server = process.env.HOLDFAST_URL ?? "https://127.0.0.1:8443";
 const BASE = [
   /node_modules\/(react|react-dom|scheduler|i18next|react-i18next|html-parse-stringify|void-elements|get-nonce|clsx)\//,
   /@mantine\/core\/esm\/(core\/(Box|MantineProvider|factory|styles-api|InlineStyles)|components\/(ActionIcon|Button|Input|InputBase|Loader|PasswordInput|TextInput|UnstyledButton))\//,
-  /src\/(i18n\/index|api\/(calls|client|errors|nodes|session)|ui\/(feedback|error-text|icons|choices|theme)|login\/(LoginPage|Frame|fields|CertificateHelp))\.tsx?$/,
+  /src\/(i18n\/index|api\/(calls|client|errors|nodes|session)|ui\/(feedback|error-text|icons|choices|theme|later)|entry\/load|login\/(LoginPage|Frame|fields|CertificateHelp))\.tsx?$/,
 ];
 
 // The server embeds `dist`, adds the CSP nonce to the pages and compresses; nothing here may need the network.

@@ -2,6 +2,23 @@
 import assert from "node:assert/strict";
 import { AXE, screen } from "./browser.mjs";
 
+/** The themes differ in nothing but colours: the rules that do not look at them are run in one. */
+const RULES = {
+  light: { type: "tag", values: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"] },
+  dark: { type: "rule", values: ["color-contrast", "link-in-text-block"] },
+};
+
+/** What axe finds on a page that is shown in this theme. */
+export async function barriers(page, theme) {
+  if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(AXE);
+  return page.evaluate(async (runOnly) => {
+    const { violations } = await globalThis.axe.run(document, { runOnly, resultTypes: ["violations"] });
+    return violations
+      .filter(({ impact }) => impact === "serious" || impact === "critical")
+      .map(({ id, nodes }) => `${id}: ${nodes.map((node) => `${node.target} ${node.failureSummary}`).join("; ")}`);
+  }, RULES[theme]);
+}
+
 /** `until` is the patience of the script. */
 export async function audit(page, where, until) {
   for (const colorScheme of ["light", "dark"]) {
@@ -14,14 +31,7 @@ export async function audit(page, where, until) {
         colorScheme,
       ),
     );
-    await page.evaluate(AXE);
-    const found = await page.evaluate(async () => {
-      const tags = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-      const { violations } = await globalThis.axe.run(document, { runOnly: { type: "tag", values: tags } });
-      return violations
-        .filter(({ impact }) => impact === "serious" || impact === "critical")
-        .map(({ id, nodes }) => `${id}: ${nodes.map((node) => `${node.target} ${node.failureSummary}`).join("; ")}`);
-    });
+    const found = await barriers(page, colorScheme);
     assert.deepEqual(found, [], `accessibility of ${where}, ${colorScheme}`);
     await screen(page, `${where}.${colorScheme}`);
   }

@@ -1,6 +1,6 @@
 // What the scripts of this folder share: the browser, the client's texts, waiting, and steps that build on each other.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -34,6 +34,18 @@ export const fill = (text, values) => text.replace(/\{\{(\w+)\}\}/g, (_, name) =
 /** A picture of the page, if somebody wants them. */
 export async function screen(page, name) {
   if (process.env.HOLDFAST_SCREENS) await page.screenshot({ path: join(process.env.HOLDFAST_SCREENS, `${name}.png`) });
+}
+
+/** Gives the page another client than the one that the program has. */
+export async function replaceClient(page, client) {
+  await page.route(
+    (url) => !url.pathname.startsWith("/api/"),
+    (route) => {
+      const file = `${client}${new URL(route.request().url()).pathname}`;
+      const isFile = /\.\w+$/.test(file) && existsSync(file);
+      return route.fulfill({ path: isFile ? file : `${client}/index.html` });
+    },
+  );
 }
 
 /** Gives a function that waits for so long at most, and says what did not come. */

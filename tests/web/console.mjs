@@ -10,7 +10,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { after, before } from "node:test";
-import { AXE, fill, launch, steps, WEB } from "./browser.mjs";
+import { barriers } from "./audit.mjs";
+import { fill, launch, steps, WEB } from "./browser.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
 
 const { HOLDFAST_PROGRAM: PROGRAM, HOLDFAST_SCRATCH: SCRATCH, HOLDFAST_PORTS = "" } = process.env;
@@ -119,14 +120,7 @@ async function audit(where, what) {
     await until("end of transitions", () =>
       where.evaluate(() => document.getAnimations().every((animation) => animation.playState !== "running")),
     );
-    if (!(await where.evaluate(() => "axe" in globalThis))) await where.evaluate(AXE);
-    const found = await where.evaluate(async () => {
-      const tags = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-      const result = await globalThis.axe.run(document, { runOnly: { type: "tag", values: tags } });
-      return result.violations
-        .filter(({ impact }) => impact === "serious" || impact === "critical")
-        .map(({ id, nodes }) => `${id}: ${nodes.map((node) => `${node.target} ${node.failureSummary}`).join("; ")}`);
-    });
+    const found = await barriers(where, scheme);
     assert.deepEqual(found, [], `accessibility of ${what}, ${scheme}`);
   }
   await where.emulateMedia({ colorScheme: null, reducedMotion: null });
@@ -282,6 +276,7 @@ test("somebody is invited without a mouse", async () => {
 const CHANGES = [
   en.console.action.backup,
   en.console.action.certificate,
+  en.console.action.directory,
   en.staff.invite.open,
   en.staff.import.open,
   en.pairing.switchover.title,

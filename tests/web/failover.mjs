@@ -22,8 +22,8 @@ const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
 const test = steps();
 
-const en = texts("en", "setup", "chat");
-const zh = texts("zh-CN", "setup", "chat");
+const en = texts("en", "setup", "chat", "threads");
+const zh = texts("zh-CN", "setup", "chat", "threads");
 
 const PERSON = { username: "olivia", password: "harbour lantern violet 42" };
 const CHANNEL = "north-project";
@@ -232,6 +232,27 @@ test("a switchover in the middle of a flow of messages loses and doubles none", 
   await gone(tab.locator(".ch-banner"));
   const kept = JSON.parse(await tab.evaluate(() => localStorage.getItem("holdfast.nodes")));
   assert.deepEqual(kept, [FIRST, SECOND]);
+});
+
+test("the active node is killed in the middle of a reply in a thread, which goes to the channel too", async () => {
+  const asked = await call(tab, "POST", `/channels/${ids[CHANNEL]}/messages`, { client_id: crypto.randomUUID(), body: "Who drives?" });
+  const { root } = await call(tab, "POST", `/channels/${ids[CHANNEL]}/messages/${asked.seq}/thread`, {});
+  await call(tab, "POST", `/channels/${root.thread.id}/messages`, { client_id: crypto.randomUUID(), body: "Not me" });
+  const panes = [tab.getByRole("complementary", { name: en.chat.thread }), phone.getByRole("dialog", { name: zh.chat.thread })];
+  const replies = (pane) => pane.locator("article[data-seq]");
+  for (const page of [tab, phone]) await message(page, "Who drives?").locator(".th-told").click();
+  for (const pane of panes) await seen(replies(pane).filter({ hasText: "Not me" }));
+  await panes[0].getByLabel(fill(en.threads.also, { name: CHANNEL })).check();
+  await panes[0].getByRole("textbox").click();
+  await tab.keyboard.type("I can take ");
+  await wish("kill").done();
+  await tab.keyboard.type("the van");
+  await tab.keyboard.press("Enter");
+  for (const place of [...panes, tab.locator("#messages")]) {
+    await seen(replies(place).filter({ hasText: "I can take the van" }));
+    assert.equal(await place.getByRole("article").filter({ hasText: "the van" }).count(), 1);
+  }
+  await gone(tab.locator(".ch-banner"));
 });
 
 test("no error was shown, nothing left the pair and nothing was forbidden", async () => {

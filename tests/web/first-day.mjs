@@ -11,7 +11,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, before } from "node:test";
-import { AXE, fill, launch, patience, steps, texts } from "./browser.mjs";
+import { barriers } from "./audit.mjs";
+import { fill, launch, patience, steps, texts } from "./browser.mjs";
 
 const URL_BASE = (process.env.HOLDFAST_URL ?? "").replace(/\/$/, "");
 const SETUP_LINK = process.env.HOLDFAST_SETUP_LINK ?? "";
@@ -126,14 +127,7 @@ async function audit({ page, username }, where) {
     await until("end of transitions", () =>
       page.evaluate(() => document.getAnimations().every((animation) => animation.playState !== "running")),
     );
-    await page.evaluate(AXE);
-    const found = await page.evaluate(async () => {
-      const tags = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-      const result = await globalThis.axe.run(document, { runOnly: { type: "tag", values: tags } });
-      return result.violations
-        .filter(({ impact }) => impact === "serious" || impact === "critical")
-        .map(({ id, nodes }) => `${id}: ${nodes.map((node) => `${node.target} ${node.failureSummary}`).join("; ")}`);
-    });
+    const found = await barriers(page, scheme);
     assert.deepEqual(found, [], `accessibility of ${where} for ${username}, ${scheme}`);
   }
   await page.emulateMedia({ colorScheme: null, reducedMotion: null });

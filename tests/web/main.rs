@@ -1,9 +1,9 @@
 //! Two browsers chat through the program: starts it, hands `chat.mjs` its address and set-up link, and restarts
 //! it when the script asks for that. `first-day.mjs` is the first day of an organisation, `timeline.mjs` looks at what stands
 //! in a conversation, `files.mjs` sends files, `search.mjs` finds what was said, `pictures.mjs` chooses pictures of people and
-//! channels, `reactions.mjs` puts things on messages, `answers.mjs` quotes, calls and forwards, `threads.mjs` replies to them, `webhooks.mjs` lets programs write, `writing.mjs` writes and reads by keyboard. And pages follow the active node of
+//! channels, `reactions.mjs` puts things on messages, `answers.mjs` quotes, calls and forwards, `threads.mjs` replies to them, `drafts.mjs` writes on two devices, `phone.mjs` looks at a small screen, `phones.mjs` has a phone notified, `webhooks.mjs` lets programs write, `programs.mjs` has them hear and answer, `sign-in.mjs` uses directories and a second factor, `groups.mjs` begins conversations of several people, `moderation.mjs` keeps them decent, `writing.mjs` writes and reads by keyboard. And pages follow the active node of
 //! a pair: `failover.mjs`, for which the active node is killed, started again and switched over. For `console.mjs` an administrator
-//! does it all in the browser, so the script starts its machines itself.
+//! does it all in the browser, so the script starts its machines itself. `keyboard.mjs` is a tour of the conversations with nothing but keys.
 
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
@@ -12,7 +12,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// How long the whole conversation may take on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(600);
+const PATIENCE: Duration = Duration::from_secs(900);
 /// How long a start or an end may take.
 const START_PATIENCE: Duration = Duration::from_secs(60);
 
@@ -187,6 +187,16 @@ fn people_arrange_their_conversations() {
 }
 
 #[test]
+fn several_people_have_a_conversation() {
+    with_a_server("groups.mjs", &[]);
+}
+
+#[test]
+fn people_report_messages_and_keep_the_peace() {
+    with_a_server("moderation.mjs", &[]);
+}
+
+#[test]
 fn people_react_pin_and_save() {
     with_a_server("reactions.mjs", &[]);
 }
@@ -202,13 +212,48 @@ fn people_reply_in_threads() {
 }
 
 #[test]
+fn drafts_and_threads_are_the_same_on_all_devices() {
+    with_a_server("drafts.mjs", &[]);
+}
+
+#[test]
+fn a_phone_in_chinese_has_room_for_it_all() {
+    with_a_server("phone.mjs", &[]);
+}
+
+#[test]
 fn programs_write_by_webhooks() {
     with_a_server("webhooks.mjs", &[]);
 }
 
 #[test]
+fn a_phone_is_notified_and_mail_is_set_up() {
+    with_a_server("phones.mjs", &[]);
+}
+
+#[test]
+fn programs_hear_what_happens_and_answer_commands() {
+    with_a_server("programs.mjs", &[]);
+}
+
+#[test]
+fn people_sign_in_by_directory_and_with_a_second_factor() {
+    with_a_server("sign-in.mjs", &[]);
+}
+
+#[test]
 fn people_write_and_read_as_they_like() {
     with_a_server("writing.mjs", &[]);
+}
+
+#[test]
+fn the_keyboard_alone_does_it_all_in_english() {
+    with_a_server("keyboard.mjs", &[("HOLDFAST_LANGUAGE", "en")]);
+}
+
+#[test]
+fn the_keyboard_alone_does_it_all_in_chinese() {
+    with_a_server("keyboard.mjs", &[("HOLDFAST_LANGUAGE", "zh-CN")]);
 }
 
 /// A port that nobody listens on at this moment: the addresses of a pair are fixed before its nodes start.
@@ -269,6 +314,7 @@ impl Pair {
     fn grant(&mut self, wish: &str) {
         match wish.trim() {
             "kill" => {
+                self.wait_until_protected();
                 self.nodes[self.active].child.kill().unwrap();
                 self.nodes[self.active].child.wait().unwrap();
                 self.active = 1 - self.active;

@@ -9,9 +9,9 @@
 // HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium)
 //
 // run: make screens
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { launch } from "./browser.mjs";
+import { launch, replaceClient } from "./browser.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
 
 const { HOLDFAST_PROGRAM, HOLDFAST_SCREENS = "target/screens", HOLDFAST_ONLY = "", HOLDFAST_CLIENT } = process.env;
@@ -160,18 +160,6 @@ async function furnish(page) {
   return owner.token;
 }
 
-/** Gives the page another client than the one that the program has. */
-async function replaceClient(page) {
-  await page.route(
-    (url) => !url.pathname.startsWith("/api/"),
-    (route) => {
-      const file = `${HOLDFAST_CLIENT}${new URL(route.request().url()).pathname}`;
-      const isFile = /\.\w+$/.test(file) && existsSync(file);
-      return route.fulfill({ path: isFile ? file : `${HOLDFAST_CLIENT}/index.html` });
-    },
-  );
-}
-
 /** The whole page, once it has read everything and nothing moves any more. */
 async function take(page, name, path) {
   await page.goto(`${first.url}/admin${path}`);
@@ -214,7 +202,7 @@ try {
     });
     await context.addInitScript((kept) => localStorage.setItem("holdfast.token", kept), token);
     const page = await context.newPage();
-    if (HOLDFAST_CLIENT) await replaceClient(page);
+    if (HOLDFAST_CLIENT) await replaceClient(page, HOLDFAST_CLIENT);
     for (const [name, path] of wanted) await take(page, name, path);
     count += wanted.length;
     await context.close();

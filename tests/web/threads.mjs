@@ -121,8 +121,9 @@ step("both talk in it, react, and see who types", async () => {
 
 step("who does not follow it any more is not told, until the next reply of one's own", async () => {
   const pane = olivia.getByRole("complementary", { name: en.chat.thread });
-  await pane.getByRole("button", { name: en.threads.unfollow }).click();
-  await pane.getByText(en.threads.not_followed).waitFor();
+  await pane.getByRole("button", { name: en.threads.followed }).click();
+  await olivia.getByRole("menuitemradio", { name: en.threads.not_followed }).click();
+  await pane.getByRole("button", { name: en.threads.not_followed }).waitFor();
   await olivia.goto(`${URL_BASE}/c/${channel}`);
   await inChannel(olivia, "tea").getByRole("button", { name: replies(en, 2) }).waitFor();
   await xiaoyu.getByRole("complementary", { name: zh.chat.thread }).getByRole("textbox").click();

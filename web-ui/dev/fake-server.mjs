@@ -209,6 +209,8 @@ const open = {
     addresses,
     ca_fingerprint: digest("ca").toUpperCase().match(/../g).join(":"),
     contact: [...users.values()].find((user) => user.role === "owner")?.display_name ?? "",
+    sign_in_providers: [],
+    has_directory: false,
     min_password_chars: 10,
     message_bytes_max: 16384,
   }),
@@ -288,6 +290,7 @@ const guarded = {
     if (body.new_password.length < 10) throw fail(422, "password_too_short", { field: "password" });
     passwords.set(user.id, digest(body.new_password));
   },
+  "GET /me/sign-in": () => ({ directory_id: null, by_provider: false, second_factor: false }),
   "GET /me/sessions": ({ user, session }) => ({
     items: [...sessions.values()]
       .filter((held) => held.user_id === user.id)

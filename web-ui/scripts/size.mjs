@@ -37,9 +37,21 @@ const worst = (entries, parts) =>
 const login = worst(["index.html"], [""]);
 const chat = worst(["index.html", "src/chat/ChatApp.tsx"], ["", ".chat"]);
 const SCREENS =
-  "overview/Overview pair/Pair backups/Backups people/People people/Channels security/Security security/Audit system/Logs system/Jobs system/Files system/Settings system/Support";
+  "overview/Overview pair/Pair backups/Backups people/People people/Channels phones/Reach directories/Directories security/Security security/Audit system/Logs system/Jobs system/Files system/Settings system/Support";
 const screens = SCREENS.split(" ").map((name) => `src/admin/screens/${name}.tsx`);
-const TEXTS = ["", ".chat", ".console", ".overview", ".pairing", ".backups", ".staff", ".security", ".system"];
+const TEXTS = [
+  "",
+  ".chat",
+  ".console",
+  ".overview",
+  ".pairing",
+  ".backups",
+  ".staff",
+  ".directories",
+  ".reach",
+  ".security",
+  ".system",
+];
 // All of the console, beyond what the chat has loaded: what is used by both is loaded once.
 const shared = closure(["index.html", "src/chat/ChatApp.tsx"]).js;
 const beyond = Math.max(
@@ -56,7 +68,7 @@ const rows = [
   ["chat first load JS, gzip KiB", chat, 300],
   ["console beyond it, gzip KiB", beyond, 250],
   ["chat CSS, gzip KiB", css, 60],
-  ["dist, MiB", bytes(DIST) / 1024 / 1024, 5.5],
+  ["dist, MiB", bytes(DIST) / 1024 / 1024, 5.8],
 ];
 let failed = false;
 for (const [name, value, limit] of rows) {

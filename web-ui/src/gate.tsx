@@ -1,13 +1,14 @@
-// Which screen a visitor gets: set-up, invite, sign-in, the password gate or what is behind it. Only the small screens are in
-// the first chunk; the rest loads when somebody is signed in.
+// Which screen a visitor gets: set-up, invite, sign-in, the gates of password and second factor, or what is behind them. Only
+// the small screens are in the first chunk; the rest loads when somebody is signed in.
 import { Button } from "@mantine/core";
 import { type ComponentType, lazy, Suspense, useCallback, useEffect, useState, useSyncExternalStore } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "./api/calls";
 import { PATIENCE_MS } from "./api/client";
 import { find } from "./api/nodes";
-import { getToken, setToken, subscribeToken } from "./api/session";
+import { FACTOR_NEEDED, getToken, setToken, subscribeToken } from "./api/session";
 import type { Me, ServerInfo, SignedIn } from "./api/types";
+import { loadEntry } from "./entry/load";
 import { currentLocale, followAccount, needTexts } from "./i18n";
 import { LoginPage } from "./login/LoginPage";
 import { ErrorNote, Loading } from "./ui/feedback";
@@ -15,12 +16,16 @@ import { ErrorNote, Loading } from "./ui/feedback";
 const SetupPage = lazy(async () => (await Promise.all([import("./login/SetupPage"), needTexts("setup")]))[0]);
 const InvitePage = lazy(() => import("./login/InvitePage"));
 const PasswordGate = lazy(() => import("./login/PasswordGate"));
+const ProviderReturn = lazy(async () => ({ default: (await loadEntry()).ProviderReturn }));
+const FactorGate = lazy(async () => {
+  const part = await import("./factor");
+  await part.ready();
+  return { default: part.FactorGate };
+});
 
-type Place = "setup" | "invite" | "app";
+type Place = "setup" | "invite" | "provider" | "app";
 
-function placeOf(path: string): Place {
-  return path === "/setup" ? "setup" : path === "/invite" ? "invite" : "app";
-}
+const PLACES: Record<string, Place> = { "/setup": "setup", "/invite": "invite", "/login/oidc": "provider" };
 
 /** What somebody who is signed in gets. */
 export type Inside = ComponentType<{ server: ServerInfo; me: Me }>;
@@ -28,7 +33,7 @@ export type Inside = ComponentType<{ server: ServerInfo; me: Me }>;
 /** `home` is the path of what is inside. */
 export function Gate({ inside, home = "/" }: { inside: Inside; home?: string }) {
   const token = useSyncExternalStore(subscribeToken, getToken);
-  const [place, setPlace] = useState<Place>(placeOf(window.location.pathname));
+  const [place, setPlace] = useState<Place>(PLACES[window.location.pathname] ?? "app");
   const [server, setServer] = useState<ServerInfo | null>(null);
   const [failure, setFailure] = useState<unknown>(null);
 
@@ -70,6 +75,8 @@ export function Gate({ inside, home = "/" }: { inside: Inside; home?: string }) 
         <SetupPage server={server} onDone={enter} onLogin={toLogin} />
       ) : place === "invite" ? (
         <InvitePage server={server} onDone={enter} onLogin={toLogin} />
+      ) : place === "provider" ? (
+        <ProviderReturn />
       ) : token === null ? (
         <LoginPage server={server} onDone={enter} />
       ) : (
@@ -90,9 +97,15 @@ function SignedInGate({ server, inside: Inside }: { server: ServerInfo; inside: 
     }, setFailure);
   }, []);
   useEffect(load, [load]);
+  useEffect(() => {
+    const demand = () => setMe((held) => held && { ...held, second_factor_needed: true });
+    window.addEventListener(FACTOR_NEEDED, demand);
+    return () => window.removeEventListener(FACTOR_NEEDED, demand);
+  }, []);
   if (failure) return <Unreachable error={failure} onRetry={load} />;
   if (!me) return <Loading />;
   if (me.user.must_change_password) return <PasswordGate server={server} me={me} onDone={load} />;
+  if (me.second_factor_needed) return <FactorGate server={server} me={me} onDone={load} />;
   return <Inside server={server} me={me} />;
 }
 

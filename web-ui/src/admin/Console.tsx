@@ -10,6 +10,7 @@ import { toApiError } from "../api/errors";
 import { paired } from "../api/nodes";
 import type { Me, ServerInfo } from "../api/types";
 import { ErrorNote, Loading } from "../ui/feedback";
+import { keepFocus } from "../ui/focus";
 import { AccessContext } from "./access";
 import { parseSearch, stringifySearch } from "./address";
 import { loadPage, PAGES, pathOf } from "./places";
@@ -78,6 +79,7 @@ export default function Console({ server, me }: { server: ServerInfo; me: Me }) 
   );
   const enters = ENTERS.has(me.user.role);
   useAllPages(enters);
+  useEffect(keepFocus, []);
   if (!enters) {
     return (
       <main className="hf-center">

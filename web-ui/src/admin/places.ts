@@ -11,7 +11,9 @@ export const PAGES = [
   "people",
   "channels",
   "files",
+  "phones",
   "integrations",
+  "directories",
   "security",
   "audit",
   "logs",
@@ -41,14 +43,29 @@ export const PLACES: Record<PageName, Place> = {
   people: { icon: "people", texts: "staff", load: () => import("./screens/people/People") },
   channels: { icon: "hash", texts: "staff", load: () => import("./screens/people/Channels") },
   files: { icon: "file", texts: "system", load: () => import("./screens/system/Files") },
+  phones: {
+    icon: "phone",
+    texts: "reach",
+    // An upload is refused in the words of files; taking a text from a file has those of the set-up page.
+    load: async () => {
+      const files = import("../files/texts").then(({ ready }) => ready());
+      return (await Promise.all([import("./screens/phones/Reach"), files, needTexts("setup")]))[0];
+    },
+  },
   integrations: {
     icon: "plug",
-    texts: "staff",
+    texts: ["staff", "programs"],
     load: async () => {
       const [page, part] = await Promise.all([import("./screens/integrations/Integrations"), import("../webhooks")]);
       await part.ready();
       return page;
     },
+  },
+  directories: {
+    icon: "key",
+    texts: ["staff", "directories"],
+    // Taking a text from a file has the words of the set-up page.
+    load: async () => (await Promise.all([import("./screens/directories/Directories"), needTexts("setup")]))[0],
   },
   security: { icon: "shield", texts: "security", load: () => import("./screens/security/Security") },
   audit: { icon: "list", texts: "security", load: () => import("./screens/security/Audit") },
@@ -80,6 +97,9 @@ export const ACTIONS = {
   target: "backups",
   standby: "pair",
   certificate: "security",
+  directory: "directories",
+  factor: "security",
+  mail: "phones",
   bundle: "support",
 } as const satisfies Record<string, PageName>;
 export type ActionName = keyof typeof ACTIONS;

@@ -1,7 +1,17 @@
 // The console's texts, a part for each group of screens.
 import { offerTexts } from "../i18n";
 
-export type ConsoleTexts = "overview" | "pairing" | "backups" | "staff" | "security" | "system" | "update";
+export type ConsoleTexts =
+  | "overview"
+  | "pairing"
+  | "backups"
+  | "staff"
+  | "programs"
+  | "directories"
+  | "reach"
+  | "security"
+  | "system"
+  | "update";
 
 offerTexts({
   en: {
@@ -10,6 +20,9 @@ offerTexts({
     pairing: () => import("../i18n/locales/en.pairing.json"),
     backups: () => import("../i18n/locales/en.backups.json"),
     staff: () => import("../i18n/locales/en.staff.json"),
+    programs: () => import("../i18n/locales/en.programs.json"),
+    directories: () => import("../i18n/locales/en.directories.json"),
+    reach: () => import("../i18n/locales/en.reach.json"),
     security: () => import("../i18n/locales/en.security.json"),
     system: () => import("../i18n/locales/en.system.json"),
     update: () => import("../i18n/locales/en.update.json"),
@@ -20,6 +33,9 @@ offerTexts({
     pairing: () => import("../i18n/locales/zh-CN.pairing.json"),
     backups: () => import("../i18n/locales/zh-CN.backups.json"),
     staff: () => import("../i18n/locales/zh-CN.staff.json"),
+    programs: () => import("../i18n/locales/zh-CN.programs.json"),
+    directories: () => import("../i18n/locales/zh-CN.directories.json"),
+    reach: () => import("../i18n/locales/zh-CN.reach.json"),
     security: () => import("../i18n/locales/zh-CN.security.json"),
     system: () => import("../i18n/locales/zh-CN.system.json"),
     update: () => import("../i18n/locales/zh-CN.update.json"),

@@ -73,6 +73,8 @@ export const createChannel = async (body: { kind: ChannelKind; name: string; top
   own(await unwrap(http.POST(`${V1}/channels`, { body })));
 export const openDirect = async (user_id: string) =>
   own(await unwrap(http.POST(`${V1}/channels/direct`, { body: { user_id } })));
+export const openGroup = async (user_ids: string[]) =>
+  own(await unwrap(http.POST(`${V1}/channels/group`, { body: { user_ids } })));
 export const updateChannel = (id: string, version: number, body: Schemas["ChannelUpdate"]) =>
   unwrap(
     http.PATCH(`${V1}/channels/{channel_id}`, { params: { path: { channel_id: id }, header: ifMatch(version) }, body }),

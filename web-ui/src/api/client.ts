@@ -5,7 +5,7 @@ import type { Client } from "openapi-fetch";
 import { ApiError, NETWORK_ERROR, problemToError } from "./errors";
 import { backoffMs, departure, find, here, learn, paired } from "./nodes";
 import type { paths } from "./schema";
-import { getToken, setToken } from "./session";
+import { demandFactor, FACTOR_NEEDED, getToken, setToken } from "./session";
 
 const SESSION_OVER = new Set(["unauthenticated", "session_expired"]);
 /** The answers of a node that does not take the request now while the other one may. */
@@ -120,5 +120,6 @@ export async function unwrap<T>(answering: Promise<Answer<T>>): Promise<T> {
   if (response.ok) return data as T;
   const problem = problemToError(response.status, error, response.headers);
   if (SESSION_OVER.has(problem.code) && getToken()) setToken(null, "expired");
+  if (problem.code === FACTOR_NEEDED) demandFactor();
   throw problem;
 }

@@ -37,6 +37,12 @@ export const departure = (): AbortSignal => leaving.signal;
 /** Every address that may answer, the one in use first. */
 const candidates = (): string[] => unique([current, ...known, own]);
 
+/** The addresses that this server was last said to have, also when it is only one. */
+let named: string[] = [];
+
+/** Every address by which people may name this server. */
+export const addresses = (): string[] => unique([...candidates(), ...named]);
+
 /** Whether there is another node to go to. */
 export const paired = (): boolean => candidates().length > 1;
 
@@ -77,6 +83,7 @@ function save(): void {
 export function learn(told: unknown): void {
   if (!Array.isArray(told)) return;
   const found = clean(told);
+  named = found;
   const next = found.length > 1 ? unique([...found, own]) : [];
   if (String([...next].sort()) === String([...known].sort())) return;
   // The first stays first: a page that was just loaded from the standby must not lead the other tabs there.

@@ -377,6 +377,110 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/directories": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The directories, and how each was when it was last asked. */
+        get: operations["get_admin_directories"];
+        put?: never;
+        /** Adds a directory. Its people can sign in at once. */
+        post: operations["post_admin_directories"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/directories/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Says what would happen with these settings. Nothing is changed. */
+        post: operations["post_admin_directories_test"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/directories/{directory_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Changes a directory. */
+        put: operations["put_admin_directories_directory_id"];
+        post?: never;
+        /** Removes a directory. Its accounts stay, without a password. */
+        delete: operations["delete_admin_directories_directory_id"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/directories/{directory_id}/accounts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The accounts of a directory's people. */
+        get: operations["get_admin_directories_directory_id_accounts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/directories/{directory_id}/links": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Gives accounts to people of a directory. Their passwords are gone, and their devices are signed out. */
+        post: operations["post_admin_directories_directory_id_links"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/directories/{directory_id}/sync": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reads a directory now, and makes accounts follow it. */
+        post: operations["post_admin_directories_directory_id_sync"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/doctor": {
         parameters: {
             query?: never;
@@ -443,6 +547,41 @@ export interface paths {
         get: operations["get_admin_logs"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/mail": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** How mail is sent, and what became of it. */
+        get: operations["get_admin_mail"];
+        /** Says whether and how mail is sent. */
+        put: operations["put_admin_mail"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/mail/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sends a mail with these settings, without storing them. */
+        post: operations["post_admin_mail_test"];
         delete?: never;
         options?: never;
         head?: never;
@@ -570,6 +709,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/phones": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** What the organisation says of phones, and which there are. */
+        get: operations["get_admin_phones"];
+        /** Says whether and how phones are notified. */
+        put: operations["put_admin_phones"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/restore/messages": {
         parameters: {
             query?: never;
@@ -625,6 +782,24 @@ export interface paths {
         put?: never;
         /** What a target holds, what a restore would bring back, and what would be gone. Changes nothing. */
         post: operations["post_admin_restore_server_look"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/second-factor": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Who has to have a second factor. */
+        get: operations["get_admin_second-factor"];
+        /** Says who has to have a second factor. They can do nothing else until they have one. */
+        put: operations["put_admin_second-factor"];
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -913,6 +1088,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/group": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Opens the conversation with these people, or finds it: the same people have one. With one person it is the direct channel. */
+        post: operations["post_channels_group"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}": {
         parameters: {
             query?: never;
@@ -931,6 +1123,23 @@ export interface paths {
         patch: operations["patch_channels_channel_id"];
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/commands": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Uses a command where one may write, and waits some seconds for the program's answer. */
+        post: operations["post_channels_channel_id_commands"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/draft": {
         parameters: {
             query?: never;
@@ -939,7 +1148,7 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Keeps what one is writing, for all devices. */
+        /** Keeps what one is writing, for all devices. Gives the draft as it is kept. */
         put: operations["put_channels_channel_id_draft"];
         post?: never;
         delete?: never;
@@ -1157,6 +1366,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/messages/{seq}/report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reports a message to the administrators and to the managers of its channel. Its author does not learn who did. */
+        post: operations["post_channels_channel_id_messages_seq_report"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/messages/{seq}/saved": {
         parameters: {
             query?: never;
@@ -1296,6 +1522,58 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/slow-mode": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Turns slow mode on or off. Whoever manages the channel writes as often as needed. */
+        put: operations["put_channels_channel_id_slow-mode"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/suspensions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Who is kept out of a channel that one manages. */
+        get: operations["get_channels_channel_id_suspensions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/suspensions/{user_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Removes somebody from a channel for a time: until then it neither reads there nor comes back. */
+        put: operations["put_channels_channel_id_suspensions_user_id"];
+        post?: never;
+        /** Lets somebody come back before its time is over. */
+        delete: operations["delete_channels_channel_id_suspensions_user_id"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/typing": {
         parameters: {
             query?: never;
@@ -1343,6 +1621,59 @@ export interface paths {
         put?: never;
         /** Makes a webhook. Its address is shown once. */
         post: operations["post_channels_channel_id_webhooks"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/commands": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Commands that one can type, the oldest first. */
+        get: operations["get_commands"];
+        put?: never;
+        /** Makes a command. Its secret is shown once. */
+        post: operations["post_commands"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/commands/{command_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Changes a command. */
+        put: operations["put_commands_command_id"];
+        post?: never;
+        /** Ends a command. What it has said stays. */
+        delete: operations["delete_commands_command_id"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/commands/{command_id}/secret": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Gives a command a new secret, shown once. */
+        post: operations["post_commands_command_id_secret"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1522,6 +1853,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/linked": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Messages that others have links to, in short: those that one may read, as they are now. The rest is left out. */
+        get: operations["get_linked"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/login": {
         parameters: {
             query?: never;
@@ -1531,8 +1879,42 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Signs in. Wrong names and wrong passwords give the same answer after the same work. */
+        /** Signs in. Wrong names and wrong passwords give the same answer. */
         post: operations["post_login"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/login/oidc": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Signs in with what an OpenID provider gave the browser. The session lasts a day. */
+        post: operations["post_login_oidc"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/login/oidc/start": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Begins a sign-in at an OpenID provider. */
+        post: operations["post_login_oidc_start"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1574,6 +1956,24 @@ export interface paths {
         patch: operations["patch_me"];
         trace?: never;
     };
+    "/api/v1/me/notices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** How one is notified while no page is open. */
+        get: operations["get_me_notices"];
+        /** Says how one wants to be notified. */
+        put: operations["put_me_notices"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/me/password": {
         parameters: {
             query?: never;
@@ -1585,6 +1985,91 @@ export interface paths {
         put?: never;
         /** Changes one's own password; all other devices are signed out. */
         post: operations["post_me_password"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/phones": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Makes the topic of a phone. It is ended like any session. */
+        post: operations["post_me_phones"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/second-factor": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Sets up one's second factor; all other devices are signed out. */
+        put: operations["put_me_second-factor"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/second-factor/end": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Ends one's second factor. */
+        post: operations["post_me_second-factor_end"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/second-factor/recovery-codes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Replaces one's recovery codes. */
+        post: operations["post_me_second-factor_recovery-codes"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/second-factor/secret": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Makes a secret for an app. It counts only when it comes back with a right code. */
+        post: operations["post_me_second-factor_secret"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1643,6 +2128,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/me/sign-in": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** How one signs in. */
+        get: operations["get_me_sign-in"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/me/status": {
         parameters: {
             query?: never;
@@ -1686,6 +2188,127 @@ export interface paths {
         };
         /** The messages that call one by name, or everybody in one's channels, the latest first. */
         get: operations["get_mentions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/moderation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Reports that one decides about, answers to one's own, and channels that one is kept out of. */
+        get: operations["get_moderation"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/outgoing": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Outgoing webhooks, the oldest first, and how each of them does. */
+        get: operations["get_outgoing"];
+        put?: never;
+        /** Makes an outgoing webhook. It hears what happens from now on. Its secret is shown once. */
+        post: operations["post_outgoing"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/outgoing/{webhook_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Ends an outgoing webhook. What waits is not posted any more. */
+        delete: operations["delete_outgoing_webhook_id"];
+        options?: never;
+        head?: never;
+        /** Changes an outgoing webhook. */
+        patch: operations["patch_outgoing_webhook_id"];
+        trace?: never;
+    };
+    "/api/v1/outgoing/{webhook_id}/replay": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Posts the events since a time once more, each with the `webhook-id` that it had. */
+        post: operations["post_outgoing_webhook_id_replay"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/outgoing/{webhook_id}/secret": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Gives an outgoing webhook a new secret, shown once. The next event is signed with it. */
+        post: operations["post_outgoing_webhook_id_secret"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/outgoing/{webhook_id}/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Posts an event of the type `test`, signed like any other, and tells what was answered. */
+        post: operations["post_outgoing_webhook_id_test"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/phones/app": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The file of the app. */
+        get: operations["get_phones_app"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1782,6 +2405,60 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/reports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The reports that one decides about, the latest first: as an administrator all, as a manager those of one's channels. Never those of
+         *     one's own messages.
+         */
+        get: operations["get_reports"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/reports/{report_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** One has seen what became of one's report. */
+        delete: operations["delete_reports_report_id"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/reports/{report_id}/decision": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Decides about a report, and about all others of the same message. An empty body: nothing has to be done. */
+        post: operations["post_reports_report_id_decision"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/saved": {
         parameters: {
             query?: never;
@@ -1849,6 +2526,27 @@ export interface paths {
         head?: never;
         /** Changes the settings. */
         patch: operations["patch_settings"];
+        trace?: never;
+    };
+    "/api/v1/settings/addresses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Where outgoing webhooks and slash commands may lead. */
+        get: operations["get_settings_addresses"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /**
+         * Changes where outgoing webhooks and slash commands may lead. The machine's own services, link-local addresses and the metadata of clouds are
+         *     reached only where the list names just them.
+         */
+        patch: operations["patch_settings_addresses"];
         trace?: never;
     };
     "/api/v1/settings/cards": {
@@ -2135,7 +2833,7 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Follows a thread. What was said so far counts as read. */
+        /** Follows a thread, or changes how one does. What was said before one followed it counts as read. */
         put: operations["put_threads_thread_id_following"];
         post?: never;
         /** Does not follow a thread any more, until one writes in it again. */
@@ -2216,6 +2914,23 @@ export interface paths {
         patch: operations["patch_users_user_id_card"];
         trace?: never;
     };
+    "/api/v1/users/{user_id}/directory": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Makes an account a local one again. It has no password until an admin sets one. */
+        delete: operations["delete_users_user_id_directory"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/users/{user_id}/password": {
         parameters: {
             query?: never;
@@ -2251,6 +2966,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/users/{user_id}/second-factor": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Ends somebody else's second factor and sessions. */
+        delete: operations["delete_users_user_id_second-factor"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/users/{user_id}/sessions": {
         parameters: {
             query?: never;
@@ -2280,6 +3012,23 @@ export interface paths {
         post?: never;
         /** Signs a user's device out. */
         delete: operations["delete_users_user_id_sessions_session_id"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/users/{user_id}/sign-in": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** How a user signs in. */
+        get: operations["get_users_user_id_sign-in"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -2353,6 +3102,28 @@ export interface components {
          * @enum {string}
          */
         AddressProblem: "no_address" | "unresolved" | "elsewhere" | "loopback_only" | "wrong_scheme" | "other_port";
+        /** @description Where outgoing webhooks and slash commands may lead. */
+        AddressRules: {
+            /**
+             * @description Hosts (`ci.example.lan`, `*.example.lan`), addresses and networks (`10.1.0.0/16`), each perhaps with a port (`ci.example.lan:8443`).
+             *     None: nowhere.
+             */
+            allowed: string[];
+            /** @description Certificates of authorities that are trusted beside those of the machine, as PEM. */
+            ca_pem: string;
+            /**
+             * Format: int64
+             * @description For `If-Match`.
+             */
+            version: number;
+        };
+        /** @description What is to be; what is absent stays. */
+        AddressRulesUpdate: {
+            /** @description Hosts (`ci.example.lan`, `*.example.lan`), addresses and networks (`10.1.0.0/16`), each perhaps with a port. */
+            allowed?: string[] | null;
+            /** @description Certificates of authorities that are trusted beside those of the machine, as PEM. */
+            ca_pem?: string | null;
+        };
         /** @description A channel and who manages it. */
         AdminChannel: {
             /** @description The channel. Of a private one only its name and its size are told. */
@@ -3054,6 +3825,17 @@ export interface components {
             /** @description Its bearer token, which does not expire; the server keeps only the hash. */
             token: string;
         };
+        /** @description A person of a directory beside an account that may be the same person's. */
+        Candidate: {
+            /** @description The sign-in name of the account. */
+            account: string;
+            /** @description What the account is called. */
+            account_display_name: string;
+            /** @description What the directory calls the person. */
+            display_name: string;
+            /** @description The sign-in name in the directory; of an OpenID provider the subject. */
+            person: string;
+        };
         /** @description What the card of somebody says beside the account. An empty text: nothing. */
         Card: {
             /** @description Where in the organisation. */
@@ -3169,6 +3951,7 @@ export interface components {
             creator_id: string;
             /** @description The two people of a direct channel; empty otherwise. */
             direct_user_ids: string[];
+            group?: null | components["schemas"]["Group"];
             /** @description The channel's id. */
             id: string;
             /** @description What kind it is. */
@@ -3192,6 +3975,11 @@ export interface components {
             name: string;
             /** @description What names the picture: another one has another name. Absent: there is none. */
             picture?: string | null;
+            /**
+             * Format: int32
+             * @description Slow mode: each person may write once in so many seconds; who manages the channel as often as needed. Absent: all may.
+             */
+            slow_seconds?: number;
             /** @description What it is about. */
             topic: string;
             /**
@@ -3250,6 +4038,11 @@ export interface components {
         ChatRules: {
             /** @description Only managers call everybody in a channel. */
             everybody_by_managers: boolean;
+            /**
+             * Format: int32
+             * @description How many messages each person may send a minute; 0: as the server's configuration says.
+             */
+            messages_per_minute: number;
             /** @description Nobody is told how far others have read. */
             read_marks_hidden: boolean;
             /**
@@ -3262,6 +4055,11 @@ export interface components {
         ChatRulesUpdate: {
             /** @description Only managers call everybody in a channel. */
             everybody_by_managers?: boolean | null;
+            /**
+             * Format: int32
+             * @description How many messages each person may send a minute, up to 6,000; 0: as the server's configuration says.
+             */
+            messages_per_minute?: number | null;
             /** @description Nobody is told how far others have read. */
             read_marks_hidden?: boolean | null;
         };
@@ -3379,10 +4177,237 @@ export interface components {
          * @enum {string}
          */
         Decision: "keep" | "take_other" | "merge";
+        /** @description What follows from a report. */
+        DecisionBody: {
+            /** @description Delete the message. */
+            delete?: boolean | null;
+            /**
+             * Format: int64
+             * @description Keep its author out of the channel for so many seconds.
+             */
+            suspend_seconds?: number | null;
+        };
         /** @description With whom to speak. */
         DirectBody: {
             /** @description With whom; oneself for notes. */
             user_id: string;
+        };
+        /** @description All directories. */
+        Directories: {
+            /** @description The oldest first. */
+            items: components["schemas"]["Directory"][];
+            /** @description What is usual for each kind. */
+            presets: components["schemas"]["DirectorySettings"][];
+        };
+        /** @description A directory. Its secret is never told. */
+        Directory: {
+            /** @description Its id. */
+            id: string;
+            settings: components["schemas"]["DirectorySettings"];
+            state: components["schemas"]["DirectoryState"];
+            /**
+             * Format: int64
+             * @description For `If-Match`.
+             */
+            version: number;
+        };
+        /** @description A directory as it is to be. */
+        DirectoryBody: {
+            /** @description For a test: the directory that would be changed so. */
+            directory_id?: string | null;
+            /** @description The password of the service account, or the client's secret. Left out, it stays while kind, addresses and authority do. */
+            secret?: string | null;
+            settings: components["schemas"]["DirectorySettings"];
+        };
+        /**
+         * @description What a directory speaks.
+         * @enum {string}
+         */
+        DirectoryKind: "active_directory" | "openldap" | "freeipa" | "oidc";
+        /** @description Which accounts are whose. */
+        DirectoryLinks: {
+            /** @description Only say what would be done. */
+            dry_run?: boolean | null;
+            /** @description Absent: local accounts to the people of their names, but for admins, owners and bots. */
+            pairs?: components["schemas"]["LinkPair"][] | null;
+        };
+        /** @description What an admin says of a directory. What is left out is the preset of its kind. */
+        DirectorySettings: {
+            /**
+             * @description The service account. OpenID: the client id.
+             * @default
+             */
+            account: string;
+            /**
+             * @description Where the people are.
+             * @default
+             */
+            base: string;
+            /**
+             * @description The authority of their certificates; empty: those that the machine trusts.
+             * @default
+             */
+            ca_pem: string;
+            /**
+             * @description Which of them are disabled.
+             * @default
+             */
+            disabled_filter: string;
+            /**
+             * @description The name that others see.
+             * @default
+             */
+            display_name_attribute: string;
+            /**
+             * @description What chooses it in `DOMAIN\name` and `name@domain`.
+             * @default []
+             */
+            domains: string[];
+            /**
+             * @description The name of a group.
+             * @default
+             */
+            group_name_attribute: string;
+            /**
+             * @description What the members of groups get.
+             * @default []
+             */
+            groups: components["schemas"]["GroupRule"][];
+            /**
+             * @description Where the groups are.
+             * @default
+             */
+            groups_base: string;
+            /**
+             * @description Which entries there are groups.
+             * @default
+             */
+            groups_filter: string;
+            /**
+             * @description What stays when somebody is renamed or moved.
+             * @default
+             */
+            id_attribute: string;
+            /** @default 0 */
+            kind: components["schemas"]["DirectoryKind"];
+            /**
+             * @description The address for mail.
+             * @default
+             */
+            mail_attribute: string;
+            /**
+             * @description The members of a group. OpenID: the claim with somebody's groups.
+             * @default
+             */
+            member_attribute: string;
+            /**
+             * @description What people call it.
+             * @default
+             */
+            name: string;
+            /**
+             * @description Which entries there are people.
+             * @default
+             */
+            people_filter: string;
+            /**
+             * @description OpenID: what is asked for.
+             * @default
+             */
+            scopes: string;
+            /**
+             * @description The group that may sign in; empty: everybody.
+             * @default
+             */
+            sign_in_group: string;
+            /**
+             * Format: int32
+             * @description How often it is read.
+             * @default 0
+             */
+            sync_seconds: number;
+            /**
+             * Format: int32
+             * @description How many wrong passwords of one person are passed on, where the directory does not say when it locks accounts.
+             * @default 0
+             */
+            tries: number;
+            /**
+             * Format: int32
+             * @description Within how long.
+             * @default 0
+             */
+            tries_minutes: number;
+            /**
+             * @description Its servers: `ldaps://host`, or `ldap://host` with StartTLS. OpenID: the issuer.
+             * @default []
+             */
+            urls: string[];
+            /**
+             * @description The sign-in name.
+             * @default
+             */
+            username_attribute: string;
+        };
+        /** @description How a directory was when this node last asked it. */
+        DirectoryState: {
+            /**
+             * Format: int64
+             * @description When that was, in Unix milliseconds; 0: not yet.
+             */
+            checked_ms: number;
+            /** @description Accounts that are missing there, so many that an admin has to confirm it. */
+            held: string[];
+            /** @description Accounts of people outside the base: their sessions go on, and they cannot sign in anew. */
+            moved: string[];
+            /** @description How many people it had. */
+            people: number;
+            standby_trouble?: null | components["schemas"]["DirectoryTrouble"];
+            trouble?: null | components["schemas"]["DirectoryTrouble"];
+            /** @description People who could not get in because an account has their name. */
+            waiting: components["schemas"]["Candidate"][];
+        };
+        /** @description How a directory is read. */
+        DirectorySync: {
+            /** @description The number of held accounts: they are disabled, if they still are exactly so many. */
+            confirm?: number | null;
+        };
+        /** @description What would happen. Of an OpenID provider only the trouble is known beforehand. */
+        DirectoryTest: {
+            /** @description How many of them could sign in. */
+            allowed: number;
+            /** @description Its groups, the largest first. */
+            groups: components["schemas"]["TestedGroup"][];
+            /** @description Some of those who could not sign in; first those for whom something can be done. */
+            left_out: components["schemas"]["LeftOut"][];
+            /** @description How many they are. */
+            left_out_count: number;
+            /** @description Who would get which account if they were linked by name. */
+            links: components["schemas"]["Candidate"][];
+            /** @description How many people it has. */
+            people: number;
+            /** @description Ten of these. */
+            sample: components["schemas"]["TestedPerson"][];
+            /**
+             * Format: int64
+             * @description How long the test took.
+             */
+            took_ms: number;
+            trouble?: null | components["schemas"]["DirectoryTrouble"];
+            /** @description Accounts that would be disabled. */
+            would_disable: string[];
+        };
+        /** @description Why a directory cannot be used. */
+        DirectoryTrouble: {
+            /** @description Stable, for programs and translations. */
+            code: "unreachable" | "timeout" | "certificate" | "no_tls" | "account_refused" | "size_limit" | "base_missing" | "group_missing" | "nobody" | "too_much" | "issuer_differs" | "broken";
+            /** @description What happened and what to do, in English. */
+            detail: string;
+            /**
+             * Format: int64
+             * @description Since when, in Unix milliseconds.
+             */
+            since_ms: number;
         };
         /** @description The disk under the data directory at one moment. */
         DiskState: {
@@ -3435,7 +4460,7 @@ export interface components {
             channel_id: string;
             /**
              * Format: int64
-             * @description When it was kept, in Unix milliseconds.
+             * @description When it was kept or taken away, in Unix milliseconds; 0: there was never one.
              */
             saved_ms: number;
         };
@@ -3443,6 +4468,12 @@ export interface components {
         DraftBody: {
             /** @description Markdown; empty: nothing any more. */
             body: string;
+            /**
+             * Format: int64
+             * @description The `saved_ms` of the draft that this text goes on from; 0: there was none. When another device has replaced it, the text is
+             *     refused. Absent: whatever is there is replaced.
+             */
+            seen_ms?: number | null;
         };
         /** @description Why a drill failed. */
         DrillFailure: {
@@ -3649,6 +4680,8 @@ export interface components {
         } | {
             /** @enum {string} */
             event: "following.updated";
+            /** @description One is not notified of answers. */
+            quiet: boolean;
             /**
              * Format: int64
              * @description How far one has read in it; null: one does not follow it any more.
@@ -3719,12 +4752,63 @@ export interface components {
             event: "chat_rules.updated";
             /** @description How it is now. */
             rules: components["schemas"]["ChatRules"];
+        } | {
+            /** @enum {string} */
+            event: "moderation.changed";
         };
         /**
          * @description Whether a message calls everybody in its channel.
          * @enum {string}
          */
         Everybody: "nobody" | "all" | "online";
+        /** @description An app that is ready. */
+        FactorBody: {
+            /** @description What it shows. */
+            code: string;
+            /** @description Its secret. */
+            secret: string;
+        };
+        /** @description The proof of a second factor. */
+        FactorCode: {
+            /** @description What the app shows, or a recovery code. */
+            code: string;
+        };
+        /** @description What is told of a second factor once. */
+        FactorMade: {
+            /**
+             * Format: int32
+             * @description How far the app's clock is ahead of the server's, to 30 s.
+             */
+            clock_offset_seconds: number;
+            /** @description Each stands for a code of the app, once. */
+            recovery_codes: string[];
+        };
+        /** @description Who has to have a second factor. */
+        FactorRules: {
+            /** @description How many people have one. */
+            enrolled: number;
+            /** @description How many have yet to set one up. */
+            missing: number;
+            /** @description People of these roles. */
+            roles: components["schemas"]["Role"][];
+            /**
+             * Format: int64
+             * @description For `If-Match`.
+             */
+            version: number;
+        };
+        /** @description Who is to have a second factor. */
+        FactorRulesBody: {
+            /** @description People of these roles. */
+            roles: components["schemas"]["Role"][];
+        };
+        /** @description What an app needs. */
+        FactorSecret: {
+            /** @description To type, in base32. */
+            secret: string;
+            /** @description For a QR code. */
+            uri: string;
+        };
         /** @description What a data node was like in a minute, or on average in an hour. Null: not known. */
         FigurePoint: {
             /**
@@ -3901,6 +4985,11 @@ export interface components {
             /** @description It is done. */
             done: boolean;
         };
+        /** @description How one follows a thread. */
+        FollowBody: {
+            /** @description Without being notified of answers: they are only unread. */
+            quiet: boolean;
+        };
         /** @description A thread that one follows. */
         Followed: {
             /**
@@ -3913,6 +5002,8 @@ export interface components {
              * @description The newest answer.
              */
             last_seq: number;
+            /** @description One is not notified of answers. */
+            quiet: boolean;
             /**
              * Format: int64
              * @description How far one has read.
@@ -3957,6 +5048,38 @@ export interface components {
              */
             seq: number;
         };
+        /** @description What makes a channel the conversation of several people. */
+        Group: {
+            /** @description Somebody gave it a name; else `name` lists its people. */
+            named: boolean;
+            /** @description Who is in it. */
+            user_ids: string[];
+        };
+        /** @description With whom to speak. */
+        GroupBody: {
+            /** @description Who is to be in it beside oneself. */
+            user_ids: string[];
+        };
+        /** @description What the members of a group get. */
+        GroupRule: {
+            /**
+             * @description Where they are taken in.
+             * @default []
+             */
+            channel_ids: string[];
+            /**
+             * @description Its distinguished name. OpenID: as it stands in the claim.
+             * @default
+             */
+            group: string;
+            /** @default null */
+            role: null | components["schemas"]["Role"];
+        };
+        /**
+         * @description What a webhook may hear.
+         * @enum {string}
+         */
+        Hears: "messages" | "changes" | "files" | "members";
         /** @description A piece of a text, counted in code units of UTF-16, as JavaScript counts. */
         Highlight: {
             /**
@@ -4168,6 +5291,19 @@ export interface components {
             /** @description It, as links would have it; as it was given when it is no address. */
             url: string;
         };
+        /** @description Somebody who could not sign in. */
+        LeftOut: {
+            person: string;
+            /** @enum {string} */
+            reason: "name_taken" | "name_twice" | "no_name" | "no_id" | "not_in_group" | "disabled";
+        };
+        /** @description That an account is somebody's. */
+        LinkPair: {
+            /** @description The sign-in name of the account. */
+            account: string;
+            /** @description The sign-in name in the directory; of an OpenID provider the subject. */
+            person: string;
+        };
         /** @description One link to a member. */
         LinkReport: {
             /** @description The address. */
@@ -4186,6 +5322,22 @@ export interface components {
             since_ms: number;
             /** @description Whether it is up. */
             up: boolean;
+        };
+        /** @description A message that others have links to. */
+        Linked: {
+            /** @description The place that was asked for. */
+            at: string;
+            /** @description The conversation whose members read it. */
+            channel_id: string;
+            /**
+             * Format: int64
+             * @description When it was written, in Unix milliseconds.
+             */
+            created_ms: number;
+            /** @description Its text was changed. */
+            edited: boolean;
+            /** @description The message as it is now. */
+            message: components["schemas"]["Quote"];
         };
         /** @description A whole list. */
         List_Bot: {
@@ -4208,6 +5360,20 @@ export interface components {
             }[];
         };
         /** @description A whole list. */
+        List_Candidate: {
+            /** @description The items. */
+            items: {
+                /** @description The sign-in name of the account. */
+                account: string;
+                /** @description What the account is called. */
+                account_display_name: string;
+                /** @description What the directory calls the person. */
+                display_name: string;
+                /** @description The sign-in name in the directory; of an OpenID provider the subject. */
+                person: string;
+            }[];
+        };
+        /** @description A whole list. */
         List_Draft: {
             /** @description The items. */
             items: {
@@ -4217,7 +5383,7 @@ export interface components {
                 channel_id: string;
                 /**
                  * Format: int64
-                 * @description When it was kept, in Unix milliseconds.
+                 * @description When it was kept or taken away, in Unix milliseconds; 0: there was never one.
                  */
                 saved_ms: number;
             }[];
@@ -4238,6 +5404,74 @@ export interface components {
                  * @description When it was written, in Unix milliseconds.
                  */
                 written_ms: number;
+            }[];
+        };
+        /** @description A whole list. */
+        List_Linked: {
+            /** @description The items. */
+            items: {
+                /** @description The place that was asked for. */
+                at: string;
+                /** @description The conversation whose members read it. */
+                channel_id: string;
+                /**
+                 * Format: int64
+                 * @description When it was written, in Unix milliseconds.
+                 */
+                created_ms: number;
+                /** @description Its text was changed. */
+                edited: boolean;
+                /** @description The message as it is now. */
+                message: components["schemas"]["Quote"];
+            }[];
+        };
+        /** @description A whole list. */
+        List_OutgoingWebhook: {
+            /** @description The items. */
+            items: {
+                /** @description Likewise those that call this person or bot; null: nobody. */
+                calls?: string | null;
+                /** @description The channels that it hears. */
+                channel_ids: string[];
+                /**
+                 * Format: int64
+                 * @description When it was made, in Unix milliseconds.
+                 */
+                created_ms: number;
+                /**
+                 * Format: int64
+                 * @description Since when no event is taken, in Unix milliseconds; null: they are.
+                 */
+                failing_since_ms?: number | null;
+                /**
+                 * Format: int64
+                 * @description When it was switched off because nobody took its events for days, in Unix milliseconds; null: it was not.
+                 */
+                gave_up_ms?: number | null;
+                /** @description What of them. */
+                hears: components["schemas"]["Hears"][];
+                /** @description Its id. */
+                id: string;
+                /**
+                 * @description What was last answered: a status of HTTP, or `not_allowed`, `unknown_host`, `unreachable`, `certificate`, `timeout`, `broken`. Null: nothing
+                 *     was posted yet.
+                 */
+                last_answer?: string | null;
+                /**
+                 * Format: int64
+                 * @description When, in Unix milliseconds.
+                 */
+                last_answer_ms?: number | null;
+                /** @description Its name. */
+                name: string;
+                /** @description Nothing is posted. */
+                off: boolean;
+                /** @description Where events are posted to. Who may not change it sees only the server. */
+                url: string;
+                /** @description How many events wait; 1,000: or more. */
+                waiting: number;
+                /** @description Of new messages only those that have one of these words; empty: all. */
+                words: string[];
             }[];
         };
         /** @description A whole list. */
@@ -4324,8 +5558,39 @@ export interface components {
                 expires_ms: number;
                 /** @description The session's id. */
                 id: string;
+                /** @description It is a phone, which may only listen and does not expire; absent otherwise. */
+                phone?: boolean;
                 /** @description Whose it is. */
                 user_id: string;
+            }[];
+        };
+        /** @description A whole list. */
+        List_SlashCommand: {
+            /** @description The items. */
+            items: {
+                /** @description What it does. */
+                description: string;
+                /** @description What may stand behind it. */
+                hint: string;
+                /** @description Its id, and the sender of what it says to all. */
+                id: string;
+                /** @description Its name, without the `/`. */
+                name: string;
+                /** @description Which address answers it. Absent: whoever asks may not change it. */
+                url?: string | null;
+            }[];
+        };
+        /** @description A whole list. */
+        List_Suspension: {
+            /** @description The items. */
+            items: {
+                /**
+                 * Format: int64
+                 * @description Until when, in Unix milliseconds. Afterwards the person may come back by itself, and is named here until then.
+                 */
+                until_ms: number;
+                /** @description Who. */
+                user: components["schemas"]["User"];
             }[];
         };
         /** @description A whole list. */
@@ -4335,6 +5600,38 @@ export interface components {
                 /** @description Which. */
                 channel_id: string;
             })[];
+        };
+        /** @description A whole list. */
+        List_User: {
+            /** @description The items. */
+            items: {
+                /**
+                 * Format: int64
+                 * @description When it was made, in Unix milliseconds.
+                 */
+                created_ms: number;
+                /** @description May not sign in. */
+                disabled: boolean;
+                /** @description The name others see. */
+                display_name: string;
+                /** @description The user's id. */
+                id: string;
+                /** @description A BCP 47 tag, or empty for the organisation's. */
+                locale: string;
+                /** @description The password was set by somebody else and must be changed. */
+                must_change_password: boolean;
+                /** @description What names the picture: another one has another name. Absent: there is none. */
+                picture?: string | null;
+                /** @description What the user may do. */
+                role: components["schemas"]["Role"];
+                /** @description The sign-in name: lower case, unique. */
+                username: string;
+                /**
+                 * Format: int64
+                 * @description For `If-Match`.
+                 */
+                version: number;
+            }[];
         };
         /** @description A whole list. */
         List_Webhook: {
@@ -4530,6 +5827,7 @@ export interface components {
          * @example {
          *       "event": "following.updated",
          *       "pos": "4731",
+         *       "quiet": false,
          *       "read_seq": 3,
          *       "thread_id": "1764317200000000512"
          *     }
@@ -4640,9 +5938,14 @@ export interface components {
          *       "pos": "4734",
          *       "rules": {
          *         "everybody_by_managers": false,
+         *         "messages_per_minute": 0,
          *         "read_marks_hidden": true,
          *         "version": 2
          *       }
+         *     }
+         * @example {
+         *       "event": "moderation.changed",
+         *       "pos": "4735"
          *     }
          * @example {
          *       "draft": {
@@ -4677,6 +5980,12 @@ export interface components {
          *       "channel_id": "1764316800000001024",
          *       "event": "typing",
          *       "user_id": "1764313200000000001"
+         *     }
+         * @example {
+         *       "channel_id": "1764316800000001024",
+         *       "command": "/deploy",
+         *       "event": "command.answered",
+         *       "text": "web is **up**"
          *     }
          * @example {
          *       "event": "presence",
@@ -4792,12 +6101,116 @@ export interface components {
         };
         /** @description A sign-in. */
         Login: {
+            /** @description After `second_factor_required`: what the app shows, or a recovery code. */
+            code?: string | null;
             /** @description What the device calls itself. */
             device?: string | null;
             /** @description The password. */
             password: string;
-            /** @description The sign-in name. */
+            /** @description The sign-in name; `DOMAIN\name` and `name@domain` choose a directory. */
             username: string;
+        };
+        /** @description How mail is sent, and what became of it. The password is never told. */
+        Mail: {
+            /**
+             * Format: int64
+             * @description When the mail server last took one, in Unix milliseconds.
+             */
+            last_sent_ms?: number | null;
+            refused: components["schemas"]["RefusedMail"][];
+            settings: components["schemas"]["MailSettings"];
+            trouble?: null | components["schemas"]["MailTrouble"];
+            /**
+             * Format: int64
+             * @description For `If-Match`.
+             */
+            version: number;
+        };
+        /** @description How mail is to be sent. */
+        MailBody: {
+            /** @description The password at the mail server. Left out, it stays while host, port and authority do. */
+            secret?: string | null;
+            settings: components["schemas"]["MailSettings"];
+            /** @description For a test: where it goes. */
+            to?: string | null;
+        };
+        /** @description What an admin says of mail. */
+        MailSettings: {
+            /**
+             * @description As whom to sign in there; empty: not at all.
+             * @default
+             */
+            account: string;
+            /**
+             * Format: int32
+             * @description How long a message is unread before a mail tells of it; 0: ten minutes.
+             * @default 0
+             */
+            after_seconds: number;
+            /**
+             * @description Where mails return that bounce after the server took them; empty: to `from`.
+             * @default
+             */
+            bounces_to: string;
+            /**
+             * @description Who has no other address, and is no guest, has the sign-in name at the first domain.
+             * @default false
+             */
+            by_username: boolean;
+            /**
+             * @description The authority of its certificate; empty: those that the machine trusts.
+             * @default
+             */
+            ca_pem: string;
+            /**
+             * @description Where mail may go; empty: the domain of `from`.
+             * @default []
+             */
+            domains: string[];
+            /**
+             * @description The sender's address.
+             * @default
+             */
+            from: string;
+            /**
+             * @description The company's mail server.
+             * @default
+             */
+            host: string;
+            /**
+             * @description Mail is sent.
+             * @default false
+             */
+            on: boolean;
+            /**
+             * Format: int32
+             * @description Its port; 0: 587, or 465 with `tls_at_once`.
+             * @default 0
+             */
+            port: number;
+            /** @default 0 */
+            shows: components["schemas"]["Shows"];
+            /**
+             * @description It speaks TLS from the first byte; else after STARTTLS.
+             * @default false
+             */
+            tls_at_once: boolean;
+        };
+        /** @description What became of a test. */
+        MailTest: {
+            trouble?: null | components["schemas"]["MailTrouble"];
+        };
+        /** @description Why a mail was not taken. */
+        MailTrouble: {
+            /** @description Stable, for programs and translations. */
+            code: "unreachable" | "timeout" | "tls" | "account_refused" | "refused" | "deferred";
+            /** @description What the mail server or the system said. */
+            detail: string;
+            /**
+             * Format: int64
+             * @description Since when, in Unix milliseconds.
+             */
+            since_ms: number;
         };
         /** @description Who is to manage a channel. */
         ManagerBody: {
@@ -4823,6 +6236,8 @@ export interface components {
         Me: {
             /** @description The log position that this answer is at least at. */
             pos: string;
+            /** @description Nothing else can be done before a second factor is set up. */
+            second_factor_needed: boolean;
             /** @description The session that asks. */
             session: components["schemas"]["Session"];
             /** @description The organisation's settings. */
@@ -5085,6 +6500,15 @@ export interface components {
              */
             index: number;
         };
+        /** @description What keeps conversations decent, as far as it waits for whoever asks. */
+        Moderation: {
+            /** @description What one has reported, until one has seen the answer. */
+            reports: components["schemas"]["OwnReport"][];
+            /** @description From where one is kept out, until one is back. */
+            suspensions: components["schemas"]["OwnSuspension"][];
+            /** @description How many messages are reported that one decides about. */
+            waiting: number;
+        };
         /** @description What a card is to say in a field that the organisation has named. */
         MoreUpdate: {
             /**
@@ -5199,11 +6623,141 @@ export interface components {
             /** @description The program's version. */
             version: string;
         };
+        /** @description How somebody wants to be notified. */
+        NoticeWishes: {
+            /**
+             * @description Where mail goes; empty: to the usual address.
+             * @default
+             */
+            mail_address: string;
+            /**
+             * @description No mail.
+             * @default false
+             */
+            mail_off: boolean;
+            /**
+             * Format: int32
+             * @description From this minute of the day on, phone and mail wait...
+             * @default 0
+             */
+            quiet_from: number;
+            /**
+             * Format: int32
+             * @description ...until this one. Equal: they never do.
+             * @default 0
+             */
+            quiet_to: number;
+            /**
+             * @description The IANA time zone of these; empty: the organisation's.
+             * @default
+             */
+            time_zone: string;
+        };
         /**
          * @description When a channel may notify its member.
          * @enum {string}
          */
         NotifyLevel: "all" | "mentions" | "muted";
+        /** @description An outgoing webhook to be made. */
+        OutgoingCreate: {
+            /** @description Likewise those that call this person or bot. */
+            calls?: string | null;
+            /** @description The channels that it hears. One has to manage them all. */
+            channel_ids: string[];
+            /** @description What of them. */
+            hears: components["schemas"]["Hears"][];
+            /** @description Its name. */
+            name: string;
+            /** @description Where events are posted to. */
+            url: string;
+            /** @description Of new messages only those that have one of these words. */
+            words?: string[];
+        };
+        /** @description From when on events are posted once more. */
+        OutgoingReplay: {
+            /**
+             * Format: int64
+             * @description In Unix milliseconds, up to 7 days ago. Now: what waits is passed over.
+             */
+            from_ms: number;
+        };
+        /** @description An outgoing webhook with its secret. */
+        OutgoingSecret: {
+            /** @description What its posts are signed with, as "Standard Webhooks" has it. It is shown once. */
+            secret: string;
+            /** @description The webhook. */
+            webhook: components["schemas"]["OutgoingWebhook"];
+        };
+        /** @description What a receiver has answered. */
+        OutgoingTest: {
+            /** @description What it answered, as in `last_answer`. */
+            answer: string;
+            /** @description It has taken the post. */
+            taken: boolean;
+        };
+        /** @description What is to be of an outgoing webhook; what is absent stays. */
+        OutgoingUpdate: {
+            /** @description Likewise those that call this person or bot; `0`: nobody. */
+            calls?: string | null;
+            /** @description The channels that it hears. */
+            channel_ids?: string[] | null;
+            /** @description What of them. */
+            hears?: components["schemas"]["Hears"][] | null;
+            /** @description Its name. */
+            name?: string | null;
+            /** @description Whether nothing is posted. Every administrator may say that; all else is for those who manage its channels. */
+            off?: boolean | null;
+            /** @description Where events are posted to. */
+            url?: string | null;
+            /** @description Of new messages only those that have one of these words. */
+            words?: string[] | null;
+        };
+        /** @description An outgoing webhook: what happens in some channels is posted to an address. */
+        OutgoingWebhook: {
+            /** @description Likewise those that call this person or bot; null: nobody. */
+            calls?: string | null;
+            /** @description The channels that it hears. */
+            channel_ids: string[];
+            /**
+             * Format: int64
+             * @description When it was made, in Unix milliseconds.
+             */
+            created_ms: number;
+            /**
+             * Format: int64
+             * @description Since when no event is taken, in Unix milliseconds; null: they are.
+             */
+            failing_since_ms?: number | null;
+            /**
+             * Format: int64
+             * @description When it was switched off because nobody took its events for days, in Unix milliseconds; null: it was not.
+             */
+            gave_up_ms?: number | null;
+            /** @description What of them. */
+            hears: components["schemas"]["Hears"][];
+            /** @description Its id. */
+            id: string;
+            /**
+             * @description What was last answered: a status of HTTP, or `not_allowed`, `unknown_host`, `unreachable`, `certificate`, `timeout`, `broken`. Null: nothing
+             *     was posted yet.
+             */
+            last_answer?: string | null;
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds.
+             */
+            last_answer_ms?: number | null;
+            /** @description Its name. */
+            name: string;
+            /** @description Nothing is posted. */
+            off: boolean;
+            /** @description Where events are posted to. Who may not change it sees only the server. */
+            url: string;
+            /** @description How many events wait; 1,000: or more. */
+            waiting: number;
+            /** @description Of new messages only those that have one of these words; empty: all. */
+            words: string[];
+        };
         /** @description The state of the server for whoever runs it. */
         Overview: {
             /** @description Whether the other machine would take over by itself if the active one failed now. */
@@ -5331,6 +6885,59 @@ export interface components {
             /** @description What one may do here. */
             role: components["schemas"]["MemberRole"];
         };
+        /** @description How one is notified while no page is open. */
+        OwnNotices: {
+            app?: null | components["schemas"]["PhoneApp"];
+            /** @description Where one's own would go; empty: nowhere. */
+            mail_address: string;
+            /**
+             * Format: int32
+             * @description How long a message is unread before a mail tells of it.
+             */
+            mail_after_seconds: number;
+            /** @description Where mail may go. */
+            mail_domains: string[];
+            /** @description The organisation has turned mail on. */
+            mail_on: boolean;
+            phones: components["schemas"]["Phone"][];
+            /** @description The organisation has turned phones on. */
+            phones_on: boolean;
+            shows: components["schemas"]["Shows"];
+            wishes: components["schemas"]["NoticeWishes"];
+        };
+        /** @description What one has reported. */
+        OwnReport: {
+            /**
+             * Format: int64
+             * @description When one reported it, in Unix milliseconds.
+             */
+            created_ms: number;
+            /** @description The message was deleted for it. */
+            deleted: boolean;
+            /** @description The report's id. */
+            id: string;
+            /** @description Somebody has looked at it. */
+            looked_at: boolean;
+            /** @description Where the message stands. */
+            place_id: string;
+            /**
+             * Format: int64
+             * @description Its number there.
+             */
+            seq: number;
+        };
+        /** @description A channel that one is kept out of for a time. */
+        OwnSuspension: {
+            /** @description Which. */
+            channel_id: string;
+            /** @description What it is called. */
+            channel_name: string;
+            /**
+             * Format: int64
+             * @description Until when, in Unix milliseconds. From then on one may join again.
+             */
+            until_ms: number;
+        };
         /** @description One page of a list. */
         Page_AdminChannel: {
             /** @description The items. */
@@ -5414,6 +7021,7 @@ export interface components {
                 creator_id: string;
                 /** @description The two people of a direct channel; empty otherwise. */
                 direct_user_ids: string[];
+                group?: null | components["schemas"]["Group"];
                 /** @description The channel's id. */
                 id: string;
                 /** @description What kind it is. */
@@ -5437,6 +7045,11 @@ export interface components {
                 name: string;
                 /** @description What names the picture: another one has another name. Absent: there is none. */
                 picture?: string | null;
+                /**
+                 * Format: int32
+                 * @description Slow mode: each person may write once in so many seconds; who manages the channel as often as needed. Absent: all may.
+                 */
+                slow_seconds?: number;
                 /** @description What it is about. */
                 topic: string;
                 /**
@@ -5634,9 +7247,53 @@ export interface components {
             next_cursor?: string | null;
         };
         /** @description One page of a list. */
+        Page_Report: {
+            /** @description The items. */
+            items: {
+                /** @description What the message said then; empty once it is decided. */
+                body: string;
+                /** @description The channel that it is about. */
+                channel_id: string;
+                /** @description What it is called; empty where it is for certain people. */
+                channel_name: string;
+                /**
+                 * Format: int64
+                 * @description When it was reported, in Unix milliseconds.
+                 */
+                created_ms: number;
+                decision?: null | components["schemas"]["ReportDecision"];
+                /** @description The report's id. */
+                id: string;
+                /** @description What kind that is. */
+                kind: components["schemas"]["ChannelKind"];
+                /** @description Its author can be kept out of the channel for a time. */
+                may_suspend: boolean;
+                message?: null | components["schemas"]["Message"];
+                /** @description Where the message stands: in the channel, or in the thread that has this id. */
+                place_id: string;
+                /** @description Why. */
+                reason: components["schemas"]["ReportReason"];
+                /** @description Who reported it. */
+                reporter_id: string;
+                /** @description Who wrote it. */
+                sender_id: string;
+                /**
+                 * Format: int64
+                 * @description Its number there.
+                 */
+                seq: number;
+                /** @description What else there was to say. */
+                text: string;
+            }[];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+        };
+        /** @description One page of a list. */
         Page_ThreadEntry: {
             /** @description The items. */
             items: {
+                /** @description One follows it without being notified of answers. */
+                quiet: boolean;
                 /**
                  * Format: int64
                  * @description How far one has read in it; null: one does not follow it.
@@ -5970,6 +7627,15 @@ export interface components {
             /** @description Who. */
             user_id: string;
         } | {
+            /** @description Where it was used: the channel or the thread. */
+            channel_id: string;
+            /** @description Which, with its `/`. */
+            command: string;
+            /** @enum {string} */
+            event: "command.answered";
+            /** @description Markdown. */
+            text: string;
+        } | {
             /** @enum {string} */
             event: "presence";
             /** @description Who went. */
@@ -6008,6 +7674,61 @@ export interface components {
         PersonStatus: components["schemas"]["Status"] & {
             /** @description Who. */
             user_id: string;
+        };
+        /** @description A phone: a session that may only listen. */
+        Phone: {
+            /** @description It listens at this node. */
+            connected: boolean;
+            /** Format: int64 */
+            created_ms: number;
+            device: string;
+            display_name: string;
+            /**
+             * Format: int64
+             * @description When it last did, in Unix milliseconds; null: not since the server started.
+             */
+            heard_ms?: number | null;
+            /** @description The session's id. */
+            id: string;
+            user_id: string;
+            username: string;
+        };
+        /** @description The file of the app. */
+        PhoneApp: {
+            /** Format: int64 */
+            bytes: number;
+            name: string;
+        };
+        /** @description A phone to be notified. */
+        PhoneBody: {
+            /** @description What it is called among the devices. */
+            device: string;
+        };
+        /** @description What is told of a phone once. */
+        PhoneMade: {
+            /** @description The session's id. */
+            id: string;
+            /** @description What the app subscribes by: one for each node of a pair that has no common address. The topic in them is a secret. */
+            links: string[];
+        };
+        /** @description What the organisation says of phones, and which there are. */
+        Phones: {
+            app?: null | components["schemas"]["PhoneApp"];
+            items: components["schemas"]["Phone"][];
+            on: boolean;
+            shows: components["schemas"]["Shows"];
+            /**
+             * Format: int64
+             * @description For `If-Match`.
+             */
+            version: number;
+        };
+        /** @description Whether and how phones are to be notified. */
+        PhonesBody: {
+            /** @description The id of a complete upload of one's own. Empty: no file; absent: the one that is there. */
+            app?: string | null;
+            on: boolean;
+            shows: components["schemas"]["Shows"];
         };
         /** @description The picture that is to be. */
         PictureChoice: {
@@ -6106,6 +7827,41 @@ export interface components {
         Promotion: {
             /** @description Must be true. */
             force: boolean;
+        };
+        /** @description Where somebody wants to sign in. */
+        ProviderChoice: {
+            /** @description One of `sign_in_providers`. */
+            provider_id: string;
+            /** @description Where the browser is to come back to; the provider has to know it. */
+            redirect_uri: string;
+        };
+        /** @description The end of a sign-in. */
+        ProviderLogin: {
+            /** @description What the browser came back with. */
+            code: string;
+            /** @description What the device calls itself. */
+            device?: string | null;
+            /** @description Likewise, if it did (RFC 9207). */
+            iss?: string | null;
+            /** @description As at the beginning. */
+            nonce: string;
+            /** @description The provider. */
+            provider_id: string;
+            /** @description As at the beginning. */
+            redirect_uri: string;
+            /** @description As at the beginning. */
+            verifier: string;
+        };
+        /** @description The beginning of a sign-in. The page keeps it until the provider sends the browser back. */
+        ProviderStart: {
+            /** @description For the end of the sign-in. */
+            nonce: string;
+            /** @description It has to come back with this. */
+            state: string;
+            /** @description Where the browser goes. */
+            url: string;
+            /** @description Likewise. */
+            verifier: string;
         };
         /** @description What became of messages that a backup still has. */
         PutBack: {
@@ -6220,8 +7976,84 @@ export interface components {
             /** @description Whoever asks has. Only in answers to who reads messages; absent: no. */
             mine?: boolean;
         };
+        /** @description The last mail to somebody, which the mail server did not take. */
+        RefusedMail: {
+            address: string;
+            answer: string;
+            /** Format: int64 */
+            at_ms: number;
+            username: string;
+        };
+        /** @description A message that somebody has reported. */
+        Report: {
+            /** @description What the message said then; empty once it is decided. */
+            body: string;
+            /** @description The channel that it is about. */
+            channel_id: string;
+            /** @description What it is called; empty where it is for certain people. */
+            channel_name: string;
+            /**
+             * Format: int64
+             * @description When it was reported, in Unix milliseconds.
+             */
+            created_ms: number;
+            decision?: null | components["schemas"]["ReportDecision"];
+            /** @description The report's id. */
+            id: string;
+            /** @description What kind that is. */
+            kind: components["schemas"]["ChannelKind"];
+            /** @description Its author can be kept out of the channel for a time. */
+            may_suspend: boolean;
+            message?: null | components["schemas"]["Message"];
+            /** @description Where the message stands: in the channel, or in the thread that has this id. */
+            place_id: string;
+            /** @description Why. */
+            reason: components["schemas"]["ReportReason"];
+            /** @description Who reported it. */
+            reporter_id: string;
+            /** @description Who wrote it. */
+            sender_id: string;
+            /**
+             * Format: int64
+             * @description Its number there.
+             */
+            seq: number;
+            /** @description What else there was to say. */
+            text: string;
+        };
+        /** @description Why a message is reported. */
+        ReportBody: {
+            /** @description `abuse`, `spam`, `confidential` or `other`. */
+            reason: components["schemas"]["ReportReason"];
+            /** @description What else there is to say, up to 1,000 characters. */
+            text?: string | null;
+        };
+        /** @description What was decided about a report. */
+        ReportDecision: {
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds.
+             */
+            at_ms: number;
+            /** @description The message was deleted for it. */
+            deleted: boolean;
+            /**
+             * Format: int64
+             * @description Until when its author was kept out of the channel for it, in Unix milliseconds; null: not at all.
+             */
+            suspended_until_ms?: number | null;
+            /** @description By whom. */
+            user_id: string;
+        };
+        /**
+         * @description Why somebody reports a message.
+         * @enum {string}
+         */
+        ReportReason: "other" | "abuse" | "spam" | "confidential";
         /** @description An admin who cannot sign in. */
         Rescue: {
+            /** @description Of a second factor. It is not used up, as nothing can be written. */
+            code?: string | null;
             /** @description `false` looks what would be lost, `true` makes this node active. */
             force: boolean;
             /** @description The password. */
@@ -6679,6 +8511,8 @@ export interface components {
             contact: string;
             /** @description The language of people who chose none. */
             default_locale: string;
+            /** @description People may sign in with the password of the company's directory. */
+            has_directory: boolean;
             /** @description The most bytes of a message. */
             message_bytes_max: number;
             /** @description The fewest characters of a password. */
@@ -6693,6 +8527,8 @@ export interface components {
             set_up: boolean;
             /** @description The set-up link is locked after too many wrong tries. */
             setup_locked: boolean;
+            /** @description Where else they may sign in. */
+            sign_in_providers: components["schemas"]["SignInProvider"][];
             /** @description The program's version. */
             version: string;
         };
@@ -6734,6 +8570,8 @@ export interface components {
             expires_ms: number;
             /** @description The session's id. */
             id: string;
+            /** @description It is a phone, which may only listen and does not expire; absent otherwise. */
+            phone?: boolean;
             /** @description Whose it is. */
             user_id: string;
         };
@@ -6827,6 +8665,11 @@ export interface components {
             /** @description What a restore would bring back. */
             preview: components["schemas"]["RestorePreview"];
         };
+        /**
+         * @description How much of a message leaves the chat.
+         * @enum {string}
+         */
+        Shows: "sender" | "text" | "nothing";
         /** @description How one arranges the list of conversations. */
         Sidebar: {
             /** @description The sections, in their order. A kind that is missing has its usual place. */
@@ -6842,6 +8685,33 @@ export interface components {
             /** @description The sections, in their order: at most 50. */
             sections: components["schemas"]["SectionBody"][];
         };
+        /** @description An OpenID provider. */
+        SignInProvider: {
+            /** @description Its id. */
+            id: string;
+            /** @description What people call it. */
+            name: string;
+        };
+        /** @description How somebody signs in. */
+        SignInWay: {
+            /** @description It is an OpenID provider, whose affair a second factor is. */
+            by_provider: boolean;
+            /**
+             * Format: int32
+             * @description How far the app's clock was ahead of the server's, to 30 s.
+             */
+            clock_offset_seconds: number;
+            /** @description The directory; null: with a password of this server. */
+            directory_id?: string | null;
+            /** @description Its name. */
+            directory_name?: string | null;
+            /** @description Recovery codes that are not used. */
+            recovery_codes_left: number;
+            /** @description There is a second factor. */
+            second_factor: boolean;
+            /** @description The role demands one. */
+            second_factor_demanded: boolean;
+        };
         /** @description Somebody just signed in. */
         SignedIn: {
             /** @description The new session. */
@@ -6850,6 +8720,59 @@ export interface components {
             token: string;
             /** @description Who signed in. */
             user: components["schemas"]["User"];
+        };
+        /** @description What a program answers. */
+        SlashAnswer: {
+            /** @description Who sees it. */
+            response_type: "ephemeral" | "in_channel";
+            /** @description Markdown; null: it has nothing to say. */
+            text?: string | null;
+        };
+        /** @description A command that people type behind a `/`. */
+        SlashCommand: {
+            /** @description What it does. */
+            description: string;
+            /** @description What may stand behind it. */
+            hint: string;
+            /** @description Its id, and the sender of what it says to all. */
+            id: string;
+            /** @description Its name, without the `/`. */
+            name: string;
+            /** @description Which address answers it. Absent: whoever asks may not change it. */
+            url?: string | null;
+        };
+        /** @description A command as it is to be. */
+        SlashForm: {
+            /** @description What it does, in a few words. */
+            description: string;
+            /** @description What may stand behind it, such as `[server]`. */
+            hint?: string;
+            /** @description Its name, without the `/`: 1 to 32 letters, digits, `-` and `_`. */
+            name: string;
+            /** @description Which address answers it. */
+            url: string;
+        };
+        /** @description A command with its secret. */
+        SlashSecret: {
+            /** @description The command. */
+            command: components["schemas"]["SlashCommand"];
+            /** @description What its posts are signed with, as "Standard Webhooks" has it. It is shown once. */
+            secret: string;
+        };
+        /** @description What somebody has typed. */
+        SlashUse: {
+            /** @description The name of the command, without the `/`. */
+            command: string;
+            /** @description What stands behind it. */
+            text?: string;
+        };
+        /** @description The pace of a channel. */
+        SlowModeBody: {
+            /**
+             * Format: int32
+             * @description Each person may write once in so many seconds, up to a day; 0: as often as one likes.
+             */
+            seconds: number;
         };
         /** @description Where a forwarded message comes from. The conversation is not told: not everybody who reads it may know of that. */
         Source: {
@@ -6885,6 +8808,37 @@ export interface components {
              */
             until_ms?: number | null;
         };
+        /** @description Somebody who is kept out. */
+        Suspension: {
+            /**
+             * Format: int64
+             * @description Until when, in Unix milliseconds. Afterwards the person may come back by itself, and is named here until then.
+             */
+            until_ms: number;
+            /** @description Who. */
+            user: components["schemas"]["User"];
+        };
+        /** @description For how long. */
+        SuspensionBody: {
+            /**
+             * Format: int64
+             * @description So many seconds from now on, up to 366 days.
+             */
+            seconds: number;
+        };
+        /** @description A group, with how many people are in it, also through other groups. */
+        TestedGroup: {
+            dn: string;
+            name: string;
+            people: number;
+        };
+        /** @description The account that somebody would have. */
+        TestedPerson: {
+            display_name: string;
+            groups: string[];
+            role: components["schemas"]["Role"];
+            username: string;
+        };
         /** @description The answers to a message, in a stream of their own. */
         Thread: {
             /** @description Its id: what works on the messages of a channel works on those of a thread, by this id. */
@@ -6904,6 +8858,8 @@ export interface components {
         };
         /** @description A thread as one person sees it. */
         ThreadEntry: {
+            /** @description One follows it without being notified of answers. */
+            quiet: boolean;
             /**
              * Format: int64
              * @description How far one has read in it; null: one does not follow it.
@@ -8165,6 +10121,262 @@ export interface operations {
             };
         };
     };
+    get_admin_directories: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Directories"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_directories: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DirectoryBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Directory"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_directories_test: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DirectoryBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DirectoryTest"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_admin_directories_directory_id: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path: {
+                directory_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DirectoryBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Directory"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_admin_directories_directory_id: {
+        parameters: {
+            query?: {
+                /** @description Although that leaves accounts without a way in. */
+                force?: boolean;
+            };
+            header?: never;
+            path: {
+                directory_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_admin_directories_directory_id_accounts: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path: {
+                directory_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_User"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_directories_directory_id_links: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                directory_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DirectoryLinks"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Candidate"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_directories_directory_id_sync: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                directory_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DirectorySync"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Directory"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_admin_doctor: {
         parameters: {
             query?: {
@@ -8316,6 +10528,101 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["LogLines"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_admin_mail: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Mail"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_admin_mail: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Mail"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_mail_test: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MailTest"];
                 };
             };
             "4XX": {
@@ -8602,6 +10909,70 @@ export interface operations {
             };
         };
     };
+    get_admin_phones: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Phones"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_admin_phones: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PhonesBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Phones"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_admin_restore_messages: {
         parameters: {
             query?: {
@@ -8793,6 +11164,70 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SetupRestoreFound"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get_admin_second-factor": {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FactorRules"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "put_admin_second-factor": {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FactorRulesBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FactorRules"];
                 };
             };
             "4XX": {
@@ -9431,6 +11866,46 @@ export interface operations {
             };
         };
     };
+    post_channels_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["GroupBody"];
+            };
+        };
+        responses: {
+            /** @description It was there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChannelEntry"];
+                };
+            };
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChannelEntry"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_channels_channel_id: {
         parameters: {
             query?: never;
@@ -9496,6 +11971,47 @@ export interface operations {
             };
         };
     };
+    post_channels_channel_id_commands: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SlashUse"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SlashAnswer"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            "5XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     put_channels_channel_id_draft: {
         parameters: {
             query?: never;
@@ -9511,11 +12027,13 @@ export interface operations {
             };
         };
         responses: {
-            204: {
+            200: {
                 headers: {
                     [name: string]: unknown;
                 };
-                content?: never;
+                content: {
+                    "application/json": components["schemas"]["Draft"];
+                };
             };
             "4XX": {
                 headers: {
@@ -10116,6 +12634,38 @@ export interface operations {
             };
         };
     };
+    post_channels_channel_id_messages_seq_report: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ReportBody"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     put_channels_channel_id_messages_seq_saved: {
         parameters: {
             query?: never;
@@ -10451,6 +13001,128 @@ export interface operations {
             };
         };
     };
+    "put_channels_channel_id_slow-mode": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SlowModeBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Channel"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_channels_channel_id_suspensions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Suspension"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_channels_channel_id_suspensions_user_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SuspensionBody"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_channels_channel_id_suspensions_user_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     post_channels_channel_id_typing: {
         parameters: {
             query?: never;
@@ -10586,6 +13258,153 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["WebhookAddress"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_commands: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_SlashCommand"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_commands: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SlashForm"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SlashSecret"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_commands_command_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                command_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SlashForm"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SlashCommand"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_commands_command_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                command_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_commands_command_id_secret: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                command_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SlashSecret"];
                 };
             };
             "4XX": {
@@ -10987,6 +13806,36 @@ export interface operations {
             };
         };
     };
+    get_linked: {
+        parameters: {
+            query?: {
+                /** @description Up to 70 places with commas between them: `CHANNEL-SEQ` for a message, `CHANNEL-SEQ-REPLY` for a reply in its thread. */
+                at?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Linked"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     post_login: {
         parameters: {
             query?: never;
@@ -11006,6 +13855,68 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SignedIn"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_login_oidc: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ProviderLogin"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignedIn"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_login_oidc_start: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ProviderChoice"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ProviderStart"];
                 };
             };
             "4XX": {
@@ -11104,6 +14015,64 @@ export interface operations {
             };
         };
     };
+    get_me_notices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OwnNotices"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_me_notices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NoticeWishes"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OwnNotices"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     post_me_password: {
         parameters: {
             query?: never;
@@ -11122,6 +14091,155 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_me_phones: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PhoneBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PhoneMade"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "put_me_second-factor": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FactorBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FactorMade"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "post_me_second-factor_end": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FactorCode"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "post_me_second-factor_recovery-codes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FactorCode"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FactorMade"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "post_me_second-factor_secret": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FactorSecret"];
+                };
             };
             "4XX": {
                 headers: {
@@ -11248,6 +14366,33 @@ export interface operations {
             };
         };
     };
+    "get_me_sign-in": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInWay"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     put_me_status: {
         parameters: {
             query?: never;
@@ -11324,6 +14469,272 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Page_Message"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_moderation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Moderation"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_outgoing: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_OutgoingWebhook"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_outgoing: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OutgoingCreate"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OutgoingSecret"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_outgoing_webhook_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    patch_outgoing_webhook_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OutgoingUpdate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OutgoingWebhook"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_outgoing_webhook_id_replay: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OutgoingReplay"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OutgoingWebhook"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_outgoing_webhook_id_secret: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OutgoingSecret"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_outgoing_webhook_id_test: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OutgoingTest"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_phones_app: {
+        parameters: {
+            query?: {
+                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                ticket?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/vnd.android.package-archive": unknown;
                 };
             };
             "4XX": {
@@ -11482,6 +14893,98 @@ export interface operations {
             };
         };
     };
+    get_reports: {
+        parameters: {
+            query?: {
+                /** @description Those that are decided, instead of those that wait. */
+                decided?: boolean;
+                /** @description How many, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Report"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_reports_report_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                report_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_reports_report_id_decision: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                report_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DecisionBody"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_saved: {
         parameters: {
             query?: {
@@ -11621,6 +15124,67 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Settings"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_settings_addresses: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AddressRules"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    patch_settings_addresses: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AddressRulesUpdate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AddressRules"];
                 };
             };
             "4XX": {
@@ -12241,7 +15805,11 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: never;
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FollowBody"];
+            };
+        };
         responses: {
             204: {
                 headers: {
@@ -12512,6 +16080,33 @@ export interface operations {
             };
         };
     };
+    delete_users_user_id_directory: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     post_users_user_id_password: {
         parameters: {
             query?: never;
@@ -12605,6 +16200,33 @@ export interface operations {
             };
         };
     };
+    "delete_users_user_id_second-factor": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_users_user_id_sessions: {
         parameters: {
             query?: never;
@@ -12651,6 +16273,35 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get_users_user_id_sign-in": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInWay"];
+                };
             };
             "4XX": {
                 headers: {

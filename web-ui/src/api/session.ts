@@ -48,3 +48,10 @@ window.addEventListener("storage", (event) => {
   token = event.newValue;
   for (const listener of listeners) listener();
 });
+
+/** The server's code, and the window's event, for a session that may do nothing until a second factor is set up. */
+export const FACTOR_NEEDED = "second_factor_needed";
+
+export function demandFactor(): void {
+  window.dispatchEvent(new Event(FACTOR_NEEDED));
+}

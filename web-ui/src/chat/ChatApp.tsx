@@ -10,6 +10,7 @@ import { RouterProvider } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { toApiError } from "../api/errors";
+import { learn } from "../api/nodes";
 import type { Me, ServerInfo } from "../api/types";
 import { LiveContext, LiveStore } from "../store/live";
 import { ErrorNote } from "../ui/feedback";
@@ -36,11 +37,12 @@ export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) 
         },
       }),
   );
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `attempt` starts it again
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `attempt` starts it again, what the server says of itself does not
   useEffect(() => {
     const starting = new LiveStore(me);
     let dropped = false;
     setFailure(null);
+    learn(server.addresses);
     starting.start().then(
       () => (dropped ? starting.stop() : setStore(starting)),
       (cause) => !dropped && setFailure(cause),

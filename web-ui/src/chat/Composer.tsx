@@ -1,12 +1,15 @@
 // Where messages are written. Enter sends or breaks the line, as one likes, and an Enter that belongs to an input method does
-// neither; on a touch screen a button sends. The draft is kept per conversation and tab with every change.
+// neither; on a touch screen a button sends. The draft is kept per conversation and tab with every change,
+// and is the same on all devices soon: see `drafts/`.
 import { useMediaQuery } from "@mantine/hooks";
 import { type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { useDrafts } from "../drafts/load";
 import { useFiles } from "../files/load";
 import { number } from "../i18n/format";
 import { useMarks } from "../marks/load";
 import { usePlanned } from "../planned/load";
+import { isSlashed, loadSlash, useSlash } from "../slash/load";
 import { loadDraft, saveDraft } from "../store/keep";
 import { useLive, useStore } from "../store/live";
 import { callsEverybody } from "../store/mention";
@@ -20,6 +23,7 @@ import { keyIn } from "./keys";
 import { useEntry } from "./names";
 import { useNav } from "./nav";
 import { useServer } from "./server";
+import { useSlowMode } from "./slow";
 import { byteLength, enterSends, isInCode, TOUCH, trimmed, useGrowing } from "./text-field";
 
 interface Props {
@@ -49,20 +53,24 @@ export function Composer({ channelId, title, onSend, onEditLast }: Props) {
   const touch = useMediaQuery(TOUCH);
   useGrowing(area, text);
   // On small screens the focus would open the keyboard over the messages.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a window that grows must not take it from a dialog
   useEffect(() => {
     if (!narrow) area.current?.focus({ preventScroll: true });
-  }, [narrow]);
+  }, []);
 
+  const drafts = useDrafts();
   const files = useFiles();
   const writing = useWriting();
   const marks = useMarks();
   const planned = usePlanned();
+  const slash = useSlash();
   const { enter } = useChoices();
   const attached = useLive((state) => state.trays[channelId] ?? NO_FILES);
   const refused = useLive((state) => attached.some(({ key }) => state.uploads[key]?.status === "failed"));
   const bytes = byteLength(text);
   const tooLong = bytes > max;
-  const closed = tooLong || refused || (text.trim() === "" && attached.length === 0);
+  const wait = useSlowMode(channelId);
+  const closed = wait > 0 || tooLong || refused || (text.trim() === "" && attached.length === 0);
   const inCode = isInCode(text, area.current?.selectionStart ?? text.length);
 
   const change = (next: string) => {
@@ -70,14 +78,20 @@ export function Composer({ channelId, title, onSend, onEditLast }: Props) {
     saveDraft(userId, channelId, next);
     if (next.trim() !== "") store.typing(channelId);
   };
+  const clear = () => {
+    change("");
+    area.current?.focus();
+  };
   const callsMany = useEntry(channelId)?.channel.member_count ?? 0;
   const [asking, setAsking] = useState(false);
   const send = (sure = false) => {
     if (closed) return;
     if (!sure && callsMany > CALLS_MANY && callsEverybody(text)) return setAsking(true);
-    onSend(trimmed(text));
-    change("");
-    area.current?.focus();
+    const typed = trimmed(text);
+    const say = () => onSend(typed);
+    if (attached.length === 0 && isSlashed(typed)) loadSlash().then((part) => part.use(channelId, typed, say), say);
+    else say();
+    clear();
   };
   const onKeyDown = (event: KeyboardEvent<HTMLTextAreaElement>) => {
     if (ime.isComposing()) return;
@@ -91,6 +105,8 @@ export function Composer({ channelId, title, onSend, onEditLast }: Props) {
 
   return (
     <div className="ch-composer" data-error={tooLong || undefined}>
+      {slash ? <slash.Answers channelId={channelId} area={area} /> : null}
+      {drafts ? <drafts.Alike channelId={channelId} text={text} onText={setText} area={area} ime={ime} /> : null}
       {marks ? <marks.Quoting channelId={channelId} area={area} /> : null}
       {files ? <files.Tray channelId={channelId} title={title} area={area} /> : null}
       {writing ? <writing.Preview text={text} /> : null}
@@ -113,15 +129,17 @@ export function Composer({ channelId, title, onSend, onEditLast }: Props) {
       <div className="ch-tools">
         <div className="ch-attach">{files ? <files.Choose channelId={channelId} area={area} /> : null}</div>
         {writing ? <writing.Tools area={area} channelId={channelId} /> : null}
-        <span className="ch-hint" id="composer-hint" aria-live="polite" data-error={tooLong || undefined}>
+        <span className="ch-hint" id="composer-hint" aria-live="polite" data-error={tooLong || wait > 0 || undefined}>
           {tooLong
             ? t("composer.too_long", { bytes: number(bytes), max: number(max) })
-            : bytes > max * COUNT_FROM
-              ? t("composer.bytes", { bytes: number(bytes), max: number(max) })
-              : t(`composer.hint${touch ? "_touch" : enter === "breaks" ? "_breaks" : inCode ? "_code" : ""}`)}
+            : wait > 0
+              ? t("composer.slow", { count: wait })
+              : bytes > max * COUNT_FROM
+                ? t("composer.bytes", { bytes: number(bytes), max: number(max) })
+                : t(`composer.hint${touch ? "_touch" : enter === "breaks" ? "_breaks" : inCode ? "_code" : ""}`)}
         </span>
         {planned && !closed && attached.length === 0 ? (
-          <planned.Later channelId={channelId} text={trimmed(text)} onDone={() => change("")} />
+          <planned.Later channelId={channelId} text={trimmed(text)} onDone={clear} />
         ) : null}
         <button
           type="button"

@@ -2,7 +2,7 @@
 import { ActionIcon, Button, Drawer, Tooltip, UnstyledButton } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
-import { lazy, Suspense, useCallback, useEffect, useRef, useState } from "react";
+import { type KeyboardEvent, lazy, Suspense, useCallback, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
@@ -17,7 +17,9 @@ import { Icon } from "../ui/icons";
 import { Avatar } from "./Avatar";
 import { Composer } from "./Composer";
 import { useJoin } from "./join";
+import { keyIn } from "./keys";
 import { channelIcon, useEntry, useNames, useTitles } from "./names";
+import { useNav } from "./nav";
 import { Reached } from "./Reached";
 import { BESIDE, useGo, useView } from "./router";
 import { Timeline, type TimelineHandle } from "./Timeline";
@@ -129,7 +131,8 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
   const peer = directPeer(entry, me.id);
   const online = useLive((state) => state.online.has(peer));
   useMemberCount(entry.channel.id);
-  const toggle = () => go.panel(panel ? undefined : "details");
+  const shown = panel !== undefined && !panel.startsWith("thread-");
+  const toggle = () => go.panel(shown ? undefined : "details");
   return (
     <header className="ch-header">
       <BackButton />
@@ -175,12 +178,12 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
       </Tooltip>
       <Tooltip label={t("chat.details")}>
         <ActionIcon
-          variant={panel ? "light" : "subtle"}
-          color={panel ? "tide" : "gray"}
+          variant={shown ? "light" : "subtle"}
+          color={shown ? "tide" : "gray"}
           className="ch-icon"
           size="lg"
           aria-label={t("chat.details")}
-          aria-expanded={panel !== undefined}
+          aria-expanded={shown}
           onClick={toggle}
         >
           <Icon name="info" />
@@ -203,6 +206,7 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
   const { t } = useTranslation();
   const go = useGo();
   const { panel } = useView();
+  const { narrow } = useNav();
   const beside = useMediaQuery(BESIDE, true, { getInitialValueInEffect: false });
   const open = panel !== undefined;
   const isThread = panel?.startsWith("thread-") ?? false;
@@ -212,9 +216,30 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
       <Details entry={entry} title={title} />
     </Suspense>
   );
+  const aside = useRef<HTMLElement>(null);
+  const hadDetails = useRef(open && !isThread);
+  // Tab would reach it only after all of the conversation. In a thread the message field takes the focus.
+  useEffect(() => {
+    if (open && !hadDetails.current && !isThread) aside.current?.focus();
+    hadDetails.current = open && !isThread;
+  }, [open, isThread]);
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    const target = event.target as Element;
+    // Menus, dialogs and input methods have their own Escape, and a form would lose what is typed.
+    if (!event.currentTarget.contains(target) || target.closest('form, [aria-haspopup][aria-expanded="true"]')) return;
+    if (event.nativeEvent.isComposing || event.keyCode === 229) return;
+    if (keyIn("panel", event) === "close") go.panel(undefined);
+  };
   if (beside) {
     return open ? (
-      <aside className="ch-details" data-thread={isThread || undefined} aria-label={name}>
+      <aside
+        ref={aside}
+        tabIndex={-1}
+        onKeyDown={onKeyDown}
+        className="ch-details"
+        data-thread={isThread || undefined}
+        aria-label={name}
+      >
         <div className="ch-details-top">
           <h2>{name}</h2>
           <ActionIcon
@@ -236,10 +261,9 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
       opened={open}
       onClose={() => go.panel(undefined)}
       position="right"
-      size={isThread ? "100%" : 360}
+      size={isThread || narrow ? "100%" : 360}
       title={name}
       closeButtonProps={{ "aria-label": t("common.close") }}
-      classNames={{ title: "ch-dialog-title" }}
     >
       {details}
     </Drawer>

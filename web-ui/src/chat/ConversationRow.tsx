@@ -7,11 +7,11 @@ import type { ChannelEntry } from "../api/types";
 import { lately, number } from "../i18n/format";
 import { usePeople } from "../people/load";
 import { useLive, useStore } from "../store/live";
-import { callCount, directPeer, unreadCount } from "../store/state";
+import { callCount, directPeer, isAmongPeople, unreadCount } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { Icon } from "../ui/icons";
 import { Avatar } from "./Avatar";
-import { lineOf } from "./excerpt";
+import { excerpt, lineOf } from "./excerpt";
 import { channelIcon, useNames } from "./names";
 
 const BADGE_MAX = 99;
@@ -32,9 +32,12 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
   const peer = entry.channel.kind === "direct" ? directPeer(entry, meId) : null;
   const online = useLive((state) => (peer === null ? undefined : state.online.has(peer)));
   const calls = useLive((state) => callCount(state, entry));
+  const among = isAmongPeople(entry);
   const people = usePeople();
   const muted = entry.member.notify === "muted";
   const unread = unreadCount(entry);
+  // Where one is writing it is in the field.
+  const draft = useLive((state) => (active ? undefined : state.drafts[entry.channel.id]));
   return (
     <Link
       to="/c/$channelId"
@@ -60,11 +63,18 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
       )}
       <span className="ch-row-name">
         {title}
-        {tall ? <LastLine entry={entry} /> : null}
+        {tall && draft ? (
+          <small>
+            <span className="ch-draft">{t("nav.draft")}</span> {excerpt(draft)}
+          </small>
+        ) : tall ? (
+          <LastLine entry={entry} />
+        ) : null}
       </span>
       {people && peer !== null ? <people.StatusSign id={peer} /> : null}
       {online ? <VisuallyHidden>{t("nav.online")}</VisuallyHidden> : null}
       <span className="ch-row-end">
+        {draft && !tall ? <span className="ch-draft">{t("nav.draft")}</span> : null}
         {tall && entry.channel.last_ms > 0 ? <time>{lately(entry.channel.last_ms, Date.now())}</time> : null}
         {muted ? (
           <span className="ch-row-icon">
@@ -75,12 +85,12 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
         {unread > 0 && !muted ? (
           <>
             <span className="ch-badge" data-calls={calls > 0 || undefined} aria-hidden="true">
-              {calls > 0 && peer === null ? "@" : null}
+              {calls > 0 && !among ? "@" : null}
               {unread > BADGE_MAX ? `${BADGE_MAX}+` : number(unread)}
             </span>
             <VisuallyHidden>
               {t("nav.unread", { count: unread })}
-              {calls > 0 && peer === null ? ` ${t("nav.calls", { count: calls })}` : null}
+              {calls > 0 && !among ? ` ${t("nav.calls", { count: calls })}` : null}
             </VisuallyHidden>
           </>
         ) : null}

@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import type { Channel, ChannelEntry, Notify } from "../api/types";
 import { useSubmit } from "../login/fields";
+import { useModeration } from "../moderation/load";
 import { usePictures } from "../pictures/load";
 import { useSidebar } from "../sidebar/load";
 import { useLive, useStore } from "../store/live";
@@ -18,7 +19,7 @@ import { Members } from "./Members";
 import { channelIcon, useNames } from "./names";
 import { useGo } from "./router";
 
-type Asking = { what: "leave" | "archive" } | { what: "remove"; userId: string } | null;
+type Asking = { what: "leave" | "archive" } | { what: "remove" | "suspend"; userId: string } | null;
 
 export function Details({ entry, title }: { entry: ChannelEntry; title: string }) {
   const { t } = useTranslation();
@@ -30,8 +31,10 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
   const { channel } = entry;
   const manage = may(entry, "manage");
   const direct = channel.kind === "direct";
+  const group = channel.group != null;
   const pictures = usePictures();
   const sidebar = useSidebar();
+  const moderation = useModeration();
 
   const setArchived = async (archived: boolean) =>
     took(await calls.updateChannel(channel.id, channel.version, { archived }));
@@ -50,20 +53,22 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
   return (
     <div className="ch-details-body">
       <section>
-        <div className="ch-tag">{t(`kind.${channel.kind}`)}</div>
+        <div className="ch-tag">{t(`kind.${group ? "group" : channel.kind}`)}</div>
         {manage && !direct && !channel.archived && pictures ? (
           <pictures.Choose of={{ channel_id: channel.id }} picture={channel.picture}>
             <Icon name={channelIcon(entry)} size={32} />
           </pictures.Choose>
         ) : null}
-        {direct ? null : <About channel={channel} editable={manage && !channel.archived} onSaved={took} />}
+        {direct ? null : (
+          <About channel={channel} title={title} editable={(manage || group) && !channel.archived} onSaved={took} />
+        )}
       </section>
       <NotifyChoice entry={entry} />
       {sidebar ? <sidebar.Place entry={entry} /> : null}
       {direct ? null : (
         <section className="ch-details-actions">
           <Button variant="subtle" color="red" size="compact-sm" onClick={() => setAsking({ what: "leave" })}>
-            {t("details.leave")}
+            {t(group ? "details.leave_group" : "details.leave")}
           </Button>
           {manage ? (
             channel.archived ? (
@@ -77,13 +82,28 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
         </section>
       )}
       {manage && !direct ? <Webhooks entry={entry} /> : null}
+      {manage && moderation ? <moderation.OfChannel channel={channel} onChanged={took} /> : null}
       {direct ? null : (
-        <Members entry={entry} manage={manage} onRemove={(userId) => setAsking({ what: "remove", userId })} />
+        <Members
+          entry={entry}
+          manage={manage}
+          onRemove={(userId) => setAsking({ what: "remove", userId })}
+          onSuspend={(userId) => setAsking({ what: "suspend", userId })}
+        />
       )}
+      {asking?.what === "suspend" && moderation ? (
+        <moderation.Suspend
+          channelId={channel.id}
+          userId={asking.userId}
+          name={names(asking.userId)}
+          title={title}
+          onClose={() => setAsking(null)}
+        />
+      ) : null}
       <Confirm
         opened={asking?.what === "leave"}
         title={t("details.leave_title", { channel: title })}
-        text={channel.kind === "private" ? t("details.leave_private") : t("details.leave_public")}
+        text={t(`details.leave_${group ? "for_good" : channel.kind === "private" ? "private" : "public"}`)}
         confirm={t("details.leave_confirm")}
         onClose={() => setAsking(null)}
         onConfirm={leave}
@@ -131,16 +151,21 @@ function AsyncButton({ label, act }: { label: string; act: () => Promise<unknown
 
 function About({
   channel,
+  title,
   editable,
   onSaved,
 }: {
   channel: Channel;
+  title: string;
   editable: boolean;
   onSaved: (channel: Channel) => void;
 }) {
   const { t } = useTranslation();
   const [editing, setEditing] = useState(false);
-  const [name, setName] = useState(channel.name);
+  // A conversation of several people needs no name: it has theirs.
+  const { group } = channel;
+  const held = group && !group.named ? "" : channel.name;
+  const [name, setName] = useState(held);
   const [topic, setTopic] = useState(channel.topic);
   const { busy, error, submit } = useSubmit(async () => {
     onSaved(await calls.updateChannel(channel.id, channel.version, { name: name.trim(), topic: topic.trim() }));
@@ -150,7 +175,7 @@ function About({
     return (
       <div className="ch-about">
         <div>
-          <h3>{channel.name}</h3>
+          <h3>{title}</h3>
           <p className="hf-dim">{channel.topic || t("details.no_topic")}</p>
         </div>
         {editable ? (
@@ -160,7 +185,7 @@ function About({
             className="ch-icon"
             aria-label={t("details.edit")}
             onClick={() => {
-              setName(channel.name);
+              setName(held);
               setTopic(channel.topic);
               setEditing(true);
             }}
@@ -175,7 +200,8 @@ function About({
     <form className="hf-stack" onSubmit={submit}>
       <TextInput
         label={t("details.name")}
-        required
+        required={!group}
+        placeholder={group ? t("details.name_group") : undefined}
         withAsterisk={false}
         autoFocus
         value={name}

@@ -49,8 +49,10 @@ export function EditBox({ message, onDone }: { message: Message; onDone: () => v
   };
   const finish = () => {
     saveDraft(message.sender_id, place, "");
+    // The field below these messages: beside a conversation a thread has one of its own.
+    const page = area.current?.closest(".ch-timeline")?.parentElement;
     onDone();
-    document.querySelector<HTMLTextAreaElement>(".ch-composer textarea")?.focus();
+    page?.querySelector<HTMLTextAreaElement>(".ch-composer textarea")?.focus();
   };
   const save = () => {
     const body = trimmed(text);

@@ -6,6 +6,7 @@ import { useEffect, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import type { ChannelEntry, Member, User } from "../api/types";
+import { useModeration } from "../moderation/load";
 import { useLive, useStore } from "../store/live";
 import { putUsers } from "../store/reduce";
 import { may } from "../store/state";
@@ -29,6 +30,8 @@ interface Props {
   entry: ChannelEntry;
   manage: boolean;
   onRemove: (userId: string) => void;
+  /** Removes somebody for a time. */
+  onSuspend: (userId: string) => void;
 }
 
 /** Page by page, as the server orders and finds them: there may be thousands. */
@@ -61,7 +64,7 @@ function useMembers(channelId: string, query: string) {
   return { members, found };
 }
 
-export function Members({ entry, manage, onRemove }: Props) {
+export function Members({ entry, manage, onRemove, onSuspend }: Props) {
   const { t } = useTranslation();
   const search = useSearchText();
   const { members, found } = useMembers(entry.channel.id, search.query);
@@ -91,7 +94,14 @@ export function Members({ entry, manage, onRemove }: Props) {
       {found.isSuccess && members.length === 0 ? <div className="hf-empty">{t("people.empty")}</div> : null}
       <ul className="ch-members">
         {members.map((member) => (
-          <MemberLine key={member.user_id} entry={entry} member={member} manage={manage} onRemove={onRemove} />
+          <MemberLine
+            key={member.user_id}
+            entry={entry}
+            member={member}
+            manage={manage}
+            onRemove={onRemove}
+            onSuspend={onSuspend}
+          />
         ))}
       </ul>
       <More found={found} />
@@ -99,13 +109,14 @@ export function Members({ entry, manage, onRemove }: Props) {
   );
 }
 
-function MemberLine({ entry, member, manage, onRemove }: Props & { member: Member }) {
+function MemberLine({ entry, member, manage, onRemove, onSuspend }: Props & { member: Member }) {
   const { t } = useTranslation();
   const name = useNames()(member.user_id);
   const me = useLive((state) => state.me);
   const online = useLive((state) => state.online.has(member.user_id));
   const [failure, setFailure] = useState<unknown>(null);
   const own = member.user_id === me.id;
+  const moderation = useModeration();
   const turn = member.role === "manager" ? "member" : "manager";
   return (
     <li className="hf-pick-row">
@@ -140,6 +151,9 @@ function MemberLine({ entry, member, manage, onRemove }: Props & { member: Membe
             >
               {turn === "manager" ? t("details.make_manager", { name }) : t("details.make_member", { name })}
             </Menu.Item>
+            {moderation ? (
+              <Menu.Item onClick={() => onSuspend(member.user_id)}>{t("moderation.suspend", { name })}</Menu.Item>
+            ) : null}
             <Menu.Item color="red" onClick={() => onRemove(member.user_id)}>
               {t("details.remove", { name })}
             </Menu.Item>
@@ -148,6 +162,11 @@ function MemberLine({ entry, member, manage, onRemove }: Props & { member: Membe
       ) : null}
     </li>
   );
+}
+
+/** It opens at the lower end of the details, where whoever is found would be out of sight. */
+function intoView(box: HTMLElement | null): void {
+  box?.scrollIntoView({ block: "center" });
 }
 
 function AddPeople({ entry, onAdded }: { entry: ChannelEntry; onAdded: () => void }) {
@@ -171,8 +190,9 @@ function AddPeople({ entry, onAdded }: { entry: ChannelEntry; onAdded: () => voi
   };
   const name = asked ? asked.display_name || asked.username : "";
   return (
-    <div className="ch-add">
+    <div className="ch-add" ref={intoView}>
       <PickList
+        autoFocus
         label={t("people.search")}
         empty={none && inside.data?.items.length ? t("details.all_inside") : t("people.empty")}
         text={search.text}

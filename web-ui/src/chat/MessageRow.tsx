@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useFiles } from "../files/load";
 import { fullDate, shortDate, timeOfDay } from "../i18n/format";
+import { useLinks } from "../links/load";
 import { useMarks } from "../marks/load";
 import { useLive, useStore } from "../store/live";
 import { useThreads } from "../threads/load";
@@ -38,6 +39,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
   const files = useFiles();
   const threads = useThreads();
   const marks = useMarks();
+  const links = useLinks();
   return (
     <article
       className="ch-msg"
@@ -65,6 +67,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
             <Body message={message} />
           </Fold>
         )}
+        {links && !deleted && !editing ? <links.Linked body={message.body} /> : null}
         {message.files && files ? <files.MessageFiles message={message} /> : null}
         {message.thread && threads ? <threads.Told message={message} /> : null}
         {message.late ? (

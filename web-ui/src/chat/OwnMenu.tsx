@@ -48,6 +48,9 @@ export function OwnMenu() {
           <Menu.Item leftSection={<Icon name="settings" size={16} />} onClick={() => go.dialog("preferences")}>
             {t("nav.preferences")}
           </Menu.Item>
+          <Menu.Item leftSection={<Icon name="phone" size={16} />} onClick={go.phones}>
+            {t("nav.phones")}
+          </Menu.Item>
           <Menu.Item leftSection={<Icon name="archive" size={16} />} onClick={() => go.dialog("files")}>
             {t("nav.files")}
           </Menu.Item>

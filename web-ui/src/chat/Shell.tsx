@@ -7,6 +7,7 @@ import { useTranslation } from "react-i18next";
 import { followAccount } from "../i18n";
 import { Trail } from "../search/load";
 import { useLive } from "../store/live";
+import { keepFocus } from "../ui/focus";
 import { useFreshPage } from "../ui/fresh-page";
 import { keyIn } from "./keys";
 import { LinkBanner } from "./LinkBanner";
@@ -29,6 +30,7 @@ export function Shell() {
   useNotices();
   useAccountLanguage();
   useGlobalKeys();
+  useEffect(keepFocus, []);
   // Drafts and unsent messages are kept.
   useFreshPage('.ch-edit, [role="dialog"], [data-unkept]');
   if (narrow && home) {

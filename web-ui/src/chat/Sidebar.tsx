@@ -7,6 +7,7 @@ import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react"
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { currentLocale } from "../i18n";
+import { useModeration } from "../moderation/load";
 import { usePlanned } from "../planned/load";
 import { useSidebar } from "../sidebar/load";
 import { useLive, useStore } from "../store/live";
@@ -34,6 +35,7 @@ export function Sidebar() {
   const { t } = useTranslation();
   const go = useGo();
   const planned = usePlanned();
+  const moderation = useModeration();
   const { narrow } = useNav();
   const organisation = useLive((state) => state.settings.organisation);
   const me = useLive((state) => state.me);
@@ -58,6 +60,7 @@ export function Sidebar() {
       </UnstyledButton>
       <ThreadsRow />
       {planned ? <planned.DueRow /> : null}
+      {moderation ? <moderation.NewsRow /> : null}
       {narrow && none ? (
         <div className="ch-welcome">
           <Begin />

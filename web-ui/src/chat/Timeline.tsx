@@ -19,7 +19,7 @@ import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { dayName, dayNumber } from "../i18n/format";
 import { useLive, useStore } from "../store/live";
-import { entryOf, firstUnread, unreadCount } from "../store/state";
+import { entryOf, firstUnread, isAmongPeople, unreadCount } from "../store/state";
 import { firstSeq, lastSeq } from "../store/timeline";
 import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
@@ -54,6 +54,8 @@ const BOTTOM_PX = 32;
 const ABOVE_PX = 90;
 /** Parts of pixels that a row may stand below the edge and still be seen. */
 const EDGE_PX = 2;
+/** Not the message above a thread: its number is one of the channel. */
+const ROWS = ".ch-content > [data-seq]";
 
 /** What the next layout does with the scroll position. */
 type Aim = { to: "bottom" } | { to: "row"; seq: number; mark: boolean } | { to: "stay" };
@@ -145,7 +147,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     // Between what was read and what is held are messages that nobody saw. Only going to the newest passes them over.
     if (firstSeq(held) > now.member.read_seq + 1 && !stick.current) return;
     const edge = box.scrollTop + box.clientHeight + EDGE_PX;
-    const rows = [...box.querySelectorAll<HTMLElement>("[data-seq]")];
+    const rows = [...box.querySelectorAll<HTMLElement>(ROWS)];
     const last = rows.findLast((row) => row.offsetTop + row.offsetHeight <= edge);
     if (last) store.markRead(id, Number(last.dataset.seq));
   }, [store, id]);
@@ -322,12 +324,12 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
 });
 
 function rowOf(box: HTMLElement, seq: number): HTMLElement | null {
-  return box.querySelector<HTMLElement>(`[data-seq="${seq}"]`);
+  return box.querySelector<HTMLElement>(`${ROWS}[data-seq="${seq}"]`);
 }
 
 /** The first row whose lower edge is in view, and where it stands. */
 function findAnchor(box: HTMLElement): { seq: number; top: number } | null {
-  const rows = box.querySelectorAll<HTMLElement>("[data-seq]");
+  const rows = box.querySelectorAll<HTMLElement>(ROWS);
   let low = 0;
   let high = rows.length - 1;
   while (low < high) {
@@ -343,9 +345,11 @@ function findAnchor(box: HTMLElement): { seq: number; top: number } | null {
 /** Arrow keys go from message to message; Home and End to the ends of the window. */
 function moveFocus(event: KeyboardEvent<HTMLElement>): void {
   const target = event.target as HTMLElement;
-  if (target !== event.currentTarget && !target.matches("[data-row]")) return;
+  // Buttons and links of a message have no use for these keys; fields, players and menus have.
+  const row = target.matches("[data-row], button, a") ? target.closest<HTMLElement>("[data-row]") : null;
+  if (target !== event.currentTarget && !row) return;
   const rows = [...event.currentTarget.querySelectorAll<HTMLElement>("[data-row]")];
-  const at = rows.indexOf(target);
+  const at = rows.indexOf(row ?? target);
   const act = keyIn("rows", event);
   const last = rows.length - 1;
   const next =
@@ -386,7 +390,7 @@ function Day({ atMs, today, onChoose }: { atMs: number; today: number; onChoose:
 function Start({ entry, title }: { entry: ChannelEntry; title: string }) {
   const { t } = useTranslation();
   const go = useGo();
-  const direct = entry.channel.kind === "direct";
+  const direct = isAmongPeople(entry);
   return (
     <div className="ch-start">
       <h2>{direct ? t("chat.start_direct", { name: title }) : t("chat.start", { name: title })}</h2>

@@ -7,6 +7,7 @@ import { directPeer, entryOf, type LiveState } from "../store/state";
 import type { IconName } from "../ui/icons";
 
 export function channelIcon(entry: ChannelEntry): IconName {
+  if (entry.channel.group) return "people";
   return { public: "hash", private: "lock", announcement: "megaphone", direct: "person" }[
     entry.channel.kind
   ] as IconName;
@@ -22,13 +23,16 @@ export function useNames(): (id: string) => string {
   );
 }
 
-/** The title of a channel: its name, or who the other one is. */
+/** The title of a channel: its name, or who the others are. */
 export function useTitles(): (entry: ChannelEntry) => string {
   const { t } = useTranslation();
   const names = useNames();
   const meId = useLive((state) => state.me.id);
   return useCallback(
     (entry: ChannelEntry) => {
+      const { group } = entry.channel;
+      const others = group?.named ? [] : (group?.user_ids.filter((id) => id !== meId) ?? []);
+      if (others.length > 0) return others.map(names).join(t("nav.and"));
       if (entry.channel.kind !== "direct") return entry.channel.name;
       const peer = directPeer(entry, meId);
       return peer === meId ? t("nav.you", { name: names(peer) }) : names(peer);

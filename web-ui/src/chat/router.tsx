@@ -2,6 +2,7 @@
 // the open dialog, so that a reload or a shared link shows the same.
 import { createRootRoute, createRoute, createRouter, useNavigate, useRouter, useSearch } from "@tanstack/react-router";
 import { useMemo } from "react";
+import { PhonesPage } from "../phones/load";
 import { Conversation } from "./Conversation";
 import { Shell } from "./Shell";
 import { Welcome } from "./Welcome";
@@ -17,6 +18,7 @@ export const DIALOGS = [
   "saved",
   "mentions",
   "planned",
+  "moderation",
   "search",
   "find",
   "keys",
@@ -62,6 +64,7 @@ function readSearch(raw: Record<string, unknown>): ViewSearch {
 const root = createRootRoute({ component: Shell, validateSearch: readSearch, notFoundComponent: Welcome });
 const home = createRoute({ getParentRoute: () => root, path: "/", component: Welcome });
 const conversation = createRoute({ getParentRoute: () => root, path: "/c/$channelId", component: ConversationRoute });
+const phones = createRoute({ getParentRoute: () => root, path: "/phones", component: PhonesPage });
 
 function ConversationRoute() {
   const { channelId } = conversation.useParams();
@@ -69,7 +72,7 @@ function ConversationRoute() {
 }
 
 export function createChatRouter() {
-  return createRouter({ routeTree: root.addChildren([home, conversation]) });
+  return createRouter({ routeTree: root.addChildren([home, conversation, phones]) });
 }
 
 declare module "@tanstack/react-router" {
@@ -154,6 +157,11 @@ export function useGo() {
         } else if ((held().search as ViewSearch).panel !== panel) {
           open({ panel, dialog: undefined }, window.matchMedia(BESIDE).matches);
         }
+      },
+      phones: () => {
+        const { pathname, search, state } = held();
+        const replace = isOver(search) && state.opened === true;
+        void navigate({ to: "/phones", search: {}, replace, state: { fromList: pathname === "/" } });
       },
       home: () => void navigate({ to: "/", search: {}, replace: true }),
       /** To the list of conversations, as the browser's back button does when one came from there. */

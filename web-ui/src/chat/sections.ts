@@ -1,6 +1,6 @@
 // The order of the list of conversations: what is unread, then the sections as one has arranged them: favourites, people, channels.
 import type { ChannelEntry, Sidebar } from "../api/types";
-import { callCount, type LiveState, unreadCount } from "../store/state";
+import { callCount, isAmongPeople, type LiveState, unreadCount } from "../store/state";
 
 export type Held = Sidebar["sections"][number];
 export type Section = "unread" | "archived" | Held["kind"];
@@ -54,8 +54,8 @@ export function listRows(entries: readonly ChannelEntry[], order: Order): Row[] 
   const inside = new Map(sections.map((held) => [held, [] as ChannelEntry[]]));
   const places = new Map(sections.flatMap((held) => held.channel_ids.map((id) => [id, held] as const)));
   for (const entry of entries) {
-    const { kind, id } = entry.channel;
-    const home = kind === "direct" ? kind : "channels";
+    const { id } = entry.channel;
+    const home = isAmongPeople(entry) ? "direct" : "channels";
     const place = places.get(id) ?? sections.find((held) => held.kind === home);
     if (order.open?.id === id ? order.open.unread : isLoud(entry)) unread.push(entry);
     else if (entry.channel.archived) archived.push(entry);
@@ -69,8 +69,7 @@ export function listRows(entries: readonly ChannelEntry[], order: Order): Row[] 
       ...shown.map((entry): Row => ({ type: "entry", key: entry.channel.id, entry, section: key })),
     ];
   };
-  const any = (direct: boolean) =>
-    entries.some(({ channel }) => !channel.archived && (channel.kind === "direct") === direct);
+  const any = (direct: boolean) => entries.some((entry) => !entry.channel.archived && isAmongPeople(entry) === direct);
   const ofSection = (held: Held): Row[] => {
     const all = (inside.get(held) ?? []).sort(byName);
     if (held.kind === "favourites" && all.length === 0) return [];
@@ -104,7 +103,7 @@ export function listByTime(entries: readonly ChannelEntry[], order: Order): Row[
     if (isLoud(entry)) return 0;
     if (favourites.has(entry.channel.id)) return 0.5;
     if (entry.channel.archived) return 3;
-    return entry.channel.kind === "direct" || entry.channel.last_seq > 0 ? 1 : 2;
+    return isAmongPeople(entry) || entry.channel.last_seq > 0 ? 1 : 2;
   };
   return [...entries]
     .sort((a, b) => rank(a) - rank(b) || (rank(a) === 0 ? pressing(order.calls)(a, b) : latest(b) - latest(a)))

@@ -92,6 +92,8 @@ export function EmojiPicker({ onChoose }: { onChoose: (emoji: string) => void })
         // biome-ignore lint/a11y/noAutofocus: it opens because somebody wants to choose
         autoFocus={!touch}
         data-autofocus={touch ? undefined : true}
+        // Escape closes the picker, not a dialog under it.
+        data-mantine-stop-propagation
         aria-expanded="true"
         aria-controls={id}
         aria-autocomplete="list"

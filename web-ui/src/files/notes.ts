@@ -1,5 +1,5 @@
 // What was not added to a message, and why: said above the text until it is closed or something else is added.
-import { useSyncExternalStore } from "react";
+import { shared } from "../ui/shared";
 
 export interface Note {
   code: "too_large" | "unreadable" | "too_many";
@@ -11,19 +11,9 @@ export interface Note {
 }
 
 const NONE: readonly Note[] = [];
-const notes = new Map<string, readonly Note[]>();
-const listeners = new Set<() => void>();
+const notes = shared<ReadonlyMap<string, readonly Note[]>>(new Map());
 
-export function setNotes(channelId: string, next: readonly Note[]): void {
-  notes.set(channelId, next);
-  for (const listener of listeners) listener();
-}
+export const setNotes = (channelId: string, next: readonly Note[]): void =>
+  notes.put(new Map(notes.get()).set(channelId, next));
 
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-}
-
-export function useNotes(channelId: string): readonly Note[] {
-  return useSyncExternalStore(subscribe, () => notes.get(channelId) ?? NONE);
-}
+export const useNotes = (channelId: string): readonly Note[] => notes.usePart((all) => all.get(channelId) ?? NONE);

@@ -33,12 +33,12 @@ export function timeOfDay(ms: number): string {
 
 /** "Saturday, 21 November 2026 at 14:05" */
 export function fullDate(ms: number): string {
-  return formatter("full", { dateStyle: "full", timeStyle: "short" }).format(ms);
+  return formatter("full", { dateStyle: "full", timeStyle: "short", hourCycle: "h23" }).format(ms);
 }
 
 /** "21 Nov 2026, 14:05" */
 export function shortDate(ms: number): string {
-  return formatter("short", { dateStyle: "medium", timeStyle: "short" }).format(ms);
+  return formatter("short", { dateStyle: "medium", timeStyle: "short", hourCycle: "h23" }).format(ms);
 }
 
 /** "Saturday, November 21"; with the year when it is not this one. */

@@ -7,17 +7,25 @@ import type backups from "./locales/en.backups.json";
 import type cards from "./locales/en.cards.json";
 import type chat from "./locales/en.chat.json";
 import type console from "./locales/en.console.json";
+import type directories from "./locales/en.directories.json";
+import type entry from "./locales/en.entry.json";
+import type factor from "./locales/en.factor.json";
 import type files from "./locales/en.files.json";
 import type start from "./locales/en.json";
 import type listed from "./locales/en.listed.json";
 import type marks from "./locales/en.marks.json";
+import type moderation from "./locales/en.moderation.json";
 import type overview from "./locales/en.overview.json";
 import type pairing from "./locales/en.pairing.json";
+import type phones from "./locales/en.phones.json";
 import type planned from "./locales/en.planned.json";
+import type programs from "./locales/en.programs.json";
+import type reach from "./locales/en.reach.json";
 import type search from "./locales/en.search.json";
 import type security from "./locales/en.security.json";
 import type setup from "./locales/en.setup.json";
 import type sidebar from "./locales/en.sidebar.json";
+import type slash from "./locales/en.slash.json";
 import type staff from "./locales/en.staff.json";
 import type system from "./locales/en.system.json";
 import type threads from "./locales/en.threads.json";
@@ -37,14 +45,22 @@ declare module "i18next" {
         typeof setup &
         typeof chat &
         typeof cards &
+        typeof directories &
+        typeof entry &
+        typeof factor &
         typeof files &
         typeof listed &
         typeof marks &
+        typeof moderation &
+        typeof phones &
+        typeof reach &
         typeof planned &
+        typeof programs &
         typeof webhooks &
         typeof search &
         typeof threads &
         typeof sidebar &
+        typeof slash &
         typeof console &
         typeof overview &
         typeof pairing &

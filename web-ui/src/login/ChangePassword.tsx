@@ -5,7 +5,8 @@ import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { useErrorText } from "../ui/error-text";
 import { ErrorNote } from "../ui/feedback";
-import { errorField, NewPassword, passwordProblems, useFirstProblem, useSubmit } from "./fields";
+import { NewPassword, passwordProblems, useFirstProblem } from "./account";
+import { errorField, useSubmit } from "./fields";
 
 const EMPTY = { current: "", password: "", repeat: "" };
 

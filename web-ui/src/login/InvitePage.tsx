@@ -8,9 +8,10 @@ import type { InviteInfo, ServerInfo, SignedIn } from "../api/types";
 import { currentLocale } from "../i18n";
 import { shortDate } from "../i18n/format";
 import { ErrorNote, Loading } from "../ui/feedback";
+import { AccountFields, useAccount } from "./account";
 import { CertificateHelp } from "./CertificateHelp";
 import { Frame } from "./Frame";
-import { AccountFields, errorField, useAccount, useSubmit } from "./fields";
+import { errorField, useSubmit } from "./fields";
 import { deviceName } from "./LoginPage";
 
 export default function InvitePage({

@@ -3,8 +3,10 @@ import { Button, PasswordInput, TextInput } from "@mantine/core";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
+import { toApiError } from "../api/errors";
 import { getEndReason } from "../api/session";
 import type { ServerInfo, SignedIn } from "../api/types";
+import { heldEntry, loadEntry, useEntry } from "../entry/load";
 import { needTexts } from "../i18n";
 import { ErrorNote, useSecondsLeft } from "../ui/feedback";
 import { CertificateHelp } from "./CertificateHelp";
@@ -19,33 +21,41 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
   const { t } = useTranslation();
   const [username, setUsername] = useState("");
   const [password, setPassword] = useState("");
+  /** Null until the server asks for one. */
+  const [code, setCode] = useState<string | null>(null);
+  const entry = useEntry() ?? heldEntry();
+  const proof = { username: username.trim(), password, ...(code ? { code } : {}) };
   const [untilMs, setUntilMs] = useState<number | null>(null);
   const left = useSecondsLeft(untilMs);
   const { busy, error, submit } = useSubmit(async () => {
     try {
-      onDone(await calls.login({ username: username.trim(), password, device: deviceName() }));
+      onDone(await calls.login({ ...proof, device: deviceName() }));
     } catch (cause) {
-      const seconds = (cause as { retryAfterSeconds?: number; status?: number }).retryAfterSeconds;
-      if ((cause as { status?: number }).status === 429) {
-        setUntilMs(Date.now() + (seconds ?? WAIT_WITHOUT_ADVICE_SECONDS) * 1_000);
+      const refusal = toApiError(cause);
+      if (refusal.status === 429 && refusal.code !== "directory_locked") {
+        setUntilMs(Date.now() + (refusal.retryAfterSeconds ?? WAIT_WITHOUT_ADVICE_SECONDS) * 1_000);
       }
+      // The field for the code and the sentences about directories.
+      const loaded = await loadEntry().catch(() => null);
+      if (loaded && refusal.code === "second_factor_required") return setCode("");
       throw cause;
     }
   });
   if (!server.set_up) return <NotSetUp server={server} />;
+  const company = entry && (server.has_directory || server.sign_in_providers?.length > 0);
   return (
     <Frame
       title={t("login.title")}
       subtitle={t("login.subtitle", { organisation: server.organisation })}
       footer={
         <>
-          <span>{t("login.no_account")}</span>
+          <span>{t(company ? "entry.company" : "login.no_account")}</span>
           <CertificateHelp server={server} />
         </>
       }
     >
       <form onSubmit={submit}>
-        {getEndReason() === "expired" && !error ? (
+        {getEndReason() === "expired" && !error && code === null ? (
           <div className="hf-note" data-tone="warn" role="status">
             {t("login.expired")}
           </div>
@@ -60,7 +70,10 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
           withAsterisk={false}
           size="md"
           value={username}
-          onChange={(event) => setUsername(event.currentTarget.value)}
+          onChange={(event) => {
+            setUsername(event.currentTarget.value);
+            setCode(null);
+          }}
         />
         <PasswordInput
           label={t("login.password")}
@@ -72,23 +85,28 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
           value={password}
           onChange={(event) => setPassword(event.currentTarget.value)}
         />
+        {entry && code !== null ? <entry.CodeField value={code} onChange={setCode} error={error} /> : null}
         {left > 0 ? (
           <div className="hf-note" data-tone="warn" role="status">
             {t("login.wait", { count: left })}
           </div>
         ) : error?.code === "not_active" ? (
           <Suspense fallback={<ErrorNote error={error} />}>
-            <Rescue username={username} password={password} onActive={submit} />
+            <Rescue proof={proof} onCodeNeeded={() => setCode("")} onActive={submit} />
           </Suspense>
+        ) : entry && error?.code === "directory_locked" ? (
+          <entry.Locked seconds={error.retryAfterSeconds} />
         ) : error && error.status !== 429 ? (
           <ErrorNote error={error} />
         ) : null}
         <Button type="submit" size="md" fullWidth loading={busy} disabled={left > 0}>
           {t("login.submit")}
         </Button>
+        {entry && code === null ? <entry.Providers server={server} /> : null}
         <details className="lg-cert">
           <summary>{t("login.forgot")}</summary>
           <div>
+            {company ? <p>{t("entry.forgot")}</p> : null}
             <p>{server.contact ? t("login.forgot_contact", { contact: server.contact }) : t("login.forgot_admin")}</p>
           </div>
         </details>

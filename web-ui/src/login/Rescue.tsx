@@ -3,6 +3,7 @@ import { Button } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
+import { toApiError } from "../api/errors";
 import { find } from "../api/nodes";
 import type { ForceReport } from "../api/types";
 import { ErrorNote } from "../ui/feedback";
@@ -12,16 +13,21 @@ import { useSubmit } from "./fields";
 const LOOK_MS = 5_000;
 
 interface Props {
-  username: string;
-  password: string;
+  /** What stands in the form above. */
+  proof: { username: string; password: string; code?: string };
+  onCodeNeeded: () => void;
   /** This server is active: whoever wanted to sign in can. */
   onActive: () => void;
 }
 
-export default function Rescue({ username, password, onActive }: Props) {
+export default function Rescue({ proof, onCodeNeeded, onActive }: Props) {
   const { t } = useTranslation();
   const [report, setReport] = useState<ForceReport | null>(null);
-  const ask = (force: boolean) => calls.rescue({ username: username.trim(), password, force });
+  const ask = (force: boolean) =>
+    calls.rescue({ ...proof, force }).catch((cause) => {
+      if (toApiError(cause).code === "second_factor_required") onCodeNeeded();
+      throw cause;
+    });
   const { busy, error, submit } = useSubmit(async () => {
     if (report === null) return setReport(await ask(false));
     await ask(true);
@@ -43,7 +49,7 @@ export default function Rescue({ username, password, onActive }: Props) {
         </>
       )}
       {error?.code === "forbidden" ? <p>{t("rescue.not_admin")}</p> : error ? <ErrorNote error={error} /> : null}
-      <Button variant="default" loading={busy} disabled={password === ""} onClick={submit}>
+      <Button variant="default" loading={busy} disabled={proof.password === ""} onClick={submit}>
         {t(report === null ? "rescue.look" : "rescue.make")}
       </Button>
     </section>

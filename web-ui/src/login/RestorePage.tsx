@@ -12,8 +12,9 @@ import { KeyField } from "../ui/KeyField";
 import { isPlaceComplete, PLACE_KINDS, PlaceFields, type PlaceKind, type PlaceValues, placeOf } from "../ui/place";
 import { Refused } from "../ui/Refused";
 import { megabytes, RestoreProgress } from "../ui/RestoreProgress";
+import { useFirstProblem } from "./account";
 import { Frame } from "./Frame";
-import { useFirstProblem, useSubmit } from "./fields";
+import { useSubmit } from "./fields";
 
 const LOOK_MS = 1_000;
 

@@ -10,10 +10,11 @@ import { currentLocale, LOCALES, setLocale } from "../i18n";
 import { useErrorText } from "../ui/error-text";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
+import { AccountFields, useAccount, useFirstProblem } from "./account";
 import { webAddress } from "./address";
 import { CaDownload, Fingerprint } from "./CertificateHelp";
 import { Frame } from "./Frame";
-import { AccountFields, errorField, useAccount, useFirstProblem, useSubmit } from "./fields";
+import { errorField, useSubmit } from "./fields";
 
 // Few need it: its fields come when somebody asks.
 const RestorePage = lazy(() => import("./RestorePage"));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { accountProblems, NO_ACCOUNT } from "./account";
 import { webAddress } from "./address";
-import { accountProblems, NO_ACCOUNT } from "./fields";
 
 describe("a new account", () => {
   const good = { display_name: "林晓雨", username: "xiaoyu", password: "pebble autumn", repeat: "pebble autumn" };

@@ -3,7 +3,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useEntry } from "../chat/names";
-import { may } from "../store/state";
+import { isAmongPeople, may } from "../store/state";
 import { ErrorNote } from "../ui/feedback";
 import { Icon as Common } from "../ui/icons";
 import { Actions } from "./Actions";
@@ -33,7 +33,7 @@ export function Marks({ message, own, active, onEdit, onDelete }: Props) {
   const [more, setMore] = useState(false);
   const newest = useIsNewest(message);
   const open = entry !== undefined && !entry.channel.archived;
-  const mayPin = open && (entry.channel.kind === "direct" || may(entry, "moderate"));
+  const mayPin = open && (isAmongPeople(entry) || may(entry, "moderate"));
   const choose = (place: "below" | "above") => ({
     opened: choosing === place,
     onOpen: (opened: boolean) => setChoosing(opened ? place : null),

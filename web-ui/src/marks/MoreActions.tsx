@@ -4,10 +4,11 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { threadPanel } from "../chat/router";
+import { useModeration } from "../moderation/load";
 import { plan } from "../planned/calls";
 import { usePlanned } from "../planned/load";
 import { useSidebar } from "../sidebar/load";
-import { useStore } from "../store/live";
+import { useLive, useStore } from "../store/live";
 import { copyText } from "../ui/feedback";
 import { Icon as Common, type IconName } from "../ui/icons";
 import { Earlier } from "./Earlier";
@@ -20,47 +21,60 @@ interface Props {
   onOpen: (opened: boolean) => void;
 }
 
-type Shown = "forward" | "earlier" | "readers" | "remind" | null;
+type Shown = "forward" | "earlier" | "readers" | "remind" | "report" | null;
 
 export function MoreActions({ message, opened, onOpen }: Props) {
   const { t } = useTranslation();
   const [shown, setShown] = useState<Shown>(null);
   const planned = usePlanned();
+  const moderation = useModeration();
+  const own = useLive((state) => state.me.id === message.sender_id);
   const sidebar = useSidebar();
   const store = useStore();
   const { root, channel_id, seq } = message;
-  const place = root ? `${root.channel_id}?m=${root.seq}&panel=${threadPanel(root.seq)}` : `${channel_id}?m=${seq}`;
+  const place = root
+    ? `${root.channel_id}?m=${root.seq}&panel=${threadPanel(root.seq, seq)}`
+    : `${channel_id}?m=${seq}`;
   const item = (icon: IconName, label: string, act: () => void) => (
     <Menu.Item leftSection={<Common name={icon} size={16} />} onClick={act}>
       {label}
     </Menu.Item>
   );
-  const show = (what: Shown) => {
-    setShown(what);
-    onOpen(true);
-  };
+  // While its dialog is there it counts as open: else it would go with the tools of the message when the focus leaves.
+  const opener = (icon: IconName, label: string, what: Shown) => (
+    <Menu.Item leftSection={<Common name={icon} size={16} />} closeMenuOnClick={false} onClick={() => setShown(what)}>
+      {label}
+    </Menu.Item>
+  );
   const close = () => {
     setShown(null);
     onOpen(false);
   };
   return (
     <>
-      <Menu opened={opened && shown === null} onChange={(next) => shown === null && onOpen(next)} position="bottom-end">
+      <Menu
+        opened={opened && shown === null}
+        onChange={(next) => shown === null && onOpen(next)}
+        position="bottom-end"
+        preventPositionChangeWhenVisible={false}
+        withInitialFocusPlaceholder={false}
+      >
         <Menu.Target>
           <button type="button" aria-label={t("marks.more")} title={t("marks.more")}>
             <Common name="more" size={16} />
           </button>
         </Menu.Target>
         <Menu.Dropdown>
-          {item("send", t("marks.forward"), () => show("forward"))}
-          {planned ? item("bell", t("planned.remind"), () => show("remind")) : null}
+          {opener("send", t("marks.forward"), "forward")}
+          {planned ? opener("bell", t("planned.remind"), "remind") : null}
           {message.body ? item("copy", t("chat.copy_text"), () => void copyText(message.body)) : null}
           {item("link", t("chat.copy_link"), () => void copyText(`${window.location.origin}/c/${place}`))}
           {root || !sidebar
             ? null
             : item("back", t("sidebar.unread_from"), () => sidebar.markUnread(store, channel_id, seq))}
-          {root ? null : item("people", t("marks.who_read"), () => show("readers"))}
-          {message.edited_ms == null ? null : item("clock", t("marks.earlier"), () => show("earlier"))}
+          {root ? null : opener("people", t("marks.who_read"), "readers")}
+          {message.edited_ms == null ? null : opener("clock", t("marks.earlier"), "earlier")}
+          {own || !moderation ? null : opener("alert", t("moderation.report_message"), "report")}
         </Menu.Dropdown>
       </Menu>
       {shown === "forward" ? <Forward message={message} onClose={close} /> : null}
@@ -72,6 +86,7 @@ export function MoreActions({ message, opened, onOpen }: Props) {
           onClose={close}
         />
       ) : null}
+      {shown === "report" && moderation ? <moderation.Report message={message} onClose={close} /> : null}
       {shown === "readers" ? <Readers message={message} onClose={close} /> : null}
     </>
   );

@@ -5,7 +5,7 @@ import { useTranslation } from "react-i18next";
 import type { ChannelEntry, Message } from "../api/types";
 import { useNames } from "../chat/names";
 import { useStore } from "../store/live";
-import { may } from "../store/state";
+import { isAmongPeople, may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
 import * as calls from "./calls";
 import { Line } from "./Line";
@@ -15,7 +15,7 @@ export function Pins({ entry }: { entry: ChannelEntry }) {
   const { t } = useTranslation();
   const store = useStore();
   const names = useNames();
-  const { id, kind, archived } = entry.channel;
+  const { id, archived } = entry.channel;
   const { data, error, isPending, refetch } = useQuery({
     queryKey: ["pins", id],
     queryFn: () => calls.pins(id),
@@ -26,7 +26,7 @@ export function Pins({ entry }: { entry: ChannelEntry }) {
     store.needUsers(data?.items.flatMap(({ message, user_id }) => [message.sender_id, user_id]) ?? []);
   }, [store, data]);
   const [failure, setFailure] = useState<unknown>(null);
-  const mayPin = !archived && (kind === "direct" || may(entry, "moderate"));
+  const mayPin = !archived && (isAmongPeople(entry) || may(entry, "moderate"));
   const unpin = (message: Message) => {
     setFailure(null);
     calls.pin(message, false).then(() => refetch(), setFailure);

@@ -8,7 +8,7 @@ import { useLive } from "../store/live";
 import { ErrorNote } from "../ui/feedback";
 import { setStatus } from "./calls";
 import { useStatus } from "./statuses";
-import { endOfDay } from "./time";
+import { endOfDay, localTime } from "./time";
 
 const MINUTE_MS = 60_000;
 const ENDS = ["never", "half", "hour", "four", "today", "week", "at"] as const;
@@ -40,9 +40,6 @@ function endMs(end: End, at: string): number | undefined {
   return ends[end];
 }
 
-/** A moment as a field for date and time takes it. */
-const local = (ms: number) => new Date(ms - new Date(ms).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
-
 export function OwnStatus({ onClose }: { onClose: () => void }) {
   const { t } = useTranslation();
   const id = useId();
@@ -50,7 +47,7 @@ export function OwnStatus({ onClose }: { onClose: () => void }) {
   const [emoji, setEmoji] = useState(held?.emoji || "💬");
   const [text, setText] = useState(held?.text ?? "");
   const [end, setEnd] = useState<End>(held?.until_ms ? "at" : "never");
-  const [at, setAt] = useState(held?.until_ms ? local(held.until_ms) : local(Date.now() + 60 * MINUTE_MS));
+  const [at, setAt] = useState(held?.until_ms ? localTime(held.until_ms) : localTime(Date.now() + 60 * MINUTE_MS));
   const [choosing, setChoosing] = useState(false);
   const { busy, error, submit } = useSubmit(async () => {
     const until_ms = endMs(end, at);
@@ -86,6 +83,8 @@ export function OwnStatus({ onClose }: { onClose: () => void }) {
         </Popover>
         <TextInput
           data-autofocus
+          // It may come after the dialog has looked for its first field.
+          autoFocus
           aria-label={t("status.text")}
           placeholder={t("status.text")}
           maxLength={80}
@@ -133,7 +132,7 @@ export function OwnStatus({ onClose }: { onClose: () => void }) {
           label={t("status.at")}
           required
           withAsterisk={false}
-          min={local(Date.now())}
+          min={localTime(Date.now())}
           value={at}
           onChange={(event) => setAt(event.currentTarget.value)}
         />

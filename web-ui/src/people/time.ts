@@ -40,3 +40,7 @@ export function endText(ms: number, nowMs: number): string {
   const time = wholeDay ? {} : ({ hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const);
   return format({ ...day, ...time }).format(ms);
 }
+
+/** A moment as a field for date and time takes it. */
+export const localTime = (ms: number) =>
+  new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);

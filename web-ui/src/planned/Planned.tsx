@@ -1,11 +1,14 @@
 // What one has put off, in the order of its time; what is due comes first.
+
+import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { excerpt } from "../chat/excerpt";
+import { excerpt, lineOf } from "../chat/excerpt";
 import { useTitles } from "../chat/names";
 import { useGo } from "../chat/router";
 import { shortDate } from "../i18n/format";
 import { useLive } from "../store/live";
+import { message } from "../threads/calls";
 import { useErrorText } from "../ui/error-text";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
@@ -42,7 +45,14 @@ function Row({ plan }: { plan: Plan }) {
   const root = useLive((state) => state.threads[plan.channel_id]?.root);
   const place = root ?? { channel_id: plan.channel_id, seq: null };
   const entry = useLive((state) => state.channels[place.channel_id]);
-  const what = plan.seq == null ? excerpt(plan.body) : t("planned.reminder");
+  const { data: about } = useQuery({
+    queryKey: ["reminded", plan.channel_id, plan.seq],
+    queryFn: () => message(plan.channel_id, plan.seq ?? 0),
+    enabled: plan.seq != null,
+  });
+  const reminder =
+    about && about.deleted_ms == null ? t("planned.reminder_of", { text: lineOf(about, t) }) : t("planned.reminder");
+  const what = plan.seq == null ? excerpt(plan.body) : reminder;
   return (
     <li className="mk-line">
       <button

@@ -3,6 +3,7 @@ import { Button, Modal } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { shortDate } from "../i18n/format";
+import { localTime } from "../people/time";
 import { ErrorNote } from "../ui/feedback";
 
 /** When people begin to work. */
@@ -28,7 +29,7 @@ interface Props {
 
 export function When({ title, onChoose, onClose }: Props) {
   const { t } = useTranslation();
-  const [typed, setTyped] = useState("");
+  const [typed, setTyped] = useState(() => localTime(morning(1)));
   const chosen = new Date(typed).getTime();
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
@@ -41,9 +42,22 @@ export function When({ title, onChoose, onClose }: Props) {
   };
   return (
     <Modal opened onClose={onClose} title={title} closeButtonProps={{ "aria-label": t("common.close") }}>
-      <div className="pl-when">
+      <form
+        className="pl-when"
+        onSubmit={(event) => {
+          event.preventDefault();
+          submit(chosen);
+        }}
+      >
         {Object.entries(usual()).map(([name, atMs]) => (
-          <Button key={name} variant="default" disabled={busy} onClick={() => submit(atMs)}>
+          <Button
+            key={name}
+            variant="default"
+            px="sm"
+            classNames={{ label: "pl-usual" }}
+            disabled={busy}
+            onClick={() => submit(atMs)}
+          >
             {t(`planned.${name as "hour"}`)}
             <small>{shortDate(atMs)}</small>
           </Button>
@@ -53,10 +67,10 @@ export function When({ title, onChoose, onClose }: Props) {
           <input type="datetime-local" value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />
         </label>
         <ErrorNote error={error} />
-        <Button loading={busy} disabled={Number.isNaN(chosen)} onClick={() => submit(chosen)}>
+        <Button loading={busy} disabled={Number.isNaN(chosen)} type="submit">
           {t("planned.choose")}
         </Button>
-      </div>
+      </form>
     </Modal>
   );
 }

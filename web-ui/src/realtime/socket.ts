@@ -2,6 +2,7 @@
 // pair it goes to whichever node is active. It only carries events; everything that changes something goes over HTTP,
 // where it can be repeated safely.
 import { backoffMs, departure, find, here, hurry, learn, paired, settle } from "../api/nodes";
+import { demandFactor, FACTOR_NEEDED } from "../api/session";
 import type { LiveEvent } from "./events";
 
 export type LinkStatus = "connecting" | "online" | "waiting" | "ended";
@@ -145,6 +146,11 @@ export class LiveSocket {
     const { ok, error } = frame as Frame;
     if (error) {
       if (error.code === "unauthenticated" || error.code === "session_expired") this.over();
+      if (error.code === FACTOR_NEEDED) {
+        // Left before the server closes it, which would look like the end of the session.
+        this.lost(0);
+        demandFactor();
+      }
       if (error.code !== "not_active") return;
       this.told = error.active;
       if (Array.isArray(error.addresses) && error.addresses.length > 1) learn(error.addresses);

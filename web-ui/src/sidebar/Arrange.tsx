@@ -3,10 +3,11 @@
 import { Button, Menu, Modal, TextInput } from "@mantine/core";
 import { type ReactNode, useCallback, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { keyIn } from "../chat/keys";
 import { arranged, keyOf } from "../chat/sections";
 import { useSubmit } from "../login/fields";
 import { useLive, useStore } from "../store/live";
-import { unreadCount } from "../store/state";
+import { isAmongPeople, unreadCount } from "../store/state";
 import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import { arrange } from "./arrange";
@@ -59,9 +60,18 @@ export function Arrange() {
           : { left: event.clientX, top: event.clientY };
       setAsked({ row: row?.dataset.row, section, at, from: row ?? target });
     };
+    // A Mac has no key for menus, and makes nothing of this one by itself.
+    const onKey = (event: KeyboardEvent) => {
+      const target = event.target as Element;
+      if (keyIn("list", event) !== "menu" || !target.closest(".ch-rows li")) return;
+      event.preventDefault();
+      target.dispatchEvent(new MouseEvent("contextmenu", { bubbles: true }));
+    };
+    document.addEventListener("keydown", onKey);
     document.addEventListener("contextmenu", open);
     document.addEventListener("click", open);
     return () => {
+      document.removeEventListener("keydown", onKey);
       document.removeEventListener("contextmenu", open);
       document.removeEventListener("click", open);
     };
@@ -135,9 +145,9 @@ function OfConversation(props: {
   const entry = useLive((state) => state.channels[id]);
   const sections = arranged(useLive((state) => state.sidebar.sections));
   if (!entry) return null;
-  const { kind, last_seq: last } = entry.channel;
+  const { last_seq: last } = entry.channel;
   const isIn = (key: string) => sections.some((one) => keyOf(one) === key && one.channel_ids.includes(id));
-  const home = kind === "direct" ? "direct" : "channels";
+  const home = isAmongPeople(entry) ? "direct" : "channels";
   const favourite = isIn("favourites");
   const own = sections.filter((section) => section.kind === "own");
   return (

@@ -4,6 +4,7 @@ import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { arranged, keyOf } from "../chat/sections";
 import { useLive, useStore } from "../store/live";
+import { isAmongPeople } from "../store/state";
 import { ErrorNote } from "../ui/feedback";
 import { arrange } from "./arrange";
 import { put } from "./change";
@@ -14,7 +15,7 @@ export function Place({ entry }: { entry: ChannelEntry }) {
   const store = useStore();
   const sections = arranged(useLive((state) => state.sidebar.sections));
   const [error, setError] = useState<unknown>(null);
-  const home = entry.channel.kind === "direct" ? "direct" : "channels";
+  const home = isAmongPeople(entry) ? "direct" : "channels";
   const choices = sections.filter((section) => ["favourites", "own", home].includes(section.kind));
   const held = choices.find((section) => section.channel_ids.includes(entry.channel.id));
   return (

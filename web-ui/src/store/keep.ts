@@ -17,7 +17,21 @@ const TAB = "holdfast.tab";
 /** How long the draft of a tab that is gone is kept after another one took it over. */
 const TAKEN_KEPT_MS = 7 * 86_400_000;
 
-interface Draft {
+/** What the server keeps of a draft: see `drafts/`. */
+export interface Seen {
+  body: string;
+  saved_ms: number;
+}
+
+/** What a text has to do with the one that the server keeps. */
+export interface Origin {
+  /** What the server had when this text was the same, or went on from it; absent: nothing. */
+  seen?: Seen | undefined;
+  /** What was sent there last: it may have arrived although no answer came. */
+  sent?: string | undefined;
+}
+
+interface Draft extends Origin {
   text: string;
   ms: number;
   /** Another tab went on with it: only the tab that wrote it shows it again. */
@@ -35,6 +49,8 @@ window.addEventListener("pagehide", () => attempt(() => sessionStorage.setItem(T
 const written = new Set<string>();
 /** The draft of another tab that is shown in a place, until something is changed in it. */
 const shown = new Map<string, { key: string; draft: Draft }>();
+/** The drafts of this page: storage may be full or forbidden. */
+const own = new Map<string, Draft>();
 
 const draftPlace = (userId: string, place: string) => `holdfast.draft.${userId}.${place}@`;
 
@@ -46,32 +62,52 @@ function readDraft(key: string): Draft | null {
 /** What was being written in a place (a channel, or a message that is changed): in this tab, else last in any other. */
 export function loadDraft(userId: string, place: string): string {
   const prefix = draftPlace(userId, place);
-  const own = readDraft(prefix + tab);
-  if (own || written.has(prefix)) return own?.text ?? "";
+  const mine = own.get(prefix) ?? readDraft(prefix + tab);
+  if (mine || written.has(prefix)) return mine?.text ?? "";
   const others = attempt(() => Object.keys(localStorage), [])
     .filter((key) => key.startsWith(prefix))
     .map((key) => ({ key, draft: readDraft(key) }));
   let newest: { key: string; draft: Draft } | null = null;
   for (const { key, draft } of others) {
     if (!draft) continue;
-    if (!draft.taken && draft.ms > (newest?.draft.ms ?? 0)) newest = { key, draft };
+    // What the server has comes from there.
+    if (!draft.taken && draft.text !== draft.seen?.body && draft.ms > (newest?.draft.ms ?? 0)) newest = { key, draft };
     if (draft.taken && draft.ms < Date.now() - TAKEN_KEPT_MS) attempt(() => localStorage.removeItem(key), undefined);
   }
   if (newest) shown.set(prefix, newest);
   return newest?.draft.text ?? "";
 }
 
-export function saveDraft(userId: string, place: string, text: string): void {
+/** The draft that is shown in a place, or would be. */
+export function draftIn(userId: string, place: string): Origin & { text: string } {
   const prefix = draftPlace(userId, place);
+  return own.get(prefix) ?? readDraft(prefix + tab) ?? shown.get(prefix)?.draft ?? { text: "" };
+}
+
+/** The places in which this tab has a draft. */
+export function draftPlaces(userId: string): string[] {
+  const [begin, end] = [`holdfast.draft.${userId}.`, `@${tab}`];
+  const keys = attempt(() => Object.keys(localStorage), []).filter((key) => key.startsWith(begin) && key.endsWith(end));
+  return keys.map((key) => key.slice(begin.length, -end.length));
+}
+
+export function saveDraft(userId: string, place: string, text: string, origin: Origin = draftIn(userId, place)): void {
+  const prefix = draftPlace(userId, place);
+  const { seen, sent } = origin;
+  const draft: Draft = { text, ms: Date.now(), ...(seen?.body ? { seen } : {}), ...(sent ? { sent } : {}) };
+  // Whoever has emptied it has to tell the server, when it has one.
+  const none = text === "" && !draft.seen && !draft.sent;
   const other = shown.get(prefix);
   // Whoever wrote it may have gone on as well.
   const same = other && readDraft(other.key)?.ms === other.draft.ms;
   written.add(prefix);
   shown.delete(prefix);
+  if (none) own.delete(prefix);
+  else own.set(prefix, draft);
   attempt(() => {
     if (same) localStorage.setItem(other.key, JSON.stringify({ ...other.draft, taken: true }));
-    if (text === "") localStorage.removeItem(prefix + tab);
-    else localStorage.setItem(prefix + tab, JSON.stringify({ text, ms: Date.now() } satisfies Draft));
+    if (none) localStorage.removeItem(prefix + tab);
+    else localStorage.setItem(prefix + tab, JSON.stringify(draft));
   }, undefined);
 }
 

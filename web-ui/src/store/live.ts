@@ -5,13 +5,17 @@ import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
 import { getToken, setToken } from "../api/session";
 import type { Me, Message, MessagePage } from "../api/types";
+import { loadDrafts } from "../drafts/load";
 import { loadFiles } from "../files/load";
 import type { Uploads } from "../files/uploads";
+import { loadLinks } from "../links/load";
 import { loadMarks } from "../marks/load";
+import { loadModeration } from "../moderation/load";
 import { loadPeople } from "../people/load";
 import { loadPlanned } from "../planned/load";
 import { Hub } from "../realtime/hub";
 import { loadSidebar } from "../sidebar/load";
+import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
 import { loadOutbox } from "./keep";
 import * as reduce from "./reduce";
@@ -86,7 +90,12 @@ export class LiveStore {
         this.set(reduce.reduceEvent(this.state, event, Date.now()));
         if (event.event.startsWith("message.") || event.event === "read_by")
           withPart(loadMarks, ({ hear }) => this.apply((state) => hear(state, event)));
+        if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))
+          withPart(loadLinks, ({ heardOf }) => heardOf(this, event));
+        if (event.event === "draft.updated") withPart(loadDrafts, ({ hear }) => hear(this, event.draft));
         if (event.event === "planned.updated") withPart(loadPlanned, ({ heardOf }) => heardOf(event));
+        if (event.event === "moderation.changed") withPart(loadModeration, ({ refresh }) => refresh());
+        if (event.event === "command.answered") withPart(loadSlash, ({ heardOf }) => heardOf(event));
         if (event.event === "sidebar.updated") withPart(loadSidebar, ({ hear }) => hear(this, event.sidebar));
         if (event.event === "status.updated") withPart(loadPeople, ({ hear }) => hear(event));
         for (const id of touched) void this.askAgain(id);
@@ -172,6 +181,10 @@ export class LiveStore {
     const page = await calls.messages(channelId, at, PAGE_ROWS);
     if (page.items.some((message) => message.files)) await loadFiles().catch(() => undefined);
     if (page.items.some((message) => message.thread)) await loadThreads().catch(() => undefined);
+    if (page.items.some(({ body }) => body.includes("/c/")))
+      await loadLinks()
+        .then(({ bring }) => bring(this, page.items))
+        .catch(() => undefined);
     const marked = ({ reactions, pinned, quote, forwarded, receipt }: Message) =>
       reactions || pinned || quote || forwarded || receipt;
     if (page.items.some(marked)) await loadMarks().catch(() => undefined);
@@ -347,13 +360,14 @@ export class LiveStore {
   }
 
   /** Takes over a thread as the server gave it, and gives its id. */
-  putThread({ root, read_seq }: calls.ThreadEntry): string {
+  putThread({ root, read_seq, quiet }: calls.ThreadEntry): string {
     const { id = "", last_seq = 0, last_ms = 0 } = root.thread ?? {};
     const thread = {
       root: { channel_id: root.channel_id, seq: root.seq },
       last_seq,
       last_ms,
       read_seq: read_seq ?? null,
+      quiet,
     };
     this.set(reduce.putThreads(this.state, { [id]: thread }));
     return id;
@@ -395,7 +409,9 @@ export class LiveStore {
     const next = reduce.setChannels(reduce.putUsers(this.state, people.items), list.items);
     this.set(reduce.putThreads(next, threads));
     if (arranged) this.set(reduce.setSidebar(this.state, ...arranged));
-    this.needUsers(list.items.flatMap((entry) => entry.channel.direct_user_ids));
+    this.needUsers(
+      list.items.flatMap(({ channel }) => [...channel.direct_user_ids, ...(channel.group?.user_ids ?? [])]),
+    );
     return list.pos;
   }
 
@@ -427,6 +443,9 @@ export class LiveStore {
   private fetchPresence(): void {
     withPart(loadPeople, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadPlanned, ({ refresh }) => refresh().catch(() => undefined));
+    withPart(loadModeration, ({ refresh }) => refresh().catch(() => undefined));
+    withPart(loadDrafts, ({ refresh }) => refresh(this).catch(() => undefined));
+    withPart(loadLinks, ({ refresh }) => refresh(this).catch(() => undefined));
     calls.presence().then(
       ({ online }) => this.set({ ...this.state, online: new Set(online) }),
       () => undefined,

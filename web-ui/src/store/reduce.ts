@@ -42,7 +42,12 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
         ? dropChannel(state, event.channel_id)
         : bumpMembers(state, event.channel_id);
     case "following.updated":
-      return withThread(state, event.thread_id, (thread) => ({ ...thread, read_seq: event.read_seq ?? null }));
+      return withThread(state, event.thread_id, (thread) => ({
+        ...thread,
+        // The server hears a moment later what was read here.
+        read_seq: event.read_seq == null ? null : Math.max(event.read_seq, thread.read_seq ?? 0),
+        quiet: event.quiet,
+      }));
     case "read":
       return event.user_id === state.me.id ? readTo(state, event.channel_id, event.read_seq) : state;
     case "membership.updated":

@@ -61,6 +61,8 @@ export interface Thread {
   last_ms: number;
   /** null: this user does not follow it. */
   read_seq: number | null;
+  /** This user is not notified of replies. */
+  quiet: boolean;
 }
 
 export interface LiveState {
@@ -75,6 +77,8 @@ export interface LiveState {
   outbox: readonly OutboxItem[];
   /** channel id → files that wait for the message they go with. */
   trays: Readonly<Record<string, readonly Attachment[]>>;
+  /** conversation or thread id → what one was writing there, on whatever device. */
+  drafts: Readonly<Record<string, string>>;
   /** channel id → what goes with its next message. */
   beside: Readonly<Record<string, Beside>>;
   /** By the key of the file. */
@@ -102,6 +106,7 @@ export function initialState(me: User, settings: Settings): LiveState {
     timelines: {},
     outbox: [],
     trays: {},
+    drafts: {},
     beside: {},
     uploads: {},
     online: new Set(),
@@ -164,9 +169,13 @@ export function firstUnread(entry: ChannelEntry): number | null {
   return seq;
 }
 
-/** How many unread messages call this user: in a direct conversation all of them, elsewhere those with a mention. */
+/** Whether it is for certain people, and stands among the direct messages: with one person, or with several. */
+export const isAmongPeople = ({ channel }: Pick<ChannelEntry, "channel">): boolean =>
+  channel.kind === "direct" || channel.group != null;
+
+/** How many unread messages call this user: among certain people all of them, elsewhere those with a mention. */
 export function callCount(state: Pick<LiveState, "calls">, entry: ChannelEntry): number {
-  if (entry.channel.kind === "direct") return unreadCount(entry);
+  if (isAmongPeople(entry) && entry.member.notify !== "mentions") return unreadCount(entry);
   return (state.calls[entry.channel.id] ?? []).filter((seq) => seq > readUpTo(entry)).length;
 }
 

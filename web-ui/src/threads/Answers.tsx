@@ -1,5 +1,4 @@
 // The answers to a message: the message itself, what was written below it, and the field for one's own answer.
-import { Button, Checkbox } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -10,11 +9,11 @@ import { TypingLine } from "../chat/Conversation";
 import { MessageRow } from "../chat/MessageRow";
 import { useEntry } from "../chat/names";
 import { Timeline, type TimelineHandle } from "../chat/Timeline";
-import { useSubmit } from "../login/fields";
 import { useLive, useStore } from "../store/live";
 import { may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
 import * as calls from "./calls";
+import { Follow } from "./Follow";
 
 interface Props {
   entry: ChannelEntry;
@@ -36,7 +35,7 @@ export function Answers({ entry, title, seq, at }: Props) {
       const root = await calls.message(channelId, seq);
       // Looking at a thread that is there writes nothing; whoever may only read opens none.
       if (root.thread) return thread(root.thread.id);
-      return writes ? calls.open(channelId, seq) : { root, read_seq: null };
+      return writes ? calls.open(channelId, seq) : { root, read_seq: null, quiet: false };
     },
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
@@ -51,13 +50,13 @@ export function Answers({ entry, title, seq, at }: Props) {
   const shown = useLive((state) => state.timelines[channelId]?.messages.find((message) => message.seq === seq));
   const root = shown ?? data?.root;
   if (asked.error) return <ErrorNote error={asked.error} onRetry={() => void asked.refetch()} />;
-  if (!root || (data?.root.thread && !opened)) return <Loading />;
+  if (!root || !data || (data.root.thread && !opened)) return <Loading />;
   return opened ? (
     <Opened entry={opened} title={title} root={root} at={at} writes={writes} />
   ) : (
     <div className="th-page">
       <Root message={root} />
-      <p className="hf-dim">{t("threads.none")}</p>
+      <p className="hf-empty">{t("threads.none")}</p>
     </div>
   );
 }
@@ -109,20 +108,19 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
         start={
           <>
             <Root message={root} />
-            <Follow id={id} />
+            <div className="th-follow">
+              <Follow id={id} />
+            </div>
           </>
         }
       />
       <div className="ch-bottom">
         <TypingLine channelId={id} />
         {writes ? (
-          <Checkbox
-            size="xs"
-            className="th-also"
-            label={t("threads.also", { name: title })}
-            checked={also}
-            onChange={(event) => setAlso(event.currentTarget.checked)}
-          />
+          <label className="th-also">
+            <input type="checkbox" checked={also} onChange={(event) => setAlso(event.currentTarget.checked)} />
+            {t("threads.also", { name: title })}
+          </label>
         ) : null}
         {writes ? (
           <Composer
@@ -139,24 +137,6 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
           />
         ) : null}
       </div>
-    </div>
-  );
-}
-
-/** Whether one hears of new answers. */
-function Follow({ id }: { id: string }) {
-  const { t } = useTranslation();
-  const followed = useLive((state) => state.threads[id]?.read_seq != null);
-  const { busy, error, submit } = useSubmit(async () => {
-    await calls.follow(id, !followed);
-  });
-  return (
-    <div className="th-follow">
-      <span className="hf-dim">{t(followed ? "threads.followed" : "threads.not_followed")}</span>
-      <Button variant="subtle" size="compact-xs" loading={busy} onClick={() => submit()}>
-        {t(followed ? "threads.unfollow" : "threads.follow")}
-      </Button>
-      <ErrorNote error={error} />
     </div>
   );
 }

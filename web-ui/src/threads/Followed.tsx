@@ -3,13 +3,14 @@ import { useInfiniteQuery } from "@tanstack/react-query";
 import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
-import { lineOf } from "../chat/excerpt";
+import { excerpt, lineOf } from "../chat/excerpt";
 import { useNames, useTitles } from "../chat/names";
 import { useGo } from "../chat/router";
 import { useLive, useStore } from "../store/live";
 import { Avatar } from "../ui/Avatar";
 import { More } from "../ui/More";
 import * as calls from "./calls";
+import { Follow } from "./Follow";
 import { Told } from "./Told";
 
 export function Followed() {
@@ -55,6 +56,7 @@ function Line({ root }: { root: Message }) {
   const titles = useTitles();
   const name = useNames()(root.sender_id);
   const entry = useLive((state) => state.channels[root.channel_id]);
+  const draft = useLive((state) => state.drafts[root.thread?.id ?? ""]);
   if (!entry) return null;
   return (
     <li>
@@ -64,9 +66,17 @@ function Line({ root }: { root: Message }) {
           <small dir="auto">{titles(entry)}</small>
           <strong dir="auto">{name}</strong>
           <span dir="auto">{lineOf(root, t)}</span>
+          {draft ? (
+            <span dir="auto">
+              <span className="ch-draft">{t("nav.draft")}</span> {excerpt(draft)}
+            </span>
+          ) : null}
         </span>
       </button>
-      <Told message={root} />
+      <div className="th-below">
+        <Told message={root} />
+        {root.thread ? <Follow id={root.thread.id} /> : null}
+      </div>
     </li>
   );
 }

@@ -10,10 +10,11 @@ export const message = (channel_id: string, seq: number) =>
 export const open = (channel_id: string, seq: number) =>
   unwrap(http.POST(`${V1}/channels/{channel_id}/messages/{seq}/thread`, { params: { path: { channel_id, seq } } }));
 
-export const follow = (thread_id: string, followed: boolean) => {
-  const params = { path: { thread_id } };
+export const follow = (thread_id: string, followed: boolean, quiet: boolean) => {
   const path = `${V1}/threads/{thread_id}/following` as const;
-  return followed ? unwrap(http.PUT(path, { params })) : unwrap(http.DELETE(path, { params }));
+  return followed
+    ? unwrap(http.PUT(path, { params: { path: { thread_id } }, body: { quiet } }))
+    : unwrap(http.DELETE(path, { params: { path: { thread_id } } }));
 };
 
 export const list = (cursor?: string) =>

@@ -1,9 +1,8 @@
 // Settings that are kept on the device: the same person may want another look, or silence, on one of two.
-import { useSyncExternalStore } from "react";
+import { shared } from "./shared";
 
 /** Gives the settings that lie under a key, a way to change some of them, and a hook. Other tabs follow. */
 export function kept<Settings extends object>(key: string, defaults: Settings) {
-  const listeners = new Set<() => void>();
   const read = (): Settings => {
     try {
       return { ...defaults, ...(JSON.parse(localStorage.getItem(key) ?? "{}") as Partial<Settings>) };
@@ -11,30 +10,19 @@ export function kept<Settings extends object>(key: string, defaults: Settings) {
       return defaults;
     }
   };
-  let held = read();
-  const take = (next: Settings) => {
-    held = next;
-    for (const listener of listeners) listener();
-  };
-  const listen = (listener: () => void) => {
-    listeners.add(listener);
-    return () => listeners.delete(listener);
-  };
+  const { put, ...held } = shared(read());
   window.addEventListener("storage", (event) => {
-    if (event.key === key) take(read());
+    if (event.key === key) put(read());
   });
-  const get = () => held;
   return {
-    get,
-    listen,
+    ...held,
     change: (change: Partial<Settings>) => {
-      take({ ...held, ...change });
+      put({ ...held.get(), ...change });
       try {
-        localStorage.setItem(key, JSON.stringify(held));
+        localStorage.setItem(key, JSON.stringify(held.get()));
       } catch {
         // Without storage the choice lasts as long as the page.
       }
     },
-    use: () => useSyncExternalStore(listen, get),
   };
 }

@@ -44,6 +44,8 @@ export const FONT =
   'system-ui, -apple-system, "Segoe UI", Roboto, "PingFang SC", "Microsoft YaHei", "Noto Sans CJK SC", "Noto Sans SC", "Apple Color Emoji", "Segoe UI Emoji", "Noto Color Emoji", sans-serif';
 const MONO = 'ui-monospace, SFMono-Regular, Menlo, Consolas, "Noto Sans Mono CJK SC", monospace';
 
+const DIALOG = { title: { fontWeight: 650, fontSize: 18, lineHeight: 1.3 } };
+
 export const theme = createTheme({
   primaryColor: "tide",
   primaryShade: 7,
@@ -56,7 +58,9 @@ export const theme = createTheme({
   focusRing: "auto",
   respectReducedMotion: true,
   components: {
+    Drawer: { styles: DIALOG },
     Modal: {
+      styles: DIALOG,
       defaultProps: {
         centered: true,
         radius: "lg",

@@ -1,4 +1,4 @@
-// What is offered while somebody types ":smi" or "@zw". The field keeps the cursor and hears of its keys only what is not meant for
+// What is offered while somebody types ":smi", "@zw" or "/de". The field keeps the cursor and hears of its keys only what is not meant for
 // the list. Keys of an input method are never taken.
 import { type RefObject, useEffect, useId, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -8,6 +8,8 @@ import { type Asked, askedAt, codeAt } from "./asked";
 import { typeText } from "./format";
 import { useFormatKeys } from "./format-keys";
 import { useOffered } from "./offered";
+
+const LISTS = { emoji: "emoji.list", person: "writing.people", command: "writing.commands" } as const;
 
 interface Props {
   area: RefObject<HTMLTextAreaElement | null>;
@@ -73,12 +75,7 @@ export function Offers({ area, ime, channelId }: Props) {
         {best ? t("emoji.offered", { name: best.name }) : null}
       </span>
       {open ? (
-        <div
-          id={id}
-          className="wr-offers"
-          role="listbox"
-          aria-label={t(asked?.kind === "person" ? "writing.people" : "emoji.list")}
-        >
+        <div id={id} className="wr-offers" role="listbox" aria-label={t(asked ? LISTS[asked.kind] : "emoji.list")}>
           {found.map((one, index) => (
             // biome-ignore lint/a11y/useKeyWithClickEvents: the keys belong to the field
             <div

@@ -9,6 +9,8 @@ import { Drawing, Icon, type IconName } from "../ui/icons";
 import { applyFormat, type Format, typeText } from "./format";
 
 const FORMATS: readonly (Format & IconName)[] = ["bold", "italic", "code", "list", "quote", "link"];
+/** A phone needs their room for what cannot be typed: the preview, and sending later. */
+const WIDE: readonly Format[] = ["italic", "quote", "link"];
 const FACE = "M12 21a9 9 0 1 0 0-18 9 9 0 0 0 0 18zM8 14a4.7 4.7 0 0 0 8 0M9 9.5h.01M15 9.5h.01";
 const EYE = "M2 12s3.6-6.5 10-6.5S22 12 22 12s-3.6 6.5-10 6.5S2 12 2 12zM12 15a3 3 0 1 0 0-6 3 3 0 0 0 0 6z";
 
@@ -24,7 +26,7 @@ export function Tools({ area, channelId }: { area: Area; channelId?: string }) {
         {FORMATS.map((format) => (
           <button
             key={format}
-            data-wide={format === "link" || undefined}
+            data-wide={WIDE.includes(format) || undefined}
             type="button"
             aria-label={t(`composer.${format}`)}
             title={t(`composer.${format}`)}
@@ -38,7 +40,6 @@ export function Tools({ area, channelId }: { area: Area; channelId?: string }) {
           aria-label={t("writing.preview")}
           title={t("writing.preview")}
           aria-pressed={preview}
-          data-wide
           onClick={() => {
             changeChoices({ preview: !preview });
             area.current?.focus();
@@ -87,7 +88,8 @@ function Emoji({ area }: { area: Area }) {
     if (!next) button.current?.focus();
   };
   return (
-    <Popover opened={opened} onChange={turn} position="top-start" trapFocus shadow="md">
+    // Hidden for a moment while the window shrinks, it would lose the focus.
+    <Popover opened={opened} onChange={turn} hideDetached={false} position="top-start" trapFocus shadow="md">
       <Popover.Target>
         <button
           ref={button}

@@ -43,3 +43,11 @@ test("an at sign calls somebody, but in an address of mail", () => {
   expect(asked("hi ＠")).toEqual({ kind: "person", from: 3, word: "", sure: false });
   for (const text of ["mail@acme", "a.b@c", "@anna hello", "`@anna"]) expect(asked(text), text).toBeNull();
 });
+
+test("a slash at the beginning asks for a command, also the one of a Chinese input method", () => {
+  expect(asked("/de")).toEqual({ kind: "command", from: 0, word: "de", sure: true });
+  expect(asked("、部")).toEqual({ kind: "command", from: 0, word: "部", sure: true });
+  expect(asked("/")).toEqual({ kind: "command", from: 0, word: "", sure: false });
+  for (const text of ["/etc/hosts", "either/or", "/deploy web", "see /de", "\n/de"])
+    expect(asked(text), text).toBeNull();
+});

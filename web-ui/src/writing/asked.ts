@@ -1,8 +1,9 @@
-// Whether somebody who types wants an emoji, by a colon and the beginning of its name such as ":smi" or ":笑", or to call a person by "@".
+// Whether somebody who types wants an emoji, by a colon and the beginning of its name such as ":smi" or ":笑", to call a person by "@", or a
+// program by "/".
 import { isInCode } from "../chat/text-field";
 
 export interface Asked {
-  kind: "emoji" | "person";
+  kind: "emoji" | "person" | "command";
   /** Where the sign stands. */
   from: number;
   word: string;
@@ -16,6 +17,8 @@ export interface Asked {
 const BEGUN = /(?:^|([^\w:：/\\]))[:：]([a-z+-][\w+-]+|\p{Script=Han}+)$/iu;
 /** An address of mail has a word before the sign. */
 const CALLED = /(?<![\w.+-])[@＠]([^\s@＠]{0,24})$/u;
+/** At the beginning of a text. Chinese input methods make "、" of the key. */
+const SLASHED = /^[/／、]([\p{L}\p{N}_-]{0,32})$/u;
 const WHOLE = /(?:^|[^\w:/\\]):([\w+-]+):$/;
 
 const isCode = (text: string, caret: number) => {
@@ -25,6 +28,8 @@ const isCode = (text: string, caret: number) => {
 
 /** What is asked for at the cursor, if anything. */
 export function askedAt(text: string, caret: number): Asked | null {
+  const slashed = SLASHED.exec(text.slice(0, Math.min(caret, 40)))?.[1];
+  if (slashed !== undefined && caret < 40) return { kind: "command", from: 0, word: slashed, sure: slashed !== "" };
   const typed = text.slice(Math.max(0, caret - 60), caret);
   const called = CALLED.exec(typed)?.[1];
   if (called !== undefined && !isCode(text, caret)) {

@@ -1,9 +1,10 @@
-// What is offered for what somebody types: emoji for ":smi", people of the conversation for "@zw".
+// What is offered for what somebody types: emoji for ":smi", people of the conversation for "@zw", commands for "/de".
 import { type ReactNode, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { members } from "../api/calls";
 import type { User } from "../api/types";
 import { currentLocale } from "../i18n";
+import type { SlashCommand } from "../slash/calls";
 import { useLive } from "../store/live";
 import { ALL, ONLINE } from "../store/mention";
 import { Avatar } from "../ui/Avatar";
@@ -28,7 +29,9 @@ const EVERYBODY = { all: ALL, online: ONLINE };
 export function useOffered(asked: Asked | null, channelId: string): readonly Offer[] {
   const emoji = useEmoji(asked?.kind === "emoji");
   const people = usePeople(asked?.kind === "person" ? asked.word : null, channelId);
+  const commands = useCommands(asked?.kind === "command" ? asked.word : null);
   if (asked?.kind === "person") return people;
+  if (asked?.kind === "command") return commands;
   if (!asked || !emoji) return [];
   const locale = currentLocale();
   return emoji
@@ -41,6 +44,28 @@ export function useOffered(asked: Asked | null, channelId: string): readonly Off
       hint: `:${one.codes[0]}:`,
       text: one.emoji,
       onTake: () => emoji.rememberEmoji(one.emoji),
+    }));
+}
+
+/** Commands that begin so. One that is typed whole is not offered: Enter uses it. */
+function useCommands(word: string | null): readonly Offer[] {
+  const [all, setAll] = useState<readonly SlashCommand[]>([]);
+  const wanted = word !== null;
+  useEffect(() => {
+    if (!wanted) return;
+    import("../slash/held").then(({ allCommands }) => allCommands()).then(setAll, () => undefined);
+  }, [wanted]);
+  const typed = word?.toLowerCase() ?? "";
+  if (word === null || all.some(({ name }) => name === typed)) return [];
+  return all
+    .filter(({ name }) => name.startsWith(typed))
+    .slice(0, OFFERED_MAX)
+    .map(({ name, hint, description }) => ({
+      key: name,
+      face: <span className="wr-face">/</span>,
+      name: hint ? `${name} ${hint}` : name,
+      hint: description,
+      text: `/${name} `,
     }));
 }
 

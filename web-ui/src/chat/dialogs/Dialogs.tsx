@@ -4,6 +4,8 @@ import { type ComponentType, lazy, Suspense, useEffect, useLayoutEffect, useRef,
 import { useTranslation } from "react-i18next";
 import { OwnFiles } from "../../files/lists/load";
 import { Mentions, Saved } from "../../marks/lists";
+import { Moderation } from "../../moderation/dialog";
+import { useModeration } from "../../moderation/load";
 import { OwnStatus } from "../../people/dialog";
 import { usePeople } from "../../people/load";
 import { Planned } from "../../planned/dialog";
@@ -25,6 +27,7 @@ const CONTENT: Record<DialogName, ComponentType<{ onClose: () => void }>> = {
   saved: Saved,
   mentions: Mentions,
   planned: Planned,
+  moderation: Moderation,
   search: Search,
   find: Search,
   keys: Shortcuts,
@@ -54,6 +57,8 @@ export function Dialogs() {
     saved: t("nav.saved"),
     mentions: t("nav.mentions"),
     planned: t("nav.planned"),
+    // Its texts come with it.
+    moderation: useModeration() ? t("moderation.title") : "",
     search: t("nav.search"),
     find: t("nav.search"),
     keys: t("nav.keys"),
@@ -61,7 +66,7 @@ export function Dialogs() {
   };
   const name = dialog ?? shown;
   const Content = name ? CONTENT[name] : null;
-  const wide = name === "search" || name === "find" || name === "files" || name === "threads";
+  const wide = name === "search" || name === "find" || name === "files" || name === "threads" || name === "moderation";
   const close = () => go.dialog(undefined);
   const people = usePeople();
   return (
@@ -75,7 +80,6 @@ export function Dialogs() {
         size={wide ? 720 : name === "preferences" || name === "keys" ? 640 : 480}
         title={name ? titles[name] : ""}
         closeButtonProps={{ "aria-label": t("common.close") }}
-        classNames={{ title: "ch-dialog-title" }}
       >
         {Content ? (
           <Suspense fallback={<Loading />}>

@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import type { CreatedInvite } from "../../api/types";
 import { useSubmit } from "../../login/fields";
 import { useLive } from "../../store/live";
+import { isAmongPeople } from "../../store/state";
 import { CopyButton, ErrorNote } from "../../ui/feedback";
 import { createInvite, InviteFields, InviteLink, USUAL_TERMS } from "../../ui/invites";
 import { useTitles } from "../names";
@@ -23,7 +24,7 @@ export default function Invite() {
   const [created, setCreated] = useState<CreatedInvite | null>(null);
   const { busy, error, submit } = useSubmit(async () => setCreated(await createInvite(terms, picked)));
   if (created) return <Created created={created} onAgain={() => setCreated(null)} />;
-  const options = Object.values(channels).filter((entry) => entry.channel.kind !== "direct" && !entry.channel.archived);
+  const options = Object.values(channels).filter((entry) => !isAmongPeople(entry) && !entry.channel.archived);
   const wanted = text.trim().toLocaleLowerCase();
   const shown = options.filter((entry) => titles(entry).toLocaleLowerCase().includes(wanted));
   return (

@@ -25,11 +25,15 @@ interface Props {
   /** Somebody waits for the answer: ask at once. */
   onHurry?: () => void;
   onPick: (id: string) => unknown;
+  /** Enter in the empty field: nothing more is to be picked. */
+  onDone?: (() => void) | undefined;
   error?: unknown;
+  /** It takes the focus when it appears: the first field of a dialog does anyway. */
+  autoFocus?: boolean;
 }
 
 export function PickList(props: Props) {
-  const { label, empty, text, onText, items, eager = false, current = true, onHurry, onPick, error } = props;
+  const { label, empty, text, onText, items, eager = false, current = true, onHurry, onPick, onDone, error } = props;
   const first = eager || text.trim() !== "" ? 0 : -1;
   const [at, setAt] = useState(first);
   /** Enter was pressed before the answer was there. */
@@ -65,6 +69,7 @@ export function PickList(props: Props) {
   }, [waiting, current, error, items, pick, first]);
   const enter = () => {
     if (busy || waiting) return;
+    if (onDone && text.trim() === "" && !marked) return onDone();
     if (!current) {
       setWaiting(true);
       onHurry?.();
@@ -83,6 +88,7 @@ export function PickList(props: Props) {
         placeholder={label}
         leftSection={<Icon name="search" size={16} />}
         data-autofocus
+        autoFocus={props.autoFocus}
         value={text}
         // What is typed after Enter belongs to the conversation that opens, not to the search.
         readOnly={waiting || busy}

@@ -1,15 +1,17 @@
-// What a user decides for themself: name, language, appearance, password, signed-in devices.
+// What a user decides for themself: name, language, appearance, password, second factor, signed-in devices.
 import { Button, SegmentedControl, Tabs, TextInput, useMantineColorScheme } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useId, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../../api/calls";
 import type { Session, User } from "../../api/types";
+import { useFactor } from "../../factor/load";
 import { followAccount, forgetChoice, LOCALES } from "../../i18n";
 import { shortDate } from "../../i18n/format";
 import { ChangePassword } from "../../login/ChangePassword";
 import { errorField, useSubmit } from "../../login/fields";
 import { usePeople } from "../../people/load";
+import { WayToPhones } from "../../phones/Way";
 import { usePictures } from "../../pictures/load";
 import { useLive, useStore } from "../../store/live";
 import { putUsers } from "../../store/reduce";
@@ -48,7 +50,7 @@ export default function Preferences() {
         <NoticePreferences />
       </Tabs.Panel>
       <Tabs.Panel value="security">
-        <Password />
+        <Security />
       </Tabs.Panel>
       <Tabs.Panel value="sessions">
         <Sessions />
@@ -175,6 +177,18 @@ function Appearance() {
   );
 }
 
+function Security() {
+  const [factor, until] = useFactor();
+  const { organisation } = useServer();
+  const username = useLive((state) => state.me.username);
+  if (!factor) return until;
+  return (
+    <factor.OwnSignIn whose={{ username, organisation }}>
+      <Password />
+    </factor.OwnSignIn>
+  );
+}
+
 function Password() {
   const { t } = useTranslation();
   const server = useServer();
@@ -209,10 +223,14 @@ function Sessions() {
       <ul className="hf-pick">
         {found.data?.items.map((session) => (
           <li key={session.id} className="hf-pick-row">
-            <Icon name="shield" />
+            <Icon name={session.phone ? "phone" : "shield"} />
             <span className="hf-pick-text ch-whole">
               <span>{session.device || t("prefs.unknown_device")}</span>
-              <small>{t("prefs.signed_in", { date: shortDate(session.created_ms), address: session.address })}</small>
+              <small>
+                {session.phone
+                  ? `${t("prefs.phone")} · ${t("prefs.phone_since", { date: shortDate(session.created_ms) })}`
+                  : t("prefs.signed_in", { date: shortDate(session.created_ms), address: session.address })}
+              </small>
             </span>
             {session.current ? (
               <span className="ch-tag">{t("prefs.current")}</span>
@@ -229,6 +247,7 @@ function Sessions() {
           </li>
         ))}
       </ul>
+      <WayToPhones />
     </div>
   );
 }

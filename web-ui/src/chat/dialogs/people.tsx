@@ -1,5 +1,6 @@
 // People found by name, for the dialogs that pick somebody.
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { useTranslation } from "react-i18next";
 import * as calls from "../../api/calls";
 import type { User } from "../../api/types";
 import { useLive } from "../../store/live";
@@ -26,6 +27,7 @@ export function usePeople(notIn?: string) {
 }
 
 export function PersonLine({ user }: { user: User }) {
+  const { t } = useTranslation();
   const online = useLive((state) => state.online.has(user.id));
   return (
     <>
@@ -34,6 +36,7 @@ export function PersonLine({ user }: { user: User }) {
         <span>{user.display_name || user.username}</span>
         <small>{user.username}</small>
       </span>
+      {user.role === "bot" ? <span className="ch-tag">{t("role.bot")}</span> : null}
     </>
   );
 }

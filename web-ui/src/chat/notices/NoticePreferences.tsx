@@ -1,9 +1,11 @@
 // How this device tells of new messages, and what to do where the browser does not allow it.
 import { Button } from "@mantine/core";
-import { useId, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { CertificateHelp } from "../../login/CertificateHelp";
+import { WayToPhones } from "../../phones/Way";
 import { useServer } from "../server";
+import { Check, Time } from "./fields";
 import { askForPopups, type PopupState, playTone, popupState } from "./popups";
 import { changeNotices, useNoticeSettings } from "./settings";
 
@@ -64,6 +66,7 @@ export function NoticePreferences() {
         </div>
       ) : null}
       <span className="hf-dim">{t("notices.open_page")}</span>
+      <WayToPhones />
       {state === "allowed" ? null : <CertificateHelp server={server} />}
       <details className="lg-cert">
         <summary>{t("notices.app")}</summary>
@@ -75,51 +78,6 @@ export function NoticePreferences() {
             ))}
         </div>
       </details>
-    </div>
-  );
-}
-
-function Check(props: {
-  label: string;
-  hint: string;
-  checked: boolean;
-  disabled?: boolean;
-  onChange: (checked: boolean) => void;
-}) {
-  const id = useId();
-  return (
-    <div className="hf-check" data-disabled={props.disabled || undefined}>
-      <input
-        id={id}
-        type="checkbox"
-        aria-describedby={`${id}-hint`}
-        checked={props.checked}
-        disabled={props.disabled ?? false}
-        onChange={(event) => props.onChange(event.currentTarget.checked)}
-      />
-      <span>
-        <label htmlFor={id}>{props.label}</label>
-        <small id={`${id}-hint`}>{props.hint}</small>
-      </span>
-    </div>
-  );
-}
-
-function Time({ label, value, onChange }: { label: string; value: string; onChange: (value: string) => void }) {
-  const id = useId();
-  return (
-    <div>
-      <label className="hf-field-label" htmlFor={id}>
-        {label}
-      </label>
-      <input
-        id={id}
-        type="time"
-        className="hf-native"
-        required
-        value={value}
-        onChange={(event) => event.currentTarget.value && onChange(event.currentTarget.value)}
-      />
     </div>
   );
 }

@@ -1,7 +1,7 @@
 // What a tab in the background shows: the count in its title, and a mark on its icon.
 import { useEffect } from "react";
 import { useLive } from "../../store/live";
-import { callCount, unreadCount } from "../../store/state";
+import { callCount, isAmongPeople, unreadCount } from "../../store/state";
 import mark from "../../ui/mark.svg";
 import { tabTitle } from "./rules";
 
@@ -18,10 +18,7 @@ export function useBadges(): void {
   const calls = useLive((state) => state.calls);
   const unread = loud.reduce((sum, entry) => sum + unreadCount(entry), 0);
   const sum = (direct: boolean) =>
-    loud.reduce(
-      (total, entry) => total + ((entry.channel.kind === "direct") === direct ? callCount({ calls }, entry) : 0),
-      0,
-    );
+    loud.reduce((total, entry) => total + (isAmongPeople(entry) === direct ? callCount({ calls }, entry) : 0), 0);
   const [called, written] = [sum(false), sum(true)];
   useEffect(() => {
     document.title = tabTitle(organisation, unread, called);

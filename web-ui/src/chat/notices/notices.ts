@@ -63,7 +63,7 @@ export function useNotices(): void {
       const state = store.get();
       const entry = entryOf(state, message.channel_id);
       const thread = state.threads[message.channel_id];
-      if (thread?.read_seq === null) return;
+      if (thread?.read_seq === null || thread?.quiet) return;
       const place = thread?.root.channel_id ?? message.channel_id;
       const called = thread !== undefined || isCalled(state, message);
       if (!speaking || !entry || !speaks(entry.channel.kind, entry.member.notify, called)) return;

@@ -20,7 +20,8 @@ export function speaks(kind: ChannelKind, notify: Notify, mentioned: boolean): b
   return kind === "direct" || notify === "all" || mentioned;
 }
 
-const minutes = (time: string) => {
+/** "22:00" as the minute of the day. */
+export const minutes = (time: string) => {
   const [hours = 0, rest = 0] = time.split(":").map(Number);
   return hours * 60 + rest;
 };

@@ -12,7 +12,10 @@ import { State } from "../../ui/State";
 import { type Column, Table } from "../../ui/Table";
 import { ChannelPick } from "../people/ChannelPick";
 import { When } from "../people/parts";
+import { Addresses } from "./Addresses";
 import { Bots } from "./Bots";
+import { Commands } from "./Commands";
+import { OutgoingWebhooks } from "./Outgoing";
 
 export default function Integrations() {
   const { t } = useTranslation();
@@ -58,6 +61,9 @@ export default function Integrations() {
         />
       </Card>
       <Bots />
+      <OutgoingWebhooks />
+      <Commands />
+      <Addresses />
       {adding ? (
         <NewWebhook channelId={picked[0]?.id} onMade={read} onClose={close}>
           <ChannelPick most={1} managed legend={t("webhooks.pick")} picked={picked} onChange={setPicked} />

@@ -9,12 +9,14 @@ import { useAct } from "../../reading";
 import * as calls from "./calls";
 import { PasswordDialog } from "./PasswordDialog";
 import { nameOf } from "./parts";
+import { useWay } from "./WayIn";
 
 export function Account({ user }: { user: User }) {
   const { t } = useTranslation();
   const [asking, setAsking] = useState(false);
   const [password, setPassword] = useState(false);
   const name = nameOf(user);
+  const way = useWay(user);
   const turn = useAct(
     (disabled: boolean) => calls.updateUser(user, { disabled }),
     // Channels may have lost their only manager, or have one again.
@@ -22,15 +24,17 @@ export function Account({ user }: { user: User }) {
   );
   return (
     <div className="st-buttons">
-      <Button
-        variant="default"
-        leftSection={<Icon name="lock" size={16} />}
-        disabled={user.disabled}
-        onClick={() => setPassword(true)}
-      >
-        {t("staff.password.open")}
-      </Button>
-      <Button variant="default" {...(user.disabled ? {} : { c: "red" })} onClick={() => setAsking(true)}>
+      {way.isPending || way.data?.directory_id ? null : (
+        <Button
+          variant="default"
+          leftSection={<Icon name="lock" size={16} />}
+          disabled={user.disabled}
+          onClick={() => setPassword(true)}
+        >
+          {t("staff.password.open")}
+        </Button>
+      )}
+      <Button variant="default" {...(user.disabled ? {} : { c: "var(--hf-danger)" })} onClick={() => setAsking(true)}>
         {t(user.disabled ? "staff.enable" : "staff.disable")}
       </Button>
       <Confirm

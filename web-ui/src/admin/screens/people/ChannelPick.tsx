@@ -8,7 +8,7 @@ import { useSearchText } from "../../../chat/dialogs/search";
 import { useRead } from "../../reading";
 import { ChannelName } from "./channel-words";
 
-export function ChannelPick({
+export function ChannelPick<Held extends Pick<Channel, "id" | "name">>({
   most,
   picked,
   onChange,
@@ -17,8 +17,8 @@ export function ChannelPick({
 }: {
   /** As many as there may be. */
   most: number;
-  picked: readonly Channel[];
-  onChange: (picked: readonly Channel[]) => void;
+  picked: readonly Held[];
+  onChange: (picked: readonly (Held | Channel)[]) => void;
   /** What they are chosen for, when it is not to be joined. */
   legend?: string;
   /** Only those that one manages. */

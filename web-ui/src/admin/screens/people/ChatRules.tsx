@@ -1,5 +1,5 @@
 // How the organisation wants people to chat: each change counts at once.
-import { Switch } from "@mantine/core";
+import { NumberInput, Switch } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -18,8 +18,8 @@ export function ChatRules() {
   const queries = useQueryClient();
   const { data, error, refetch } = useQuery({ queryKey: ["chat-rules"], queryFn: () => unwrap(http.GET(PATH)) });
   const [failure, setFailure] = useState<unknown>(null);
-  const change = (rule: (typeof RULES)[number], to: boolean) => {
-    if (!data) return;
+  const change = (rule: (typeof RULES)[number] | "messages_per_minute", to: boolean | number) => {
+    if (!data || data[rule] === to) return;
     setFailure(null);
     unwrap(http.PATCH(PATH, { params: { header: ifMatch(data.version) }, body: { [rule]: to } })).then(
       (now) => queries.setQueryData(["chat-rules"], now),
@@ -43,6 +43,21 @@ export function ChatRules() {
               onChange={(event) => change(rule, event.currentTarget.checked)}
             />
           ))}
+          <NumberInput
+            key={data.messages_per_minute}
+            label={t("staff.messages_per_minute")}
+            description={t("staff.messages_per_minute_hint")}
+            min={0}
+            max={6_000}
+            allowDecimal={false}
+            w={280}
+            defaultValue={data.messages_per_minute}
+            disabled={!canChange}
+            onKeyDown={({ key, currentTarget }) =>
+              key === "Enter" && change("messages_per_minute", Number(currentTarget.value))
+            }
+            onBlur={(event) => change("messages_per_minute", Number(event.currentTarget.value))}
+          />
         </div>
       ) : error ? null : (
         <Loading />

@@ -31,7 +31,10 @@ export function Devices({ user, mayChange }: { user: User; mayChange: boolean })
   const columns: Column<Session>[] = [
     {
       name: t("staff.device"),
-      cell: (session) => (session.current ? `${deviceOf(session)} · ${t("prefs.current")}` : deviceOf(session)),
+      cell: (session) =>
+        [deviceOf(session), session.current && t("prefs.current"), session.phone && t("prefs.phone")]
+          .filter(Boolean)
+          .join(" · "),
     },
     { name: t("staff.address"), cell: (session) => session.address },
     { name: t("staff.signed_in"), cell: (session) => <When ms={session.created_ms} /> },

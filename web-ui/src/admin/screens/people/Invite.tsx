@@ -6,6 +6,7 @@ import type { Channel, CreatedInvite } from "../../../api/types";
 import { CopyButton, ErrorNote } from "../../../ui/feedback";
 import { Icon } from "../../../ui/icons";
 import { createInvite, InviteFields, InviteLink, USUAL_TERMS } from "../../../ui/invites";
+import { Paper } from "../../../ui/Paper";
 import { useAccess } from "../../access";
 import { useAddress } from "../../address";
 import { useAct } from "../../reading";
@@ -13,7 +14,6 @@ import { Card, Cards, Page } from "../../ui/Page";
 import { ChannelPick } from "./ChannelPick";
 import { Invitations } from "./Invitations";
 import { InviteSheet } from "./InviteSheet";
-import { Paper } from "./Paper";
 import { Back } from "./parts";
 
 /** As many channels as an invitation may name. */

@@ -2,9 +2,9 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { CreatedInvite } from "../../../api/types";
+import { drawQr, Qr } from "../../../ui/qr";
 import { useAccess } from "../../access";
 import { dateFor, useSpeakers } from "./languages";
-import { drawQr, Qr } from "./qr";
 
 const STEPS = ["open", "fill", "return"] as const;
 

@@ -1,11 +1,11 @@
 // First passwords on paper: one slip for each person, to cut along the lines. Nobody sees the password of somebody else.
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { drawQr, Qr, type QrDrawing } from "../../../ui/qr";
 import { useAccess } from "../../access";
 import { useRead } from "../../reading";
 import * as calls from "./calls";
 import { type Speaker, useSpeakers } from "./languages";
-import { drawQr, Qr, type QrDrawing } from "./qr";
 
 export interface FirstPassword {
   name: string;

@@ -15,6 +15,7 @@ import { Profile } from "./Profile";
 import { AccountState, Back, nameOf, useOnline, When } from "./parts";
 import { RoleCard } from "./RoleCard";
 import { isHigh, useRights } from "./roles";
+import { WayIn } from "./WayIn";
 
 export function Person({ id }: { id: string }) {
   const { t } = useTranslation();
@@ -65,6 +66,7 @@ function Known({ user }: { user: User }) {
             />
             {rights.account ? <Account user={user} /> : null}
           </Card>
+          {user.role === "bot" ? null : <WayIn user={user} mayChange={rights.account} />}
           <RoleCard user={user} mayChange={rights.account} />
         </div>
         <div>

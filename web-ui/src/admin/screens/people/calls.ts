@@ -39,6 +39,12 @@ export const updateUser = (user: User, body: Schemas["UserUpdate"]) =>
   );
 export const setPassword = (id: string, password: string) =>
   unwrap(http.POST(`${V1}/users/{user_id}/password`, { params: { path: { user_id: id } }, body: { password } }));
+export const way = (id: string) =>
+  unwrap(http.GET(`${V1}/users/{user_id}/sign-in`, { params: { path: { user_id: id } } }));
+export const resetFactor = (id: string) =>
+  unwrap(http.DELETE(`${V1}/users/{user_id}/second-factor`, { params: { path: { user_id: id } } }));
+export const unlink = (id: string) =>
+  unwrap(http.DELETE(`${V1}/users/{user_id}/directory`, { params: { path: { user_id: id } } }));
 export const sessions = (id: string) =>
   unwrap(http.GET(`${V1}/users/{user_id}/sessions`, { params: { path: { user_id: id } } }));
 export const endSession = (id: string, session: string) =>

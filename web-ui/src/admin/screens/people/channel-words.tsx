@@ -1,4 +1,5 @@
 // A channel's sign and name.
+import "./people.css";
 import type { Channel } from "../../../api/types";
 import { Icon } from "../../../ui/icons";
 

@@ -61,7 +61,10 @@ function Details({ act }: { act: Act }) {
   const actor = useActor(act);
   const [all, setAll] = useState(false);
   const changes = changesOf(act, { all });
-  const name = (path: readonly string[]) => path.map((part) => words(`security.field.${part}`) ?? part).join(" › ");
+  // A field may mean something else in one group of acts: `from` is a version, or an address.
+  const [group] = act.action.split(".");
+  const word = (part: string) => words(`security.field_of.${group}.${part}`) ?? words(`security.field.${part}`) ?? part;
+  const name = (path: readonly string[]) => path.map(word).join(" › ");
   const cell = (side: "before" | "after") => (change: Change) => (
     <Value name={change.path.at(-1) ?? ""} value={change[side]} />
   );

@@ -7,7 +7,7 @@ import type { Act } from "./calls";
 import { changedFields } from "./changes";
 import { useChannel, usePerson } from "./names";
 
-/** As many changed fields are named in a sentence; the record has all. */
+/** As many changed fields, or accounts, are named in a sentence; the record has all. */
 const FIELDS_MAX = 4;
 
 export function Deed({ act }: { act: Act }) {
@@ -17,13 +17,14 @@ export function Deed({ act }: { act: Act }) {
   const [group] = act.action.split(".");
   // The people and channels that a record names by their ids.
   const person = usePerson(text(record, "user_id") || text(record, "sender_id") || null);
-  const inChannel = group === "member" || act.action === "message.restore";
+  const inChannel = group === "member" || ["message.restore", "channel.slow_mode"].includes(act.action);
   const channel = useChannel(text(record, "channel_id") || (inChannel ? act.target_id : null));
   const role = text(record, "role");
   const changed = changedFields(act).map((name) => words(`security.field.${name}`) ?? name);
   const fields = changed.slice(0, FIELDS_MAX).join(t("common.list_separator"));
   const member = text(record, "member");
   const records = Number(record.records ?? record.restored ?? 0);
+  const accounts = [record.usernames ?? []].flat();
   const said = words(`security.did.${variant(act)}`, {
     name: text(record, "display_name") || text(record, "name") || text(record, "device") || t("security.unnamed"),
     person,
@@ -34,6 +35,8 @@ export function Deed({ act }: { act: Act }) {
     backup: text(record, "backup") || text(record, "text"),
     from: text(record, "from"),
     to: text(record, "to"),
+    accounts:
+      accounts.slice(0, FIELDS_MAX).join(t("common.list_separator")) + (accounts.length > FIELDS_MAX ? "…" : ""),
     hosts: [record.sans].flat().filter(Boolean).join(t("common.list_separator")),
     fields: changed.length > FIELDS_MAX ? `${fields}…` : fields,
     kind: words(`security.value.${text(record, "text") || text(record, "kind")}`) ?? "",

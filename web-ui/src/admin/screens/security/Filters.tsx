@@ -62,7 +62,11 @@ function Fields({ wrong }: { wrong: FilterName | null }) {
       <Select
         label={t("security.audit.target_kind")}
         placeholder={t("console.all")}
-        data={KINDS.map((value) => ({ value, label: t(`security.value.${value}`) }))}
+        // As a value, a directory is the folder of a backup target.
+        data={KINDS.map((value) => ({
+          value,
+          label: t(value === "directory" ? "security.group.directory" : `security.value.${value}`),
+        }))}
         clearable
         clearButtonProps={{ "aria-label": t("console.clear") }}
         value={params.target_kind || null}

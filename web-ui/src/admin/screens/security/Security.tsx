@@ -6,6 +6,7 @@ import { useAccess } from "../../access";
 import { useRead } from "../../reading";
 import { Cards, Page } from "../../ui/Page";
 import { Certificate } from "./Certificate";
+import { FactorRules } from "./FactorRules";
 import "./security.css";
 import { SignIn } from "./SignIn";
 import { Trust } from "./Trust";
@@ -22,7 +23,10 @@ export default function Security() {
       <Certificate paired={server.addresses.length > 1} />
       <Cards>
         <Trust server={server} />
-        <SignIn />
+        <div className="hf-stack">
+          <FactorRules />
+          <SignIn />
+        </div>
       </Cards>
     </Page>
   );

@@ -8,7 +8,7 @@ import { useChannel, usePerson } from "./names";
 
 const PEOPLE = new Set(["user_id", "creator_id", "sender_id", "changed_by"]);
 /** Fields whose values are words of the server. */
-const WORDS = new Set(["role", "kind", "state", "locale", "default_locale", "reason"]);
+const WORDS = new Set(["role", "roles", "kind", "state", "locale", "default_locale", "reason", "shows"]);
 
 function Person({ id }: { id: string }) {
   return <span title={id}>{usePerson(id)}</span>;

@@ -62,3 +62,7 @@ export async function exportActs(
   }
   return new Blob(parts, { type: response.headers.get("content-type") ?? "application/octet-stream" });
 }
+
+export const factorRules = () => unwrap(http.GET(`${V1}/admin/second-factor`));
+export const setFactorRules = (version: number, roles: Schemas["Role"][]) =>
+  unwrap(http.PUT(`${V1}/admin/second-factor`, { params: { header: ifMatch(version) }, body: { roles } }));

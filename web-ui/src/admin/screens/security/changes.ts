@@ -31,7 +31,7 @@ const isRecord = (value: unknown): value is Record<string, unknown> =>
 
 /** By what the things of a list are told apart. */
 const nameOf = (thing: unknown): string | undefined => {
-  const name = isRecord(thing) ? (thing.name ?? thing.number) : undefined;
+  const name = isRecord(thing) ? (thing.name ?? thing.number ?? thing.username ?? thing.group) : undefined;
   return name === undefined ? undefined : String(name);
 };
 

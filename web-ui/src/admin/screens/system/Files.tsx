@@ -52,7 +52,7 @@ export default function Files() {
               rows={data.channels.map(({ channel, used }) => ({
                 id: channel.id,
                 name: channel.kind === "direct" ? t("kind.direct") : channel.name,
-                ...(channel.kind === "direct" ? {} : { params: { channel: channel.id } }),
+                ...(channel.kind === "direct" || channel.group ? {} : { params: { channel: channel.id } }),
                 used,
               }))}
               max={0}

@@ -26,7 +26,7 @@ export function drawQr(text: string): QrDrawing {
 export function Qr({ drawing, label }: { drawing: QrDrawing; label: string }) {
   return (
     <svg
-      className="st-qr"
+      className="hf-qr"
       viewBox={`0 0 ${drawing.size} ${drawing.size}`}
       role="img"
       aria-label={label}

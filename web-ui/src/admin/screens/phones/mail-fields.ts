@@ -1,0 +1,34 @@
+// The settings of mail as the fields of a form, and back.
+import type { MailBody, Settings } from "./calls";
+
+/** What the server takes for 0. */
+export const USUAL_MINUTES = 10;
+export const usualPort = (tlsAtOnce: boolean) => (tlsAtOnce ? 465 : 587);
+
+export const fieldsOf = ({ after_seconds, ...settings }: Settings) => ({
+  ...settings,
+  // The usual port follows the encryption.
+  port: settings.port === usualPort(settings.tls_at_once) ? "" : String(settings.port || ""),
+  domains: settings.domains.join(" "),
+  minutes: String(after_seconds / 60 || ""),
+  secret: "",
+});
+export type Fields = ReturnType<typeof fieldsOf>;
+
+export const bodyOf = ({ secret, minutes, ...fields }: Fields): MailBody => ({
+  settings: {
+    ...fields,
+    host: fields.host.trim(),
+    port: Number(fields.port),
+    account: fields.account.trim(),
+    from: fields.from.trim(),
+    bounces_to: fields.bounces_to.trim(),
+    domains: fields.domains
+      .split(/[\s,，;；、]+/)
+      .filter(Boolean)
+      .map((domain) => domain.replace(/^@/, "")),
+    after_seconds: Math.round(Number(minutes) * 60),
+  },
+  // Left out, the saved one stays.
+  ...(secret ? { secret } : {}),
+});

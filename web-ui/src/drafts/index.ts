@@ -1,0 +1,8 @@
+// What the rest of the client uses of drafts on all devices.
+import "./drafts.css";
+
+export { Alike } from "./Alike";
+export { hear, refresh } from "./keeper";
+
+/** Its texts are those of the chat. */
+export const ready = () => Promise.resolve();

@@ -1,0 +1,55 @@
+// The code of the second factor, or a recovery code. The server takes either; the choice is for the words and a phone's keyboard.
+import { Button, TextInput } from "@mantine/core";
+import { useEffect, useRef, useState } from "react";
+import { useTranslation } from "react-i18next";
+import type { ApiError } from "../api/errors";
+
+interface Props {
+  value: string;
+  onChange: (code: string) => void;
+  /** Of the last try: a wrong code is selected, so that the next one replaces it. */
+  error: ApiError | null;
+}
+
+export function CodeField({ value, onChange, error }: Props) {
+  const { t } = useTranslation();
+  const [kind, setKind] = useState<"code" | "recovery">("code");
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    if (error?.code !== "second_factor_wrong") return;
+    input.current?.focus();
+    input.current?.select();
+  }, [error]);
+  const other = kind === "code" ? "recovery" : "code";
+  return (
+    <div>
+      <TextInput
+        key={kind}
+        ref={input}
+        label={t(`entry.${kind}`)}
+        description={t(`entry.${kind}_hint`)}
+        inputMode={kind === "code" ? "numeric" : "text"}
+        autoComplete="one-time-code"
+        autoCapitalize="none"
+        spellCheck={false}
+        autoFocus
+        required
+        withAsterisk={false}
+        size="md"
+        value={value}
+        onChange={(event) => onChange(event.currentTarget.value)}
+      />
+      <Button
+        variant="subtle"
+        size="compact-sm"
+        mt={6}
+        onClick={() => {
+          setKind(other);
+          onChange("");
+        }}
+      >
+        {t(`entry.use_${other}`)}
+      </Button>
+    </div>
+  );
+}
