@@ -18,8 +18,12 @@ use super::frame;
 use super::outbox::CloseReason;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
+use crate::core::chat::factors;
 use crate::core::event::{Audience, ChatRules, Event};
 use crate::core::ids::{ChannelId, SessionId, UserId};
+use crate::core::keys::Key;
+use crate::core::rows;
+use crate::core::view::{View, ViewError, ViewExt as _};
 use crate::limits;
 use crate::node::{EventSink, Published};
 
@@ -214,6 +218,23 @@ impl Hub {
                 waker.wake();
             }
         }
+    }
+
+    /// Has those connect again who lack a second factor that their role demands: `hello` then refuses them, and says why.
+    pub(crate) fn demand_factors(&self, view: &impl View) -> Result<(), ViewError> {
+        if factors::rules(view)?.roles.is_empty() {
+            return Ok(());
+        }
+        for id in self.online() {
+            if let Some(user) = view.row::<rows::User>(Key::User(id))?
+                && factors::is_needed(view, &user)?
+            {
+                for session in self.state.lock().users.get(&id).into_iter().flatten() {
+                    session.outbox.close(CloseReason::Resync);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Closes every session.

@@ -12,7 +12,7 @@ use crate::limits;
 /// Why the server ends a connection: a WebSocket close code and a stable reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CloseReason {
-    /// The client reads too slowly: it should reconnect with its last position.
+    /// The client reads too slowly, or has to be let in anew: it should reconnect with its last position.
     Resync,
     /// The token is not valid, or the session ended.
     Unauthenticated,

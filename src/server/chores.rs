@@ -21,8 +21,19 @@ pub(super) async fn chores(app: App) {
         planned::keep(app.clone()),
         app.directories.keep(&app.pair),
         app.mailer.keep(&app.node, || app.notifier(None)),
-        wake_phones(&app)
+        wake_phones(&app),
+        demand_factors(&app)
     );
+}
+
+/// A second factor also comes to be lacking by a new role, the end of a link or that of the factor.
+async fn demand_factors(app: &App) {
+    loop {
+        tokio::time::sleep(Duration::from_secs(limits::WS_PING_SECONDS)).await;
+        if let Err(error) = app.look(|app| Ok(app.hub.demand_factors(app.node.projection())?)).await {
+            tracing::warn!(code = error.code(), "it cannot be read who lacks a second factor");
+        }
+    }
 }
 
 /// Phones that listen at a standby are told what waits when it takes over.

@@ -71,6 +71,22 @@ async fn each_code_works_once_although_the_clocks_differ() {
 }
 
 #[tokio::test]
+async fn whoever_comes_to_lack_it_does_not_stay_connected() {
+    let (_server, owner) = Server::start_set_up(Options::plain()).await;
+    let (member, guest) = (owner.invite("member", &[]).await, owner.invite("guest", &[]).await);
+    let (mut by_rule, mut by_role) = (Ws::connect(&member.api).await, Ws::connect(&guest.api).await);
+    let demand = Call::new("PUT", "/api/v1/admin/second-factor").if_match(1).json(&json!({"roles": ["member"]}));
+    owner.api.send(demand).await.expect(200);
+    assert_eq!(by_rule.closed().await, Some(4000));
+    by_role.ask(json!({"op": "ping"})).await;
+    let promote =
+        Call::new("PATCH", &format!("/api/v1/users/{}", guest.id)).if_match(1).json(&json!({"role": "member"}));
+    owner.api.send(promote).await.expect(200);
+    assert_eq!(by_role.closed().await, Some(4000));
+    assert!(Ws::try_connect(&guest.api).await.is_err());
+}
+
+#[tokio::test]
 async fn a_role_demands_it_and_admins_reset_it() {
     let (server, owner) = Server::start_set_up(Options::plain()).await;
     let (mut member, guest) = (owner.invite("member", &[]).await, owner.invite("guest", &[]).await);

@@ -275,5 +275,9 @@ pub(super) async fn update_rules(
     Json(body): Json<FactorRulesBody>,
 ) -> Result<axum::Json<FactorRules>, ApiError> {
     let rules = rows::FactorRules { version, roles: body.roles.into_iter().map(i32::from).collect() };
-    app.change((caller, Command::UpdateFactorRules(UpdateFactorRules { rules })), counted).await
+    let enforced = |app: &App| {
+        app.hub.demand_factors(app.node.projection())?;
+        counted(app)
+    };
+    app.change((caller, Command::UpdateFactorRules(UpdateFactorRules { rules })), enforced).await
 }
