@@ -16,6 +16,10 @@ pub struct SearchFigures {
     pub found_after_ms_max: Option<f64>,
     /// The latency that 99 % of the sends stayed below meanwhile.
     pub searching_send_p99_ms: Option<f64>,
+    /// Processors that the server used beyond what it uses for the same sends without an index and without searches.
+    pub search_cores: Option<f64>,
+    /// The same for its memory, without mapped files.
+    pub search_bytes: Option<u64>,
     /// What SQLite took for the same, if that was asked for.
     pub sqlite: Option<SqliteFigures>,
 }
@@ -25,14 +29,17 @@ impl SearchFigures {
     #[must_use]
     pub fn lines(&self) -> Vec<(&'static str, String)> {
         let ms = |value: Option<f64>| value.map(|ms| format!("{ms:.0}"));
+        let mb = |value: Option<u64>| value.map(|bytes| format!("{:.1}", bytes as f64 / 1e6));
         let sqlite = self.sqlite.as_ref();
         let figures = [
             ("index made in ms", ms(self.index_filled_ms)),
-            ("index MB", self.index_bytes.map(|bytes| format!("{:.1}", bytes as f64 / 1e6))),
+            ("index MB", mb(self.index_bytes)),
             ("found after ms, at most", ms(self.found_after_ms_max)),
             ("p99 ms of sends", self.searching_send_p99_ms.map(|ms| format!("{ms:.2}"))),
+            ("cores beyond the chat's", self.search_cores.map(|cores| format!("{cores:.2}"))),
+            ("MB beyond the chat's", mb(self.search_bytes)),
             ("SQLite: index made in ms", ms(sqlite.map(|its| its.index_filled_ms))),
-            ("SQLite: index MB", sqlite.map(|its| format!("{:.1}", its.index_bytes as f64 / 1e6))),
+            ("SQLite: index MB", mb(sqlite.map(|its| its.index_bytes))),
             ("SQLite: p50, p99 ms", sqlite.map(|its| format!("{:.2}, {:.2}", its.p50_ms, its.p99_ms))),
         ];
         figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()

@@ -67,20 +67,28 @@ fn cpu_seconds_in(stat: &str) -> Option<f64> {
 /// The memory that programs can still get, in bytes.
 #[must_use]
 pub fn free_memory_bytes() -> Option<u64> {
-    let meminfo = std::fs::read_to_string("/proc/meminfo").ok()?;
-    let line = meminfo.lines().find_map(|line| line.strip_prefix("MemAvailable:"))?;
-    Some(line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? * 1024)
+    bytes_in(&std::fs::read_to_string("/proc/meminfo").ok()?, "MemAvailable:")
 }
 
 /// The resident memory of a process in bytes.
 #[must_use]
 pub fn rss_bytes(pid: u32) -> Option<u64> {
-    let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    rss_bytes_in(&status)
+    bytes_in(&status(pid)?, "VmRSS:")
 }
 
-fn rss_bytes_in(status: &str) -> Option<u64> {
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
+/// The same without mapped files, which the system takes back when it needs the memory.
+#[must_use]
+pub fn own_bytes(pid: u32) -> Option<u64> {
+    bytes_in(&status(pid)?, "RssAnon:")
+}
+
+fn status(pid: u32) -> Option<String> {
+    std::fs::read_to_string(format!("/proc/{pid}/status")).ok()
+}
+
+/// A figure of one of the kernel's lists of memory.
+fn bytes_in(list: &str, name: &str) -> Option<u64> {
+    let line = list.lines().find_map(|line| line.strip_prefix(name))?;
     let kib: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
     Some(kib * 1024)
 }
@@ -113,9 +121,10 @@ mod tests {
     fn the_kernels_texts_are_read() {
         let stat = "7 (a) b) (c) S 1 7 7 0 -1 4194368 94 0 0 0 250 50 9 9 20 0 1 0 140084 5586944 694";
         assert_eq!(cpu_seconds_in(stat), Some(3.0));
-        assert_eq!(rss_bytes_in("Name:\tx\nVmHWM:\t 9 kB\nVmRSS:\t    694 kB\n"), Some(694 * 1024));
+        assert_eq!(bytes_in("Name:\tx\nVmHWM:\t 9 kB\nVmRSS:\t    694 kB\n", "VmRSS:"), Some(694 * 1024));
         assert!(cpu_seconds(std::process::id()).is_some());
         assert!(rss_bytes(std::process::id()).is_some_and(|bytes| bytes > 100_000));
+        assert!(own_bytes(std::process::id()).is_some_and(|bytes| bytes > 10_000));
         let machine = Machine::here(Some(Path::new("/")));
         assert!(machine.cores > 0 && !machine.kernel.is_empty() && machine.scratch_fs.is_some());
     }

@@ -125,6 +125,12 @@ impl Process {
         self.launch = launch;
     }
 
+    /// From the next start on it has this variable.
+    pub(crate) fn set_variable(&mut self, name: &str, value: &str) {
+        self.launch.env.retain(|(known, _)| known != name);
+        self.launch.env.push((name.to_owned(), value.to_owned()));
+    }
+
     /// Sends it a signal.
     ///
     /// # Errors

@@ -233,6 +233,7 @@ fn service_options(data: (DataDir, DataLock), insight: Insight) -> Result<Servic
         },
         drill_key: config.backup.drill_key.clone().map(PathBuf::from),
         virus_scanner: config.files.virus_scanner.clone().map(PathBuf::from),
+        search_index: config.search.index,
         insight,
     })
 }

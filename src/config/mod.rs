@@ -17,8 +17,8 @@ pub(crate) use explain::Setting;
 pub(crate) use load::{FlagSettings, Loaded, Sources, load};
 pub(crate) use macros::{FieldDoc, Section};
 pub(crate) use sections::{
-    AuthConfig, BackupConfig, FilesConfig, LimitsConfig, LoggingConfig, PairConfig, ServerConfig, StorageConfig,
-    TlsConfig, UpdateConfig,
+    AuthConfig, BackupConfig, FilesConfig, LimitsConfig, LoggingConfig, PairConfig, SearchConfig, ServerConfig,
+    StorageConfig, TlsConfig, UpdateConfig,
 };
 
 use serde::{Deserialize, Serialize};
@@ -45,6 +45,8 @@ pub struct Config {
     pub backup: BackupConfig,
     /// What people attach.
     pub files: FilesConfig,
+    /// The search.
+    pub search: SearchConfig,
     /// New versions.
     pub update: UpdateConfig,
 }
@@ -75,6 +77,7 @@ pub(crate) fn sections() -> Vec<SectionDoc> {
         doc::<PairConfig>(),
         doc::<BackupConfig>(),
         doc::<FilesConfig>(),
+        doc::<SearchConfig>(),
         doc::<UpdateConfig>(),
     ]
 }

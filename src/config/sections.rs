@@ -111,6 +111,15 @@ config_section! {
 }
 
 config_section! {
+    /// The search.
+    pub struct SearchConfig in "search" {
+        /// Keep the index in which messages are found. Without it only people and channels are found, and an index that is there is
+        /// removed; it is made anew when this is switched on again. Of a pair, each machine decides for itself.
+        index: bool = true,
+    }
+}
+
+config_section! {
     /// New versions of the program.
     pub struct UpdateConfig in "update" {
         /// Where new versions lie inside your network: a folder, or an https:// address that serves one. Read when somebody looks for

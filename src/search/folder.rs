@@ -18,6 +18,7 @@ use super::error::SearchError;
 use super::fields::{FORMAT, Fields, teach};
 use super::numbers::Numbers;
 use super::position::Position;
+use super::trouble::Trouble;
 use crate::ops::durable_file::{create_private_dir, sync_dir};
 
 /// An index that can be searched.
@@ -135,6 +136,17 @@ impl Folder {
     /// When the system refuses.
     pub(super) fn forget_damaged(&self) -> Result<(), SearchError> {
         remove(&self.damaged())
+    }
+
+    /// Removes all that is in it.
+    ///
+    /// # Errors
+    /// When the system refuses.
+    pub(super) fn empty(&self) -> Result<(), SearchError> {
+        Trouble::write(&self.root, None);
+        // In one step first: half an index would pass for a damaged one.
+        self.set_aside()?;
+        self.forget_damaged()
     }
 }
 

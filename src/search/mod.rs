@@ -72,6 +72,8 @@ struct Shared {
     folder: Folder,
     /// The cluster's id, in hex.
     cluster: String,
+    /// The configuration wants an index of messages. Names are found without one.
+    is_kept: bool,
     heard: Heard,
     opened: RwLock<Option<Arc<Opened>>>,
     /// Somebody found the index to be damaged: it is to be made anew.
@@ -116,10 +118,11 @@ impl Shared {
 impl SearchIndex {
     /// The index in the data directory `data`, which is not opened yet.
     #[must_use]
-    pub(crate) fn new(data: &Path, cluster: [u8; 16], files: Derived) -> Self {
+    pub(crate) fn new(data: &Path, cluster: [u8; 16], files: Derived, is_kept: bool) -> Self {
         Self(Arc::new(Shared {
             folder: Folder::new(data),
             cluster: HEXLOWER.encode(&cluster),
+            is_kept,
             heard: Heard::default(),
             opened: RwLock::default(),
             distrusted: AtomicBool::new(false),
@@ -150,7 +153,9 @@ impl SearchIndex {
 
     /// Notes what has changed, up to this index of the log. Called by the apply thread, on a standby too.
     pub(crate) fn follow(&self, events: &[Published], to: u64) {
-        self.0.heard.follow(events, to);
+        if self.0.is_kept {
+            self.0.heard.follow(events, to);
+        }
         self.0.names.follow(events);
     }
 
@@ -160,12 +165,28 @@ impl SearchIndex {
         *self.0.standing.lock()
     }
 
+    /// Whether there is an index of messages at all.
+    #[must_use]
+    pub(crate) fn is_kept(&self) -> bool {
+        self.0.is_kept
+    }
+
     /// Keeps the index up to date until `shutdown`.
     pub(crate) async fn run(self, (node, work): (Node, WorkBoard), shutdown: CancellationToken) {
+        if !self.0.is_kept {
+            return self.remove().await;
+        }
         let reading = self.0.attachments.keep_reading(|| self.0.heard.wake());
         tokio::select! {
             () = Keeper::new(self.0.clone(), node, work).run(shutdown) => {}
             () = reading => {}
+        }
+    }
+
+    /// An index that nobody looks after would keep the words of deleted messages for ever.
+    async fn remove(self) {
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || self.0.folder.empty()).await {
+            tracing::warn!(%error, "the search index is switched off, but still on the disk");
         }
     }
 }

@@ -67,7 +67,7 @@ impl Service {
         let figures = FigureKeeper::new(&data, options.dir.identity().node);
         let blobs = BlobStore::open(&options.dir.path("blobs")).map_err(failed)?;
         let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
-        let search = SearchIndex::new(&data, cluster, derived.clone());
+        let search = SearchIndex::new(&data, cluster, derived.clone(), options.search_index);
         let client_url = reach.of_node().to_string();
         let face = Face::alone(client_url.clone());
         let pair = PairService::open(pair_options(&options, (place, client_url), (&hub, &face))).map_err(failed)?;

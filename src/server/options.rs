@@ -48,6 +48,8 @@ pub(crate) struct ServiceOptions {
     pub drill_key: Option<PathBuf>,
     /// The socket of a virus scanner.
     pub virus_scanner: Option<PathBuf>,
+    /// Messages are kept in an index, for the search.
+    pub search_index: bool,
     /// What it can tell of itself.
     pub insight: Insight,
 }

@@ -1,4 +1,4 @@
-//! The load generator against a server that fails under it, and a whole run that backs up and restores.
+//! The load generator against a server that fails under it, and whole runs that back up and restore, and that search.
 
 use std::cell::Cell;
 
@@ -66,4 +66,22 @@ async fn a_backup_under_load_is_made_checked_and_restored() {
     let measured = [figures.backup_mb_per_s, figures.restore_mb_per_s, figures.send_p99_ms_before, report.ready_ms];
     assert!(measured.iter().all(|figure| figure.is_some_and(|figure| figure > 0.0)), "{report}");
     assert!(report.acknowledged.unwrap() > 2_000, "{report}");
+}
+
+#[tokio::test]
+async fn the_search_is_measured_beside_a_server_without_an_index() {
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        messages: Some(200),
+        clients: Some(2),
+        rate: Some(100),
+        seconds: Some(1),
+        no_tls: true,
+        ..BenchOptions::new(Scenario::Search)
+    };
+    let report = tokio::task::spawn_blocking(move || bench::run(options)).await.unwrap().unwrap();
+    assert!(report.passed(), "{report}");
+    let figures = &report.search;
+    assert!(figures.index_bytes > Some(0) && figures.found_after_ms_max > Some(0.0), "{report}");
+    assert!(figures.search_cores.is_some() && figures.search_bytes.is_some(), "{report}");
 }

@@ -237,6 +237,34 @@ async fn an_index_that_is_behind_lost_or_damaged_is_mended() {
 }
 
 #[tokio::test]
+async fn an_index_that_is_switched_off_leaves_the_disk_and_comes_back_whole() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let again = |server: &Server| Person { api: server.api().with_token(owner.token()), ..owner.clone() };
+    owner.say(&channel, "苹果 one").await;
+    finds(&owner, "苹果", &["苹果 one"]).await;
+    assert_eq!(ask(&owner, "苹果", "").await["index"]["off"], false);
+    server.stop().await;
+
+    server.change(|options| options.config = "[search]\nindex = false\n".into());
+    server.restart().await;
+    let folder = server.data().join("search");
+    until("the index is gone", async || std::fs::read_dir(&folder).unwrap().next().is_none().then_some(())).await;
+    let person = again(&server);
+    person.say(&channel, "苹果 two").await;
+    let found = ask(&person, "苹果", "").await;
+    assert_eq!((&found["items"], &found["index"]["off"]), (&json!([]), &json!(true)), "{found}");
+    let name = person.api.get("/me").await.expect(200)["user"]["username"].clone();
+    assert_eq!(ask(&person, name.as_str().unwrap(), "").await["people"][0]["id"], json!(person.id));
+    server.stop().await;
+
+    server.change(|options| options.config = "[search]\nindex = true\n".into());
+    server.restart().await;
+    finds(&again(&server), "苹果", &["苹果 two", "苹果 one"]).await;
+    server.assert_no_panic();
+}
+
+#[tokio::test]
 async fn what_is_in_files_is_found() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let channel = owner.channel("private", &[]).await;

@@ -17,7 +17,7 @@ use crate::core::view::ViewExt;
 use crate::limits::{SEARCH_CHARS_MAX, SEARCH_NAMES_MAX};
 use crate::node::now_ms;
 use crate::projection::Projection;
-use crate::search::{Asker, Hit, NameSearch, SearchError, Standing};
+use crate::search::{Asker, Hit, NameSearch, SearchError, SearchIndex};
 
 /// What to look for.
 #[derive(Deserialize, IntoParams)]
@@ -94,11 +94,14 @@ pub(super) struct SearchProgress {
     done: u64,
     /// Of how many; 0: not known.
     total: u64,
+    /// This server keeps none (`search.index` of its configuration): no message is found.
+    off: bool,
 }
 
-impl From<Standing> for SearchProgress {
-    fn from(standing: Standing) -> Self {
-        Self { complete: standing.is_whole, done: standing.done, total: standing.total }
+impl SearchProgress {
+    fn of(index: &SearchIndex) -> Self {
+        let standing = index.standing();
+        Self { complete: standing.is_whole, done: standing.done, total: standing.total, off: !index.is_kept() }
     }
 }
 
@@ -153,7 +156,7 @@ pub(super) async fn find(
                 .into_iter()
                 .map(|part| SearchPart { typed: part.typed, code: part.code.to_owned(), detail: part.detail })
                 .collect(),
-            index: app.search.standing().into(),
+            index: SearchProgress::of(&app.search),
         })
     };
     app.look(work).await.map(axum::Json)

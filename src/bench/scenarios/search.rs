@@ -1,5 +1,5 @@
-//! People search while others write: how long an answer takes, and how soon a new message is found. Before that the index is made anew from
-//! all that is stored.
+//! People search while others write: how long an answer takes, and how soon a new message is found. Before that they write to a server without
+//! an index, to tell what the search costs, and the index is made anew from all that is stored.
 
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -8,13 +8,14 @@ use serde_json::json;
 use tokio::task::JoinSet;
 
 use super::send::{Manner, people_in_twos};
-use super::{Run, restart};
+use super::{Filler, Run, restart};
 use crate::bench::client::{Call, Http};
-use crate::bench::crew::Crew;
+use crate::bench::crew::{Crew, Usage};
 use crate::bench::error::BenchError;
 use crate::bench::finding::sought;
 use crate::bench::machine;
 use crate::bench::progress::Progress;
+use crate::bench::server::Target;
 use crate::bench::sqlite::Sqlite;
 use crate::bench::stats::{Latency, Phase, Stats};
 use crate::bench::text::Picker;
@@ -48,16 +49,10 @@ async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
     run.report.count(&filler.crew.stats);
     let tokens: Vec<Token> = filler.people.iter().map(|person| person.token.clone()).collect();
     let channel = filler.channels[0][0];
+    let chat = chat_alone(run, &filler).await?;
     make_anew(run, &tokens[0]).await?;
-    // Before more is written there.
-    let verdict = restart::compare(run, &filler).await?;
-    run.report.judge(verdict);
-
-    let rate = Some(run.options.rate.unwrap_or(BENCH_SEARCH_SEND_RATE));
-    let clients = BENCH_SEARCH_SEND_CLIENTS;
-    let manner = Manner { clients, body: run.body(BENCH_RESTART_BODY_BYTES), window: 1, rate, side: None };
-    let (_, plans) = people_in_twos(run, &manner).await?;
-    let mut crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
+    start_anew(run, &tokens[0], Index::Kept).await?;
+    let mut crew = writers(run, &filler).await?;
     let searches = Rc::new(Stats::new(Latency::Answer));
     let mut searchers = JoinSet::new();
     let count = run.options.clients.unwrap_or(BENCH_SEARCH_CLIENTS);
@@ -72,12 +67,15 @@ async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
     let (usage, probed) = crew
         .measure_during(&run.target, &mut run.progress, async |progress| {
             searches.enter(Phase::Measure);
+            let began = Instant::now();
             let probed = probe.run(seconds, progress).await;
             searches.enter(Phase::Drain);
-            probed
+            probed.map(|()| began.elapsed())
         })
         .await;
-    probed?;
+    let all = Cost::of(&run.target, &usage, probed?);
+    run.report.search.search_cores = all.cores.zip(chat.cores).map(|(all, chat)| (all - chat).max(0.0));
+    run.report.search.search_bytes = all.bytes.zip(chat.bytes).map(|(all, chat)| all.saturating_sub(chat));
     crew.drain(1, &mut run.progress).await;
     crew.leave().await;
     while searchers.join_next().await.is_some() {}
@@ -93,26 +91,74 @@ async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
     Ok(())
 }
 
-/// Removes the index and waits until the server has made it again.
-async fn make_anew(run: &mut Run<'_>, token: &str) -> Result<(), BenchError> {
+/// What the server takes.
+struct Cost {
+    cores: Option<f64>,
+    /// Without mapped files.
+    bytes: Option<u64>,
+}
+
+impl Cost {
+    /// At the end of a measurement that took so long.
+    fn of(target: &Target, usage: &Usage, took: Duration) -> Self {
+        let cores = usage.server_cpu_seconds.map(|seconds| seconds / took.as_secs_f64());
+        Self { cores, bytes: target.pid().and_then(machine::own_bytes) }
+    }
+}
+
+/// What the same writers cost a server without an index.
+async fn chat_alone(run: &mut Run<'_>, filler: &Filler) -> Result<Cost, BenchError> {
+    start_anew(run, &filler.people[0].token, Index::Off).await?;
+    let mut crew = writers(run, filler).await?;
+    let seconds = run.options.seconds();
+    let usage = crew.measure(seconds, &run.target, &mut run.progress).await;
+    let cost = Cost::of(&run.target, &usage, Duration::from_secs(seconds));
+    crew.drain(1, &mut run.progress).await;
+    crew.leave().await;
+    run.report.count(&crew.stats);
+    Ok(cost)
+}
+
+/// Checks what was stored, which also fills the server's caches as people who read do, and connects new people who write.
+async fn writers(run: &mut Run<'_>, filler: &Filler) -> Result<Crew, BenchError> {
+    let verdict = restart::compare(run, filler).await?;
+    run.report.judge(verdict);
+    let rate = Some(run.options.rate.unwrap_or(BENCH_SEARCH_SEND_RATE));
+    let clients = BENCH_SEARCH_SEND_CLIENTS;
+    let manner = Manner { clients, body: run.body(BENCH_RESTART_BODY_BYTES), window: 1, rate, side: None };
+    let (_, plans) = people_in_twos(run, &manner).await?;
+    Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await
+}
+
+/// Whether the server keeps an index. Without, it removes the one that it had.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Index {
+    Kept,
+    Off,
+}
+
+/// A fresh process, without the memory that the one before had come to; waits for its index. Gives the moment at which it was ready.
+async fn start_anew(run: &mut Run<'_>, token: &str, index: Index) -> Result<Instant, BenchError> {
     let only_own = || BenchError::options("search stops the server, so it only works on one that it starts itself");
     let server = run.target.server().ok_or_else(only_own)?;
-    server.end().await?;
-    let index = server.data().join("search");
-    std::fs::remove_dir_all(&index).map_err(BenchError::on_path("remove", &index))?;
-    server.start_again()?;
-    let url = server.ready().await?;
+    server.process().set_variable("HOLDFAST_SEARCH_INDEX", &(index == Index::Kept).to_string());
+    let url = server.end_and_start().await?;
     let started = Instant::now();
     run.target.nodes.moved(&url)?;
     let mut http = run.target.http().await?;
     loop {
         let progress = http.call(Call::get("/api/v1/search", token)).await?["index"].clone();
-        if progress["complete"] == true {
-            break;
+        if progress["complete"] == true || progress["off"] == true {
+            return Ok(started);
         }
         run.progress.say(|| format!("the index has {} of {} messages", progress["done"], progress["total"]));
         tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
     }
+}
+
+/// Has the server make its index again, and waits for that.
+async fn make_anew(run: &mut Run<'_>, token: &str) -> Result<(), BenchError> {
+    let started = start_anew(run, token, Index::Kept).await?;
     // Its parts are still being merged, which belongs to making it.
     for _ in 0..BENCH_SEARCH_MERGE_SECONDS {
         let Some(before) = run.target.cpu_seconds() else { break };
@@ -123,7 +169,7 @@ async fn make_anew(run: &mut Run<'_>, token: &str) -> Result<(), BenchError> {
         run.progress.say(|| "the parts of the index are merged".to_owned());
     }
     run.report.search.index_filled_ms = Some(started.elapsed().as_secs_f64() * 1_000.0);
-    run.report.search.index_bytes = Some(machine::allocated_bytes(&index));
+    run.report.search.index_bytes = run.target.data().map(|data| machine::allocated_bytes(&data.join("search")));
     Ok(())
 }
 

@@ -8468,6 +8468,8 @@ export interface components {
              * @description While it is filled: how many messages it has.
              */
             done: number;
+            /** @description This server keeps none (`search.index` of its configuration): no message is found. */
+            off: boolean;
             /**
              * Format: int64
              * @description Of how many; 0: not known.

@@ -52,7 +52,7 @@ export function Outcome({ asking, results, current, named }: OutcomeProps) {
   const { t } = useTranslation();
   const { first, hits, error, loading, more } = results;
   const isAnswer = asking.question !== "" && current && !error && !first?.not_understood.length;
-  const nothing = isAnswer && hits.length === 0 && !more;
+  const nothing = isAnswer && hits.length === 0 && !more && !first?.index.off;
   return (
     <>
       <div className="se-count" role="status">
@@ -68,6 +68,7 @@ export function Outcome({ asking, results, current, named }: OutcomeProps) {
 function Filling({ index }: { index: Answer["index"] }) {
   const { t } = useTranslation();
   if (index.complete) return null;
+  if (index.off) return <div className="hf-note">{t("search.off")}</div>;
   return (
     <div className="hf-note">
       {index.total > 0

@@ -40,7 +40,8 @@ export function useResults(asked: string): Results {
     retryDelay: AGAIN_MS,
     refetchInterval: ({ state }) => {
       const pages = state.data?.pages ?? [];
-      return pages.length === 1 && !pages[0]?.index.complete ? FILLING_MS : false;
+      const index = pages.length === 1 ? pages[0]?.index : undefined;
+      return index && !index.complete && !index.off ? FILLING_MS : false;
     },
   });
   const { refetch, fetchNextPage, hasNextPage, isFetchingNextPage, isPlaceholderData } = found;
