@@ -57,7 +57,6 @@ export function MoreActions({ message, opened, onOpen }: Props) {
         onChange={(next) => shown === null && onOpen(next)}
         position="bottom-end"
         preventPositionChangeWhenVisible={false}
-        withInitialFocusPlaceholder={false}
       >
         <Menu.Target>
           <button type="button" aria-label={t("marks.more")} title={t("marks.more")}>

@@ -84,14 +84,7 @@ export function Arrange() {
     <>
       <ErrorNote error={error} />
       {asked ? (
-        <Menu
-          opened
-          onClose={close}
-          position="bottom-start"
-          width={230}
-          returnFocus={false}
-          withInitialFocusPlaceholder={false}
-        >
+        <Menu opened onClose={close} position="bottom-start" width={230} returnFocus={false}>
           <Menu.Target>
             <button type="button" className="sb-at" style={asked.at} tabIndex={-1} aria-hidden="true" />
           </Menu.Target>

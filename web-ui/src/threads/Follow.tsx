@@ -24,7 +24,7 @@ export function Follow({ id }: { id: string }) {
   };
   return (
     <>
-      <Menu position="bottom-start" width={260} withInitialFocusPlaceholder={false}>
+      <Menu position="bottom-start" width={260}>
         <Menu.Target>
           <button type="button" className="th-level">
             <Icon name={level === "followed" ? "bell" : "mute"} size={15} />

@@ -70,7 +70,8 @@ export const theme = createTheme({
       },
     },
     Tooltip: { defaultProps: { openDelay: 350, withArrow: false, transitionProps: { duration: 80 } } },
-    Menu: { defaultProps: { shadow: "md", transitionProps: { duration: 80 } } },
+    // The focus goes to the first item: a menu may have nothing else in it that takes it.
+    Menu: { defaultProps: { shadow: "md", withInitialFocusPlaceholder: false, transitionProps: { duration: 80 } } },
   },
 });
 
@@ -91,6 +92,8 @@ export const resolveVariables: CSSVariablesResolver = () => ({
     "--mantine-color-error": "#ff9a90",
     "--mantine-color-default-border": "#3f494a",
     "--mantine-color-anchor": "#5fcfc4",
+    // Items of menus take this shade in both themes.
+    "--mantine-color-red-6": "#ff9a90",
     "--mantine-color-red-light-color": "#ffb3ab",
     "--mantine-color-tide-light-color": "#7fdcd2",
   },
