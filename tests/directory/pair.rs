@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use futures_util::StreamExt as _;
 use serde_json::json;
 
 use crate::company::{Corp, Directory, SECRET, enter, is_in};
@@ -10,7 +11,7 @@ use crate::factor::{Phone, with_code};
 use crate::provider::{BACK, finish, visit};
 use crate::support::backup::back_up;
 use crate::support::pair::{other, state_of};
-use crate::support::{Command, Options, Pair, PairOptions, Server, until};
+use crate::support::{Call, Command, Options, Pair, PairOptions, Server, until};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_other_node_has_looked_beforehand_and_goes_on() {
@@ -56,6 +57,45 @@ async fn the_other_node_has_looked_beforehand_and_goes_on() {
     pair.nodes[other(active)].command(&["switchover"]).run().await.expect(0);
     pair.is_active(active).await;
     with_code(&pair.api(active, &pair.owner), who, phone.recovery(1)).await.refused(403, "second_factor_wrong");
+    pair.finish().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn first_sign_ins_that_are_cut_off_give_one_account_at_the_other_node() {
+    const PEOPLE: usize = 60;
+    let corp = Corp::openldap(PEOPLE).await;
+    let mut pair = Pair::start(PairOptions::default()).await;
+    let active = pair.protected().await;
+    let [first, second] = [active, other(active)].map(|node| pair.api(node, &pair.owner));
+    Directory::add(&first, corp.body(json!({}))).await;
+    let names: Vec<String> = (1..=PEOPLE).map(|number| format!("p{number}")).collect();
+    let begin = |name: &String| {
+        let (api, body) = (first.anonymous(), json!({"username": name, "password": SECRET}));
+        tokio::spawn(async move { api.try_send(Call::new("POST", "/api/v1/login").json(&body)).await })
+    };
+    // Always twelve are on their way, each at another step when the node dies.
+    let mut answers = futures_util::stream::iter(&names).map(begin).buffer_unordered(12);
+    let mut told = Vec::new();
+    while let Some(answer) = answers.next().await {
+        let Ok(answer) = answer.unwrap() else { continue };
+        told.push(answer.expect(200)["user"].take());
+        if told.len() == PEOPLE / 3 {
+            pair.nodes[active].kill9();
+        }
+    }
+    assert!(told.len() < PEOPLE, "some were cut off");
+
+    pair.is_active(other(active)).await;
+    for name in &names {
+        let person = enter(&second, name).await;
+        assert_eq!(person.username, *name);
+        assert!(told.iter().all(|user| (user["username"] == *name) == (user["id"] == person.id)), "{name}");
+    }
+    let everybody = second.get("/users?limit=200").await.expect(200);
+    assert_eq!(everybody["items"].as_array().unwrap().len(), PEOPLE + 1, "they and the owner");
+    pair.nodes[active].start_again().await;
+    pair.protected().await;
+    assert_eq!(second.get("/users?limit=200").await.expect(200), everybody, "the old active brings no second one");
     pair.finish().await;
 }
 
