@@ -44,10 +44,17 @@ build: ui ## Build the static release binary with the web client in it
 run: build ## Set everything up and start a server on https://127.0.0.1:8443 with its data in ./data
 	$(BINARY) serve --data $(DATA) --listen $(LISTEN)
 
+BROWSERS := chromium chromium-headless-shell
+FONTS := fonts-wqy-microhei fonts-noto-color-emoji
+
 chromium:
-	@command -v chromium >/dev/null || { \
-	  echo "chromium is missing: trying apt-get"; \
-	  apt-get update -qq && apt-get install -y -qq chromium || { echo "install Debian's chromium: apt-get install chromium"; exit 1; }; }
+	@{ command -v chromium && command -v chromium-headless-shell; } >/dev/null || { \
+	  echo "chromium or its headless shell is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq $(BROWSERS) || { echo "install them: apt-get install $(BROWSERS)"; exit 1; }; }
+	@# Without them Chinese and emoji are narrow boxes, and pages are laid out as nobody sees them.
+	@[ -n "$$(fc-list :lang=zh-cn)" ] && [ -n "$$(fc-list :color=true)" ] || { \
+	  echo "a font for Chinese or for emoji is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq $(FONTS) || { echo "install them: apt-get install $(FONTS)"; exit 1; }; }
 	@command -v cargo-nextest >/dev/null || cargo nextest --version >/dev/null 2>&1 || { \
 	  echo "cargo-nextest is missing: trying cargo install"; cargo install --locked cargo-nextest; }
 
@@ -109,10 +116,16 @@ install-roots:
 # What is tested is the program of the tests' own profile: it differs from the release in how hard the compiler tries.
 TESTED := $(TARGET_DIR)/$(TRIPLE)/debug/holdfast
 
-test: ui chromium network archivers backup-servers install-roots packers ## Set everything up and run all tests
-	cd web-ui && npm run check && npm test && npm run size
-	cargo nextest run --locked --no-run
+.PHONY: test-programs
+# Without make's count of jobs, which cargo would take for its own.
+test-programs:
+	env -u MAKEFLAGS -u MFLAGS cargo nextest run --locked --no-run
 	@ldd $(TESTED) 2>&1 | grep -q 'statically linked' || { echo "$(TESTED) is not statically linked"; exit 1; }
+
+# Packages first: they may replace the compiler's libraries. Making the roots keeps only one processor busy, so it goes on beside the compiler.
+test: ui chromium network archivers backup-servers packers ## Set everything up and run all tests
+	cd web-ui && npm run check && npm test && npm run size
+	@$(MAKE) --no-print-directory -j2 test-programs install-roots
 	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
 	  cargo nextest run --locked --no-fail-fast
 
@@ -130,7 +143,6 @@ fix: tools $(UI_STAMP) ## Put right what can be put right by a program: format, 
 	cd web-ui && npm run generate && npm run fix
 
 screens: build chromium ## Take a picture of every page, in both languages and themes, into target/screens
-	@fc-list :lang=zh | grep -q . || echo "no font here has Chinese characters: apt-get install fonts-wqy-microhei"
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/screens.mjs
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/chat-screens.mjs
 

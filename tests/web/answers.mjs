@@ -2,14 +2,14 @@
 //
 // HOLDFAST_URL         origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK  its one-time set-up link (the server must not be set up yet)
-// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium-headless-shell)
 // HOLDFAST_SCREENS     where pictures of the pages go (none if absent)
 //
 // run: node --test tests/web/answers.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before } from "node:test";
-import { audit } from "./audit.mjs";
+import { audit, fits } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
 
@@ -155,8 +155,7 @@ step("on a phone all of it has room", async () => {
   await row(phone, "一点见").locator(".mk-quote").waitFor();
   await audit(phone, "answers-phone", until);
   await screen(phone, "answers-phone");
-  const wide = await phone.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-  assert.equal(wide, 0, "nothing is wider than the page");
+  await fits(phone, "a quote", until);
 });
 
 step("a message is sent at its time, and a reminder comes", async () => {

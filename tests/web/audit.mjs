@@ -9,7 +9,7 @@ const RULES = {
 };
 
 /** What axe finds on a page that is shown in this theme. */
-export async function barriers(page, theme) {
+async function barriers(page, theme) {
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(AXE);
   return page.evaluate(async (runOnly) => {
     const { violations } = await globalThis.axe.run(document, { runOnly, resultTypes: ["violations"] });
@@ -37,3 +37,12 @@ export async function audit(page, where, until) {
   }
   await page.emulateMedia({ colorScheme: null, reducedMotion: null });
 }
+
+/** Nothing is wider than the screen. Charts and the navigation follow a new width a frame later. */
+export const fits = (page, where, until) =>
+  until(`${where} to fit ${page.viewportSize().width} px`, () =>
+    page.evaluate(async (width) => {
+      await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+      return document.documentElement.scrollWidth <= width;
+    }, page.viewportSize().width),
+  );

@@ -19,8 +19,11 @@ const FLAGS = [
   "--disable-sync",
 ];
 
-export const launch = () =>
-  chromium.launch({ executablePath: process.env.HOLDFAST_CHROMIUM ?? "/usr/bin/chromium", args: FLAGS });
+/** Only the `whole` browser has notifications, and windows that lose the focus. The bare one takes a quarter less time. */
+export function launch({ whole = false } = {}) {
+  const debians = whole ? "/usr/bin/chromium" : "/usr/bin/chromium-headless-shell";
+  return chromium.launch({ executablePath: process.env.HOLDFAST_CHROMIUM ?? debians, args: FLAGS });
+}
 
 /** The client's texts in one language: those of every page, and of these parts. */
 export const texts = (locale, ...parts) =>

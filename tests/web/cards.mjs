@@ -2,7 +2,7 @@
 //
 // HOLDFAST_URL         origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK  its one-time set-up link (the server must not be set up yet)
-// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium-headless-shell)
 // HOLDFAST_SCREENS     where pictures of the pages go (none if absent)
 //
 // run: node --test tests/web/cards.mjs   (after `npm ci && npm run build` in web-ui)
@@ -84,7 +84,7 @@ step("everybody fills in the own card in the preferences", async () => {
   await dialog.getByRole("textbox", { name: zh.card.phone }).fill("+86 21 5555 0100");
   await dialog.getByRole("textbox", { name: "Office" }).fill("B 204");
   assert.equal(await dialog.getByRole("textbox", { name: zh.card.department }).getAttribute("readonly"), "");
-  await dialog.getByRole("combobox", { name: zh.card.time_zone }).selectOption("Europe/London");
+  await dialog.getByRole("combobox", { name: zh.card.time_zone }).selectOption("Atlantic/Reykjavik");
   const form = dialog.locator("form").filter({ has: xiaoyu.getByRole("textbox", { name: zh.card.title }) });
   await form.getByRole("button", { name: zh.common.save }).click();
   await form.getByText(zh.common.saved, { exact: true }).waitFor();
@@ -99,8 +99,9 @@ step("a name in a message opens the card, by mouse and by keyboard", async () =>
     await shown.getByText(text, { exact: false }).waitFor();
   }
   await audit(olivia, "card", until);
-  // One card takes the place of another.
-  await olivia.getByRole("log").getByRole("button", { name: "Olivia Stone", exact: true }).click();
+  // One card takes the place of another. The open one may cover all of a longer name but its beginning.
+  const other = olivia.getByRole("log").getByRole("button", { name: "Olivia Stone", exact: true });
+  await other.click({ position: { x: 4, y: 8 } });
   await card(olivia, en, "Olivia Stone").waitFor();
   await nameIn(olivia, "我今天值班").click();
   await shown.waitFor();

@@ -4,7 +4,7 @@
 // HOLDFAST_SCREENS   where the pictures go
 // HOLDFAST_ONLY      part of the names of those wanted, such as `thread.en` (default: all)
 // HOLDFAST_CLIENT    a built client, such as web-ui/dist, in place of the program's own (default: none)
-// HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: make screens
 import { randomUUID } from "node:crypto";

@@ -5,14 +5,14 @@
 // HOLDFAST_RESTART_CMD   a command that restarts the server at the same address, or
 // HOLDFAST_RESTART_FILE  a file that this test creates to ask for a restart; whoever started the server removes the file,
 //                        stops the server and starts it again. Without either the restart test is skipped.
-// HOLDFAST_CHROMIUM      the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM      the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: node --test tests/web/chat.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
 import { exec } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { after, before } from "node:test";
-import { barriers } from "./audit.mjs";
+import { audit as auditOf, fits } from "./audit.mjs";
 import { fill, launch, patience, steps, texts } from "./browser.mjs";
 
 const URL_BASE = (process.env.HOLDFAST_URL ?? "").replace(/\/$/, "");
@@ -71,21 +71,7 @@ const channelLink = (page, t) =>
   page.getByRole("navigation", { name: t.nav.label }).getByRole("link", { name: new RegExp(`^${CHANNEL}`) });
 
 /** Waits until a condition holds in Node; the deadline is generous, the check is cheap. */
-async function audit(page, where) {
-  for (const scheme of ["light", "dark"]) {
-    await page.emulateMedia({ colorScheme: scheme, reducedMotion: "reduce" });
-    await until(`${scheme} theme`, () =>
-      page.evaluate((wanted) => document.documentElement.dataset.mantineColorScheme === wanted, scheme),
-    );
-    // Colours fade over; contrast is only right when no transition runs any more.
-    await until("end of transitions", () =>
-      page.evaluate(() => document.getAnimations().every((animation) => animation.playState !== "running")),
-    );
-    const found = await barriers(page, scheme);
-    assert.deepEqual(found, [], `accessibility of ${where}, ${scheme}`);
-  }
-  await page.emulateMedia({ colorScheme: null, reducedMotion: null });
-}
+const audit = (page, where) => auditOf(page, where, until);
 
 async function fillAccount(page, t, person) {
   await page.getByLabel(t.account.display_name, { exact: true }).fill(person.name);
@@ -321,8 +307,7 @@ test("on a phone the conversations are a page of their own and nothing is cut of
   await channelLink(guest, zh).click();
   await gone(channelLink(guest, zh));
   await seen(composer(guest, zh));
-  const overflow = await guest.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-  assert.equal(overflow, 0);
+  await fits(guest, "a conversation", until);
   await guest.setViewportSize({ width: 1280, height: 800 });
 });
 

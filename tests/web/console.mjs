@@ -4,13 +4,13 @@
 // HOLDFAST_PROGRAM   the program
 // HOLDFAST_SCRATCH   an empty folder: the three machines and the share for the backups are in it
 // HOLDFAST_PORTS     five free ports of 127.0.0.1, with spaces between them
-// HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: node --test tests/web/console.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { after, before } from "node:test";
-import { barriers } from "./audit.mjs";
+import { audit as auditOf, fits } from "./audit.mjs";
 import { fill, launch, steps, WEB } from "./browser.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
 
@@ -111,20 +111,7 @@ async function settled(where) {
   await until("what the page reads", () => where.evaluate(() => !document.querySelector(".mantine-Loader-root")));
 }
 
-async function audit(where, what) {
-  for (const scheme of ["light", "dark"]) {
-    await where.emulateMedia({ colorScheme: scheme, reducedMotion: "reduce" });
-    await until(`${scheme} theme`, () =>
-      where.evaluate((wanted) => document.documentElement.dataset.mantineColorScheme === wanted, scheme),
-    );
-    await until("end of transitions", () =>
-      where.evaluate(() => document.getAnimations().every((animation) => animation.playState !== "running")),
-    );
-    const found = await barriers(where, scheme);
-    assert.deepEqual(found, [], `accessibility of ${what}, ${scheme}`);
-  }
-  await where.emulateMedia({ colorScheme: null, reducedMotion: null });
-}
+const audit = (where, what) => auditOf(where, what, until);
 
 async function fillAccount(where, t, person) {
   await where.getByLabel(t.account.display_name, { exact: true }).fill(person.name);
@@ -344,8 +331,7 @@ test("in Chinese every page fits the smallest phone and the widest screen, and n
     assert.equal(await phone.getByRole("alert").count(), 0, `no error on ${path}`);
     for (const width of [2560, 360]) {
       await phone.setViewportSize({ width, height: 780 });
-      const wider = await phone.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-      assert.equal(wider, 0, `${path} is wider than ${width} px`);
+      await fits(phone, path, until);
     }
   }
   await phone.context().close();

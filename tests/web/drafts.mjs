@@ -65,7 +65,7 @@ const step = steps(async () => {
 });
 
 before(async () => {
-  browser = await launch();
+  browser = await launch({ whole: true });
   people = await gather("en", [["olivia", "Olivia Stone"], ["xiaoyu", "林晓雨"]]);
   await call(people.xiaoyu.token, "PATCH", "/me", { locale: "zh-CN" }, { "if-match": '"1"' });
   const room = (name, ...members) => ({ kind: "private", name, member_ids: members.map((who) => people[who].user.id) });
@@ -204,17 +204,17 @@ step("a link to a message shows it to whoever may read it, as it is now, and lea
   await now.waitFor();
 
   // A page with many links asks once.
-  for (let seq = 1; seq <= 20; seq += 1) await say("olivia", channel, `${seq}: ${link(other, 1)}&panel=details`);
+  for (let seq = 1; seq <= 20; seq += 1) await say("olivia", channel, `Link ${seq}: ${link(other, 1)}&panel=details`);
   const asked = [];
   desk.on("request", (request) => request.url().includes("/linked") && asked.push(request.url()));
   await desk.reload();
-  await row(desk, "20: ").getByRole("button").filter({ hasText: "The oven works" }).waitFor();
+  await row(desk, "Link 20: ").getByRole("button").filter({ hasText: "The oven works" }).waitFor();
   assert.equal(asked.length, 1, asked.join("\n"));
-  await row(desk, "20: ").getByRole("button").filter({ hasText: "The oven works" }).press("Enter");
+  await row(desk, "Link 20: ").getByRole("button").filter({ hasText: "The oven works" }).press("Enter");
   await desk.waitForURL(`**/c/${other}**`);
   await row(desk, "The oven works").waitFor();
   await call(people.olivia.token, "DELETE", `/channels/${other}/messages/1`, undefined, { "if-match": '"2"' });
   await desk.goBack();
-  await row(desk, "20: ").getByRole("button").filter({ hasText: zh.chat.deleted }).waitFor();
-  assert.equal(await row(desk, "20: ").getByText("The oven works").count(), 0);
+  await row(desk, "Link 20: ").getByRole("button").filter({ hasText: zh.chat.deleted }).waitFor();
+  assert.equal(await row(desk, "Link 20: ").getByText("The oven works").count(), 0);
 });

@@ -7,7 +7,7 @@
 // HOLDFAST_PAIR_FILE   a file that this test writes one word into; whoever started the nodes does it, then removes the
 //                      file: `kill` the active node at once, `start` the node that is dead and wait until it follows,
 //                      `switch` over to the standby
-// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: node --test tests/web/failover.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";

@@ -4,7 +4,7 @@
 // HOLDFAST_URL           origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK    its one-time set-up link (the server must not be set up yet)
 // HOLDFAST_RESTART_FILE  a file that this script makes when the server is to be killed and started again
-// HOLDFAST_CHROMIUM      the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM      the browser (default /usr/bin/chromium-headless-shell)
 // HOLDFAST_SCREENS       a folder for pictures of the pages, if they are wanted
 //
 // run: node --test tests/web/files.mjs   (after `npm ci && npm run build` in web-ui)

@@ -11,7 +11,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, before } from "node:test";
-import { barriers } from "./audit.mjs";
+import { audit as auditOf, fits } from "./audit.mjs";
 import { fill, launch, patience, steps, texts } from "./browser.mjs";
 
 const URL_BASE = (process.env.HOLDFAST_URL ?? "").replace(/\/$/, "");
@@ -119,20 +119,8 @@ async function inSight(locator) {
 }
 
 async function audit({ page, username }, where) {
-  for (const scheme of ["light", "dark"]) {
-    await page.emulateMedia({ colorScheme: scheme, reducedMotion: "reduce" });
-    await until(`${scheme} theme`, () =>
-      page.evaluate((wanted) => document.documentElement.dataset.mantineColorScheme === wanted, scheme),
-    );
-    await until("end of transitions", () =>
-      page.evaluate(() => document.getAnimations().every((animation) => animation.playState !== "running")),
-    );
-    const found = await barriers(page, scheme);
-    assert.deepEqual(found, [], `accessibility of ${where} for ${username}, ${scheme}`);
-  }
-  await page.emulateMedia({ colorScheme: null, reducedMotion: null });
-  const wider = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-  assert.equal(wider, 0, `${where} is wider than the screen`);
+  await auditOf(page, `${where} for ${username}`, until);
+  await fits(page, where, until);
 }
 
 async function fillAccount({ page, t, name, username }) {
@@ -144,7 +132,7 @@ async function fillAccount({ page, t, name, username }) {
 
 before(async () => {
   assert.ok(URL_BASE && SETUP_LINK, "HOLDFAST_URL and HOLDFAST_SETUP_LINK must be set");
-  browser = await launch();
+  browser = await launch({ whole: true });
 });
 
 after(async () => {

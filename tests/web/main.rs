@@ -1,9 +1,6 @@
-//! Two browsers chat through the program: starts it, hands `chat.mjs` its address and set-up link, and restarts
-//! it when the script asks for that. `first-day.mjs` is the first day of an organisation, `timeline.mjs` looks at what stands
-//! in a conversation, `files.mjs` sends files, `search.mjs` finds what was said, `pictures.mjs` chooses pictures of people and
-//! channels, `reactions.mjs` puts things on messages, `answers.mjs` quotes, calls and forwards, `threads.mjs` replies to them, `drafts.mjs` writes on two devices, `phone.mjs` looks at a small screen, `phones.mjs` has a phone notified, `webhooks.mjs` lets programs write, `programs.mjs` has them hear and answer, `sign-in.mjs` uses directories and a second factor, `groups.mjs` begins conversations of several people, `moderation.mjs` keeps them decent, `writing.mjs` writes and reads by keyboard. And pages follow the active node of
-//! a pair: `failover.mjs`, for which the active node is killed, started again and switched over. For `console.mjs` an administrator
-//! does it all in the browser, so the script starts its machines itself. `keyboard.mjs` is a tour of the conversations with nothing but keys.
+//! Runs the browser scripts of this folder against the program; the head of each says what it tries. Most get a server that is not set
+//! up yet, which is restarted when they ask. `failover.mjs` gets a pair, whose active node is killed, started again and switched over.
+//! `console.mjs` starts its machines itself.
 
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
@@ -116,7 +113,8 @@ fn run_script(name: &str, variables: &[(&str, &str)], mut meanwhile: impl FnMut(
         std::thread::sleep(Duration::from_millis(50));
     };
     let told = told();
-    assert!(status.success(), "{told}");
+    // From the step that failed: a long log may be cut.
+    assert!(status.success(), "{}", &told[told.find("\nnot ok").unwrap_or(0)..]);
     assert!(told.contains("# fail 0") || told.contains("ℹ fail 0"), "{told}");
     assert!(!told.contains("# skipped 1") && !told.contains("ℹ skipped 1"), "a step was skipped:\n{told}");
 }

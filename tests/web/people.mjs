@@ -1,5 +1,6 @@
 // People on a server that these scripts set up themselves: requests in their names, and browsers in which they are signed in.
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
 import { request } from "./browser.mjs";
 
 export const URL_BASE = (process.env.HOLDFAST_URL ?? "").replace(/\/$/, "");
@@ -24,9 +25,17 @@ export async function call(token, method, path, ...more) {
 /** The same; what is in the answer. */
 export const ask = async (...wanted) => (await call(...wanted)).json();
 
+/** What a script wrote has to be of "today" until it ends: none begins in the last minutes of a day in Shanghai. */
+async function clearOfMidnight() {
+  const [day, ahead, needed] = [24 * 60, 8 * 60, 3].map((minutes) => minutes * 60_000);
+  const left = day - ((Date.now() + ahead) % day);
+  if (left < needed) await setTimeout(left + 1_000);
+}
+
 /** Sets the server up, and lets the others in. Gives what each of them was answered, `token` and `user`, by sign-in name. */
 export async function gather(locale, [owner, ...others]) {
   assert.ok(URL_BASE && SETUP_LINK, "HOLDFAST_URL and HOLDFAST_SETUP_LINK must be set");
+  await clearOfMidnight();
   const person = ([username, display_name]) => ({ username, display_name, password: "harbour lantern violet 42", locale });
   const server = { token: new URL(SETUP_LINK).hash.slice(1), organisation: "Northwind", time_zone: "Asia/Shanghai" };
   const found = { [owner[0]]: await ask(null, "POST", "/setup", { ...server, ...person(owner) }) };

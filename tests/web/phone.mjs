@@ -2,20 +2,20 @@
 //
 // HOLDFAST_URL         origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK  its one-time set-up link (the server must not be set up yet)
-// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium-headless-shell)
 // HOLDFAST_SCREENS     where pictures of the pages go (none if absent)
 //
 // run: node --test tests/web/phone.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before } from "node:test";
-import { audit } from "./audit.mjs";
-import { launch, patience, screen, steps, texts } from "./browser.mjs";
+import { audit, fits } from "./audit.mjs";
+import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, gather, http, signedIn } from "./people.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
-const zh = texts("zh-CN", "chat", "marks", "sidebar", "files");
+const zh = texts("zh-CN", "chat", "marks", "sidebar", "files", "moderation", "webhooks");
 const WIDTH = 390;
 
 let browser;
@@ -26,9 +26,6 @@ let page;
 const say = (body) =>
   ask(people.olivia.token, "POST", `/channels/${channel}/messages`, { client_id: randomUUID(), body });
 const row = (text) => page.getByRole("log").locator("article[data-seq]").filter({ hasText: text });
-/** Nothing is wider than the screen. */
-const fits = async (what) =>
-  assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= WIDTH, `${what} is too wide`);
 
 const step = steps(async () => page && screen(page, "phone-failed"));
 
@@ -58,7 +55,7 @@ step("emoji alone are large, beside words they are not", async () => {
   const size = (text) => row(text).locator(".ch-body").evaluate((body) => Number.parseFloat(getComputedStyle(body).fontSize));
   const [alone, beside] = [await size("🎉"), await size("好的")];
   assert.ok(alone >= 1.8 * beside, `${alone} and ${beside}`);
-  await fits("the conversation");
+  await fits(page, "the conversation", until);
   await audit(page, "phone-emoji", until);
 });
 
@@ -85,7 +82,7 @@ step("a message can be the first that is unread again, and the list says so", as
   await row("第89句").tap();
   await row("第89句").getByRole("button", { name: zh.marks.more }).tap();
   await page.getByRole("menuitem", { name: zh.sidebar.unread_from }).waitFor();
-  await fits("the menu");
+  await fits(page, "the menu", until);
   await audit(page, "phone-menu", until);
   await page.getByRole("menuitem", { name: zh.sidebar.unread_from }).tap();
   await page.getByRole("button", { name: zh.nav.back }).tap();
@@ -103,7 +100,7 @@ step("details are pages, and the browser's way back leads through them", async (
     const box = await details.boundingBox();
     return box && box.x === 0 && box.width === WIDTH;
   });
-  await fits("the details");
+  await fits(page, "the details", until);
   await audit(page, "phone-details", until);
   await details.getByRole("tab", { name: zh.files.tab }).tap();
   await screen(page, "phone-files");
@@ -112,4 +109,37 @@ step("details are pages, and the browser's way back leads through them", async (
   await row("第89句").waitFor();
   await page.goBack();
   await page.locator(`[data-row="${channel}"]`).waitFor();
+});
+
+step("sections, members and webhooks are looked after", async () => {
+  const button = (name, within = page) => within.getByRole("button", { name, exact: true });
+  const look = async (name, shown) => {
+    await shown.waitFor();
+    await audit(page, `phone-${name}`, until);
+    const { x, width } = await shown.boundingBox();
+    assert.ok(x >= 0 && x + width <= WIDTH, `${name} sticks out`);
+  };
+  const dialog = (name) => page.getByRole("dialog", { name, exact: true });
+  const room = { kind: "private", name: "值班室", member_ids: [people.olivia.user.id] };
+  const own = page.locator(`[data-row="${(await ask(people.xiaoyu.token, "POST", "/channels", room)).channel.id}"]`);
+  await own.click({ button: "right" });
+  await look("list-menu", page.getByRole("menu"));
+  await page.getByRole("menuitem", { name: zh.sidebar.new }).tap();
+  await look("section", dialog(zh.sidebar.new));
+  await button(zh.common.close, dialog(zh.sidebar.new)).tap();
+
+  await own.tap();
+  await button(zh.chat.details).tap();
+  const who = { name: "Olivia Stone", channel: room.name };
+  await button(fill(zh.details.member_actions, who)).tap();
+  await look("members", page.getByRole("menu"));
+  await page.getByRole("menuitem", { name: fill(zh.moderation.suspend, who) }).tap();
+  await look("suspend", dialog(fill(zh.moderation.suspend_title, who)));
+  await button(zh.moderation.suspend_confirm).tap();
+  await button(fill(zh.moderation.readmit_name, who)).waitFor();
+
+  await button(zh.webhooks.add).tap();
+  await dialog(zh.webhooks.new).getByRole("textbox").fill("Zabbix");
+  await page.keyboard.press("Enter");
+  await look("webhook", dialog("Zabbix"));
 });

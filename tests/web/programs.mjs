@@ -3,7 +3,7 @@
 //
 // HOLDFAST_URL         origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK  its one-time set-up link (the server must not be set up yet)
-// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium-headless-shell)
 // HOLDFAST_SCREENS     where pictures of the pages go (none if absent)
 //
 // run: node --test tests/web/programs.mjs   (after `npm ci && npm run build` in web-ui)

@@ -6,7 +6,7 @@
 // HOLDFAST_PORTS     five free ports of 127.0.0.1 (default 18443 to 18447)
 // HOLDFAST_ONLY      part of the names of those wanted, such as `pair.en` (default: all)
 // HOLDFAST_CLIENT    a built client, such as web-ui/dist, in place of the program's own (default: none)
-// HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: make screens
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";

@@ -3,7 +3,7 @@
 //
 // HOLDFAST_URL         origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK  its one-time set-up link (the server must not be set up yet)
-// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium-headless-shell)
 // HOLDFAST_SCREENS     where pictures of the pages go (none if absent)
 //
 // run: node --test tests/web/sign-in.mjs   (after `npm ci && npm run build` in web-ui; needs slapd)
@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
-import { audit } from "./audit.mjs";
+import { audit, fits } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http } from "./people.mjs";
 
@@ -112,8 +112,7 @@ async function look(page, name) {
   // What lies under the pointer after a click depends on the fonts.
   await page.mouse.move(0, 0);
   await audit(page, `sign-in-${name}`, until);
-  const width = await page.evaluate(() => document.documentElement.scrollWidth);
-  assert.ok(width <= page.viewportSize().width, `${name} fits the screen`);
+  await fits(page, name, until);
 }
 
 async function open(options, place) {
@@ -299,7 +298,6 @@ step("a role demands a factor at once, and its code signs in", async () => {
   await button(desk, en.factor.kept).click();
   await rules.waitFor();
 
-  await phone.reload();
   const [app] = await enrol(phone, zh);
   await anew();
   await signIn("li.na");

@@ -86,7 +86,7 @@ const onScreen = (page) =>
 const pixelsBelow = (page) => log(page).evaluate((box) => Math.round(box.scrollHeight - box.scrollTop - box.clientHeight));
 
 before(async () => {
-  browser = await launch();
+  browser = await launch({ whole: true });
   const people = await gather("en", [["olivia", "Olivia Stone"], ["xiaoyu", "林晓雨"]]);
   [olivia, xiaoyu] = [people.olivia.token, people.xiaoyu.token];
 });

@@ -2,14 +2,14 @@
 //
 // HOLDFAST_URL           origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK    its one-time set-up link (the server must not be set up yet)
-// HOLDFAST_CHROMIUM      the browser (default /usr/bin/chromium)
+// HOLDFAST_CHROMIUM      the browser (default /usr/bin/chromium-headless-shell)
 // HOLDFAST_SCREENS       a folder for pictures of the pages, if they are wanted
 //
 // run: node --test tests/web/writing.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
-import { audit } from "./audit.mjs";
+import { audit, fits } from "./audit.mjs";
 import { launch, patience, texts } from "./browser.mjs";
 import { URL_BASE, ask, gather, http, signedIn } from "./people.mjs";
 
@@ -280,8 +280,7 @@ test("on a phone there is room for all of it", async () => {
     await page.getByRole("button", { name: t.emoji.add }).tap();
     await page.locator(".em-grid").first().waitFor();
     await audit(page, `phone.emoji.${locale}`, until);
-    const wide = await page.evaluate(() => document.documentElement.scrollWidth);
-    assert.ok(wide <= 390, `nothing sticks out: ${wide}`);
+    await fits(page, "the picker", until);
     await page.locator(".em-grid").getByText("👍").first().tap();
     await typed(page, "one\n👍");
     await page.goto(`${page.url()}?dialog=preferences`);

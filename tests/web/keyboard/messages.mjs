@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { fill } from "../browser.mjs";
 import {
   act, afterOwnMenu, as, audited, button, choose, closed, counted, enter, escape, field, focused, holds, list, main,
-  message, more, named, opened, ownMenu, page, panel, picture, piece, press, reach, room, say, shows, t, tab, type,
-  until, use, visit,
+  message, more, named, opened, ownMenu, page, panel, picture, piece, press, reach, room, say, search, shows, t, tab,
+  type, until, use, visit,
 } from "./tour.mjs";
 
 piece("quotes: an answer leads back to its message, and an edit keeps what it said", async () => {
@@ -121,6 +121,16 @@ piece("mentions: by initials, and the list of one's own", async () => {
   await picture("mentions");
   await use(mentions.getByRole("button", { name: "样张" }));
   await closed(mentions, message("样张"));
+  await until("the index has it", async () => (await as("olivia", "GET", "/search?q=is:mentioned 样张")).items.length > 0);
+  const found = await search("is:mentioned ");
+  await shows(found.getByRole("option"), "样张");
+  await escape(found, message("样张"));
+  await reach(field());
+  await type("@onl");
+  await shows(main.getByRole("option", { selected: true }), t.writing.call_online_hint);
+  await press("Enter");
+  await enter("茶好了");
+  await message("茶好了").locator("mark").waitFor();
 });
 
 piece("receipts: confirming, who has read and confirmed, the table, and a reminder", async () => {

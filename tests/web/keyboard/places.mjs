@@ -5,7 +5,7 @@ import { URL_BASE } from "../people.mjs";
 import {
   DESK, DOWN, PHONE, act, afterOwnMenu, as, audited, button, choose, closed, counted, details, enter, escape, field,
   focused, list, main, message, more, named, opened, ownMenu, page, panel, people, picture, piece, press, reach, room,
-  say, search, shows, t, tab, toMessage, type, until, use, visit,
+  say, search, shows, t, tab, toMessage, type, until, use, visit, write,
 } from "./tour.mjs";
 
 piece("keeping: pinned and saved messages lead back to their place", async () => {
@@ -156,6 +156,17 @@ piece("people: a new member, a card, and a status with an end", async () => {
   const [told] = (await as("wei", "GET", "/statuses")).items;
   assert.equal(told.text, "盘点");
   assert.ok(told.until_ms > Date.now());
+});
+
+piece("card: one's own is filled in", async () => {
+  const preferences = await ownMenu(t.nav.preferences);
+  await write(t.card.title, "主编", preferences);
+  await write(t.card.phone, "8021", preferences);
+  await press("Enter");
+  await shows(preferences, t.common.saved);
+  const { title, phone } = await as("wei", "GET", `/users/${people.olivia.user.id}/card`);
+  assert.deepEqual([title, phone], ["主编", "8021"]);
+  await escape(preferences, afterOwnMenu);
 });
 
 piece("narrow: the list comes first, a thread and the details are pages", async () => {
