@@ -71,7 +71,7 @@ archivers:
 # The servers that backups, files, sign-ins and mail are tested against: those of Debian, and those of PyPI in a place of their own. RUNLEVEL keeps packages from
 # starting services.
 DEBIAN_SERVERS := clamav-daemon openssh-server apache2-bin nginx-light libnginx-mod-http-dav-ext lighttpd lighttpd-mod-webdav rclone prometheus-alertmanager \
-  slapd ldap-utils oathtool curl samba samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind python3-samba postfix sasl2-bin libsasl2-modules
+  slapd ldap-utils oathtool curl samba samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind python3-samba postfix sasl2-bin libsasl2-modules rsyslog rsyslog-gnutls
 SERVERS := $(TARGET_DIR)/backup-servers
 SERVERS_STAMP := $(SERVERS)/.installed
 
@@ -90,7 +90,7 @@ $(SERVERS_STAMP): tests/targets/requirements.txt
 backup-servers: $(SERVERS_STAMP)
 	@{ command -v ssh-keygen && command -v rclone && command -v prometheus-alertmanager && [ -x /usr/sbin/clamd ] && [ -x /usr/sbin/sshd ] && [ -x /usr/sbin/apache2 ] && [ -x /usr/sbin/lighttpd ] \
 	  && command -v ldapmodify && command -v oathtool && command -v curl && [ -x /usr/sbin/postfix ] && [ -x /usr/sbin/saslpasswd2 ] && [ -x /usr/sbin/slapd ] && [ -x /usr/sbin/samba ] && [ -d /usr/share/samba/setup ] \
-	  && [ -e /usr/lib/nginx/modules/ngx_http_dav_ext_module.so ]; } >/dev/null || { \
+	  && [ -x /usr/sbin/rsyslogd ] && ls /usr/lib/*/rsyslog/lmnsd_gtls.so && [ -e /usr/lib/nginx/modules/ngx_http_dav_ext_module.so ]; } >/dev/null || { \
 	  echo "a server to test against is missing: trying apt-get"; \
 	  [ -x /usr/sbin/postfix ] || echo 'postfix postfix/main_mailer_type select No configuration' | debconf-set-selections; \
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends $(DEBIAN_SERVERS) \
@@ -171,7 +171,7 @@ sim: ## Run SEEDS seeds of the pair on a simulated network and clock; SEED=n run
 	HOLDFAST_SIM_SEEDS=$(SEEDS) HOLDFAST_SIM_SEED=$(SEED) cargo nextest run --locked --cargo-profile test-release --test sim --no-fail-fast --no-capture
 
 # The released version that pairs are upgraded from, and where it is built.
-RELEASED ?= dd66e3e
+RELEASED ?= 2293e47
 RELEASED_TREE := $(abspath $(TARGET_DIR))/released/$(RELEASED)
 HOLDFAST_OLD_BINARY ?= $(RELEASED_TREE)/target/$(TRIPLE)/release/holdfast
 

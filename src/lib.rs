@@ -27,6 +27,7 @@ mod realtime;
 pub mod replication;
 mod search;
 mod server;
+mod syslog;
 mod tls;
 mod typed;
 mod update;

@@ -1,5 +1,6 @@
 //! Every bound of the program, named with its unit and a why. A number that limits anything lives here and nowhere else.
 
+mod audit;
 mod backup;
 mod figures;
 mod files;
@@ -12,9 +13,11 @@ mod outgoing;
 mod pair;
 mod people;
 mod search;
+mod shares;
 mod sign_in;
 mod webhooks;
 
+pub use audit::*;
 pub use backup::*;
 pub use figures::*;
 pub use files::*;
@@ -27,6 +30,7 @@ pub use outgoing::*;
 pub use pair::*;
 pub use people::*;
 pub use search::*;
+pub use shares::*;
 pub use sign_in::*;
 pub use webhooks::*;
 

@@ -166,7 +166,12 @@ impl ApiError {
 
     /// Refuses somebody who is signed in, but has to do something else first.
     pub(crate) fn unless_ready(identity: &Identity) -> Result<(), Self> {
-        match (identity.user.must_change_password, identity.needs_factor) {
+        Self::unless_account_is_ready(identity.user.must_change_password, identity.needs_factor)
+    }
+
+    /// Refuses an account that has yet to change its password or to set up a required second factor.
+    pub(crate) fn unless_account_is_ready(must_change_password: bool, needs_factor: bool) -> Result<(), Self> {
+        match (must_change_password, needs_factor) {
             (true, _) => Err(Self::password_change_required()),
             (_, true) => Err(Self::new(StatusCode::FORBIDDEN, "second_factor_needed", "Set up a second factor first.")),
             _ => Ok(()),
@@ -198,6 +203,11 @@ impl ApiError {
         tracing::error!(%cause, "internal error");
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Something went wrong on the server.")
             .with_hint("look for the request id in the server's log")
+    }
+
+    /// Whether the request was refused for what it is, and not because the server cannot answer now.
+    pub(crate) fn is_refusal(&self) -> bool {
+        (400..500).contains(&self.0.status)
     }
 
     /// The stable code.

@@ -38,6 +38,10 @@ fn bound_of(schema: &str, field: &str) -> Option<Bound> {
         }
         "topic" => Bound::Chars(0, limits::TOPIC_CHARS_MAX),
         "organisation" => Bound::Chars(1, limits::ORGANISATION_CHARS_MAX),
+        // Empty for a person: that of the organisation.
+        "time_zone" if schema.starts_with("Notice") || schema.contains("Card") => {
+            Bound::Chars(0, limits::TIME_ZONE_CHARS_MAX)
+        }
         "time_zone" => Bound::Chars(1, limits::TIME_ZONE_CHARS_MAX),
         "locale" => Bound::Form("^(en|zh-CN)?$"),
         "default_locale" => Bound::Form("^(en|zh-CN)$"),

@@ -209,7 +209,7 @@ fn request_of(question: &Question) -> Option<Request> {
     let uri: Uri = question.target.parse().ok()?;
     let (media_type, posted) = &question.post;
     let method = match uri.path() {
-        path if path.starts_with(HOOKS) => Method::POST,
+        path if path.starts_with(HOOKS) || path == super::audit_notes::PEER_PATH => Method::POST,
         path if !path.starts_with(PLACE) => return None,
         _ if question.stop => Method::DELETE,
         _ => Method::GET,

@@ -66,6 +66,10 @@ async fn json<T: DeserializeOwned>(request: Request, bytes_max: usize) -> Result
     }
     let body = axum::body::to_bytes(request.into_body(), bytes_max).await;
     let bytes = body.map_err(|cause| body_error(&cause, bytes_max))?;
+    // serde would take a list for the fields in their order.
+    if bytes.trim_ascii_start().starts_with(b"[") {
+        return Err(ApiError::invalid_body("invalid type: sequence, expected an object".to_owned()));
+    }
     serde_json::from_slice(&bytes).map_err(|e| ApiError::invalid_body(without_value(&e.to_string())))
 }
 

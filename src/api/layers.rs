@@ -89,7 +89,8 @@ async fn answer(app: &App, request: Request, next: Next) -> Response {
     // What a request shares is behind locks that do not poison, and a command is either logged whole or not at all, so
     // the others may go on.
     let patience = Duration::from_secs(seconds_for(&request));
-    let answering = AssertUnwindSafe(elsewhere::answer(app, request, next)).catch_unwind();
+    let share = super::turns::share_of(app, &request);
+    let answering = AssertUnwindSafe(super::turns::take(share, elsewhere::answer(app, request, next))).catch_unwind();
     match tokio::time::timeout(patience, answering).await {
         Ok(Ok(response)) => response,
         Err(_) => {

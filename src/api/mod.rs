@@ -1,5 +1,6 @@
 //! The HTTP API: routers, extractors, errors, OpenAPI. Thin: rules live in core.
 
+pub(crate) mod audit_notes;
 mod contract;
 mod elsewhere;
 mod extract;
@@ -8,6 +9,7 @@ mod overview;
 mod page;
 mod routes;
 mod serve_file;
+mod turns;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -36,7 +38,7 @@ use crate::backup::restore::first_run::FirstRun;
 use crate::backup::restore::live::LiveReport;
 use crate::backup::service::BackupService;
 use crate::core::chat::Reply;
-use crate::core::command::{Command, NoteBotUse};
+use crate::core::command::{Command, NoteBotUse, Plan};
 use crate::core::keys::Key;
 use crate::core::refusal::{Refusal, RefusalCode};
 use crate::core::rows;
@@ -76,6 +78,12 @@ pub(crate) struct AppParts {
     pub password_policy: PasswordPolicy,
     /// The login rate limits.
     pub limiter: LoginLimiter,
+    /// What each user and each address may take of the server.
+    pub shares: crate::auth::shares::Shares,
+    /// Audit records that are not in the log yet.
+    pub audit_notes: audit_notes::AuditNotes,
+    /// The sender of the audit log.
+    pub syslog: crate::syslog::Sender,
     /// How much each user may have written.
     pub sends: Arc<SendLimiter>,
     /// Whose sign-in name it is.
@@ -104,6 +112,8 @@ pub(crate) struct AppParts {
     pub updates: Updates,
     /// People's files.
     pub files: Files,
+    /// The file check.
+    pub file_check: crate::upkeep::file_check::FileCheck,
     /// The disk watch.
     pub disk: Arc<DiskWatch>,
     /// The metrics.
@@ -154,7 +164,8 @@ impl App {
     pub(crate) async fn act(&self, caller: Caller, command: Command) -> Result<Reply, ApiError> {
         // Neither the operator nor a stranger is a user: strangers need an invitation, or they are counted as they sign in.
         if caller.user().0 != 0 {
-            if matches!(command, Command::SendMessage(_)) {
+            // A scheduled message counts when it is scheduled.
+            if matches!(command, Command::SendMessage(_) | Command::Plan(Plan { seq: 0, .. })) {
                 let pace = (self.hub.messages_per_minute(), now_ms());
                 self.sends.take_message(caller.user(), pace).map_err(ApiError::too_many_changes)?;
             }
@@ -211,14 +222,23 @@ impl App {
         work: impl FnOnce(&Self) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
         static PLACES: Semaphore = Semaphore::const_new(limits::LOOKS_MAX);
+        let turn = turns::for_thread().await;
         let place = PLACES.acquire().await.map_err(ApiError::internal)?;
         let (app, id) = (self.clone(), request_id::current());
         // The place goes along: a client that hangs up must not let one more begin.
         let looked = tokio::task::spawn_blocking(move || {
-            let _place = place;
+            let _held = (turn, place);
             request_id::within(id, || work(&app))
         });
         looked.await.map_err(ApiError::internal)?
+    }
+
+    /// Encodes an answer that may be large on such a thread.
+    pub(crate) async fn encode<T: serde::Serialize + Send + 'static>(
+        &self,
+        answer: T,
+    ) -> Result<axum::response::Response, ApiError> {
+        self.look(move |_| Ok(axum::response::IntoResponse::into_response(axum::Json(answer)))).await
     }
 
     /// What phones and mail work with. `asked` is the address by which a phone came here.
@@ -237,6 +257,7 @@ impl App {
             face: self.face.clone(),
             names: self.names.clone(),
             sends: Arc::clone(&self.sends),
+            shares: self.shares.clone(),
         }
     }
 }
@@ -307,6 +328,8 @@ pub(crate) struct Routers {
     pub public: Router,
     /// Through the admin socket: the same without the web client, and the paths that the socket had before.
     pub socket: Router,
+    /// For the other node of the pair: the public routes, and the one that takes its audit records.
+    pub peer: Router,
 }
 
 /// The whole service.
@@ -317,5 +340,10 @@ pub(crate) fn routers(app: &App) -> Routers {
     let shared = api.merge(routes::plain(document)).method_not_allowed_fallback(routes::method_not_allowed);
     let socket = shared.clone().merge(routes::released()).fallback(routes::no_such_path);
     let finish = |router| layers::around(router, app).with_state(app.clone());
-    Routers { public: finish(shared.fallback(routes::fallback)), socket: finish(socket) }
+    let peer = shared.clone().route(audit_notes::PEER_PATH, axum::routing::post(audit_notes::take_from_peer));
+    Routers {
+        public: finish(shared.fallback(routes::fallback)),
+        socket: finish(socket),
+        peer: finish(peer.fallback(routes::fallback)),
+    }
 }

@@ -4,6 +4,7 @@
 //! off counts as wrong, and the one after it is taken (RFC 4226, 7.4).
 
 use std::collections::HashMap;
+use std::collections::VecDeque;
 
 use data_encoding::BASE32_NOPAD;
 use parking_lot::Mutex;
@@ -81,9 +82,31 @@ pub(crate) struct Codes {
     tries: Tries,
     /// By user: the step of the last code, if that was right but for the clock.
     far: Mutex<HashMap<u64, u64>>,
+    /// The latest codes that were taken without the log, by user.
+    spent: Mutex<VecDeque<(u64, UseFactor)>>,
+}
+
+/// Whether two uses are of the same code.
+fn is_same(one: &UseFactor, other: &UseFactor) -> bool {
+    (one.step, &one.recovery) == (other.step, &other.recovery)
 }
 
 impl Codes {
+    /// Notes a code that is taken although its use cannot be logged now. Returns false if it was taken before.
+    pub(crate) fn spend(&self, user: u64, used: &UseFactor) -> bool {
+        let mut spent = self.spent.lock();
+        if spent.iter().any(|(by, before)| *by == user && is_same(before, used)) {
+            return false;
+        }
+        spent.truncate(crate::limits::AUDIT_NOTES_WAITING_MAX);
+        spent.push_front((user, used.clone()));
+        true
+    }
+
+    /// Whether a code was taken by [`spend`](Self::spend).
+    pub(crate) fn is_spent(&self, user: u64, used: &UseFactor) -> bool {
+        self.spent.lock().iter().any(|(by, before)| *by == user && is_same(before, used))
+    }
     /// What uses a code up; none: it is wrong, or used. The error: after how many seconds the user may try again.
     pub(crate) fn judge(
         &self,

@@ -7,6 +7,7 @@ pub(crate) mod passwords;
 pub(crate) mod rate_limit;
 mod sessions;
 pub(crate) mod setup_link;
+pub(crate) mod shares;
 pub(crate) mod tokens;
 pub(crate) mod tries;
 

@@ -69,6 +69,12 @@ fn signed_in(view: &impl View, id: SessionId, now_ms: u64) -> Result<Identity, A
     if session.expires_ms == NEVER_MS && user.role() != Role::Bot {
         return Err(AuthError::Unauthenticated);
     }
+    if session.expires_ms == NEVER_MS
+        && let Some(bot) = view.row::<rows::Bot>(Key::Bot(UserId(user.id)))?
+        && !crate::core::chat::sponsors::is_admin(view, bot.creator)?
+    {
+        return Err(AuthError::Unauthenticated);
+    }
     Ok(Identity { needs_factor: factors::is_needed(view, &user)?, user: with_rights(view, user)?, session })
 }
 

@@ -354,6 +354,11 @@ fn restore_and_look(
     let staging = Staging::begin(&place(&options.scratch))?;
     let opened = restore::build_and_open(source, &checked, staging.dir())?;
     look(&opened, live, report)?;
+    let (missing, names) = restore::missing_files(&opened, &checked.blobs)?;
+    if missing > 0 && report.failure.is_none() {
+        let text = format!("{missing} files that messages refer to are not in the backup: {}", names.join(", "));
+        report.failure = Some(DrillFailure { code: "files_missing".to_owned(), text });
+    }
     drop(opened); // before the scratch directory goes
     report.counts.blobs = checked.blobs.len() as u64;
     report.counts.blob_bytes = checked.blobs.iter().map(|blob| blob.bytes).sum();

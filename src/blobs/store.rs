@@ -1,6 +1,6 @@
 //! The files of the blob store. See [`super`] for the rules it keeps.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, Write};
@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use rustix::fs::{Timespec, Timestamps, UTIME_NOW, futimens};
 
 use super::BlobHash;
-use crate::limits::{BLOB_CHUNK_BYTES, BLOBS_CHECKED_MAX};
+use crate::limits::{BLOB_CHUNK_BYTES, BLOB_SUSPECTS_MAX, BLOBS_CHECKED_MAX};
 use crate::ops::durable_file::{create_private_dir, create_private_file, remove_durably, sync_dir};
 use crate::ops::page_cache::Passed;
 
@@ -119,6 +119,8 @@ pub struct BlobStore {
     next_temporary: Arc<AtomicU64>,
     /// What was found whole, with length and time.
     checked: Arc<Mutex<HashMap<BlobHash, (u64, SystemTime)>>>,
+    /// Blobs that were asked for and are missing or damaged.
+    suspects: Arc<Mutex<HashSet<BlobHash>>>,
 }
 
 impl BlobStore {
@@ -131,7 +133,12 @@ impl BlobStore {
             fs::remove_file(&path).map_err(io_error("remove", &path))?;
         }
         sync_dir(root).map_err(io_error("sync", root))?;
-        Ok(BlobStore { root: Arc::new(root.to_owned()), next_temporary: Arc::default(), checked: Arc::default() })
+        Ok(BlobStore {
+            root: Arc::new(root.to_owned()),
+            next_temporary: Arc::default(),
+            checked: Arc::default(),
+            suspects: Arc::default(),
+        })
     }
 
     /// Stores all of `source`, at most `bytes_max` bytes.
@@ -162,7 +169,7 @@ impl BlobStore {
     /// [`BlobError::Damaged`] when it does not match: it is set aside first, so that it can be fetched again elsewhere.
     pub fn get(&self, hash: &BlobHash) -> Result<BlobReader, BlobError> {
         let path = self.path(hash);
-        let mut file = open_blob(hash, &path)?;
+        let mut file = self.open_file(hash, &path)?;
         let mut hasher = blake3::Hasher::new();
         let bytes = io::copy(&mut io::BufReader::with_capacity(BLOB_CHUNK_BYTES, &file), &mut hasher)
             .map_err(io_error("read", &path))?;
@@ -180,7 +187,7 @@ impl BlobStore {
     /// As [`get`](Self::get).
     pub fn open_checked(&self, hash: &BlobHash) -> Result<(File, u64), BlobError> {
         let path = self.path(hash);
-        let file = open_blob(hash, &path)?;
+        let file = self.open_file(hash, &path)?;
         let found = file.metadata().and_then(|found| Ok((found.len(), found.modified()?)));
         let now = found.map_err(io_error("look up", &path))?;
         if self.checked.lock().get(hash) == Some(&now) {
@@ -202,7 +209,7 @@ impl BlobStore {
     /// [`BlobError::NotFound`], [`BlobError::Io`]. Damage shows at the end, see [`BlobCopy`].
     pub fn copy(&self, hash: &BlobHash) -> Result<BlobCopy, BlobError> {
         let path = self.path(hash);
-        let file = open_blob(hash, &path)?;
+        let file = self.open_file(hash, &path)?;
         let (store, hasher) = (self.clone(), blake3::Hasher::new());
         Ok(BlobCopy { store, hash: *hash, path, file, passed: Passed::default(), hasher, is_damaged: false })
     }
@@ -284,11 +291,46 @@ impl BlobStore {
         self.root.join(&name[..2]).join(&name[2..4]).join(name)
     }
 
-    fn set_aside(&self, hash: &BlobHash, path: &Path) -> BlobError {
-        let mut name = path.as_os_str().to_os_string();
-        name.push(QUARANTINE_SUFFIX);
-        let set_aside = PathBuf::from(name);
+    fn open_file(&self, hash: &BlobHash, path: &Path) -> Result<File, BlobError> {
+        File::open(path).map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => {
+                self.suspect(*hash);
+                BlobError::NotFound(*hash)
+            }
+            _ => io_error("open", path)(error),
+        })
+    }
+
+    /// Whether a blob of this hash and length is there. One that cannot be looked up counts as missing.
+    #[must_use]
+    pub fn has(&self, hash: &BlobHash, bytes: u64) -> bool {
+        self.bytes(hash).is_ok_and(|found| found == Some(bytes))
+    }
+
+    /// Reports a blob as missing or damaged, for the file check.
+    pub(crate) fn suspect(&self, hash: BlobHash) {
+        let mut suspects = self.suspects.lock();
+        if suspects.len() < BLOB_SUSPECTS_MAX {
+            suspects.insert(hash);
+        }
+    }
+
+    /// The blobs that were reported since the last call.
+    pub(crate) fn take_suspects(&self) -> HashSet<BlobHash> {
+        std::mem::take(&mut *self.suspects.lock())
+    }
+
+    /// Removes the damaged copy of a blob that was set aside, if there is one.
+    pub(crate) fn remove_damaged(&self, hash: &BlobHash) -> Result<(), BlobError> {
+        let path = damaged_path(&self.path(hash));
+        if path.exists() { remove_durably(&path).map_err(io_error("remove", &path)) } else { Ok(()) }
+    }
+
+    /// Renames a damaged blob, so that it is never served and can be fetched again.
+    pub(crate) fn set_aside(&self, hash: &BlobHash, path: &Path) -> BlobError {
+        let set_aside = damaged_path(path);
         let moved = fs::rename(path, &set_aside).and_then(|()| path.parent().map_or(Ok(()), sync_dir));
+        self.suspect(*hash);
         tracing::error!(blob = %hash, file = %set_aside.display(), "attachment is damaged on disk and was set aside");
         match moved {
             Ok(()) => BlobError::Damaged { hash: *hash, set_aside },
@@ -337,11 +379,10 @@ impl BlobStore {
     }
 }
 
-fn open_blob(hash: &BlobHash, path: &Path) -> Result<File, BlobError> {
-    File::open(path).map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => BlobError::NotFound(*hash),
-        _ => io_error("open", path)(error),
-    })
+fn damaged_path(path: &Path) -> PathBuf {
+    let mut name = path.as_os_str().to_os_string();
+    name.push(QUARANTINE_SUFFIX);
+    PathBuf::from(name)
 }
 
 /// Sorted names in `dir` that have `length` characters; none when the directory is not there.

@@ -25,6 +25,7 @@ pub(crate) mod status;
 pub(crate) mod user;
 pub(crate) mod witness;
 
+pub(crate) mod files;
 pub(crate) mod jobs;
 pub(crate) mod logs;
 pub(crate) mod support;
@@ -119,6 +120,8 @@ pub enum Command {
     Config(config::ConfigArgs),
     /// Show the latest lines that the running server wrote into its own log
     Logs(logs::LogsArgs),
+    /// List, check and remove stored files
+    Files(files::FilesArgs),
     /// Show what works in the background of the running server
     Jobs(jobs::JobsArgs),
     /// Write a file for whoever helps: findings, status, settings, log; no secrets
@@ -167,6 +170,7 @@ pub fn run() -> ExitCode {
         Command::Doctor(args) => doctor::run(&cli.global, &args, &output),
         Command::Config(args) => config::run(&cli.global, &args, &output),
         Command::Logs(args) => logs::run(&cli.global, &args, &output),
+        Command::Files(args) => files::run(&cli.global, &args, &output),
         Command::Jobs(args) => jobs::run(&cli.global, &args, &output),
         Command::Support(args) => support::run(&cli.global, &args, &output),
         Command::Update(args) => update::run(&cli.global, &args, &output),

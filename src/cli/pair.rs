@@ -87,6 +87,9 @@ struct JoinArgs {
 struct LeaveArgs {
     /// The member's number, as `holdfast status` shows it [default: the other data node]
     member: Option<u16>,
+    /// Also when it holds the last copy of some files, which are then lost
+    #[arg(long)]
+    force: bool,
     /// Do not ask
     #[arg(long)]
     yes: bool,
@@ -254,12 +257,27 @@ fn remove(global: &Global, args: &LeaveArgs, output: &Output) -> Result<(), CliE
     }
     let body = json!({ "member": args.member });
     let client = AdminClient::new(&global.data);
-    let answer = client.request_blocking(Method::POST, "/admin/v1/pair/remove", Some(&body))?;
+    let path = if args.force { "/admin/v1/pair/remove?force=true" } else { "/admin/v1/pair/remove" };
+    let answer = post_when_files_are_copied(&client, path, &body)?;
     let member = answer.get("member").and_then(Value::as_u64).unwrap_or(0);
     output.show(
         &answer,
         &format!("Member {member} is not in the pair any more. Its machine keeps its data; it can join again."),
     )
+}
+
+/// Posts a request, and repeats it with a progress line as long as the nodes are copying files.
+pub(super) fn post_when_files_are_copied(client: &AdminClient, path: &str, body: &Value) -> Result<Value, CliError> {
+    let mut progress = super::output::Progress::new();
+    loop {
+        match client.request_blocking(Method::POST, path, Some(body)) {
+            Err(super::admin_client::AdminError::Problem(problem)) if problem.code == "pair_files_pending" => {
+                progress.say(&format!("waiting: {}", problem.detail));
+                std::thread::park_timeout(std::time::Duration::from_secs(1));
+            }
+            answer => return Ok(answer?),
+        }
+    }
 }
 
 fn renew(global: &Global, output: &Output) -> Result<(), CliError> {

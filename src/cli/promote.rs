@@ -12,7 +12,8 @@ use super::{CliError, Global, Output};
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
 Run it on the active node. Nobody loses anything: writes wait for less than a
-second, then the other node takes them. Use it before maintenance.
+second, then the other node takes them. Use it before maintenance. While files
+are still being copied to the standby, it waits and shows the progress.
 
 Example:
   holdfast switchover --data /srv/holdfast")]
@@ -41,7 +42,7 @@ const PROMOTION: &str = "/admin/v1/pair/promotion";
 /// Runs `switchover`.
 pub(crate) fn switchover(global: &Global, _args: &SwitchoverArgs, output: &Output) -> Result<(), CliError> {
     let client = AdminClient::new(&global.data);
-    let answer = client.request_blocking(Method::POST, "/admin/v1/pair/switchover", Some(&json!({})))?;
+    let answer = super::pair::post_when_files_are_copied(&client, "/admin/v1/pair/switchover", &json!({}))?;
     let member = answer.get("member").and_then(Value::as_u64).unwrap_or(0);
     output.show(&answer, &format!("Member {member} is active now; this node is the standby."))
 }

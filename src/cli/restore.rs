@@ -103,7 +103,7 @@ pub struct RestoreArgs {
     /// Move what is in the data directory aside (never deletes it)
     #[arg(long, conflicts_with = "live")]
     force: bool,
-    /// Put texts of messages back into the running server instead (--channel, --to-time)
+    /// Put deleted messages back into the running server instead (--channel, --to-time)
     #[arg(long, requires_all = ["channel", "to_time"], conflicts_with = "list")]
     live: bool,
     /// With --live: a backup target of the server, instead of --from
@@ -269,7 +269,7 @@ fn live(global: &Global, args: &RestoreArgs, output: &Output) -> Result<(), CliE
         return Err(failed(text("code"), &text("text"), text("hint")));
     }
     let report = &job["report"];
-    let shown = format!(
+    let mut shown = format!(
         "{} {} of {} messages as of {} (backup {})\n  {} had that text already, {} have a newer one that stands, {} are not \
          there\n",
         if args.dry_run { "Would put back" } else { "Put back" },
@@ -281,6 +281,11 @@ fn live(global: &Global, args: &RestoreArgs, output: &Output) -> Result<(), CliE
         report["kept"],
         report["missing"]
     );
+    for problem in report["problems"].as_array().into_iter().flatten() {
+        let text = |key: &str| problem[key].as_str().unwrap_or_default();
+        let outcome = if problem["restored"] == true { "comes back incomplete" } else { "cannot come back" };
+        shown.push_str(&format!("  message {} {outcome}: {}\n", text("message_id"), text("detail")));
+    }
     output.show(report, &shown)
 }
 
@@ -370,10 +375,23 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
     if let Some(aside) = &report.moved_aside {
         text.push_str(&format!("What was there before is now {}\n", aside.display()));
     }
+    if report.files_missing > 0 {
+        text.push_str(&format!("\nThe backup lacks {} files that messages refer to:\n", report.files_missing));
+        report.missing_names.iter().for_each(|name| text.push_str(&format!("  {name}\n")));
+    }
     text.push_str(&format!(
-        "\nStart the server:  holdfast serve --data {}\nEverybody signs in again. A pair is made anew: holdfast pair invite\n",
+        "\nStart the server:  holdfast serve --data {}\nEverybody signs in again.\n",
         options.destination.display()
     ));
+    if !report.checklist.is_empty() {
+        text.push_str("\nNot restored (the console's Overview has this checklist too):\n");
+    }
+    for task in &report.checklist {
+        let names =
+            task.names.iter().take(limits::FINDING_NAMES_MAX).map(String::as_str).collect::<Vec<_>>().join(", ");
+        let names = if names.is_empty() { names } else { format!(" ({}: {names})", task.names.len()) };
+        text.push_str(&format!("  - {}{names}\n", task.detail));
+    }
     text
 }
 

@@ -71,6 +71,13 @@ impl ServeArgs {
 pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<(), CliError> {
     let loaded = args.load_config(&global.data)?;
     as_owner(&global.data)?;
+    let encryption = crate::ops::encryption::of_path(&global.data);
+    if loaded.config.storage.require_encrypted && !encryption.is_on() {
+        let (data, found) = (global.data.display(), encryption.text());
+        return Err(CliError::failed(format!(
+            "storage.require_encrypted is set, but {data} is {found}: unlock and mount the encrypted disk"
+        )));
+    }
     let full = ballast::give_back(&global.data);
     let (dir, lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
     ballast::keep(dir.root());

@@ -30,6 +30,8 @@ config_section! {
         disk_reserve_mib: u64 = DISK_RESERVE_BYTES_DEFAULT / (1024 * 1024),
         /// The same in percent of the disk. The larger of the two counts.
         disk_reserve_percent: u64 = DISK_RESERVE_PERCENT_DEFAULT,
+        /// Refuse to start unless the data directory is on dm-crypt (LUKS) or has an fscrypt policy.
+        require_encrypted: bool = false,
     }
 }
 

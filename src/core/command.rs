@@ -5,6 +5,7 @@
 #![allow(clippy::too_many_arguments, reason = "the derived decoder of an enum takes five")]
 
 mod accounts;
+mod audit;
 mod backups;
 mod bots;
 mod cards;
@@ -23,6 +24,7 @@ mod notices;
 mod outgoing;
 mod people;
 mod planned;
+mod restores;
 mod sidebar;
 mod threads;
 mod updates;
@@ -31,6 +33,7 @@ mod webhooks;
 use bytes::Bytes;
 
 pub use accounts::{CreateSession, NewUser, RevokeSession, SetPassword, SetUp, UpdateUser};
+pub use audit::{AuditEvent, FailedSignIns, NoteAudit, NoteSyslog, UpdateSyslog};
 pub use backups::{BackupAct, NoteBackup, NoteRestore, RestoreMessages, RestoredBy, RestoredMessage, UpdateBackups};
 pub use bots::{NoteBotUse, SetBotToken};
 pub use cards::{FieldText, SetStatus, UpdateCard, UpdateCardRules};
@@ -40,7 +43,7 @@ pub use entrance::{AcceptInvite, CreateInvite, RevokeInvite};
 pub use extras::{ConfirmMessage, UpdateChatRules};
 pub use factors::{SetFactor, UpdateFactorRules, UseFactor};
 pub use facts::{Facts, Late};
-pub use files::{SetPicture, UpdateFileRules};
+pub use files::{FilePlace, RemoveFiles, SetPicture, UpdateFileRules};
 pub use groups::OpenGroup;
 pub use marks::{PinMessage, React, SaveMessage};
 pub use messages::{DeleteMessage, EditMessage, MarkRead, ReadMark, SendMessage};
@@ -49,6 +52,9 @@ pub use notices::{NoteMail, UpdateMailRules, UpdatePhoneRules};
 pub use outgoing::{DeliveryNote, NoteDeliveries, SetOutgoing, SetSlash, UpdateAddressRules};
 pub use people::{CreateUsers, NoteCertificate, SetManager, UpdateWelcome};
 pub use planned::{EndPlan, Plan, SaveDraft};
+pub use restores::{
+    DismissRestoreTask, RestoreTask, RestoredContent, RestoredReaction, RestoredReceipt, RestoredVersion,
+};
 pub use sidebar::{ArrangeSidebar, MarkUnread};
 pub use threads::{FollowThread, OpenThread};
 pub use updates::{NoteUpdate, UpdateAct};
@@ -75,7 +81,10 @@ use super::ids::UserId;
 ///   people who are kept out for a time (`SuspendMember`), slow mode (`SetSlowMode`);
 ///   outgoing webhooks and slash commands (`SetOutgoing`, `NoteDeliveries`, `SetSlash`, `UpdateAddressRules`);
 ///   directories and second factors (tags 130 to 136); phones and mail (`CreateSession::phone`, tags 140 to 143).
-pub const LEVEL: u32 = 4;
+/// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
+///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
+///   (`UpdateSyslog`, `NoteSyslog`).
+pub const LEVEL: u32 = 5;
 
 /// Who asked for a change.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -132,7 +141,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154"
     )]
     pub command: Option<Command>,
 }
@@ -386,6 +395,21 @@ pub enum Command {
     /// Note a mail.
     #[prost(message, tag = "143")]
     NoteMail(NoteMail),
+    /// Remove stored files from the messages that have them, and free the space of all deleted files. Level 5.
+    #[prost(message, tag = "150")]
+    RemoveFiles(RemoveFiles),
+    /// Take a task off the checklist of the last restore. Level 5.
+    #[prost(message, tag = "151")]
+    DismissRestoreTask(DismissRestoreTask),
+    /// Write an audit record of something that changes no other state. Level 5.
+    #[prost(message, tag = "152")]
+    NoteAudit(NoteAudit),
+    /// Change where the audit log is sent. Level 5.
+    #[prost(message, tag = "153")]
+    UpdateSyslog(UpdateSyslog),
+    /// Note how far the audit log was delivered. Level 5.
+    #[prost(message, tag = "154")]
+    NoteSyslog(NoteSyslog),
 }
 
 /// Make a private, public or announcement channel. The actor becomes its manager.
@@ -717,7 +741,7 @@ pub struct EpochRecord {
 /// The level of commands ([`LEVEL`]) from which on a program knows each level of the rules. A rule that has to be corrected gets a
 /// new level here, and asks [`rules_in_force`](super::machine::rules_in_force): an old log goes on by the old rule, so it still
 /// leads to the same state.
-pub const RULES_SINCE: &[u32] = &[1, 4];
+pub const RULES_SINCE: &[u32] = &[1, 4, 5];
 
 /// The newest level of the rules.
 pub const RULES: u32 = RULES_SINCE.len() as u32;

@@ -7,9 +7,10 @@
 use prost::Message as _;
 
 use super::chat::{
-    Context, Reply, Ruled, bots, cards, channels, directories, extras, factors, files, groups, habits, hearing,
-    imports, invites, links, messages, notices, outgoing, pictures, pins, planned, reactions, reports, restores, saved,
-    sessions, settings, sidebar, slash, slow_mode, statuses, suspensions, threads, users, webhooks, welcome,
+    Context, Reply, Ruled, audit_log, bots, cards, channels, checklist, contents, directories, extras, factors, files,
+    groups, habits, hearing, imports, invites, links, messages, notices, outgoing, pictures, pins, planned, reactions,
+    reports, restores, saved, sessions, settings, sidebar, slash, slow_mode, statuses, suspensions, threads, users,
+    webhooks, welcome,
 };
 use super::command::{
     Actor, Command, Envelope, EpochRecord, NotePair, PairEvent, PayloadError, RULES, StateHashRecord,
@@ -198,6 +199,11 @@ impl Machine {
             Command::UpdateMailRules(c) => notices::update_mail(ctx, c),
             Command::SetNoticeWishes(c) => notices::set_wishes(ctx, c),
             Command::NoteMail(c) => notices::note_mail(ctx, c),
+            Command::RemoveFiles(c) => contents::remove(ctx, c),
+            Command::DismissRestoreTask(c) => checklist::dismiss(ctx, *c),
+            Command::NoteAudit(c) => audit_log::note(ctx, c),
+            Command::UpdateSyslog(c) => audit_log::update_syslog(ctx, c),
+            Command::NoteSyslog(c) => audit_log::note_syslog(ctx, *c),
         }
     }
 
@@ -268,8 +274,15 @@ pub fn check(view: &dyn View, envelope: &Envelope, now_ms: u64) -> Result<(), Ru
         Some(Command::Salvage(_)) if actor.is_system() => Ok(()),
         Some(command) => {
             let changes = Changes::new(view);
-            let mut ctx =
-                Context { id: u64::MAX, index: u64::MAX, now_ms, late_ms: 0, actor, changes, events: Vec::new() };
+            let mut ctx = Context {
+                id: u64::MAX,
+                index: Context::UNLOGGED,
+                now_ms,
+                late_ms: 0,
+                actor,
+                changes,
+                events: Vec::new(),
+            };
             Machine::default().rule(&mut ctx, command).map(|_| ())
         }
     }

@@ -21,7 +21,7 @@ use super::rows::{
 };
 use super::rows::{Card, CardRules, Sidebar, Status, UnreadFrom};
 use super::rows::{Directory, Factor, FactorRules, Link, MailRules, Mailed, NoticeWishes, PhoneRules};
-use super::rows::{LastSent, Report, Suspension};
+use super::rows::{LastSent, Report, RestoreChecklist, Suspension, Syslog};
 #[cfg(test)]
 use super::rows::{Probe, ProbeV1};
 
@@ -35,7 +35,8 @@ use super::rows::{Probe, ProbeV1};
 ///   drafts and what is put off; webhooks; bots with tokens;
 ///   conversations of several people; reports of messages, people who are kept out for a time, slow mode;
 ///   outgoing webhooks and slash commands.
-pub const FORMAT: u32 = 3;
+/// - 4: the checklist of a restore; the last purge of deleted files; the syslog export.
+pub const FORMAT: u32 = 4;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
 /// something new. A kind that came later asks for its own format, but only where there is such a row: an older member of the pair
@@ -431,9 +432,19 @@ records! {
     112 NoticeWishes(user: UserId) => NoticeWishes = 1, Small, "notice_wishes", since 3;
     /// The last mail to somebody.
     113 Mailed(user: UserId) => Mailed = 1, Small, "mailed", since 3;
+    /// What is left to do after the last restore; absent: nothing.
+    120 RestoreChecklist => RestoreChecklist = 1, Long, "restore_checklist", since 4;
+    /// The id of the last record that asked to free the space of deleted files at once.
+    121 FilePurge => Reference, Small, "file_purge", since 4;
+    /// Where the audit log is sent; absent: nowhere.
+    122 Syslog => Syslog = 1, Long, "syslog", since 4;
+    /// The log index up to which audit records were delivered there.
+    123 SyslogDelivered => Reference, Small, "syslog_delivered", since 4;
+    /// What a private channel was called when a user was suspended from it.
+    124 NameAtSuspension(user: UserId, channel: ChannelId) => Earlier, Long, "names_at_suspension", since 4;
     /// Only in tests: a row that has got a second version.
     #[cfg(test)]
-    255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 3;
+    255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 4;
 }
 
 impl Key {

@@ -52,6 +52,12 @@ refusal_codes! {
     InviteNotFound = "invite_not_found", 404, "There is no such invitation.";
     /// No such session.
     SessionNotFound = "session_not_found", 404, "There is no such session.";
+    /// A new token would open a private conversation to the actor.
+    BotInPrivateChannel = "bot_in_private_channel", 403, "This bot is in a private conversation that you are not in. Ask an admin who is in it.";
+    /// A user has as many drafts as one may have.
+    TooManyDrafts = "too_many_drafts", 409, "You have 200 drafts: send or clear one first.";
+    /// A user is in as many conversations as one may be.
+    TooManyConversations = "too_many_conversations", 409, "You are in 5,000 conversations: leave one first.";
     /// The actor is not a member of the channel.
     NotAMember = "not_a_member", 403, "You are not a member of this channel.";
     /// Only somebody who is in the channel can get a role there.

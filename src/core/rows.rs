@@ -16,7 +16,9 @@ mod outgoing;
 mod pair;
 mod people;
 mod planned;
+mod restores;
 mod sidebar;
+mod syslog;
 mod threads;
 mod webhooks;
 
@@ -38,7 +40,9 @@ pub use outgoing::{AddressRules, Delivery, Happened, Heard, Hearing, Hears, Outg
 pub use pair::{Conflict, ConflictKind, ConflictState, Pair, PairMember, PairMemberKind, PairTimings, TailMark};
 pub use people::{CARD_FIELDS_OWN_AFTER, Card, CardField, CardRules, CardText, NamedField, Status};
 pub use planned::{Draft, Planned};
+pub use restores::RestoreChecklist;
 pub use sidebar::{Section, SectionKind, Sidebar, UnreadFrom};
+pub use syslog::Syslog;
 pub use threads::{Following, Thread};
 pub use webhooks::Webhook;
 

@@ -16,6 +16,7 @@ pub(crate) fn every_row() -> Vec<Sample> {
         samples_of_moderation(),
         samples_of_signing_in(),
         samples_of_notices(),
+        samples_of_format_4(),
     ]
     .concat()
 }
@@ -532,4 +533,18 @@ fn report() -> rows::Report {
         deleted: true,
         suspended_until_ms: 500,
     }
+}
+
+fn samples_of_format_4() -> Vec<Sample> {
+    let checklist =
+        rows::RestoreChecklist { at_ms: 4, bots: vec![9], phone_owners: vec![7, 8], new_ca: true, standby: true };
+    let syslog = rows::Syslog { version: 2, on: true, host: "siem.corp".into(), port: 6514, ca_pem: "PEM".into() };
+    let name = rows::Earlier { body: "董事会".into(), at_ms: 4 };
+    vec![
+        ("restore_checklist", Key::RestoreChecklist, checklist.into()),
+        ("file_purge", Key::FilePurge, rows::Reference { id: 12 }.into()),
+        ("syslog", Key::Syslog, syslog.into()),
+        ("syslog_delivered", Key::SyslogDelivered, rows::Reference { id: 300 }.into()),
+        ("name_at_suspension", Key::NameAtSuspension(UserId(9), ChannelId(8)), name.into()),
+    ]
 }

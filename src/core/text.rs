@@ -28,6 +28,12 @@ fn is_blank(c: char) -> bool {
     c == ' ' || !c.is_ascii() && category(c) == GeneralCategory::SpaceSeparator
 }
 
+/// Whether a character shows nothing and changes the order of the text around it (Unicode's `Bidi_Control`).
+#[must_use]
+pub const fn is_direction_mark(c: char) -> bool {
+    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
 /// Joiners, marks of direction, variants, fillers: what shows nothing by itself.
 #[must_use]
 pub fn is_ignorable(c: char) -> bool {

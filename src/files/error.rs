@@ -24,7 +24,16 @@ pub(crate) enum FileError {
     /// The person has as much as one may have.
     #[error("there is no room left for files of this person")]
     QuotaReached,
-    /// Too many files of one message, or too many uploads.
+    /// All files together have as much as they may have.
+    #[error("the quota for all files is reached")]
+    StoreFull,
+    /// Too much was uploaded and not sent.
+    #[error(
+        "too many uploads were not sent yet: send or remove some first; they expire after {} hours",
+        crate::limits::UPLOAD_DONE_HOURS
+    )]
+    TooManyUploads,
+    /// Too many files of one message.
     #[error("too many at once")]
     TooMany,
     /// The disk is nearly full.
@@ -90,7 +99,10 @@ impl From<FileError> for ApiError {
             }
             FileError::TooLarge(_) => Self::from(Refusal::from(RefusalCode::FileTooLarge)).with_detail(detail),
             FileError::QuotaReached => Refusal::from(RefusalCode::FileQuotaReached).into(),
-            FileError::TooMany => new(StatusCode::UNPROCESSABLE_ENTITY, "too_many_files", "These are too many files."),
+            FileError::StoreFull => Refusal::from(RefusalCode::FileStoreFull).into(),
+            FileError::TooMany | FileError::TooManyUploads => {
+                new(StatusCode::UNPROCESSABLE_ENTITY, "too_many_files", "These are too many files.")
+            }
             FileError::DiskFull => (&crate::node::ProposeError::DiskFull).into(),
             FileError::NotComplete(_) => {
                 new(StatusCode::CONFLICT, "upload_not_complete", "A file has not arrived completely yet.")

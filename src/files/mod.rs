@@ -5,6 +5,7 @@
 
 mod derived;
 mod error;
+mod quota;
 mod receive;
 mod scanner;
 mod sweep;
@@ -80,15 +81,16 @@ impl Files {
         if rules.file_bytes_max > 0 && wish.bytes > rules.file_bytes_max {
             return Err(FileError::TooLarge(rules.file_bytes_max));
         }
-        let used = files::usage(self.node.projection(), owner.0).map_err(FileError::internal)?;
-        if rules.person_bytes_max > 0 && used.bytes.saturating_add(wish.bytes) > rules.person_bytes_max {
-            return Err(FileError::QuotaReached);
-        }
         if !self.node.accepting() {
             return Err(FileError::DiskFull);
         }
         let this = self.clone();
-        let upload = blocking(move || this.uploads()?.begin(owner, wish)).await?;
+        let upload = blocking(move || {
+            quota::purge_deleted(&this, owner, &rules)?;
+            let bytes = wish.bytes;
+            this.uploads()?.begin((owner, wish), |unsent| quota::admit(&this, (owner, bytes), &rules, unsent))
+        });
+        let upload = upload.await?;
         // A file without a byte is complete.
         if upload.bytes == 0 { self.complete(upload).await } else { Ok(upload) }
     }
@@ -107,7 +109,9 @@ impl Files {
     /// Takes the next part of an upload. What came before a break stays.
     pub(crate) async fn append(&self, (owner, id): (UserId, String), at: u64, body: Body) -> Result<Upload, FileError> {
         let this = self.clone();
-        let writer = blocking(move || this.uploads()?.writer((owner, &id), at)).await?;
+        let mut writer = blocking(move || this.uploads()?.writer((owner, &id), at)).await?;
+        let node = self.node.clone();
+        writer.has_room = Box::new(move || node.accepting());
         let upload = receive::receive(body, writer).await?;
         if upload.received == upload.bytes { self.complete(upload).await } else { Ok(upload) }
     }
@@ -115,7 +119,16 @@ impl Files {
     /// Gives an upload up.
     pub(crate) async fn remove(&self, owner: UserId, id: String) -> Result<(), FileError> {
         let this = self.clone();
-        blocking(move || this.uploads()?.remove((owner, &id))).await
+        blocking(move || {
+            let upload = this.find(owner, &id)?;
+            this.uploads.remove((owner, &id))?;
+            // Otherwise uploading and giving up would fill the disk beside every quota.
+            match upload.hash().filter(|_| !upload.sent) {
+                Some(hash) if sweep::may_remove(&this)? => sweep::remove(&this, &hash).map(drop),
+                _ => Ok(()),
+            }
+        })
+        .await
     }
 
     /// Makes a file of an upload that has all its bytes, on a task that a client cannot interrupt.
@@ -134,7 +147,9 @@ impl Files {
         let (known, taken) = tokio::join!(self.derived.look(file.hash(), &upload.name), self.both_have(&row));
         taken?;
         let uploads = self.uploads.clone();
-        blocking(move || uploads.know(&upload, &known)).await
+        let upload = blocking(move || uploads.know(&upload, &known)).await?;
+        self.pair.share_upload(&upload.id).await.map_err(FileError::NotOnBoth)?;
+        Ok(upload)
     }
 
     /// Lets the virus scanner look at a file, if there is one. What it refuses is not kept.
@@ -165,30 +180,44 @@ impl Files {
             if !is_whole && upload.received == upload.bytes {
                 upload = self.complete(upload).await?;
             }
-            let file = upload.file.ok_or(FileError::NotComplete(upload.name))?;
+            let file = upload.file.as_ref().ok_or_else(|| FileError::NotComplete(upload.name.clone()))?;
             files.push(file.row());
+            let this = self.clone();
+            blocking(move || this.uploads.reserve(&upload, &this.blobs)).await?;
         }
         self.both_have(&files).await?;
         Ok(files)
     }
 
+    /// Notes that these uploads were sent: they no longer count towards the quota on their own.
+    pub(crate) async fn mark_sent(&self, owner: UserId, ids: Vec<String>) {
+        if ids.is_empty() {
+            return;
+        }
+        let uploads = self.uploads.clone();
+        if let Err(error) = blocking(move || ids.iter().try_for_each(|id| uploads.mark_sent(owner, id))).await {
+            tracing::debug!(%error, "an upload could not be marked as sent; its content is kept until it expires");
+        }
+    }
+
+    /// The contents that nothing needs any more and that still take space.
+    pub(crate) fn deleted(&self) -> Result<rows::FileUsage, FileError> {
+        sweep::deleted(self)
+    }
+
+    /// Frees their space now. `None`: not before the open conflicts are resolved and a diverged tail is salvaged.
+    pub(crate) async fn purge(&self) -> Result<Option<rows::FileUsage>, FileError> {
+        let this = self.clone();
+        blocking(move || sweep::sweep(&this, Duration::ZERO)).await
+    }
+
     async fn both_have(&self, files: &[rows::File]) -> Result<(), FileError> {
-        let listed = files.iter().filter_map(|file| {
-            let hash = BlobHash(file.hash.as_ref().try_into().ok()?);
-            Some(ListedBlob { hash, size: file.bytes })
-        });
-        self.pair.both_have(&listed.collect::<Vec<_>>()).await.map_err(FileError::NotOnBoth)
+        self.pair.both_have(&ListedBlob::of_files(files)).await.map_err(FileError::NotOnBoth)
     }
 
     /// Removes now and then what nobody needs any more, until it is dropped.
     pub(crate) async fn keep_tidy(self) {
-        loop {
-            let this = self.clone();
-            if let Err(error) = blocking(move || sweep::sweep(&this)).await {
-                tracing::warn!(%error, "files that nobody refers to could not be removed; it is tried again");
-            }
-            tokio::time::sleep(Duration::from_secs(limits::FILE_SWEEP_SECONDS)).await;
-        }
+        sweep::keep(self).await;
     }
 }
 

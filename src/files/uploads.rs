@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::UNIX_EPOCH;
 
 use data_encoding::BASE32_DNSSEC;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 use serde::{Deserialize, Serialize};
 
 use super::FileError;
@@ -19,6 +19,7 @@ use super::derived::Known;
 use crate::blobs::{BlobHash, BlobStore, UPLOAD_ABOUT, UPLOAD_PART};
 use crate::core::ids::UserId;
 use crate::core::rows;
+use crate::core::text;
 use crate::limits;
 use crate::media;
 use crate::node::now_ms;
@@ -57,6 +58,16 @@ pub(crate) struct Upload {
     pub(crate) received: u64,
     /// The file, once it is complete.
     pub(crate) file: Option<Complete>,
+    /// A message or a picture has it. Until then it counts towards the quota and keeps its content from being purged.
+    #[serde(default)]
+    pub(crate) sent: bool,
+}
+
+impl Upload {
+    /// The hash of its content, once it is complete.
+    pub(super) fn hash(&self) -> Option<BlobHash> {
+        self.file.as_ref().map(Complete::hash)
+    }
 }
 
 /// What is known of a file that is complete.
@@ -105,6 +116,8 @@ pub(super) struct Uploads {
     hashers: Mutex<HashMap<String, (u64, blake3::Hasher)>>,
     /// See [`follow`](Self::follow).
     taken: AtomicU64,
+    /// Shared by all who make an upload depend on a stored content, exclusive while a content is removed.
+    contents: RwLock<()>,
 }
 
 /// An upload that nobody else writes until this is dropped, on whatever thread.
@@ -129,7 +142,14 @@ impl Uploads {
             }
         }
         let (known, busy, hashers) = (Mutex::new(read(folder)?), Mutex::default(), Mutex::default());
-        Ok(Self { folder: folder.to_owned(), known, busy, hashers, taken: AtomicU64::new(0) })
+        Ok(Self {
+            folder: folder.to_owned(),
+            known,
+            busy,
+            hashers,
+            taken: AtomicU64::new(0),
+            contents: RwLock::default(),
+        })
     }
 
     /// Reads the folder again when it has changed by what the active told: `taken` has grown.
@@ -151,11 +171,12 @@ impl Uploads {
         Ok(())
     }
 
-    pub(super) fn begin(&self, owner: UserId, wish: Wish) -> Result<Upload, FileError> {
-        let own = self.known.lock().values().filter(|upload| upload.owner == owner.0 && upload.file.is_none()).count();
-        if own >= limits::UPLOADS_PER_USER_MAX {
-            return Err(FileError::TooMany);
-        }
+    /// Begins an upload if `admit` accepts it beside all those that were not sent yet.
+    pub(super) fn begin(
+        &self,
+        (owner, wish): (UserId, Wish),
+        admit: impl FnOnce(&[&Upload]) -> Result<(), FileError>,
+    ) -> Result<Upload, FileError> {
         let mut random = [0_u8; 20];
         getrandom::fill(&mut random).map_err(FileError::internal)?;
         let now = now_ms();
@@ -168,10 +189,56 @@ impl Uploads {
             changed_ms: now,
             received: 0,
             file: None,
+            sent: false,
         };
-        OpenOptions::new().write(true).create_new(true).mode(FILE_MODE).open(self.path(&upload.id, UPLOAD_PART))?;
-        self.keep(&upload)?;
+        {
+            // Under one lock, so that uploads which begin together cannot all take the last of a quota.
+            let mut known = self.known.lock();
+            admit(&known.values().filter(|upload| !upload.sent).collect::<Vec<_>>())?;
+            known.insert(upload.id.clone(), upload.clone());
+        }
+        let part =
+            OpenOptions::new().write(true).create_new(true).mode(FILE_MODE).open(self.path(&upload.id, UPLOAD_PART));
+        part.and_then(|_| self.keep(&upload)).inspect_err(|_| drop(self.known.lock().remove(&upload.id)))?;
         Ok(upload)
+    }
+
+    /// The uploads of one user that were sent.
+    pub(super) fn sent_by(&self, owner: UserId) -> Vec<Upload> {
+        self.known.lock().values().filter(|upload| upload.sent && upload.owner == owner.0).cloned().collect()
+    }
+
+    /// Notes that a message or a picture has this upload.
+    pub(super) fn mark_sent(&self, owner: UserId, id: &str) -> Result<(), FileError> {
+        Ok(self.keep(&Upload { sent: true, ..self.find(owner, id)? })?)
+    }
+
+    /// Makes sure that the content of a complete upload is there, and stays until it was sent.
+    pub(super) fn reserve(&self, upload: &Upload, blobs: &BlobStore) -> Result<(), FileError> {
+        let _contents = self.contents.read();
+        if !upload.file.as_ref().is_some_and(|file| blobs.has(&file.hash, file.bytes)) {
+            return Err(FileError::NotFound);
+        }
+        if upload.sent {
+            self.keep(&Upload { sent: false, ..upload.clone() })?;
+        }
+        Ok(())
+    }
+
+    /// Calls `remove` unless an upload that was not sent yet has this content. No upload comes to need it meanwhile.
+    pub(super) fn unless_needed(
+        &self,
+        hash: &BlobHash,
+        remove: impl FnOnce() -> Result<bool, FileError>,
+    ) -> Result<bool, FileError> {
+        let _contents = self.contents.write();
+        let is_needed = self.known.lock().values().any(|upload| !upload.sent && upload.hash() == Some(*hash));
+        if is_needed { Ok(false) } else { remove() }
+    }
+
+    /// The contents of the uploads that were not sent yet.
+    pub(super) fn unsent_contents(&self) -> HashSet<BlobHash> {
+        self.known.lock().values().filter(|upload| !upload.sent).filter_map(Upload::hash).collect()
     }
 
     pub(super) fn find(&self, owner: UserId, id: &str) -> Result<Upload, FileError> {
@@ -202,7 +269,7 @@ impl Uploads {
         file.seek(io::SeekFrom::Start(at))?;
         let known = self.hashers.lock().remove(id).filter(|(bytes, _)| *bytes == at);
         let hasher = if at == 0 { Some(blake3::Hasher::new()) } else { known.map(|(_, hasher)| hasher) };
-        Ok(Writer { held, upload, file, passed_on: at, hasher })
+        Ok(Writer { held, upload, file, passed_on: at, hasher, has_room: Box::new(|| true) })
     }
 
     /// Gives the content its place in the store, and finds out what it is.
@@ -229,6 +296,7 @@ impl Uploads {
         };
         let hash = BlobHash(*hasher.finalize().as_bytes());
         let media_type = String::new();
+        let _contents = self.contents.read();
         blobs.adopt_file(&part, &hash)?;
         let (bytes, name) = (upload.bytes, upload.name.clone());
         upload.file = Some(Complete { hash, bytes, name, media_type, width: 0, height: 0, placeholder: Vec::new() });
@@ -331,7 +399,9 @@ fn hash_of(path: &Path) -> io::Result<blake3::Hasher> {
 /// A name as it may stand in a folder: its last part, without what is no letter, and not longer than file systems take.
 fn plain_name(typed: &str) -> String {
     let last = typed.rsplit(['/', '\\']).next().unwrap_or_default();
-    let clean: String = last.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
+    // Direction marks would let `.exe` read as `.pdf`.
+    let clean: String =
+        last.chars().filter(|c| !text::is_direction_mark(*c)).map(|c| if c.is_control() { ' ' } else { c }).collect();
     let clean = clean.trim();
     let (stem, end) = clean.rsplit_once('.').filter(|(_, end)| end.len() <= 16).unwrap_or((clean, ""));
     let room = limits::FILE_NAME_BYTES_MAX - if end.is_empty() { 0 } else { end.len() + 1 };
@@ -352,6 +422,8 @@ pub(super) struct Writer {
     passed_on: u64,
     /// None: what came before has to be read again at the end.
     hasher: Option<blake3::Hasher>,
+    /// Whether the disk still takes writes.
+    pub(super) has_room: Box<dyn Fn() -> bool + Send>,
 }
 
 impl Writer {
@@ -359,6 +431,9 @@ impl Writer {
         let room = self.upload.bytes - self.upload.received;
         if piece.len() as u64 > room {
             return Err(FileError::TooLarge(self.upload.bytes));
+        }
+        if !(self.has_room)() {
+            return Err(FileError::DiskFull);
         }
         self.file.write_all(piece)?;
         if let Some(hasher) = &mut self.hasher {

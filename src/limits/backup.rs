@@ -94,6 +94,8 @@ pub const BACKUP_TITLE_BYTES_MAX: usize = 64;
 pub const RESTORE_MESSAGES_MAX: usize = 256;
 /// Bytes of their texts together: half of the largest payload, so that the command fits with all that is around them.
 pub const RESTORE_MESSAGES_BYTES_MAX: usize = 512 << 10;
+/// Messages that a restore names as incomplete; it counts all.
+pub const RESTORE_PROBLEMS_MAX: usize = 100;
 /// The largest window of a zstd part that is unpacked, as a power of two: 128 MiB, what `zstd -d` takes without being asked.
 pub const BACKUP_ZSTD_WINDOW_LOG_MAX: u32 = 27;
 /// By how much the number of the epoch grows with a restore: more than any history that was lost can have grown by, so that

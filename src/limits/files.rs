@@ -50,3 +50,27 @@ pub const FILE_READ_AHEAD: usize = 4;
 pub const BLOBS_CHECKED_MAX: usize = 100_000;
 /// Files that are looked into at once: each takes up to 256 MiB and a core, if nobody else wants it.
 pub const MEDIA_AT_ONCE: usize = 2;
+
+/// Uploads of one user that were not sent yet, complete or not.
+pub const UPLOADS_UNSENT_MAX: usize = 200;
+/// Messages and pictures that one command removes files from.
+pub const FILE_PLACES_REMOVED_MAX: usize = 500;
+/// Files in the admin's list of the largest ones, in that of the missing ones, and in one removal.
+pub const STORED_FILES_LISTED_MAX: usize = 100;
+/// Newly referenced contents that wait for the comparison with the other node (40 bytes each). Beyond that, everything is compared again.
+pub const NEW_CONTENTS_MAX: usize = 65_536;
+/// Contents that failed to open and wait for the file check.
+pub const BLOB_SUSPECTS_MAX: usize = 10_000;
+/// Between two rounds of the file check.
+pub const FILE_CHECK_SECONDS: u64 = 3_600;
+/// A round reads one of this many slices of the contents, so each file is read once a week. Prime, so that a server that is off every night
+/// skips other slices each week.
+pub const FILE_CHECK_SLICES: u64 = 167;
+/// Bytes a second that a round reads at most. A check that an admin starts is only held back for the chat.
+pub const FILE_CHECK_BYTES_PER_SECOND: u64 = 20 << 20;
+/// Between two attempts to fetch missing files from the backups.
+pub const FILE_REPAIR_SECONDS: u64 = 300;
+/// Between two complete comparisons of the files of a pair.
+pub const FILE_COMPARE_SECONDS: u64 = 300;
+/// How long a switchover or a removal waits for the files of a pair before it is refused, in milliseconds.
+pub const FILE_COMPARE_WAIT_MS: u64 = 2_000;

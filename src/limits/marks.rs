@@ -38,3 +38,10 @@ pub const PLANNED_PER_PERSON_MAX: usize = 100;
 pub const PLANNED_DAYS_MAX: u64 = 366;
 /// What is due that is looked at together: the rest comes a second later.
 pub const PLANNED_DONE_AT_ONCE: usize = 50;
+
+/// Drafts of one user.
+pub const DRAFTS_PER_PERSON_MAX: usize = 200;
+/// Conversations up to which a user may create, open or join another one. Others can still add the user.
+pub const CONVERSATIONS_PER_PERSON_MAX: usize = 5_000;
+/// Ended webhooks that a channel's list keeps.
+pub const ENDED_WEBHOOKS_PER_CHANNEL_MAX: usize = 50;

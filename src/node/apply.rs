@@ -33,6 +33,7 @@ impl Applier {
         projection
             .commit(crate::projection::Applied { index: entry.index, epoch: entry.epoch }, &applied.writes)
             .map_err(|e| e.to_string())?;
+        self.shared.new_contents.note(&applied.writes);
         self.shared.applied.store(entry.index, Ordering::Release);
         if let Some((index, recorded)) = applied.recorded_hash {
             self.compare(index, recorded);

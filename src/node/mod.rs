@@ -6,6 +6,7 @@
 //! (`core::failover`); a node that is alone commits what is durable.
 
 mod apply;
+mod contents;
 mod disk;
 mod fence;
 mod gate;
@@ -164,6 +165,7 @@ struct Shared {
     epoch: AtomicU64,
     applied: AtomicU64,
     accepting: AtomicBool,
+    new_contents: contents::NewContents,
     isolated: AtomicBool,
     /// The pair's part of this node does not move.
     stuck: AtomicBool,
@@ -225,10 +227,25 @@ impl Shared {
     }
 }
 
-/// What is written even when the disk is nearly full: a note on the pair has some bytes, and says why the node stopped
-/// taking anything else.
+/// What is written even when the disk is nearly full: notes on the pair, which say why the node stopped, and the few bytes that
+/// it takes to sign in and free space.
 fn fits_the_reserve(envelope: &Envelope) -> bool {
-    matches!(envelope.command, Some(Command::NotePair(_)))
+    matches!(
+        envelope.command,
+        Some(
+            Command::NotePair(_)
+                | Command::DeleteMessage(_)
+                | Command::DecideReport(_)
+                | Command::RemoveFiles(_)
+                | Command::ResolveConflict(_)
+                | Command::UpdateFileRules(_)
+                | Command::CreateSession(_)
+                | Command::RevokeSession(_)
+                | Command::EnterByDirectory(_)
+                | Command::UseFactor(_)
+                | Command::NoteAudit(_)
+        )
+    )
 }
 
 /// A handle on the running node; clones share it.
@@ -475,6 +492,11 @@ impl Node {
     #[must_use]
     pub fn applied_index(&self) -> u64 {
         self.shared.applied.load(Ordering::Acquire)
+    }
+
+    /// The contents that the state has come to refer to since the last call; `None`: too many to list.
+    pub(crate) fn take_new_contents(&self) -> Option<Vec<crate::core::chat::contents::Content>> {
+        self.shared.new_contents.take()
     }
 
     /// How full the proposal queue is.

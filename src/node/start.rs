@@ -163,6 +163,7 @@ impl Node {
             epoch: AtomicU64::new(0),
             applied: AtomicU64::new(applied),
             accepting: AtomicBool::new(true),
+            new_contents: super::contents::NewContents::default(),
             isolated: AtomicBool::new(false),
             stuck: AtomicBool::new(false),
             level: AtomicU32::new(crate::core::command::LEVEL),

@@ -16,7 +16,7 @@ use crate::core::chat::notices::phone_rules;
 use crate::core::ids::{ChannelId, SessionId, UserId};
 use crate::core::keys::Key;
 use crate::core::rows::{self, Shows};
-use crate::core::view::{View, ViewError};
+use crate::core::view::{View, ViewError, ViewExt as _};
 use crate::limits;
 use crate::node::{Role, now_ms};
 
@@ -122,7 +122,12 @@ impl Feed {
             self.mark = self.catch_up(view, now_ms)?.iter().map(Note::mark).fold(self.mark, u64::max);
         }
         self.is_behind |= news.is_flood;
-        if look.is_over || node.role() != Role::Active || is_resting(view, user, now_ms)? {
+        let lacks_factor = view
+            .row::<rows::User>(Key::User(user))?
+            .map(|row| crate::core::chat::factors::is_needed(view, &row))
+            .transpose()?;
+        if look.is_over || lacks_factor == Some(true) || node.role() != Role::Active || is_resting(view, user, now_ms)?
+        {
             self.is_behind = true;
             return Ok(());
         }

@@ -118,6 +118,7 @@ pub(crate) fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         config_warnings: patient.loaded.warnings.clone(),
         log_time_ms: patient.log_time_ms,
     });
+    let report = report.with(vec![check_encryption(patient.data, config.storage.require_encrypted)]);
     let pair = Checkup {
         data: patient.data.to_owned(),
         on_active: config.pair.on_active.clone(),
@@ -459,6 +460,27 @@ fn check_certificate(data: &Path, now_ms: u64, people_host: Option<&str>) -> Che
         Err(error) => {
             Check::fail(NAME, error.to_string(), "Upload it again, or remove the file to use the own certificate.")
         }
+    }
+}
+
+/// Whether the data directory is on an encrypted device. Only a server that requires it fails without.
+fn check_encryption(data: &Path, is_required: bool) -> Check {
+    let found = super::encryption::of_path(data);
+    let text = format!("the data directory is {}", found.text());
+    let leaks = if found.is_on() { super::encryption::leaks() } else { Vec::new() };
+    match (found.is_on(), is_required) {
+        (false, true) => {
+            Check::fail("encryption", text, "Mount the encrypted disk, or unset storage.require_encrypted.")
+        }
+        (true, _) if !leaks.is_empty() => {
+            let advice = "Encrypt or switch off the swap, and set LimitCORE=0 for the service.";
+            Check::warn(
+                "encryption",
+                format!("{text}, but memory can reach a plain disk through {}", leaks.join(" and ")),
+                advice,
+            )
+        }
+        _ => Check::ok("encryption", text),
     }
 }
 

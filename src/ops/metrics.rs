@@ -39,8 +39,14 @@ pub const STATE_MISMATCHES_TOTAL: &str = "holdfast_state_mismatches_total";
 pub const ACTIVE: &str = "holdfast_active";
 /// Number of the highest epoch that the node has seen (gauge).
 pub const EPOCH: &str = "holdfast_epoch";
-/// 1 while every acknowledged record is on both data nodes (gauge); 0 also on a node that is alone.
+/// 1 while every acknowledged record and every file is on both data nodes (gauge); 0 also on a node that is alone.
 pub const PAIR_PROTECTED: &str = "holdfast_pair_protected";
+/// Referenced files that are not on both data nodes yet (gauge).
+pub const PAIR_FILES_PENDING: &str = "holdfast_pair_files_pending";
+/// Their bytes (gauge).
+pub const PAIR_FILES_PENDING_BYTES: &str = "holdfast_pair_files_pending_bytes";
+/// Referenced files that are missing or damaged on this node and could not be repaired (gauge).
+pub const FILES_MISSING: &str = "holdfast_files_missing";
 /// Records that the standby is behind (gauge).
 pub const REPLICATION_LAG_RECORDS: &str = "holdfast_replication_lag_records";
 /// HTTP requests by route, method and status (counter).
@@ -104,7 +110,7 @@ const fn metric(name: &'static str, kind: Kind, unit: Unit, help: &'static str) 
 }
 
 /// The table. A metric that is not here does not exist.
-const METRICS: [Metric; 34] = [
+const METRICS: [Metric; 37] = [
     metric(LOG_FSYNC_SECONDS, Kind::Histogram(&LATENCY_BUCKETS_SECONDS), Unit::Seconds, "Time of one log fsync."),
     metric(COMMIT_BATCH_ENTRIES, Kind::Histogram(&BATCH_BUCKETS_ENTRIES), Unit::Count, "Entries in one commit batch."),
     metric(
@@ -127,7 +133,25 @@ const METRICS: [Metric; 34] = [
     metric(STATE_MISMATCHES_TOTAL, Kind::Counter, Unit::Count, "State hashes unlike the recorded ones: an alarm."),
     metric(ACTIVE, Kind::Gauge, Unit::Count, "1 on the active node, 0 on a standby."),
     metric(EPOCH, Kind::Gauge, Unit::Count, "Number of the highest epoch seen."),
-    metric(PAIR_PROTECTED, Kind::Gauge, Unit::Count, "1 while both data nodes have every acknowledged record."),
+    metric(
+        PAIR_PROTECTED,
+        Kind::Gauge,
+        Unit::Count,
+        "1 while both data nodes have every acknowledged record and file.",
+    ),
+    metric(PAIR_FILES_PENDING, Kind::Gauge, Unit::Count, "Files that are not on both data nodes yet."),
+    metric(
+        PAIR_FILES_PENDING_BYTES,
+        Kind::Gauge,
+        Unit::Bytes,
+        "Bytes of the files that are not on both data nodes yet.",
+    ),
+    metric(
+        FILES_MISSING,
+        Kind::Gauge,
+        Unit::Count,
+        "Files that are missing or damaged here and could not be repaired.",
+    ),
     metric(REPLICATION_LAG_RECORDS, Kind::Gauge, Unit::Count, "Records that the standby is behind."),
     metric(HTTP_REQUESTS_TOTAL, Kind::Counter, Unit::Count, "HTTP requests by route, method and status."),
     metric(NOT_ACTIVE_TOTAL, Kind::Counter, Unit::Count, "Requests answered not_active: the other node is active."),

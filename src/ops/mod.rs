@@ -5,6 +5,7 @@ pub(crate) mod ballast;
 pub mod datadir;
 pub(crate) mod disk;
 pub(crate) mod doctor;
+pub(crate) mod encryption;
 
 pub(crate) mod durable_file;
 pub mod limits;

@@ -36,6 +36,7 @@ use crate::node::now_ms;
 /// | `pair_snapshot` | worker | makes a copy of the state for the other node |
 /// | `pair_salvage` | worker | proposes records again that only this node had |
 /// | `pair_files` | worker | fetches files that only the other node has |
+/// | `file_check` | worker | compares the stored files with those that messages refer to, and repairs them |
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum WorkName {
     Backup,
@@ -60,6 +61,7 @@ pub(crate) enum WorkName {
     PairSnapshot,
     PairSalvage,
     PairFiles,
+    FileCheck,
 }
 
 impl WorkName {
@@ -89,6 +91,7 @@ impl WorkName {
             Self::PairSnapshot => "pair_snapshot",
             Self::PairSalvage => "pair_salvage",
             Self::PairFiles => "pair_files",
+            Self::FileCheck => "file_check",
         }
     }
 

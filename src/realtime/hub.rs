@@ -16,6 +16,7 @@ use parking_lot::Mutex;
 use super::events::{DurableEvent, PassingEvent, encode, encode_event, write_json};
 use super::frame;
 use super::outbox::CloseReason;
+use super::ring::Subject;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
 use crate::core::chat::factors;
@@ -23,6 +24,7 @@ use crate::core::event::{Audience, ChatRules, Event};
 use crate::core::ids::{ChannelId, SessionId, UserId};
 use crate::core::keys::Key;
 use crate::core::rows;
+use crate::core::rows::Role;
 use crate::core::view::{View, ViewError, ViewExt as _};
 use crate::limits;
 use crate::node::{EventSink, Published};
@@ -51,6 +53,8 @@ struct State {
     read_marks_hidden: bool,
     /// Users whose presence changed since the last tick, with whether they were online then.
     presence_before: HashMap<UserId, bool>,
+    /// How often each user has said "typing" in this second.
+    typed: HashMap<UserId, u32>,
 }
 
 /// The hub. Clones share it.
@@ -116,6 +120,11 @@ impl Hub {
         self.state.lock().moves
     }
 
+    /// How many WebSockets a user has open.
+    pub(super) fn sockets_of(&self, user: UserId) -> usize {
+        self.state.lock().users.get(&user).map_or(0, Vec::len)
+    }
+
     /// Disconnects a session.
     pub(super) fn leave(&self, session: &Arc<Session>, channels: impl IntoIterator<Item = ChannelId>) {
         let mut state = self.state.lock();
@@ -139,7 +148,12 @@ impl Hub {
     /// Tells the other members of a channel that somebody types. Not durable, not kept.
     pub(crate) fn typing(&self, (channel, id): (ChannelId, ChannelId), user: UserId) {
         let bytes = encode(&PassingEvent::Typing { channel_id: id, user_id: user });
-        let state = self.state.lock();
+        let mut state = self.state.lock();
+        let count = state.typed.entry(user).or_default();
+        *count += 1;
+        if *count > limits::TYPING_PER_SECOND_MAX {
+            return;
+        }
         let others = state.channels.get(&channel).into_iter().flatten().filter(|session| session.user != user);
         let wakes: Vec<Waker> = others.filter_map(|session| session.outbox.push(bytes.clone())).collect();
         drop(state);
@@ -183,6 +197,7 @@ impl Hub {
     /// in between are not mentioned, and a thousand who arrive together are one frame.
     pub(crate) fn tick_presence(&self) {
         let mut state = self.state.lock();
+        state.typed.clear();
         let before = std::mem::take(&mut state.presence_before);
         let (mut online, mut offline) = (Vec::new(), Vec::new());
         for (user, was_online) in before {
@@ -305,11 +320,16 @@ impl State {
     fn keep(&mut self, published: &Published, content: Content) {
         let pos = published.pos;
         if let Event::MemberRemoved { user_id, .. } = published.event {
-            self.ring.push(Kept { pos, audience: Audience::User(user_id), content: content.clone() });
+            self.ring.push(Kept { pos, audience: Audience::User(user_id), content: content.clone(), subject: None });
         }
         let audience = published.event.audience();
         if audience != Audience::Node {
-            self.ring.push(Kept { pos, audience, content });
+            self.ring.push(Kept { pos, audience, content, subject: Subject::of(&published.event) });
+        }
+        if let Event::MessageUpdated { message } = &published.event
+            && message.deleted_ms.is_some()
+        {
+            self.ring.note_deletion(pos, message);
         }
     }
 
@@ -367,6 +387,10 @@ impl State {
             Event::UserUpdated { user } => {
                 for session in self.users.get(&user.id).into_iter().flatten() {
                     session.set_role(user.role);
+                }
+                if user.disabled || user.role < Role::Admin {
+                    let sponsored = self.users.values().flatten().filter(|session| session.sponsor == Some(user.id));
+                    sponsored.for_each(|session| session.outbox.close(CloseReason::Unauthenticated));
                 }
             }
             _ => {}

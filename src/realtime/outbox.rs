@@ -26,6 +26,8 @@ pub(crate) enum CloseReason {
     Silent,
     /// This node is not the active one (any more): connect to the other.
     NotActive,
+    /// The user has too many connections.
+    TooMany,
     /// A violation of the WebSocket protocol itself.
     Frame(u16),
     /// The client said goodbye.
@@ -44,6 +46,7 @@ impl CloseReason {
             Self::ShuttingDown => (4008, "shutting_down"),
             Self::Silent => (4009, "silent"),
             Self::NotActive => (4010, "not_active"),
+            Self::TooMany => (4011, "too_many_sockets"),
             Self::Frame(code) => (code, "frame_error"),
             Self::Gone => (1000, ""),
         }

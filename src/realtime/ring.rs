@@ -4,12 +4,15 @@
 //! What nobody heard is kept as it is and becomes a frame when somebody asks for it: on a standby, which has no sessions,
 //! that is almost never.
 
+use std::collections::HashMap;
 use std::collections::VecDeque;
 
 use bytes::Bytes;
 
 use super::events::encode_event;
 use crate::core::event::{Audience, Event};
+use crate::core::event::{Message, Quote};
+use crate::core::ids::ChannelId;
 use crate::limits;
 
 /// What is kept of an event.
@@ -42,6 +45,76 @@ pub(super) struct Kept {
     pub(super) pos: u64,
     pub(super) audience: Audience,
     pub(super) content: Content,
+    /// The message whose text it has, if any.
+    pub(super) subject: Option<Subject>,
+}
+
+/// The message of an event, and the one that it quotes.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Subject {
+    stream: ChannelId,
+    seq: u64,
+    /// 0: none.
+    quoted_seq: u64,
+}
+
+impl Subject {
+    pub(super) fn of(event: &Event) -> Option<Self> {
+        let (Event::MessageCreated { message } | Event::MessageUpdated { message }) = event else { return None };
+        Some(Self {
+            stream: message.channel_id,
+            seq: message.seq,
+            quoted_seq: message.quote.as_ref().map_or(0, |quote| quote.seq),
+        })
+    }
+}
+
+/// The messages that were deleted while the ring has events from before.
+#[derive(Default)]
+struct Deletions {
+    /// The position of the last deletion, and what it left of the message.
+    by_place: HashMap<(ChannelId, u64), (u64, Message)>,
+    /// The same in the order of the positions.
+    in_order: VecDeque<(u64, (ChannelId, u64))>,
+}
+
+impl Deletions {
+    fn forget_until(&mut self, last: u64) {
+        while let Some((pos, place)) = self.in_order.pop_front_if(|(pos, _)| *pos <= last) {
+            if self.by_place.get(&place).is_some_and(|(at, _)| *at == pos) {
+                self.by_place.remove(&place);
+            }
+        }
+    }
+
+    /// The frame of an event without the text of messages that were deleted after it; `None`: there is no such text in it.
+    fn redact(&self, kept: &Kept, frame: &Bytes) -> Option<Bytes> {
+        let subject = kept.subject?;
+        let deleted = |seq: u64| {
+            self.by_place.get(&(subject.stream, seq)).filter(|(pos, _)| *pos > kept.pos).map(|(_, left)| left)
+        };
+        let (own, quoted) = (deleted(subject.seq), deleted(subject.quoted_seq));
+        own.or(quoted)?;
+        // A server's frame has 2 bytes before its payload, and 2 or 8 more for a long length (RFC 6455, 5.2).
+        let start = match frame.get(1)? {
+            126 => 4,
+            127 => 10,
+            _ => 2,
+        };
+        let mut event: serde_json::Value = serde_json::from_slice(frame.get(start..)?).ok()?;
+        if let Some(left) = own {
+            // Under the version of its time, so that the deletion's own event still counts.
+            let version = event["message"]["version"].take();
+            event["message"] = serde_json::to_value(left).ok()?;
+            event["message"]["version"] = version;
+        }
+        if let Some(left) = quoted.filter(|_| own.is_none()) {
+            let quote =
+                Quote { seq: left.seq, sender_id: left.sender_id, body: String::new(), file: None, deleted: true };
+            event["message"]["quote"] = serde_json::to_value(quote).ok()?;
+        }
+        Some(super::events::encode(&event))
+    }
 }
 
 impl Kept {
@@ -58,12 +131,20 @@ pub(super) struct Ring {
     kept: VecDeque<Kept>,
     bytes: usize,
     complete_from: u64,
+    deletions: Deletions,
 }
 
 impl Ring {
     /// An empty ring of a node whose state is at `pos`: whoever has seen everything up to there has missed nothing.
     pub(super) fn new(pos: u64) -> Self {
         Self { complete_from: pos, ..Self::default() }
+    }
+
+    /// Notes that a message was deleted: its text is left out of the earlier events from now on.
+    pub(super) fn note_deletion(&mut self, pos: u64, left: &Message) {
+        let place = (left.channel_id, left.seq);
+        self.deletions.by_place.insert(place, (pos, left.clone()));
+        self.deletions.in_order.push_back((pos, place));
     }
 
     pub(super) fn push(&mut self, kept: Kept) {
@@ -73,6 +154,7 @@ impl Ring {
             let Some(oldest) = self.kept.pop_front() else { break };
             self.bytes -= oldest.bytes();
             self.complete_from = oldest.pos;
+            self.deletions.forget_until(oldest.pos);
         }
     }
 
@@ -95,7 +177,7 @@ impl Ring {
                     frame
                 }
             };
-            frames.push(frame);
+            frames.push(self.deletions.redact(kept, &frame).unwrap_or(frame));
         }
         Some(frames)
     }
@@ -109,14 +191,24 @@ mod tests {
     use crate::core::rows;
 
     fn kept(pos: u64, bytes: usize) -> Kept {
-        Kept { pos, audience: Audience::Everyone, content: Content::Frame(vec![pos as u8; bytes].into()) }
+        Kept {
+            subject: None,
+            pos,
+            audience: Audience::Everyone,
+            content: Content::Frame(vec![pos as u8; bytes].into()),
+        }
     }
 
     fn unheard(pos: u64, body: &str) -> Kept {
         let channel = ChannelId(7);
         let row = rows::Message { body: body.to_owned(), client_id: vec![1; 16].into(), ..rows::Message::default() };
         let event = Event::MessageCreated { message: Message::of(channel, pos, &row) };
-        Kept { pos, audience: Audience::Channel(channel), content: Content::Message(Box::new((event, pos))) }
+        Kept {
+            subject: None,
+            pos,
+            audience: Audience::Channel(channel),
+            content: Content::Message(Box::new((event, pos))),
+        }
     }
 
     #[test]

@@ -19,12 +19,15 @@ use super::socket::{Socket, Step};
 use crate::acts::{ApiError, Caller, messages};
 use crate::auth::names::SignInNames;
 use crate::auth::rate_limit::SendLimiter;
+use crate::auth::shares::{Party, Share, Shares};
 use crate::auth::{Identity, authenticate};
 use crate::core::access;
+use crate::core::chat::bots::NEVER_MS;
 use crate::core::command::Command;
 use crate::core::ids::{ChannelId, SessionId, UserId};
 use crate::core::keys::Key;
 use crate::core::rows::{self, Role};
+
 use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits;
 use crate::node::{Answer, AnswerSink, Node, ProposeError, ReplyTo, Role as NodeRole, now_ms};
@@ -33,6 +36,8 @@ use crate::replication::Face;
 /// What every session works with.
 #[derive(Clone)]
 pub(crate) struct SessionContext {
+    /// What each user may take of the server.
+    pub shares: Shares,
     /// The node.
     pub node: Node,
     /// The hub.
@@ -57,6 +62,10 @@ pub(crate) struct Arrival {
 
 /// The part of a session that the hub and the node's threads see.
 pub(super) struct Session {
+    /// Of a bot with a token: the admin who issued it.
+    pub(super) sponsor: Option<UserId>,
+    /// The user's share of the server.
+    share: Arc<Share>,
     pub(super) user: UserId,
     pub(super) session: SessionId,
     address: IpAddr,
@@ -76,8 +85,10 @@ pub(super) struct Session {
 }
 
 impl Session {
-    fn new(identity: &Identity, address: IpAddr) -> Self {
+    fn new(identity: &Identity, address: IpAddr, (share, sponsor): (Arc<Share>, Option<UserId>)) -> Self {
         Self {
+            share,
+            sponsor,
             user: UserId(identity.user.id),
             session: SessionId(identity.session.id),
             address,
@@ -104,6 +115,8 @@ impl Session {
 
     /// Follows a change of the user's role.
     pub(super) fn set_role(&self, role: Role) {
+        // A bot with a token has the rights of a guest, whatever its account says.
+        let role = if self.sponsor.is_some() { Role::Guest } else { role };
         self.guest.store(role == Role::Guest, Ordering::Relaxed);
         self.admin.store(role >= Role::Admin, Ordering::Relaxed);
     }
@@ -145,6 +158,7 @@ impl Session {
 impl AnswerSink for Session {
     fn answer(&self, tag: &str, result: Result<&Answer, &ProposeError>) -> Option<Waker> {
         self.unanswered.fetch_sub(1, Ordering::Relaxed);
+        self.share.unanswered.fetch_sub(1, Ordering::Relaxed);
         self.outbox.push(protocol::answer(tag, result))
     }
 }
@@ -201,11 +215,25 @@ async fn greet<S: AsyncRead + AsyncWrite + Unpin>(
     if let Err(error) = ApiError::unless_ready(&identity) {
         return refuse(socket, Some(&id), &error, CloseReason::Unauthenticated);
     }
-    let session = Arc::new(Session::new(&identity, arrival.address));
+    let user = UserId(identity.user.id);
+
+    if context.hub.sockets_of(user) >= limits::SHARE_SOCKETS_MAX {
+        let title = "You have 2,500 open WebSockets: close some first.";
+        let error = ApiError::new(axum::http::StatusCode::TOO_MANY_REQUESTS, "too_many_sockets", title);
+        return refuse(socket, Some(&id), &error, CloseReason::TooMany);
+    }
+    let bot = context.node.projection().row::<rows::Bot>(Key::Bot(user)).map_err(|_| CloseReason::ShuttingDown)?;
+    let sponsor = bot.filter(|_| identity.session.expires_ms == NEVER_MS).map(|bot| UserId(bot.creator));
+    let session = Arc::new(Session::new(&identity, arrival.address, (context.shares.of(Party::User(user.0)), sponsor)));
     join(context, &session, (&id, pos)).await.map_err(|error| {
         tracing::error!(%error, "a session could not be opened");
         CloseReason::ShuttingDown
     })?;
+    // Until it had joined, the hub could not tell it of a revoked token or another role.
+    match authenticate(context.node.projection(), &token, now_ms()) {
+        Ok(now) => session.set_role(now.user.role()),
+        Err(_) => session.outbox.close(CloseReason::Unauthenticated),
+    }
     Ok(session)
 }
 
@@ -355,7 +383,10 @@ fn propose(context: &SessionContext, session: &Arc<Session>, request: (Box<str>,
         drop(session.outbox.push(protocol::error(Some(&id), &ApiError::too_many_changes(seconds))));
         return;
     }
-    if session.unanswered.fetch_add(1, Ordering::Relaxed) >= limits::WS_UNANSWERED_MAX {
+    let of_user = session.share.unanswered.fetch_add(1, Ordering::Relaxed);
+    if session.unanswered.fetch_add(1, Ordering::Relaxed) >= limits::WS_UNANSWERED_MAX
+        || of_user >= limits::SHARE_UNANSWERED_MAX
+    {
         session.answer(&id, Err(&ProposeError::Busy));
         return;
     }

@@ -91,7 +91,7 @@ async fn fetch_all(
     let place = dir.join(format!("{:020}", offered.index));
     let manifest = keep_manifest(&dir, &place, &offered)?;
     fetch_chunks(context, active, (&place, &manifest, at_work)).await?;
-    files::fetch_missing(context, active, (at_work, &|_| true)).await?;
+    files::fetch_missing(context, active, at_work).await?;
     let verified = place.clone();
     blocking(context, move || snapshot::verify_snapshot(&verified)).await.map_err(here)?;
     finish(context, node, &offered).map_err(here)

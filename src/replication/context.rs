@@ -139,6 +139,10 @@ pub(super) struct Context {
     pub(super) followers: Followers,
     /// How often an upload was taken as the active has it.
     pub(super) uploads_taken: AtomicU64,
+    /// Keeps the records of uploads in order on their way to the standby.
+    pub(super) upload_order: tokio::sync::RwLock<()>,
+    /// Which files are on both data nodes.
+    pub(super) copies: super::copies::Copies,
     /// One snapshot is made at a time.
     pub(super) snapshots: tokio::sync::Mutex<()>,
     pub(super) restarts: watch::Sender<Option<Restart>>,

@@ -22,6 +22,7 @@ use crate::core::refusal::Refusal;
 use crate::core::rows::{PairMember, PairMemberKind};
 use crate::limits;
 use crate::node::{Node, ProposeError, now_ms, now_seconds};
+use crate::ops::disk::size_text;
 
 /// Why an operator's wish was not fulfilled.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -302,6 +303,8 @@ impl SwitchoverReason {
 pub struct ForceReport {
     /// Records that the other node is known to have acknowledged and this one lacks.
     pub records_lost: u64,
+    /// Files that messages refer to and this node lacks.
+    pub files_lost: u64,
     /// When the other node was last heard, in milliseconds before now; null: never since this node started.
     pub peer_heard_ms_ago: Option<u64>,
     /// Whether this node is active already, so that nothing would be lost and little changed.
@@ -347,8 +350,61 @@ impl PairHandle {
     /// Removes a member for ever: its number never comes back. `None` removes the other data node.
     ///
     /// # Errors
-    /// [`DeskError`] with what to do.
+    /// [`DeskError`] with what to do; also when the member holds the last copy of a file.
     pub async fn remove(&self, member: Option<Member>, actor: Actor) -> Result<Member, DeskError> {
+        let other = self.other_data();
+        if let Some(other) = other.filter(|other| member.is_none_or(|member| member == *other)) {
+            self.refuse_to_drop_files(other).await?;
+        }
+        self.remove_by_force(member, actor).await
+    }
+
+    /// Refuses while the other data node may hold the only copy of a file.
+    async fn refuse_to_drop_files(&self, other: Member) -> Result<(), DeskError> {
+        if self.node.role() != crate::node::Role::Active {
+            return Err(ProposeError::NotActive.into());
+        }
+        let missing = self.last_copies_there().await.map_err(DeskError::failed)?;
+        if missing.is_empty() {
+            return Ok(());
+        }
+        let (count, size) = (missing.len(), size_text(missing.iter().map(|content| content.bytes).sum()));
+        let only = format!("{count} files ({size}) are only on the other data node");
+        if self.context.is_reached(other) && self.node.accepting() {
+            return Err(DeskError::new("pair_files_pending", format!("{only} and are being copied here")));
+        }
+        let text = format!(
+            "{only}, and cannot be copied now: start it and wait until `holdfast status` says protected; if it is lost for good, \
+             `holdfast pair leave --force` removes it without these files"
+        );
+        Err(DeskError::new("pair_last_copy", text))
+    }
+
+    /// Waits a moment for the files to be on both nodes, and refuses if they are not.
+    async fn require_files_on_both(&self) -> Result<(), DeskError> {
+        let until = tokio::time::Instant::now() + Duration::from_millis(limits::FILE_COMPARE_WAIT_MS);
+        loop {
+            let status = self.driver().status().await.ok_or_else(stopping)?;
+            let (files, _) = self.files_of(&status);
+            if files.is_complete() {
+                return Ok(());
+            }
+            if !status.peer.is_some_and(|peer| self.context.is_reached(peer.member)) {
+                let text = format!("the standby does not answer and may lack files: {}", files.progress());
+                return Err(DeskError::new("pair_exposed", text));
+            }
+            if tokio::time::Instant::now() >= until {
+                return Err(DeskError::new("pair_files_pending", files.progress()));
+            }
+            tokio::time::sleep(Duration::from_millis(limits::SWITCHOVER_LOOK_MS)).await;
+        }
+    }
+
+    /// As [`remove`](Self::remove), also when files are lost with the member.
+    ///
+    /// # Errors
+    /// [`DeskError`] with what to do.
+    pub async fn remove_by_force(&self, member: Option<Member>, actor: Actor) -> Result<Member, DeskError> {
         let settings = self.context.settings.refresh(&self.node).map_err(DeskError::failed)?;
         let own = self.context.member;
         let Some(member) = member.or(settings.others(own).0) else {
@@ -388,6 +444,7 @@ impl PairHandle {
             let text = format!("the standby takes nothing over now: {}", troubled(trouble));
             return refuse("pair_standby_away", &text);
         }
+        self.require_files_on_both().await?;
         self.desk.note_switchover(reason).await;
         self.driver().order(Order::Switchover).await;
         let until = tokio::time::Instant::now() + Duration::from_millis(limits::SWITCHOVER_WAIT_MS_MAX);
@@ -430,10 +487,16 @@ impl PairHandle {
                  acknowledged and this node lacks is proposed again when it comes back, and lost if it never does"
             )
         };
+        let files_lost = self.last_copies_there().await.map_err(DeskError::failed)?.len() as u64;
+        if files_lost > 0 {
+            text.push_str(&format!(
+                "; {files_lost} files are only on the other node and cannot be opened until it is back"
+            ));
+        }
         if let Some(notice) = self.log_notice() {
             text.push_str(&format!("; {notice}"));
         }
-        Ok(ForceReport { records_lost, peer_heard_ms_ago, active, text })
+        Ok(ForceReport { records_lost, files_lost, peer_heard_ms_ago, active, text })
     }
 
     /// Makes this node active by the operator's word, and waits until it is.

@@ -1,6 +1,6 @@
 //! Files of messages on both data nodes. A message with a file is acknowledged by the same rule as its text: as long as a standby
 //! follows, the active asks it to take the content before the message is logged. Whatever one of them missed while it was away, it
-//! fetches from the other one.
+//! fetches from the other one: see `copies`.
 
 use std::fs::File;
 use std::ops::Range;
@@ -15,17 +15,22 @@ use super::quarantine;
 use super::service::PairHandle;
 use super::uploads;
 use super::wire::{BlobMessage, Class, ListedBlob};
-use crate::blobs::{BlobError, BlobHash};
+use crate::blobs::{BlobError, BlobHash, BlobStore};
 use crate::core::chat::files::content_key;
+use crate::core::entry::Digest;
 use crate::core::failover::Member;
 use crate::core::view::View as _;
 use crate::limits;
 use crate::node::{Node, Role};
-use crate::ops::work::{AtWork, WorkName, WorkProgress};
+use crate::ops::work::{AtWork, WorkProgress};
 
 /// How many standbys follow this node's log: none or one. Whoever follows is asked to take files.
 #[derive(Debug, Default)]
-pub(super) struct Followers(AtomicUsize);
+pub(super) struct Followers {
+    now: AtomicUsize,
+    /// How often one has begun.
+    sessions: AtomicUsize,
+}
 
 /// One that follows; it does not any more when this is dropped.
 pub(super) struct Follows<'a>(&'a Followers);
@@ -33,18 +38,23 @@ pub(super) struct Follows<'a>(&'a Followers);
 impl Followers {
     /// Somebody begins to follow.
     pub(super) fn one(&self) -> Follows<'_> {
-        self.0.fetch_add(1, Ordering::SeqCst);
+        self.sessions.fetch_add(1, Ordering::SeqCst);
+        self.now.fetch_add(1, Ordering::SeqCst);
         Follows(self)
     }
 
     pub(super) fn any(&self) -> bool {
-        self.0.load(Ordering::SeqCst) > 0
+        self.now.load(Ordering::SeqCst) > 0
+    }
+
+    pub(super) fn sessions(&self) -> usize {
+        self.sessions.load(Ordering::SeqCst)
     }
 }
 
 impl Drop for Follows<'_> {
     fn drop(&mut self) {
-        self.0.0.fetch_sub(1, Ordering::SeqCst);
+        self.0.now.fetch_sub(1, Ordering::SeqCst);
     }
 }
 
@@ -55,11 +65,30 @@ impl PairHandle {
     /// # Errors
     /// Why, for people, when it follows and does not take them.
     pub async fn both_have(&self, blobs: &[ListedBlob]) -> Result<(), String> {
-        let (Some(member), false) = (self.other_data(), blobs.is_empty()) else { return Ok(()) };
+        if blobs.is_empty() {
+            return Ok(());
+        }
+        self.while_followed(|member| ask_to_take(&self.context, member, blobs)).await.map(drop)
+    }
+
+    /// Waits until the other data node has a finished upload, record and content, as long as it follows this one.
+    pub(crate) async fn share_upload(&self, name: &str) -> Result<(), String> {
+        if !self.while_followed(|member| uploads::share_finished(&self.context, member, name)).await? {
+            self.context.copies.uploads_alone.fetch_add(1, Ordering::AcqRel);
+        }
+        Ok(())
+    }
+
+    /// Repeats a request to the standby until it succeeds (`true`), or no standby follows (`false`).
+    async fn while_followed<F: Future<Output = Result<(), LinkError>>>(
+        &self,
+        ask: impl Fn(Member) -> F,
+    ) -> Result<bool, String> {
+        let Some(member) = self.other_data() else { return Ok(false) };
         let begun = tokio::time::Instant::now();
         while self.context.followers.any() {
-            let why = match tokio::time::timeout(TAKE_PATIENCE, ask_to_take(&self.context, member, blobs)).await {
-                Ok(Ok(())) => return Ok(()),
+            let why = match tokio::time::timeout(TAKE_PATIENCE, ask(member)).await {
+                Ok(Ok(())) => return Ok(true),
                 Ok(Err(error)) => error.to_string(),
                 Err(_) => "it takes too long".to_owned(),
             };
@@ -68,7 +97,20 @@ impl PairHandle {
             }
             tokio::time::sleep(TAKE_AGAIN).await;
         }
-        Ok(())
+        Ok(false)
+    }
+
+    /// Which of these blobs the active no longer refers to. For a standby whose disk is full: it takes no records, so its own state never
+    /// learns of the deletions that would make room. Empty unless this node's log is a prefix of the active's.
+    pub(crate) async fn deleted_at_active(&self, blobs: Vec<ListedBlob>) -> Result<Vec<ListedBlob>, LinkError> {
+        let Some(member) = self.other_data() else { return Ok(Vec::new()) };
+        let end = self.node.log().last_position();
+        let (_, mut link) = self.context.dial(member, Class::Blob).await?;
+        link.sender().send(&BlobMessage::AskDeleted { index: end.index, chain: end.chain, blobs }).await?;
+        match link.receiver().receive().await? {
+            BlobMessage::Blobs(deleted) => Ok(deleted),
+            _ => Err(LinkError::Closed),
+        }
     }
 
     /// Grows whenever the folder of uploads has changed by what the active told.
@@ -98,16 +140,22 @@ const TAKE_AGAIN: Duration = Duration::from_millis(200);
 
 async fn ask_to_take(context: &Context, member: Member, blobs: &[ListedBlob]) -> Result<(), LinkError> {
     let (_, mut link) = context.dial(member, Class::Blob).await?;
-    // It says nothing while it fetches.
-    link.receiver().set_silence_max(None);
     for blob in blobs {
-        link.sender().send(&BlobMessage::Take(*blob)).await?;
-        match link.receiver().receive().await? {
-            BlobMessage::Taken { hash } if hash == blob.hash => {}
-            _ => return Err(LinkError::Closed),
-        }
+        hand_over(context, &mut link, *blob).await?.then_some(()).ok_or(LinkError::Closed)?;
     }
     Ok(())
+}
+
+/// Has the other node take one blob. Returns whether it did.
+pub(super) async fn hand_over(context: &Context, link: &mut Link, blob: ListedBlob) -> Result<bool, LinkError> {
+    // It says nothing while it fetches.
+    link.receiver().set_silence_max(None);
+    link.sender().send(&BlobMessage::Take(blob)).await?;
+    let is_taken = matches!(link.receiver().receive().await?, BlobMessage::Taken { hash } if hash == blob.hash);
+    if is_taken {
+        context.copies.note_shared(blob.hash, context.now_ms());
+    }
+    Ok(is_taken)
 }
 
 /// Has a content of the node that asks for it, if it is not here yet.
@@ -121,48 +169,8 @@ async fn take(context: &Arc<Context>, from: Member, blob: ListedBlob) -> Result<
     has.then_some(()).ok_or_else(|| here("it is not there any more"))
 }
 
-/// How often it is looked whether the other data node is there again.
-const LOOK: Duration = Duration::from_secs(2);
-/// After how many looks with a connection files are compared: at once, when the log has caught up, and now and then.
-const ROUNDS: [u64; 4] = [1, 5, 30, 150];
-
-/// Fetches what this node refers to and lacks, whenever the other data node is there again.
-pub(super) async fn keep_whole(context: Arc<Context>, node: Node) {
-    let mut looks = 0_u64;
-    loop {
-        tokio::time::sleep(LOOK).await;
-        let other = context.settings.latest().others(context.member).0;
-        let Some(member) = other.filter(|member| context.is_reached(*member)) else {
-            looks = 0;
-            continue;
-        };
-        looks += 1;
-        if !ROUNDS.contains(&looks) && !looks.is_multiple_of(ROUNDS[3]) {
-            continue;
-        }
-        let at_work = Arc::new(context.work.begin(WorkName::PairFiles));
-        let wanted = |hash: &BlobHash| node.projection().get(&content_key(&hash.0)).is_ok_and(|row| row.is_some());
-        match fetch_missing(&context, member, (&at_work, &wanted)).await {
-            Ok(_) => at_work.done(None),
-            Err(error) => {
-                tracing::debug!(%error, "files could not be compared with the other data node");
-                at_work.failed("interrupted", error.to_string());
-                // Soon again: it may have been the network.
-                looks = 0;
-            }
-        }
-    }
-}
-
-/// Which of the blobs that this node lacks are wanted.
-type Wanted<'a> = &'a (dyn Fn(&BlobHash) -> bool + Sync);
-
-/// Fetches the blobs of another data node that are not here yet and that are wanted. Says how many there were.
-pub(super) async fn fetch_missing(
-    context: &Arc<Context>,
-    from: Member,
-    (at_work, wanted): (&Arc<AtWork>, Wanted<'_>),
-) -> Result<usize, Failed> {
+/// Fetches all blobs of another data node that are not here yet.
+pub(super) async fn fetch_missing(context: &Arc<Context>, from: Member, at_work: &Arc<AtWork>) -> Result<(), Failed> {
     let (_, mut link) = context.dial(from, Class::Blob).await?;
     let (mut missing, mut after) = (Vec::new(), None);
     loop {
@@ -171,32 +179,44 @@ pub(super) async fn fetch_missing(
         let Some(last) = page.last() else { break };
         after = Some(last.hash);
         for blob in page {
-            if context.blobs.bytes(&blob.hash).map_err(here)? != Some(blob.size) && wanted(&blob.hash) {
+            if context.blobs.bytes(&blob.hash).map_err(here)? != Some(blob.size) {
                 missing.push(blob);
             }
         }
     }
     drop(link);
-    let count = missing.len();
-    if count == 0 {
-        return Ok(0);
+    fetch_all(context, from, (missing, at_work), |_| true).await
+}
+
+/// Fetches these blobs over several links. `arrived` hears of each, and says whether to go on.
+pub(super) async fn fetch_all(
+    context: &Arc<Context>,
+    from: Member,
+    (missing, at_work): (Vec<ListedBlob>, &Arc<AtWork>),
+    arrived: impl Fn(ListedBlob) -> bool + Send + Sync + 'static,
+) -> Result<(), Failed> {
+    if missing.is_empty() {
+        return Ok(());
     }
-    tracing::info!(missing = count, "fetching files from the other data node");
+    tracing::info!(missing = missing.len(), "fetching files from the other data node");
     let total = missing.iter().map(|blob| blob.size).sum();
     at_work.tell(WorkProgress { total, ..WorkProgress::default() });
-    let (missing, next, at_work) = (Arc::new(missing), Arc::new(AtomicUsize::new(0)), at_work.clone());
+    let shared = Arc::new((missing, AtomicUsize::new(0), at_work.clone(), arrived));
     in_parallel(context, Class::Blob, from, move |context: Arc<Context>, mut link: Link| {
-        let (missing, next, at_work) = (missing.clone(), next.clone(), at_work.clone());
+        let shared = shared.clone();
         async move {
+            let (missing, next, at_work, arrived) = &*shared;
             while let Some(blob) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
                 fetch_blob(&context, &mut link, *blob).await?;
                 at_work.advance(blob.size);
+                if !arrived(*blob) {
+                    break;
+                }
             }
             Ok(())
         }
     })
-    .await?;
-    Ok(count)
+    .await
 }
 
 async fn fetch_blob(context: &Context, link: &mut Link, blob: ListedBlob) -> Result<(), Failed> {
@@ -226,20 +246,29 @@ async fn fetch_blob(context: &Context, link: &mut Link, blob: ListedBlob) -> Res
 }
 
 /// Lists blobs and hands them out.
-pub(super) async fn serve(context: &Arc<Context>, (peer, mut link): (Member, Link)) -> Result<(), LinkError> {
+pub(super) async fn serve(
+    context: &Arc<Context>,
+    node: &Node,
+    (peer, mut link): (Member, Link),
+) -> Result<(), LinkError> {
     loop {
         match link.receiver().receive().await? {
             BlobMessage::List { after, max } => {
-                let page = list(context, after, max).unwrap_or_else(|error| {
+                let blobs = context.blobs.clone();
+                // An empty page would say that this node has none of them.
+                let page = blocking(context, move || list(&blobs, after, max)).await.map_err(|error| {
                     tracing::error!(%error, "the blobs cannot be listed");
-                    Vec::new()
-                });
+                    LinkError::Closed
+                })?;
                 link.sender().send(&BlobMessage::Blobs(page)).await?;
             }
             BlobMessage::Get { hash, offset } => send_blob(context, &mut link, (hash, offset)).await?,
             BlobMessage::Take(blob) => {
                 let answer = match take(context, peer, blob).await {
-                    Ok(()) => BlobMessage::Taken { hash: blob.hash },
+                    Ok(()) => {
+                        context.copies.note_shared(blob.hash, context.now_ms());
+                        BlobMessage::Taken { hash: blob.hash }
+                    }
                     Err(error) => {
                         tracing::warn!(%error, blob = %blob.hash, "a file of the active could not be taken");
                         BlobMessage::Unknown { hash: blob.hash }
@@ -247,14 +276,30 @@ pub(super) async fn serve(context: &Arc<Context>, (peer, mut link): (Member, Lin
                 };
                 link.sender().send(&answer).await?;
             }
+            BlobMessage::AskDeleted { index, chain, blobs } => {
+                let node = node.clone();
+                let deleted = blocking(context, move || deleted_of(&node, (index, chain), blobs)).await;
+                link.sender().send(&BlobMessage::Blobs(deleted)).await?;
+            }
             BlobMessage::Upload(upload) => uploads::take(context, &mut link, upload).await?,
             _ => {}
         }
     }
 }
 
-fn list(context: &Context, after: Option<BlobHash>, max: u32) -> Result<Vec<ListedBlob>, BlobError> {
-    let page = context.blobs.page(after, max.min(limits::BLOB_LIST_MAX) as usize)?;
+/// Those of the standby's blobs that nothing refers to. Only the active answers, and only to a standby that has no record of its own.
+fn deleted_of(node: &Node, (index, chain): (u64, Digest), mut blobs: Vec<ListedBlob>) -> Vec<ListedBlob> {
+    let state = node.projection();
+    let is_prefix = index <= node.applied_index() && node.log().chain_hash_at(index).is_ok_and(|own| own == chain);
+    let may_answer = node.role() == Role::Active
+        && is_prefix
+        && crate::core::merge::has_open_conflicts(state).is_ok_and(|open| !open);
+    blobs.retain(|blob| may_answer && state.get(&content_key(&blob.hash.0)).is_ok_and(|row| row.is_none()));
+    blobs
+}
+
+fn list(blobs: &BlobStore, after: Option<BlobHash>, max: u32) -> Result<Vec<ListedBlob>, BlobError> {
+    let page = blobs.page(after, max.min(limits::BLOB_LIST_MAX) as usize)?;
     Ok(page.into_iter().map(|blob| ListedBlob { hash: blob.hash, size: blob.bytes }).collect())
 }
 

@@ -64,7 +64,7 @@ impl LinkHandler for Handler {
                     }
                     Class::Log => shipper::serve(context.clone(), node, (member, link)).await,
                     Class::Snapshot => bootstrap::serve_snapshots(&context, &node, link).await,
-                    Class::Blob => files::serve(&context, (member, link)).await,
+                    Class::Blob => files::serve(&context, &node, (member, link)).await,
                     Class::Salvage => salvage::serve(&context, &node, link).await,
                     Class::Jobs => jobs::serve(&context, link).await,
                     Class::Question => questions::serve(&context, link).await,

@@ -12,10 +12,12 @@
 //! | `control`, `shipper`, `follower`, `compare` | heartbeats and votes; records, from both sides |
 //! | `contacts`, `peer_port`, `pulse` | where everybody is; whether this node still moves |
 //! | `bootstrap`, `rejoin`, `quarantine`, `salvage` | a new standby; a diverged tail |
+//! | `files`, `uploads`, `copies` | files and uploads on both data nodes |
 //!
 //! Must never decide who is active or what may be acknowledged: that is `core::failover`. Whatever a peer sends is
 //! bounded before it is allocated, and is never trusted to be well-formed.
 
+mod copies;
 pub mod invite;
 pub mod link;
 pub mod net;
@@ -61,6 +63,7 @@ mod witness;
 pub use checkup::Checkup;
 pub use contacts::LinkState;
 pub use context::{Identity, Restart};
+pub use copies::PairFiles;
 pub use desk::{DeskError, ForceReport, SwitchoverReason, host_name, level_held};
 pub use driver::DriverHandle;
 pub(crate) use pulse::DISK_HANGS;

@@ -4,6 +4,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::contacts::LinkState;
+use super::copies::PairFiles;
 use super::notices::{Told, troubled};
 use super::pulse::DISK_HANGS;
 use super::quarantine;
@@ -39,6 +40,8 @@ pub enum PairCondition {
     Protected(Option<NotAutomatic>),
     /// The active alone holds the latest records; with why the other would not take over now.
     Exposed(Option<NotAutomatic>),
+    /// Both nodes have all records, and some files are not on both yet.
+    CopyingFiles,
 }
 
 /// The pair, as this node sees it.
@@ -59,8 +62,10 @@ pub struct PairStatus {
     pub active: Option<u16>,
     /// The pair in one sentence.
     pub summary: String,
-    /// Whether every acknowledged record is on both data nodes.
+    /// Whether every acknowledged record and every file is on both data nodes.
     pub protected: bool,
+    /// How far the files are on both data nodes.
+    pub files: PairFiles,
     /// If not: since when, Unix milliseconds.
     pub exposed_since_ms: Option<u64>,
     /// If not: from which record on the other node may lack some.
@@ -179,7 +184,14 @@ impl PairHandle {
         let seconds = (now / 1_000) as i64;
         let validity = context.renewal.validity();
         let ends = validity.and_then(|validity| validity.warning(seconds));
-        let condition = self.condition(&status, &settings);
+        let (files, files_since_ms) = self.files_of(&status);
+        let condition = match self.condition(&status, &settings) {
+            PairCondition::Protected(why @ Some(NotAutomatic::PeerSilent)) if !files.is_complete() => {
+                PairCondition::Exposed(why)
+            }
+            PairCondition::Protected(_) if !files.is_complete() => PairCondition::CopyingFiles,
+            condition => condition,
+        };
         Some(PairStatus {
             condition,
             paired: settings.version() > 0,
@@ -194,13 +206,15 @@ impl PairHandle {
                 PairCondition::MadeAnew => MADE_ANEW.to_owned(),
                 _ => {
                     summary(condition, &status, &settings)
+                        + &copying(&files)
                         + &self.wrong_clock(&settings)
                         + &salvaging(&quarantine)
                         + &ends.as_ref().map_or_else(String::new, |ends| format!("; {ends}"))
                 }
             },
-            protected: status.protected,
-            exposed_since_ms: status.exposed_ms.map(|ms| now.saturating_sub(ms)),
+            protected: status.protected && files.is_complete(),
+            files,
+            exposed_since_ms: status.exposed_ms.map(|ms| now.saturating_sub(ms)).or(files_since_ms),
             exposed_from: status.exposed_from,
             isolated: status.isolated,
             automatic_failover: status.not_automatic.is_none(),
@@ -432,11 +446,19 @@ fn summary(condition: PairCondition, status: &Status, settings: &PairSettings) -
             let since = status.exposed_ms.map(|ms| format!(" for {} s", ms / 1_000)).unwrap_or_default();
             format!("exposed{since}: {active} is active and alone holds the latest records")
         }
+        PairCondition::CopyingFiles => {
+            format!("exposed: {active} is active, and both nodes have all messages but not yet all files")
+        }
         // They have sentences of their own.
         PairCondition::Stuck | PairCondition::StateDiffers | PairCondition::Removed | PairCondition::MadeAnew => {
             String::new()
         }
     }
+}
+
+/// What is said of files that are not on both nodes.
+fn copying(files: &PairFiles) -> String {
+    if files.is_complete() { String::new() } else { format!("; {}", files.progress()) }
 }
 
 /// What is said of a tail that is being proposed again.

@@ -13,11 +13,12 @@ use tokio_util::sync::CancellationToken;
 
 use super::contacts::Contacts;
 use super::context::{Context, Identity, LagCell, Restart};
+use super::copies::{self, Copies};
 use super::desk::Desk;
 use super::driver::{Driver, DriverEvents, DriverHandle, DriverParts};
 use super::durable::DurableFile;
 use super::face::Face;
-use super::files::{self, Followers};
+use super::files::Followers;
 use super::handler::Handler;
 use super::hooks::Hooks;
 use super::invite::Invites;
@@ -112,6 +113,11 @@ impl PairService {
         Ok(Self { options, events, driver, settings, watcher, durable, state, tls, blobs })
     }
 
+    /// The node's files.
+    pub(crate) const fn blobs(&self) -> &BlobStore {
+        &self.blobs
+    }
+
     /// Whether there is no other data node.
     #[must_use]
     pub fn is_alone(&self) -> bool {
@@ -172,6 +178,8 @@ impl PairService {
             blobs: self.blobs,
             followers: Followers::default(),
             uploads_taken: AtomicU64::new(0),
+            upload_order: tokio::sync::RwLock::new(()),
+            copies: Copies::default(),
             snapshots: tokio::sync::Mutex::new(()),
             restarts: watch::Sender::new(None),
             ending: CancellationToken::new(),
@@ -260,7 +268,7 @@ impl PairRuntime {
         let renewal = tokio::spawn(renewal::keep_valid(context.clone(), node.clone()));
         let truth = tokio::spawn(self.handler.pair.desk.clone().keep_settings_true());
         let room = tokio::spawn(room::watch(self.handler.pair.clone()));
-        let files = tokio::spawn(files::keep_whole(context.clone(), node.clone()));
+        let files = tokio::spawn(copies::keep_complete(context.clone(), node.clone()));
         let uploads = tokio::spawn(uploads::share(context.clone()));
         let pulse = node.is_inline().then(|| tokio::spawn(pulse::look_along(context.clone(), node.clone())));
         let listening = tokio::spawn(listen(context.clone(), self.handler, (self.listen, self.enabled)));

@@ -26,6 +26,10 @@ pub(super) async fn serve(
         return Ok(()); // not (any more) the active that it means to follow
     }
     let _follows = context.followers.one();
+    if super::uploads::any(&context) {
+        // It may be another machine than before, which has none of them.
+        context.copies.uploads_alone.fetch_add(1, std::sync::atomic::Ordering::AcqRel);
+    }
     let (mut sender, mut receiver) = link.split();
     receiver.set_silence_max(None);
     tokio::select! {

@@ -1,5 +1,5 @@
-//! Uploads that are under way, on the standby as they are here: whoever sends a large file goes on after a failover where it was. Nobody
-//! waits for it. What an upload consists of is known elsewhere: here it is a text about it and the bytes that have come.
+//! Uploads on the standby as they are here, so that a client goes on after a failover where it was. A finished upload is copied before its
+//! last part is answered; the parts of unfinished ones follow in the background.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -14,37 +14,71 @@ use bytes::Bytes;
 
 use super::bootstrap::blocking;
 use super::context::Context;
-use super::files::send_parts;
+use super::files::{hand_over, send_parts};
 use super::link::{Link, LinkError};
-use super::wire::{BlobMessage, Class, SharedUpload};
-use crate::blobs::{UPLOAD_ABOUT, UPLOAD_PART};
+use super::wire::{BlobMessage, Class, ListedBlob, SharedUpload};
+use crate::blobs::{BlobHash, UPLOAD_ABOUT, UPLOAD_PART};
+use crate::core::failover::Member;
 use crate::limits;
 use crate::ops::durable_file::{FILE_MODE, create_private_dir, remove_durably, write_private};
 
 /// How often it is looked what has changed. Smaller files have arrived before anybody shares a part of them.
 const LOOK: Duration = Duration::from_secs(2);
+/// How often it is looked whether a standby has begun to follow.
+const LOOK_SOON: Duration = Duration::from_millis(200);
 
 /// The uploads of a folder, by their names.
 type Uploads = BTreeMap<String, SharedUpload>;
 
+/// What the pair needs to know of an upload's record.
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+struct Record {
+    file: Option<RecordedFile>,
+    sent: bool,
+}
+
+#[derive(serde::Deserialize)]
+struct RecordedFile {
+    hash: BlobHash,
+    bytes: u64,
+}
+
+/// The content of an upload that is finished and in no message yet.
+fn unsent_content(upload: &SharedUpload) -> Option<ListedBlob> {
+    let record: Record = serde_json::from_slice(&upload.about).ok()?;
+    record.file.filter(|_| !record.sent).map(|file| ListedBlob { hash: file.hash, size: file.bytes })
+}
+
 /// Tells whoever follows this node how its uploads stand, until it is dropped.
 pub(super) async fn share(context: Arc<Context>) {
-    // What the other one has.
-    let mut there = Uploads::new();
+    let copies = &context.copies;
+    // What the other one has, and which session of following that is known of.
+    let (mut there, mut session) = (Uploads::new(), 0);
+    let mut looked = tokio::time::Instant::now();
     loop {
-        tokio::time::sleep(LOOK).await;
-        if !context.followers.any() {
-            there.clear();
+        tokio::time::sleep(LOOK_SOON).await;
+        let (alone, now_session) = (copies.uploads_alone.load(Ordering::Acquire), context.followers.sessions());
+        let is_urgent = alone != copies.uploads_shared.load(Ordering::Acquire) || session != now_session;
+        if !context.followers.any() || !is_urgent && looked.elapsed() < LOOK {
             continue;
         }
+        if std::mem::replace(&mut session, now_session) != now_session {
+            there.clear();
+        }
+        looked = tokio::time::Instant::now();
         let folder = context.blobs.uploads();
         let Ok(here) = blocking(&context, move || read(&folder)).await else { continue };
-        if here != there
-            && let Err(error) = tell(&context, &here, &mut there).await
-        {
+        if let Err(error) = tell(&context, (&here, &mut there), alone).await {
             tracing::debug!(%error, "uploads could not be shared with the standby; it is tried again");
+            tokio::time::sleep(LOOK).await;
         }
     }
+}
+
+/// Whether the folder of uploads has anything in it.
+pub(super) fn any(context: &Context) -> bool {
+    fs::read_dir(context.blobs.uploads()).is_ok_and(|mut entries| entries.next().is_some())
 }
 
 /// The uploads as they are on the disk.
@@ -54,13 +88,18 @@ fn read(folder: &Path) -> io::Result<Uploads> {
         let path = entry?.path();
         let Some(name) = path.file_stem().and_then(|name| name.to_str()).filter(|name| is_name(name)) else { continue };
         if path.extension().is_some_and(|end| end == UPLOAD_ABOUT) {
-            let part = fs::metadata(path.with_extension(UPLOAD_PART)).ok().map(|part| part.len());
-            // One that ended meanwhile is gone at the next look.
-            let Ok(about) = fs::read(&path) else { continue };
-            found.insert(name.to_owned(), SharedUpload { name: name.to_owned(), about: about.into(), part });
+            found.extend(read_one(folder, name).map(|upload| (name.to_owned(), upload)));
         }
     }
     Ok(found)
+}
+
+/// One upload; `None`: it has ended.
+fn read_one(folder: &Path, name: &str) -> Option<SharedUpload> {
+    let path = folder.join(name);
+    let about = fs::read(path.with_extension(UPLOAD_ABOUT)).ok()?;
+    let part = fs::metadata(path.with_extension(UPLOAD_PART)).ok().map(|part| part.len());
+    Some(SharedUpload { name: name.to_owned(), about: about.into(), part })
 }
 
 /// A name that cannot lead out of the folder.
@@ -68,32 +107,70 @@ fn is_name(name: &str) -> bool {
     (1..=limits::PEER_UPLOAD_NAME_MAX).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_alphanumeric())
 }
 
-async fn tell(context: &Context, here: &Uploads, there: &mut Uploads) -> Result<(), LinkError> {
-    let Some(member) = context.settings.latest().others(context.member).0 else { return Ok(()) };
-    let (_, mut link) = context.dial(member, Class::Blob).await?;
-    let gone: Vec<String> = there.keys().filter(|name| !here.contains_key(*name)).cloned().collect();
-    for name in gone {
-        link.sender()
-            .send(&BlobMessage::Upload(SharedUpload { name: name.clone(), ..SharedUpload::default() }))
-            .await?;
-        at(&mut link).await?;
-        there.remove(&name);
-    }
-    for (name, upload) in here {
-        if there.get(name) == Some(upload) {
-            continue;
+/// Brings the standby up to date, the finished uploads first. `alone` is the count of those that this makes up for.
+async fn tell(context: &Context, (here, there): (&Uploads, &mut Uploads), alone: u64) -> Result<(), LinkError> {
+    let gone = there.keys().filter(|name| !here.contains_key(*name)).cloned();
+    let changed = here.values().filter(|upload| there.get(&upload.name) != Some(upload));
+    let (finished, others): (Vec<_>, Vec<_>) = changed.partition(|upload| unsent_content(upload).is_some());
+    let names = |uploads: Vec<&SharedUpload>| uploads.into_iter().map(|upload| upload.name.clone()).collect::<Vec<_>>();
+    let (finished, others) = (names(finished), gone.chain(names(others)).collect());
+    for names in [finished, others] {
+        if let (Some(member), false) = (context.settings.latest().others(context.member).0, names.is_empty()) {
+            let (_, mut link) = context.dial(member, Class::Blob).await?;
+            for name in names {
+                match tell_one(context, &mut link, &name).await? {
+                    Some(upload) => there.insert(name, upload),
+                    None => there.remove(&name),
+                };
+            }
         }
-        link.sender().send(&BlobMessage::Upload(upload.clone())).await?;
-        let from = at(&mut link).await?;
-        if let Some(bytes) = upload.part {
-            // One that is complete by now is told of at the next look.
-            let Ok(file) = File::open(place(context, name).with_extension(UPLOAD_PART)) else { return Ok(()) };
-            send_parts(context, &mut link, (file, from.min(bytes)..bytes)).await?;
-            at(&mut link).await?;
-        }
-        there.insert(name.clone(), upload.clone());
+        context.copies.uploads_shared.store(alone, Ordering::Release);
     }
     Ok(())
+}
+
+/// Sends one upload as it is now, and returns that.
+async fn tell_one(context: &Context, link: &mut Link, name: &str) -> Result<Option<SharedUpload>, LinkError> {
+    // An older record must not overtake that of the finished upload.
+    let order = context.upload_order.write().await;
+    let upload = read_one(&context.blobs.uploads(), name);
+    let part = upload
+        .as_ref()
+        .and_then(|upload| upload.part)
+        .map(|bytes| File::open(place(context, name).with_extension(UPLOAD_PART)).map(|file| (file, bytes)));
+    // It is complete by now, and is told of at the next look.
+    let Ok(part) = part.transpose() else { return Ok(None) };
+    let ended = || SharedUpload { name: name.to_owned(), ..SharedUpload::default() };
+    link.sender().send(&BlobMessage::Upload(upload.clone().unwrap_or_else(ended))).await?;
+    let from = at(link).await?;
+    drop(order);
+    if let Some((file, bytes)) = part {
+        send_parts(context, link, (file, from.min(bytes)..bytes)).await?;
+        at(link).await?;
+    }
+    if let Some(blob) = upload.as_ref().and_then(unsent_content).filter(|blob| context.blobs.has(&blob.hash, blob.size))
+    {
+        hand_over(context, link, blob).await?.then_some(()).ok_or(LinkError::Closed)?;
+        link.receiver().set_silence_max(Some(context.silence_max()));
+    }
+    Ok(upload)
+}
+
+/// Sends a finished upload: its record, then its content, which the record keeps from being purged there.
+pub(super) async fn share_finished(context: &Context, member: Member, name: &str) -> Result<(), LinkError> {
+    let (_, mut link) = context.dial(member, Class::Blob).await?;
+    let order = context.upload_order.read().await;
+    let Some(upload) = read_one(&context.blobs.uploads(), name).filter(|upload| upload.part.is_none()) else {
+        return Ok(());
+    };
+    let content = unsent_content(&upload);
+    link.sender().send(&BlobMessage::Upload(upload)).await?;
+    at(&mut link).await?;
+    drop(order);
+    match content {
+        Some(blob) => hand_over(context, &mut link, blob).await?.then_some(()).ok_or(LinkError::Closed),
+        None => Ok(()),
+    }
 }
 
 /// What the other one has of an upload.

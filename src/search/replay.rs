@@ -39,14 +39,15 @@ fn touched(entry: &Entry) -> Touched {
         Some(C::DeleteMessage(deleted)) => Touched::Messages(deleted.channel, vec![deleted.seq]),
         Some(C::RestoreMessages(put_back)) =>
             Touched::Messages(put_back.channel, put_back.messages.iter().map(|message| message.seq).collect()),
+        Some(C::RemoveFiles(removal)) if removal.places.is_empty() => Touched::Nothing,
         // What they change depends on the state at that time; what was erased says nothing.
-        Some(C::Salvage(_) | C::ResolveConflict(_) | C::DecideReport(_)) | None => Touched::Unknown,
+        Some(C::Salvage(_) | C::ResolveConflict(_) | C::DecideReport(_) | C::RemoveFiles(_)) | None => Touched::Unknown,
         Some(C::MarkRead(_) | C::React(_) | C::PinMessage(_) | C::SaveMessage(_) | C::ConfirmMessage(_) | C::UpdateChatRules(_) | C::SetUp(_) | C::CreateUser(_) | C::CreateUsers(_) | C::UpdateUser(_) | C::SetPassword(_)
             | C::CreateSession(_) | C::RevokeSession(_) | C::CreateInvite(_) | C::RevokeInvite(_) | C::AcceptInvite(_)
             | C::CreateChannel(_) | C::OpenDirect(_) | C::UpdateChannel(_) | C::PutMember(_) | C::RemoveMember(_)
             | C::UpdateMembership(_) | C::SetManager(_) | C::UpdateSettings(_) | C::NoteCertificate(_)
             | C::UpdateWelcome(_) | C::UpdateFileRules(_) | C::SetPicture(_) | C::NoteUpdate(_) | C::UpdatePair(_) | C::NotePair(_) | C::UpdateBackups(_)
-            | C::NoteBackup(_) | C::NoteRestore(_)
+            | C::NoteBackup(_) | C::NoteRestore(_) | C::DismissRestoreTask(_) | C::NoteAudit(_) | C::UpdateSyslog(_) | C::NoteSyslog(_)
             | C::OpenThread(_) | C::FollowThread(_)
             | C::UpdateCard(_) | C::UpdateCardRules(_) | C::SetStatus(_)
             | C::ArrangeSidebar(_) | C::MarkUnread(_) | C::SaveDraft(_) | C::Plan(_) | C::EndPlan(_)

@@ -22,6 +22,8 @@ pub(super) async fn chores(app: App) {
         app.directories.keep(&app.pair),
         app.mailer.keep(&app.node, || app.notifier(None)),
         wake_phones(&app),
+        crate::api::audit_notes::keep(&app),
+        app.syslog.keep(&app.node),
         demand_factors(&app)
     );
 }

@@ -23,6 +23,7 @@ use tower::ServiceExt as _;
 
 use super::{ServiceError, failed};
 use crate::api::{AtMachine, ClientAddress, ThroughProxy};
+use crate::auth::shares::{Party, Pool, Shares};
 use crate::limits;
 use crate::ops::datadir::with_short_path;
 use crate::realtime::takeover::Takeover;
@@ -48,6 +49,8 @@ pub(super) struct Listener {
     trusted_proxies: Arc<[IpAddr]>,
     connections: Arc<Semaphore>,
     handshakes: Arc<Semaphore>,
+    /// The part of the handshakes that each address has.
+    shares: Shares,
     /// The connections, so that a shutdown can wait for them.
     tasks: TaskTracker,
 }
@@ -64,6 +67,7 @@ impl Listener {
             trusted_proxies: admission.trusted_proxies.clone(),
             connections: Arc::new(Semaphore::new(admission.connections_max.min(limits::CONNECTIONS_MAX))),
             handshakes: Arc::new(Semaphore::new(limits::TLS_HANDSHAKES_MAX)),
+            shares: Shares::default(),
             tasks: TaskTracker::new(),
         }
     }
@@ -129,7 +133,9 @@ impl Listener {
         let Some(tls) = self.tls.clone() else {
             return self.serve_http(stream, peer.ip()).await;
         };
-        let Ok(permit) = self.handshakes.clone().acquire_owned().await else { return };
+        let turn = self.shares.of(Party::at(peer.ip())).enter(Pool::Handshakes).await;
+        let Ok(place) = self.handshakes.clone().acquire_owned().await else { return };
+        let permit = (turn, place);
         let patience = Duration::from_secs(limits::TLS_HANDSHAKE_SECONDS_MAX);
         if let Ok(true) = tokio::time::timeout(patience, speaks_http(&stream)).await {
             drop(permit);

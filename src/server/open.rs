@@ -48,6 +48,7 @@ use crate::replication::{Face, PairHandle, PairService};
 use crate::search::SearchIndex;
 use crate::tls::{ServerTls, TlsOptions};
 use crate::update::{UpdateParts, Updates};
+use crate::upkeep::file_check::FileCheck;
 
 impl Service {
     /// Opens everything. When this returns the state is up to date and the sockets are bound.
@@ -65,12 +66,13 @@ impl Service {
         let tls = options.tls.then(|| open_tls(&options, &reach)).transpose()?;
         let (hub, names, phones) = (Hub::default(), SignInNames::default(), Phones::default());
         let figures = FigureKeeper::new(&data, options.dir.identity().node);
-        let blobs = BlobStore::open(&options.dir.path("blobs")).map_err(failed)?;
-        let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
-        let search = SearchIndex::new(&data, cluster, derived.clone(), options.search_index);
+
         let client_url = reach.of_node().to_string();
         let face = Face::alone(client_url.clone());
         let pair = PairService::open(pair_options(&options, (place, client_url), (&hub, &face))).map_err(failed)?;
+        let blobs = pair.blobs().clone();
+        let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
+        let search = SearchIndex::new(&data, cluster, derived.clone(), options.search_index);
         let (alone, lone) = (pair.is_alone(), pair.is_lone());
         let told = Told { hub, names, figures, search, phones };
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
@@ -89,6 +91,10 @@ impl Service {
             mailer: Mailer::default(),
             directories: Directories::new(node.clone(), told.names.clone()),
             codes: Codes::default(),
+            file_check: FileCheck::default(),
+            shares: Default::default(),
+            audit_notes: Default::default(),
+            syslog: Default::default(),
             files: Files::open((&node, &pair), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
             node,
             hub: told.hub,

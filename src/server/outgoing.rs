@@ -16,7 +16,9 @@ use tokio::time::{MissedTickBehavior, interval, sleep};
 use crate::api::App;
 use crate::core::chat::hearing::{self, At};
 use crate::core::chat::outgoing;
+use crate::core::chat::sponsors;
 use crate::core::command::{Actor, Command, DeliveryNote, Envelope, NoteDeliveries};
+use crate::core::ids::ChannelId;
 use crate::core::ids::WebhookId;
 use crate::core::keys::Key;
 use crate::core::rows::{self, AddressRules};
@@ -199,11 +201,7 @@ impl Worker {
                 return;
             }
             for (at, heard) in found {
-                let told = event(self.app.node.projection(), (WebhookId(self.row.id), &spec), (at, &heard));
-                let Ok(told) = told else { return };
-                if let Some(post) = told
-                    && !self.deliver(&mut line, &post).await
-                {
+                if !self.deliver(&mut line, &spec, (at, &heard)).await {
                     return;
                 }
                 self.progress.lock().pass(at);
@@ -211,11 +209,31 @@ impl Worker {
         }
     }
 
-    /// Posts until it is taken. False: nobody takes anything there any more.
-    async fn deliver(&self, line: &mut Result<Line, Trouble>, post: &Post) -> bool {
+    /// What is to be posted of an event now, if anything.
+    fn post_of(&self, spec: &rows::OutgoingSpec, (at, heard): (At, &rows::Heard)) -> Result<Option<Post>, ViewError> {
+        let view = self.app.node.projection();
+        if !sponsors::may_deliver(view, &self.row, ChannelId(heard.channel))? {
+            return Ok(None);
+        }
+        event(view, (WebhookId(self.row.id), spec), (at, heard))
+    }
+
+    /// Posts an event until it is taken. False: nobody takes anything there any more.
+    async fn deliver(
+        &self,
+        line: &mut Result<Line, Trouble>,
+        spec: &rows::OutgoingSpec,
+        heard: (At, &rows::Heard),
+    ) -> bool {
         let secret = self.row.secret.clone().unwrap_or_default();
         let mut pause_ms = limits::OUTGOING_PAUSE_MS;
         loop {
+            // For each attempt: the message may be deleted by now, or the webhook's sponsor may have lost access.
+            let post = match self.post_of(spec, heard) {
+                Ok(Some(post)) => post,
+                Ok(None) => return true,
+                Err(_) => return false,
+            };
             let answer = match line {
                 Ok(line) => {
                     let signed = Signed::new(&secret, (&post.id, now_ms() / 1_000), &post.body);

@@ -11,13 +11,14 @@ use super::chores::chores;
 use super::listener::Listener;
 use super::pair::hand_over;
 use super::{Ended, Service, ServiceError, failed};
-use crate::api::{App, Routers, answer_questions, routers};
+use crate::api::{App, Routers, answer_questions, audit_notes, routers};
 use crate::figures::Sources;
 use crate::limits;
 use crate::node::Role;
 use crate::ops::durable_file::write_private;
 use crate::realtime::CloseReason;
 use crate::upkeep::Upkeep;
+use crate::upkeep::file_check::FileCheckParts;
 
 impl Service {
     /// Serves until `shutdown`, then ends in order: no new connections, sessions told to reconnect, everything logged
@@ -30,8 +31,8 @@ impl Service {
         write_private(&address, format!("{}\n", self.app.reach.local()).as_bytes()).map_err(failed)?;
         addresses::write(&self.app);
         let stop_listening = CancellationToken::new();
-        let Routers { public, socket } = routers(&self.app);
-        let answering = tokio::spawn(answer_questions(public.clone(), self.app.pair.questions()));
+        let Routers { public, socket, peer } = routers(&self.app);
+        let answering = tokio::spawn(answer_questions(peer, self.app.pair.questions()));
         let listener = Listener::new(public, stop_listening.clone(), &self.admission).with_tls(self.app.tls.clone());
         let operator = Listener::new(socket, stop_listening.clone(), &self.admission);
         let (tasks, operator_tasks) = (listener.tasks().clone(), operator.tasks().clone());
@@ -40,12 +41,14 @@ impl Service {
         let truth = tokio::spawn(addresses::keep_true(self.app.clone()));
         let backups = tokio::spawn(self.app.backups.clone().run(self.app.stopping.clone()));
         let files = tokio::spawn(self.app.files.clone().keep_tidy());
+        check_files(&self.app).map_err(failed)?;
         let upkeep = tokio::spawn(upkeep(&self.app, &self.data, self.site).run(self.app.stopping.clone()));
         let figures = tokio::spawn(keep_figures(&self.app));
         let search = tokio::spawn(keep_search(&self.app));
         tokio::spawn(self.app.updates.clone().keep_trail(self.app.stopping.clone()));
         let ended = end_wanted(&self.app, &shutdown).await;
         if ended == Ended::Stopped {
+            audit_notes::flush_before_stop(&self.app).await;
             hand_over(&self.app).await;
         }
         if self.app.node.role() != Role::Active {
@@ -109,6 +112,18 @@ fn keep_figures(app: &App) -> impl Future<Output = ()> + use<> {
     app.figures.load();
     let (node, pair, hub) = (app.node.clone(), app.pair.clone(), app.hub.clone());
     app.figures.clone().keep(Sources { node, pair, hub, disk: app.disk.clone() }, app.stopping.clone())
+}
+
+/// Starts the file check, which ends when the server stops.
+fn check_files(app: &App) -> std::io::Result<()> {
+    let (node, pair, backups) = (app.node.clone(), app.pair.clone(), app.backups.clone());
+    app.file_check.clone().spawn(FileCheckParts {
+        node,
+        pair,
+        backups,
+        blobs: app.files.blobs().clone(),
+        stop: app.stopping.clone(),
+    })
 }
 
 /// Keeps the search index up to date until the server stops.

@@ -2,6 +2,7 @@
 //! for itself. Must never trim what a rebuild from a snapshot, a rewind to before a fork, or the other node still needs; backups hold
 //! the log as well, until the disk comes near its reserve.
 
+pub(crate) mod file_check;
 mod log_check;
 mod patrol;
 mod pieces;

@@ -14,7 +14,7 @@ fn examples() -> BTreeMap<String, Value> {
 }
 
 /// The names of all events that the document describes.
-fn described(document: &Value) -> BTreeSet<String> {
+pub(crate) fn described(document: &Value) -> BTreeSet<String> {
     let kinds = ["Event", "PassingEvent"].map(|name| document["components"]["schemas"][name]["oneOf"].clone());
     let variants = kinds.iter().flat_map(|kinds| kinds.as_array().unwrap());
     variants.map(|variant| variant["properties"]["event"]["enum"][0].as_str().unwrap().to_owned()).collect()

@@ -84,6 +84,7 @@ impl Places {
             "target" | "backup" | "drill" | "upload_id" | "file_id" | "picture" => "none".to_owned(),
             "emoji" => "%F0%9F%91%8D".to_owned(),
             "job" => "77".to_owned(),
+            "task" => "phones".to_owned(),
             other => panic!("a placeholder without a value: {other}"),
         }
     }
@@ -146,6 +147,7 @@ pub(crate) fn all() -> Vec<Route> {
         backups(),
         insight(),
         looked_after(),
+        safety(),
         server(),
     ]
     .into_iter()
@@ -195,7 +197,8 @@ fn open() -> Vec<Route> {
 
 fn own() -> Vec<Route> {
     use Who::{Guest, SignedIn};
-    let change = json!({"current_password": "not the right one", "new_password": "another long sentence"});
+    let change =
+        json!({"current_password": "not the right one", "new_password": "another long sentence", "code": null});
     vec![
         route("GET", "/me", SignedIn),
         versioned(with_body("PATCH", "/me", Guest, json!({"display_name": "Me", "locale": "en"}))),
@@ -312,6 +315,22 @@ fn messages() -> Vec<Route> {
     ]
 }
 
+/// Stored files, the checklist of a restore, syslog.
+fn safety() -> Vec<Route> {
+    use Who::{Admin, Auditor};
+    let syslog = json!({"on": false, "host": "127.0.0.1", "port": 1, "ca_pem": ""});
+    vec![
+        route("GET", "/admin/files", Auditor),
+        with_body("POST", "/admin/files/removal", Admin, json!({"ids": []})),
+        with_body("POST", "/admin/files/check", Admin, json!({"key": null})),
+        route("GET", "/admin/restore/checklist", Auditor),
+        route("DELETE", "/admin/restore/checklist/{task}", Admin),
+        route("GET", "/admin/syslog", Auditor),
+        versioned(with_body("PUT", "/admin/syslog", Admin, syslog.clone())),
+        with_body("POST", "/admin/syslog/test", Admin, syslog),
+    ]
+}
+
 fn cards() -> Vec<Route> {
     use Who::{Admin, Guest};
     let card = json!({"title": "Cook", "department": "", "phone": "", "time_zone": "", "more": []});
@@ -341,6 +360,7 @@ fn webhooks() -> Vec<Route> {
         route("DELETE", "/bots/{user_id}", Admin),
         route("GET", "/webhooks", Guest),
         route("GET", "/channels/{channel_id}/webhooks", Guest),
+        route("GET", "/channels/{channel_id}/integrations", Guest),
         with_body("POST", "/channels/{channel_id}/webhooks", Guest, json!({"name": "Alarms"})),
         with_body("PATCH", "/webhooks/{webhook_id}", Guest, json!({"name": "Alarms"})),
         route("POST", "/webhooks/{webhook_id}/address", Guest),

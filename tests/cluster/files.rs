@@ -16,8 +16,7 @@ async fn send(pair: &Pair, node: usize, content: &[u8]) -> Value {
 
 /// Where a node has the content of a message's file.
 fn place(pair: &Pair, node: usize, message: &Value) -> PathBuf {
-    let id = message["files"][0]["id"].as_str().unwrap();
-    pair.nodes[node].data().join("blobs").join(&id[..2]).join(&id[2..4]).join(id)
+    crate::support::files::stored_at(pair.nodes[node].data(), message)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

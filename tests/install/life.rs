@@ -70,7 +70,7 @@ fn upgrades(machine: &Machine, install: &str) {
     machine.refused(1, "sh /opt/worse/install.sh --yes", "the copy takes their place");
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
     machine.ok(DATA_ARE_THERE);
-    assert_eq!(machine.ok("ls /opt/holdfast"), "0.1.0\n7.1.0\ncurrent\n");
+    assert_eq!(machine.ok("ls /opt/holdfast"), concat!(env!("CARGO_PKG_VERSION"), "\n7.1.0\ncurrent\n"));
 
     machine.refused(1, &format!("{install} --yes"), "--allow-downgrade");
 }

@@ -157,6 +157,7 @@ impl Crowd {
             let about = (pick(&self.users, step.a), pick(&self.channels, step.a));
             let actor = self.actor(Step { what: 15, ..step }, view);
             return vec![match step.what {
+                u8::MAX if step.c >= 128 => crate::safety::command(step, actor, about),
                 u8::MAX => crate::notices::command(step, actor, about.0),
                 _ => crate::sign_in::command(step, actor, about, view),
             }];
@@ -598,9 +599,13 @@ impl Crowd {
                 let (as_of_ms, overwrite) = (1_800_000_000_000, step.c & 4 == 0);
                 Command::RestoreMessages(RestoreMessages { channel, as_of_ms, backup: backup(), overwrite, messages })
             }
-            47 if step.c & 1 == 0 => {
-                Command::NoteRestore(NoteRestore { backup: backup(), index: 300, at_ms: 1_800_000_000_000, by: None })
-            }
+            47 if step.c & 1 == 0 => Command::NoteRestore(NoteRestore {
+                new_ca: false,
+                backup: backup(),
+                index: 300,
+                at_ms: 1_800_000_000_000,
+                by: None,
+            }),
             // Of a tail that nobody has: nobody but the node itself may, whatever is in it.
             47 => Command::Salvage(Salvage {
                 tail: Some(TailId { node: 2, epoch: 65_538, fork: step.a.into() }),
@@ -637,7 +642,7 @@ impl Crowd {
         let seq = (u64::from(step.b) + u64::from(at)) % (head.last_seq + 2);
         let message = view.row::<rows::Message>(Key::Message(id, seq)).unwrap();
         let body = format!("{FROM_A_BACKUP}: {seq} of {}", step.c);
-        RestoredMessage { seq, id: message.map_or(NOBODY, |row| row.id), body }
+        RestoredMessage { content: None, seq, id: message.map_or(NOBODY, |row| row.id), body }
     }
 
     /// Settings of the backups, with and without the secret that a target has already.

@@ -16,6 +16,7 @@ mod notices;
 mod outgoing;
 mod payloads;
 mod properties;
+mod safety;
 mod sign_in;
 
 use std::path::{Path, PathBuf};

@@ -383,6 +383,7 @@ fn texts_put_back_in_a_tail_replace_nothing_that_was_written_here() {
     // All three come back on the lost side; the last one is taken away again.
     let messages = &State::of(&old.node).messages[&channel];
     let text = |(seq, row): (&u64, &rows::Message)| RestoredMessage {
+        content: None,
         seq: *seq,
         id: row.id,
         body: format!("{FROM_A_BACKUP} {seq}"),

@@ -31,7 +31,7 @@ pub(crate) fn name(command: &Command) -> &'static str {
 
 /// The commands of the newest release, and its level: a new one has a higher level, so that an older member of a pair never gets
 /// it. With the release that has it these two grow.
-const RELEASED: (usize, u32) = (29, 3);
+const RELEASED: [(usize, u32); 2] = [(29, 3), (75, 4)];
 
 const ID: u64 = 0x0102_0304_0506_0708;
 const OTHER: u64 = 0x1112_1314_1516_1718;
@@ -122,6 +122,7 @@ pub(crate) fn samples() -> Vec<Command> {
     all.push(Command::NoteBackup(NoteBackup { what: 6, target: text("disk"), text: text("为什么") }));
     all.push(Command::UpdateBackups(UpdateBackups { version: 4, settings: Some(backups()) }));
     all.extend(backup_samples());
+    all.extend(crate::safety::samples((ID, OTHER), 2));
     all
 }
 
@@ -271,13 +272,19 @@ fn backup_samples() -> Vec<Command> {
     let backup = "20270115T080000Z-00000000000000000300".to_owned();
     vec![
         // With who asked it is of a higher level: that has a line of its own.
-        Command::NoteRestore(NoteRestore { backup: backup.clone(), index: 300, at_ms: 1_800_000_000_000, by: None }),
+        Command::NoteRestore(NoteRestore {
+            new_ca: false,
+            backup: backup.clone(),
+            index: 300,
+            at_ms: 1_800_000_000_000,
+            by: None,
+        }),
         Command::RestoreMessages(RestoreMessages {
             channel: ID,
             as_of_ms: 1_800_000_000_000,
             backup,
             overwrite: true,
-            messages: vec![RestoredMessage { seq: 300, id: OTHER, body: "hello 世界".to_owned() }],
+            messages: vec![RestoredMessage { content: None, seq: 300, id: OTHER, body: "hello 世界".to_owned() }],
         }),
     ]
 }
@@ -407,9 +414,13 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     lines.push(("with_calls", sealed(Command::EditMessage(edited))));
     let by = RestoredBy { actor: Some(actor.clone()), name: "anna".to_owned() };
     let backup = "20270115T080000Z-00000000000000000300".to_owned();
-    let restored = NoteRestore { backup, index: 300, at_ms: 1_800_000_000_000, by: Some(by) };
+    let restored = NoteRestore { new_ca: false, backup, index: 300, at_ms: 1_800_000_000_000, by: Some(by) };
     assert_eq!(Command::NoteRestore(restored.clone()).facts().level, 4);
     lines.push(("restored_by", sealed(Command::NoteRestore(restored))));
+    for (name, command) in crate::safety::new_fields(ID) {
+        assert_eq!(command.facts().level, 5, "{name}");
+        lines.push((name, sealed(command)));
+    }
     lines.push(("by_operator", Envelope { actor: Some(Actor::operator()), command: Some(bare) }.encode_to_vec()));
     let record = StateHashRecord { index: 1_024, hash: Bytes::from(vec![9; 32]), same_bytes: None };
     lines.push(("state_hash_record", record.encode_to_vec()));
@@ -441,8 +452,13 @@ fn every_command_reads_and_writes_as_it_always_did() {
         let read = Envelope::decode(Bytes::from(bytes)).unwrap();
         assert_eq!(read.command, Some(command), "an old log means something else now");
     }
-    let old_ones = samples().iter().filter(|command| command.facts().level <= RELEASED.1).count();
-    assert_eq!(old_ones, RELEASED.0, "a command of a level that is released: members of that level do not know it");
+    for (count, level) in RELEASED {
+        let old_ones = samples().iter().filter(|command| command.facts().level <= level).count();
+        assert_eq!(
+            old_ones, count,
+            "a command of level {level}, which is released: members of that level do not know it"
+        );
+    }
     assert!(samples().iter().all(|command| command.facts().level <= LEVEL), "LEVEL has to grow");
     assert_eq!(names.len(), samples().len(), "two commands have one name");
 }

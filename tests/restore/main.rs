@@ -9,10 +9,12 @@
     reason = "tests fail by panicking and say why"
 )]
 
+mod checklist;
 mod first_run;
 mod in_use;
 mod lost_pair;
 mod manual;
+mod messages;
 #[path = "../support/mod.rs"]
 mod support;
 mod uploads;

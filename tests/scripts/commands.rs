@@ -566,6 +566,7 @@ fn resolve(world: &World, line: &Line) -> Made<Command> {
 /// `restored NAME index=7 at=1800000000000`.
 fn note_restore(line: &Line) -> Made<Command> {
     Ok(Command::NoteRestore(NoteRestore {
+        new_ca: false,
         backup: line.word(1)?.to_owned(),
         index: line.number("index")?.unwrap_or_default(),
         at_ms: line.number("at")?.unwrap_or_default(),
@@ -581,7 +582,7 @@ fn put_back(world: &World, line: &Line) -> Made<Command> {
         let seq: u64 = seq.parse().ok()?;
         let row = world.view.row::<rows::Message>(Key::Message(ChannelId(channel), seq)).unwrap();
         let id = row.map_or(1, |row| row.id) + u64::from(stranger == Some(seq));
-        Some(RestoredMessage { seq, id, body: body(text) })
+        Some(RestoredMessage { content: None, seq, id, body: body(text) })
     };
     Ok(Command::RestoreMessages(RestoreMessages {
         channel,

@@ -4,13 +4,16 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use holdfast::blobs::BlobHash;
 use holdfast::core::command::{Command, Envelope};
 use holdfast::core::ids::ChannelId;
 use holdfast::core::keys::Key;
 use holdfast::core::rows::Channel;
+use holdfast::core::rows::File;
 use holdfast::core::view::ViewExt as _;
 use holdfast::node::{Node, ProposeError, ReplyTo};
 use holdfast::replication::net::{BoxStream, Net as _};
+use holdfast::replication::wire::ListedBlob;
 use prost::Message as _;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::task::JoinSet;
@@ -58,6 +61,9 @@ async fn connection(world: Arc<World>, (me, node): (usize, Node), mut stream: Bo
 
 async fn propose(world: &World, (me, node): (usize, &Node), (id, mut envelope): (ClientId, Envelope)) -> u8 {
     current_version(node, &mut envelope);
+    if attach_file(world, me, (id, &mut envelope)).await.is_err() {
+        return NOT_ACTIVE;
+    }
     if world.broken(Breakage::AcksBeforeTheStandby) {
         return propose_hastily(world, (me, node), (id, &envelope));
     }
@@ -73,6 +79,20 @@ async fn propose(world: &World, (me, node): (usize, &Node), (id, mut envelope): 
         }
         Err(_) => NOT_ACTIVE,
     }
+}
+
+/// Gives every fourth message of the first person a file, as an upload would: stored here, then copied to the standby.
+async fn attach_file(world: &World, me: usize, (id, envelope): (ClientId, &mut Envelope)) -> Result<(), String> {
+    let (Some(Command::SendMessage(send)), true) = (&mut envelope.command, id[7] == 1 && id[15] % 4 == 0) else {
+        return Ok(());
+    };
+    let pair = world.running(me).ok_or("it has ended")?.pair;
+    let (hash, size) = (BlobHash(*blake3::hash(send.body.as_bytes()).as_bytes()), send.body.len() as u64);
+    let path = invariants::files::stored_at(&world.dirs[me], &hash);
+    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+    std::fs::write(path, &send.body).unwrap();
+    send.files = vec![File { hash: hash.0.to_vec().into(), name: "a".to_owned(), bytes: size, ..File::default() }];
+    pair.both_have(&[ListedBlob { hash, size }]).await
 }
 
 /// What a page would know: which version of the channel it is about to change.

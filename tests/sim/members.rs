@@ -93,6 +93,11 @@ async fn look(world: Arc<World>, me: usize, pair: PairHandle) {
         {
             troubles::look_after(&world, me, &running);
         }
+        if status.protected
+            && let Some((said, running)) = pair.status().await.zip(world.running(me))
+        {
+            world.judge(crate::invariants::files::check(&world, &said, &running.node));
+        }
         let now = shown(&status);
         if before.replace(now) != Some(now) {
             let (role, epoch, protected, isolated, active) = now;

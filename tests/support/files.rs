@@ -150,3 +150,9 @@ impl FileSender {
         }
     }
 }
+
+/// Where a server keeps the content of a message's first file.
+pub(crate) fn stored_at(data: &std::path::Path, message: &Value) -> std::path::PathBuf {
+    let id = message["files"][0]["id"].as_str().unwrap();
+    data.join("blobs").join(&id[..2]).join(&id[2..4]).join(id)
+}

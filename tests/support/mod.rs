@@ -19,6 +19,7 @@ pub(crate) mod random;
 pub(crate) mod receiver;
 pub(crate) mod server;
 pub(crate) mod small_disk;
+pub(crate) mod totp;
 pub(crate) mod wait;
 pub(crate) mod ws;
 

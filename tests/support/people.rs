@@ -150,3 +150,28 @@ pub(crate) fn setup_body(token: &str) -> Value {
         "username": "olga.owner", "display_name": "Olga Owner", "password": PASSWORD,
     })
 }
+
+impl Person {
+    /// The overview's finding of this code, if there is one.
+    pub(crate) async fn finding(&self, code: &str) -> Option<Value> {
+        let overview = self.api.get("/admin/overview").await.expect(200);
+        overview["findings"].as_array().unwrap().iter().find(|finding| finding["code"] == code).cloned()
+    }
+
+    /// The audit records of one action, the newest first.
+    pub(crate) async fn audited(&self, action: &str) -> Vec<Value> {
+        self.api.get(&format!("/audit?action={action}&limit=200")).await.expect(200)["items"]
+            .as_array()
+            .unwrap()
+            .clone()
+    }
+
+    /// Adds a folder as the backup target `disk`, and waits until the first backup is on it.
+    pub(crate) async fn add_backup_target(&self, folder: &std::path::Path) {
+        self.api
+            .put("/admin/backups/targets/disk", json!({"place": {"kind": "directory", "path": folder}}))
+            .await
+            .expect(200);
+        super::backup::back_up_on(&self.api, "disk", false).await;
+    }
+}

@@ -1,4 +1,4 @@
-//! Every list and record that version 0.1 shows, as several people see it, and what a later version may change about it: it may
+//! Every list and record that version 0.0 shows, as several people see it, and what a later version may change about it: it may
 //! add fields and records, and take nothing away.
 
 use std::collections::BTreeSet;

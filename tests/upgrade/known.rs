@@ -8,8 +8,8 @@ use std::path::Path;
 use holdfast::core::command::Envelope;
 use holdfast::core::keys::Key;
 
-/// The versions that left fixtures: the level of their commands, and the format of their rows.
-const VERSIONS: &[(&str, u32, u32)] = &[("0.1", 3, 2)];
+/// The versions that left fixtures: the level of their commands, and the format of their rows. 0.0 is the preview that came before 0.1.0.
+const VERSIONS: &[(&str, u32, u32)] = &[("0.0", 3, 2), ("0.1", 4, 3)];
 
 /// What a version can write, by the first version that writes it.
 type Known = &'static [(&'static str, &'static [&'static str])];
@@ -17,7 +17,7 @@ type Known = &'static [(&'static str, &'static [&'static str])];
 /// The acts of the audit trail.
 const ACTS: Known = &[
     (
-        "0.1",
+        "0.0",
         &[
             "server.set_up",
             "server.restore",
@@ -62,7 +62,7 @@ const ACTS: Known = &[
         ],
     ),
     (
-        "0.2",
+        "0.1",
         &[
             "welcome.update",
             "user.import",
@@ -116,6 +116,21 @@ const ACTS: Known = &[
             "member.suspend",
             "report.create",
             "report.decide",
+        ],
+    ),
+    (
+        "0.2",
+        &[
+            "audit.export",
+            "files.remove",
+            "member.join",
+            "member.leave",
+            "restore.dismiss_task",
+            "session.failed",
+            "session.locked_out",
+            "support.bundle",
+            "syslog.update",
+            "user.change_password",
         ],
     ),
 ];
@@ -182,4 +197,14 @@ fn every_act_of_the_rules_is_in_the_list() {
     let known = |act: &str| ACTS.iter().any(|(_, names)| names.contains(&act));
     let missing: Vec<&String> = found.iter().filter(|act| !known(act)).collect();
     assert_eq!(missing, Vec::<&String>::new(), "acts that the list has not");
+}
+
+/// What the fixtures lack, because it takes a directory server, a mail server, a signed update or days of waiting. The bytes of these commands
+/// and rows are pinned in `commands-v1.txt` and `rows-v3.txt`.
+pub(crate) fn is_left_out(name: &str) -> bool {
+    let commands =
+        ["set_directory", "enter_by_directory", "sync_directory", "link_accounts", "note_mail", "note_update"];
+    let rows = ["directories", "identities", "links", "mailed"];
+    let is_act = name.starts_with("directory.") || name.starts_with("update.") || name == "outgoing.give_up";
+    is_act || commands.contains(&name) || rows.contains(&name)
 }

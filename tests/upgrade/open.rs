@@ -26,7 +26,7 @@ async fn complete(name: &str) {
     };
     let site = Site::default().runs(&program);
     let version = Command::new(&["--version"]).at(&site).run().await.expect(0).stdout.clone();
-    let mut numbers = version.trim().rsplit(' ').next().unwrap().split('.');
+    let mut numbers = version.split(' ').nth(1).unwrap().trim().split('.');
     let version = format!("{}.{}", numbers.next().unwrap(), numbers.next().unwrap());
     let folder = folder(&version);
     if name == "commands" && !folder.join("commands.txt").exists() {
@@ -214,7 +214,8 @@ fn the_fixtures_hold_everything_that_their_version_could_write() {
             ("rows", rows, known::rows(&version)),
             ("acts", acts, known::acts(&version)),
         ] {
-            let missing: Vec<_> = known.into_iter().filter(|name| !found.contains(*name)).collect();
+            let missing: Vec<_> =
+                known.into_iter().filter(|name| !found.contains(*name) && !known::is_left_out(name)).collect();
             assert_eq!(missing, Vec::<&str>::new(), "{what} that no fixture of {version} has");
         }
     }

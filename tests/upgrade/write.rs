@@ -1,5 +1,6 @@
 //! Writes the fixtures of a version, with the program of that version: nothing here opens a data directory itself.
 
+mod features;
 mod pairs;
 mod single;
 

@@ -45,7 +45,7 @@ pub(super) struct Facts {
     pub(super) doubles: Vec<Vec<String>>,
     /// Outgoing webhooks whose events nobody takes, and since when.
     pub(super) webhooks_failing: Option<(Vec<String>, u64)>,
-    /// Of the servers that this one talks to.
+    /// Of the servers that this one talks to, and of the stored data.
     pub(super) outside: Vec<Finding>,
     /// What the virus scanner has found.
     pub(super) scans: Scans,
@@ -131,7 +131,14 @@ impl Facts {
             conflicts: open.len(),
             doubles: app.names.doubles(view)?,
             webhooks_failing: webhooks_failing(view, now_ms)?,
-            outside: [super::outside::of_directories(app)?, super::outside::of_mail(app)?].concat(),
+            outside: [
+                super::outside::of_directories(app)?,
+                super::outside::of_mail(app)?,
+                super::outside::of_syslog(app)?,
+                super::outside::of_integrations(app)?,
+                super::data::findings(app)?,
+            ]
+            .concat(),
             scans: app.files.scans(),
             started_with: app.started_with.clone(),
             restoring: is_running(app.restores.look().filter(|job| !job.dry_run).map(|job| job.state))
@@ -219,8 +226,8 @@ impl Facts {
 
     fn of_disk(&self) -> Option<Finding> {
         if !self.disk.accepting {
-            let text = "The data disk of this machine is nearly full, so no messages are stored on it. Free space on it: the server \
-                        goes on by itself.";
+            let text = "The data disk of this machine is nearly full, so no messages are stored on it. Free space on it, for example \
+                        by removing large files on the Files page: the server goes on by itself.";
             return Some(Finding::new(FindingCode::DiskFull, text));
         }
         let days = self.full_ms?.saturating_sub(self.now_ms) / DAY_MS;
@@ -278,6 +285,11 @@ impl Facts {
             let text = "No backups are made. If this machine is lost, so are all messages. Add a place for them on the page of the \
                         backups.";
             return Some(Finding::new(FindingCode::NoBackups, text));
+        }
+        if !self.backups.paused && self.backups.targets.iter().all(|target| !target.enabled || target.newest.is_none())
+        {
+            let text = "No backup has been stored yet. The first one starts by itself; if this stays, look at the Backups page.";
+            return Some(Finding::new(FindingCode::BackupPending, text));
         }
         let text =
             "No backups are made by themselves, because somebody has paused them. Resume them when the reason is gone.";

@@ -21,7 +21,7 @@ pub(crate) enum FindingLevel {
 /// most urgent stands first. What `names` holds stands in brackets.
 ///
 /// Critical: `disk_full`, `disk_hangs`, `records_lost`, `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
-/// `removed_from_pair`, `pair_made_anew`, `log_damaged` \[files\], `certificate_expired`.
+/// `removed_from_pair`, `pair_made_anew`, `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`.
 ///
 /// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
@@ -29,9 +29,11 @@ pub(crate) enum FindingLevel {
 /// `certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
 /// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
 /// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
-/// `mail_failing`, `mail_refused` \[people\].
+/// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
+/// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
+/// `syslog_failing` \[the host\], `integrations_paused` \[bots and outgoing webhooks\].
 ///
-/// Info: `switching_over`, `catching_up` \[the standby\], `restoring`, `proposing_again`, `no_standby`, `no_backups`, `backups_paused`,
+/// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
 /// `records_set_aside`, `state_rebuilt`, `write_cut_off`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -56,6 +58,8 @@ pub(crate) enum FindingCode {
     PairMadeAnew,
     /// The disk has damaged the operation log.
     LogDamaged,
+    /// Files that messages refer to are missing or damaged, and could not be repaired.
+    FilesMissing,
     /// Browsers refuse the server.
     CertificateExpired,
     /// One node alone has the latest messages.
@@ -76,6 +80,16 @@ pub(crate) enum FindingCode {
     DirectoryStandby,
     /// The disk is full within weeks.
     DiskFilling,
+    /// After a restore: bots need new tokens.
+    RestoreBotTokens,
+    /// After a restore: devices do not trust the new CA certificate.
+    RestoreCertificate,
+    /// After a restore: the standby is gone.
+    RestoreStandby,
+    /// After a restore: phones have to be linked again.
+    RestorePhones,
+    /// The newest backup lacks files that messages refer to.
+    BackupFilesMissing,
     /// The newest backup is damaged.
     BackupDamaged,
     /// The last backup failed.
@@ -122,20 +136,31 @@ pub(crate) enum FindingCode {
     MailFailing,
     /// It has refused those to some people.
     MailRefused,
+    /// Bots or outgoing webhooks have stopped, because the admin who set them up has lost access.
+    IntegrationsPaused,
+    /// The syslog server does not take the audit log.
+    SyslogFailing,
+    /// No backups are made.
+    NoBackups,
+    /// Backups are made only when somebody asks.
+    BackupsPaused,
+    /// There is a target, and no backup on it yet.
+    BackupPending,
+    /// All backups are on the disk that has the data.
+    BackupsOnDataDisk,
     /// A planned switchover is under way.
     SwitchingOver,
     /// The standby fetches what it missed.
     CatchingUp,
+    /// The nodes of the pair copy files to each other.
+    CopyingFiles,
     /// Something is restored from a backup.
     Restoring,
     /// What only a returned node had is proposed again.
     ProposingAgain,
     /// The pair has no second data node.
     NoStandby,
-    /// No backups are made.
-    NoBackups,
-    /// Backups are made only when somebody asks.
-    BackupsPaused,
+
     /// At the last start: records that the active node does not have were set aside.
     RecordsSetAside,
     /// At the last start: the state was rebuilt.
@@ -159,13 +184,17 @@ impl FindingCode {
 
     /// Whether it says that something is under way which ends by itself.
     pub(crate) const fn is_work(self) -> bool {
-        matches!(self, Self::SwitchingOver | Self::CatchingUp | Self::Restoring | Self::ProposingAgain)
+        matches!(
+            self,
+            Self::SwitchingOver | Self::CatchingUp | Self::CopyingFiles | Self::Restoring | Self::ProposingAgain
+        )
     }
 
     /// The code of an alarm of the backups.
     pub(crate) fn of_alarm(code: &str) -> Self {
         match code {
             "backup_damaged" => Self::BackupDamaged,
+            "backup_files_missing" => Self::BackupFilesMissing,
             "backup_failing" => Self::BackupFailing,
             "backup_too_old" => Self::BackupTooOld,
             "target_unreachable" => Self::TargetUnreachable,

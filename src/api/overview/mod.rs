@@ -1,6 +1,7 @@
 //! The overview: whether all is well, and if not, what comes first. Everything is taken from the parts of the server that judge it: the pair,
 //! the backups, the disk, the certificate, the log. Must never judge the same thing a second time.
 
+mod data;
 mod facts;
 mod finding;
 pub(super) mod outside;
@@ -9,6 +10,7 @@ mod pair;
 use serde::Serialize;
 use utoipa::ToSchema;
 
+pub(super) use data::restore_tasks;
 pub(crate) use facts::unnamed_hosts;
 pub(crate) use finding::{Finding, FindingCode, FindingLevel, StartNotice};
 
@@ -55,8 +57,10 @@ pub(crate) struct Overview {
     findings: Vec<Finding>,
     /// What makes a new server a safe one.
     steps: Vec<FirstStep>,
-    /// Whether every acknowledged message is on two machines.
+    /// Whether every acknowledged message and every file is on two machines.
     protected: bool,
+    /// How far the files are on both machines of a pair.
+    files: crate::replication::PairFiles,
     /// In a pair, if not: since when, Unix milliseconds.
     exposed_since_ms: Option<u64>,
     /// Whether the other machine would take over by itself if the active one failed now.
@@ -168,6 +172,7 @@ impl From<Facts> for Overview {
             findings,
             steps: facts.steps(),
             protected: facts.pair.protected,
+            files: facts.pair.files.clone(),
             exposed_since_ms: facts.pair.exposed_since_ms,
             automatic_failover: facts.pair.automatic_failover,
             has_standby: facts.has_standby(),

@@ -3,7 +3,11 @@
 use super::finding::{Finding, FindingCode};
 use crate::api::App;
 use crate::core::chat::directories;
+use crate::core::chat::{audit_log, outgoing, sessions, sponsors};
+use crate::core::keys::Key;
+use crate::core::rows;
 use crate::core::view::ViewError;
+use crate::core::view::ViewExt as _;
 use crate::directory::{Cause, DirectoryState};
 use crate::notices::mail;
 
@@ -58,4 +62,41 @@ pub(super) fn of_mail(app: &App) -> Result<Vec<Finding>, ViewError> {
         Finding::new(FindingCode::MailRefused, text).about(refused.into_iter().map(|one| one.username))
     });
     Ok(failing.into_iter().chain(refused).collect())
+}
+
+/// The finding of the syslog server.
+pub(super) fn of_syslog(app: &App) -> Result<Vec<Finding>, ViewError> {
+    let host = audit_log::syslog(app.node.projection())?.host.clone();
+    let failing = app.syslog.error().map(|error| {
+        let text = format!(
+            "The syslog server {host} does not take the audit log ({}). The records are sent when it does again.",
+            error.detail
+        );
+        Finding::new(FindingCode::SyslogFailing, text).about([&host]).since(Some(error.since_ms))
+    });
+    Ok(failing.into_iter().collect())
+}
+
+/// The finding of bots and outgoing webhooks whose sponsor has lost access.
+pub(super) fn of_integrations(app: &App) -> Result<Vec<Finding>, ViewError> {
+    let (view, mut names) = (app.node.projection(), Vec::new());
+    for (id, bot) in sponsors::bots(view)? {
+        if !sponsors::is_admin(view, bot.creator)? && !sessions::of_user(view, id)?.is_empty() {
+            names.extend(view.row::<rows::User>(Key::User(id))?.map(|user| user.display_name.clone()));
+        }
+    }
+    for webhook in outgoing::all(view)?.iter().filter(|webhook| !webhook.off) {
+        if !sponsors::paused_channels(view, webhook)?.is_empty() {
+            names.extend(webhook.spec.as_ref().map(|spec| spec.name.clone()));
+        }
+    }
+    let text = format!(
+        "These integrations are paused, because the admin who set them up has lost access: {}. On the Integrations page, create a new token for \
+         a bot, or save a webhook again.",
+        names.join(", ")
+    );
+    Ok((!names.is_empty())
+        .then(|| Finding::new(FindingCode::IntegrationsPaused, text).about(names))
+        .into_iter()
+        .collect())
 }

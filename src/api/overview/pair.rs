@@ -57,6 +57,7 @@ fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
         PairCondition::Stuck | PairCondition::StandsAside => return Some(disk_hangs()),
         PairCondition::Protected(Some(why)) => return Some(no_failover(pair, why)),
         PairCondition::Exposed(why) => return Some(exposed(pair, why, now_ms)),
+        PairCondition::CopyingFiles => return Some(copying_files(pair, now_ms)),
         PairCondition::NotTakenOver => {
             let silent = name(pair, true);
             let text = format!(
@@ -120,6 +121,18 @@ fn no_failover(pair: &PairStatus, why: NotAutomatic) -> Finding {
             Finding::new(FindingCode::NoAutomaticFailover, text)
         }
     }
+}
+
+/// Both machines have all messages, and not yet all files. That passes by itself, unless a disk is full.
+fn copying_files(pair: &PairStatus, now_ms: u64) -> Finding {
+    if !pair.has_room || !pair.peer_takes_records {
+        return exposed(pair, None, now_ms);
+    }
+    let text = format!(
+        "{} The pair is protected once all files are copied. There is nothing to do.",
+        sentence(&pair.files.progress())
+    );
+    Finding::new(FindingCode::CopyingFiles, text).since(pair.exposed_since_ms)
 }
 
 /// One machine alone has the latest messages. While the other one is there and fetches them, that passes by itself.

@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::login::count_try;
+use super::login::{audited, proven};
 use crate::api::extract::{AnyUser, Authed, IfMatch, Json, Place};
 use crate::api::page::List;
 use crate::api::{ApiError, App, Problem, expect_reply};
@@ -17,7 +17,6 @@ use crate::core::keys::Key;
 use crate::core::refusal::{Refusal, RefusalCode};
 use crate::core::rows;
 use crate::core::view::ViewExt;
-use crate::node::now_ms;
 
 /// Signs this device out.
 #[utoipa::path(post, path = "/logout", tag = "account", security(("bearer" = [])),
@@ -96,9 +95,12 @@ pub(super) struct PasswordChange {
     current_password: String,
     /// The password as it shall be.
     new_password: String,
+    /// With two-factor authentication: the code of the app, or a recovery code.
+    #[serde(default)]
+    code: Option<String>,
 }
 
-/// Changes one's own password; all other devices are signed out.
+/// Changes one's own password; all other devices are signed out. It takes the same proofs as a sign-in.
 #[utoipa::path(post, path = "/me/password", tag = "account", request_body = PasswordChange,
     security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
 pub(super) async fn change_password(
@@ -111,16 +113,25 @@ pub(super) async fn change_password(
     if links::of(app.node.projection(), user.id())?.is_some() {
         return Err(Refusal::from(RefusalCode::PasswordInDirectory).into());
     }
-    count_try(&app, &row.username, user.address)?;
-    let hash = Some(row.password_hash.clone()).filter(|hash| !hash.is_empty());
-    let verdict = app.passwords.verify(body.current_password, hash).await;
-    // Not judged: the try is given back, as at a sign-in.
-    let verdict = verdict.inspect_err(|_| app.limiter.abandoned(&row.username, user.address, now_ms()))?;
-    if !verdict.correct {
-        return Err(ApiError::new(StatusCode::FORBIDDEN, "login_failed", "The password is wrong.")
-            .with_field("current_password"));
-    }
-    app.limiter.succeeded(&row.username, user.address, now_ms());
+    let proofs = async {
+        proven(&app, (&row.username, body.current_password), user.address).await?;
+        // With a temporary password the session can do nothing else, and its sign-in has just used up the code.
+        if row.must_change_password {
+            return Ok(());
+        }
+        ApiError::unless_ready(&user.identity)?;
+        super::factors::pass(&app, user.caller(), body.code.as_deref()).await
+    };
+    // 403, because 401 would tell the client that its session has ended.
+    audited(&app, (&row.username, user.address), proofs.await).map_err(|error| match error.code() {
+        "login_failed" => ApiError::new(StatusCode::FORBIDDEN, "login_failed", "The password is wrong.")
+            .with_field("current_password"),
+        "second_factor_required" => {
+            let title = "Enter the code that your app shows, or a recovery code.";
+            ApiError::new(StatusCode::FORBIDDEN, "second_factor_required", title).with_field("code")
+        }
+        _ => error,
+    })?;
     let command = Command::SetPassword(SetPassword {
         user: row.id,
         password_hash: app.passwords.hash(body.new_password).await?,

@@ -4,16 +4,20 @@ pub(super) mod export;
 
 use axum::extract::State;
 use serde::Deserialize;
+use std::borrow::Cow;
 use utoipa::IntoParams;
 
+use crate::acts::Caller;
 use crate::api::extract::{Auditor, Params};
 use crate::api::page::{self, Collector, Page};
 use crate::api::{ApiError, App, Problem};
+use crate::core::chat::audit_log;
 use crate::core::chat::forms;
 use crate::core::event::Audit;
 use crate::core::ids::UserId;
 use crate::core::keys::{Key, name_hash};
 use crate::core::rows;
+use crate::core::view::ViewError;
 use crate::core::view::{Direction, View, ViewExt};
 use crate::limits;
 
@@ -43,6 +47,7 @@ pub(super) struct AuditParams {
 /// Every act that the trail may tell of.
 const ACTIONS: &[&str] = &[
     "addresses.update",
+    "audit.export",
     "backups.cancel",
     "backups.drill",
     "backups.pin",
@@ -51,16 +56,16 @@ const ACTIONS: &[&str] = &[
     "backups.unpin",
     "backups.update",
     "backups.verify",
-    "cards.update",
-    "chat.update",
     "bot.end",
     "bot.set_token",
+    "cards.update",
     "certificate.install",
     "channel.create",
     "channel.set_manager",
     "channel.set_picture",
     "channel.slow_mode",
     "channel.update",
+    "chat.update",
     "conflict.record",
     "conflict.resolve",
     "directory.create",
@@ -70,12 +75,15 @@ const ACTIONS: &[&str] = &[
     "directory.sync",
     "directory.unlink",
     "directory.update",
+    "files.remove",
     "files.update",
     "invite.accept",
     "invite.create",
     "invite.revoke",
     "mail.update",
     "member.add",
+    "member.join",
+    "member.leave",
     "member.readmit",
     "member.remove",
     "member.suspend",
@@ -106,6 +114,7 @@ const ACTIONS: &[&str] = &[
     "phones.update",
     "report.create",
     "report.decide",
+    "restore.dismiss_task",
     "second_factor.enrol",
     "second_factor.new_codes",
     "second_factor.recover",
@@ -115,18 +124,23 @@ const ACTIONS: &[&str] = &[
     "server.restore",
     "server.set_up",
     "session.create",
+    "session.failed",
+    "session.locked_out",
     "session.revoke",
     "settings.update",
     "slash.create",
     "slash.end",
     "slash.new_secret",
     "slash.update",
+    "support.bundle",
+    "syslog.update",
     "update.accept",
     "update.back",
     "update.begin",
     "update.done",
     "update.failed",
     "update.went_back",
+    "user.change_password",
     "user.create",
     "user.import",
     "user.set_password",
@@ -161,13 +175,15 @@ const KINDS: &[&str] = &[
 /// Which acts are wanted, with names resolved. A filter that can match nothing is refused: an empty page would read as "nothing
 /// was done".
 struct Filter {
+    /// Who reads.
+    reader: Caller,
     actor: Option<u64>,
     target: Option<u64>,
     asked: AuditParams,
 }
 
 impl Filter {
-    fn of(app: &App, asked: AuditParams) -> Result<Self, ApiError> {
+    fn of(app: &App, reader: Caller, asked: AuditParams) -> Result<Self, ApiError> {
         let refuse = |what: String| Err(ApiError::invalid_query(what));
         if let Some(action) = &asked.action {
             let begins = |known: &&str| action.ends_with('.') && known.starts_with(action.as_str());
@@ -203,7 +219,16 @@ impl Filter {
                 }
             }
         };
-        Ok(Self { actor, target, asked })
+        Ok(Self { reader, actor, target, asked })
+    }
+
+    /// A record as the reader may see it. The operator can read the data directory anyway.
+    fn visible<'a>(&self, view: &impl View, row: &'a rows::Audit) -> Result<Cow<'a, rows::Audit>, ViewError> {
+        if self.reader.is_operator() {
+            Ok(Cow::Borrowed(row))
+        } else {
+            audit_log::visible(view, row, self.reader.user())
+        }
     }
 
     fn matches(&self, row: &rows::Audit) -> bool {
@@ -213,16 +238,20 @@ impl Filter {
         });
         action
             && self.actor.is_none_or(|id| id == row.actor)
-            && self.target.is_none_or(|id| id == row.target || has_imported(row, id))
+            && self.target.is_none_or(|id| id == row.target || lists_user(row, id))
             && asked.target_kind.as_ref().is_none_or(|kind| *kind == row.target_kind)
             && asked.from_ms.is_none_or(|from| row.at_ms >= from)
             && asked.to_ms.is_none_or(|to| row.at_ms < to)
     }
 }
 
-/// Whether an act made this person together with others: its target is none of them.
-fn has_imported(row: &rows::Audit, id: u64) -> bool {
-    row.action == "user.import" && row.after.contains(&format!("\"id\":\"{id}\""))
+/// Whether a record lists this user among several: its target is none of them.
+fn lists_user(row: &rows::Audit, id: u64) -> bool {
+    match row.action.as_str() {
+        "user.import" => row.after.contains(&format!("\"id\":\"{id}\"")),
+        "session.failed" | "session.locked_out" => row.after.contains(&format!("\"user_id\":\"{id}\"")),
+        _ => false,
+    }
 }
 
 /// A user by id or by sign-in name. A name may look like an id: then the id counts, if somebody has it.
@@ -247,7 +276,7 @@ fn channel_of(view: &impl View, name: &str) -> Result<Option<u64>, ApiError> {
     responses((status = 200, body = Page<Audit>), (status = "4XX", body = Problem)))]
 pub(super) async fn list(
     State(app): State<App>,
-    _auditor: Auditor,
+    Auditor(caller): Auditor,
     Params(params): Params<AuditParams>,
 ) -> Result<axum::Json<Page<Audit>>, ApiError> {
     let before = match page::cursor(params.cursor.as_deref())? {
@@ -255,7 +284,7 @@ pub(super) async fn list(
         index => index,
     };
     let collector = Collector::new(page::limit(params.limit)?);
-    let filter = Filter::of(&app, params)?;
+    let filter = Filter::of(&app, caller, params)?;
     app.look(move |app| acts(app, &filter, (before, collector))).await.map(axum::Json)
 }
 
@@ -269,7 +298,8 @@ fn acts(app: &App, filter: &Filter, page: (u64, Collector<Audit>)) -> Result<Pag
         for (key, row) in rows {
             let Key::Audit(index) = key else { continue };
             before = index;
-            if !collector.offer(filter.matches(&row).then(|| Audit::of(index, &row))) {
+            let shown = filter.matches(&row).then(|| filter.visible(app.node.projection(), &row)).transpose()?;
+            if !collector.offer(shown.map(|row| Audit::of(index, &row))) {
                 return Ok(collector.page(Some(index)));
             }
         }

@@ -28,6 +28,8 @@ pub(super) struct Bot {
     user: User,
     /// It has no token any more.
     ended: bool,
+    /// Its token does not work, because the admin who issued it is disabled or no admin any more. A new token takes it over.
+    paused: bool,
     /// When it got its token, or was ended, in Unix milliseconds.
     changed_ms: u64,
     /// When it was last there, in Unix milliseconds, to the hour; null: never.
@@ -59,7 +61,13 @@ fn shown(view: &Projection, id: UserId, row: &rows::Bot) -> Result<Option<Bot>, 
     let sessions = Key::UserSession(id, SessionId(0))..=Key::UserSession(id, SessionId(u64::MAX));
     let ended = view.scan(sessions, Direction::Up, 1)?.is_empty();
     let last_used_ms = (row.used_ms > 0).then_some(row.used_ms);
-    Ok(Some(Bot { user: pictures::user(view, &user)?, ended, changed_ms: row.changed_ms, last_used_ms }))
+    Ok(Some(Bot {
+        user: pictures::user(view, &user)?,
+        ended,
+        paused: !crate::core::chat::sponsors::is_admin(view, row.creator)?,
+        changed_ms: row.changed_ms,
+        last_used_ms,
+    }))
 }
 
 /// Bots that have a token, or had one.

@@ -21,17 +21,27 @@ use crate::node::now_ms;
 use crate::ops::metrics;
 
 /// Demands a right code of somebody who has a second factor. Gives what uses it up.
-pub(super) fn judge(app: &App, user: UserId, code: Option<&str>) -> Result<Option<UseFactor>, ApiError> {
+fn judge(app: &App, user: UserId, code: Option<&str>) -> Result<Option<UseFactor>, ApiError> {
     let Some(factor) = factors::of(app.node.projection(), user)? else { return Ok(None) };
     let Some(code) = code.filter(|code| !code.trim().is_empty()) else {
         let title = "Enter the code that your app shows, or a recovery code.";
         return Err(ApiError::new(StatusCode::UNAUTHORIZED, "second_factor_required", title));
     };
     let used = app.codes.judge((user.0, &factor), code, now_ms()).map_err(too_many_tries)?;
-    used.map(Some).ok_or_else(|| {
+    used.filter(|used| !app.codes.is_spent(user.0, used)).map(Some).ok_or_else(|| {
         metrics::login_failure("bad_credentials");
         Refusal::from(RefusalCode::FactorWrong).into()
     })
+}
+
+/// As [`pass`], where no node may be active: this node refuses the code from now on, and it is logged as soon as that is possible.
+pub(super) fn pass_without_log(app: &App, caller: Caller, code: Option<&str>) -> Result<(), ApiError> {
+    let Some(used) = judge(app, caller.user(), code)? else { return Ok(()) };
+    if !app.codes.spend(caller.user().0, &used) {
+        return Err(Refusal::from(RefusalCode::FactorWrong).into());
+    }
+    app.audit_notes.queue(caller.asks(Command::UseFactor(used)));
+    Ok(())
 }
 
 /// The same, and uses it up.

@@ -1,6 +1,8 @@
 //! Which files there are: those of a channel, one's own, and what uses the room.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use axum::extract::State;
 use serde::{Deserialize, Serialize};
@@ -10,6 +12,7 @@ use super::channels::readable;
 use crate::api::extract::{Auditor, Authed, Params, Place};
 use crate::api::page::{self, Page};
 use crate::api::{ApiError, App, Problem};
+use crate::core::access::{self, Readable};
 use crate::core::chat::{files, pictures};
 use crate::core::event::{Channel, Message, User};
 use crate::core::ids::{ChannelId, UserId};
@@ -70,18 +73,20 @@ impl FilesParams {
     /// A page of messages with the files that are wanted, the newest first. `before` gives a chunk of those below a number.
     fn page<V: View>(
         &self,
-        view: &V,
+        (view, reader): (&V, (UserId, rows::Role)),
         before: impl Fn(u64) -> Result<Vec<Found>, ViewError>,
     ) -> Result<Page<Message>, ApiError> {
         let limit = page::limit(self.limit)?;
         let mut at = page::cursor_down(self.cursor.as_deref())?;
-        let mut found = page::Collector::new(limit);
+        let (mut found, mut readable) = (page::Collector::new(limit), Readable::new(view, reader));
         loop {
             let chunk = before(at)?;
             let more = chunk.len() == limits::PAGE_CHUNK_ROWS;
             for (number, channel, seq) in chunk {
                 at = number;
-                if !found.offer(self.wanted(view, (channel, seq))?) {
+                let message =
+                    if readable.channel(channel)?.is_some() { self.wanted(view, (channel, seq))? } else { None };
+                if !found.offer(message) {
                     return Ok(found.page(Some(at)));
                 }
             }
@@ -113,7 +118,7 @@ pub(super) async fn of_channel(
     readable(&app, &user, id)?;
     let work = move |app: &App| {
         let view = app.node.projection();
-        params.page(view, |before| {
+        params.page((view, (user.id(), user.role())), |before| {
             let range = Key::Files(id, 0)..=Key::Files(id, before.saturating_sub(1));
             let keys = view.rows::<rows::Files>(range, Direction::Down, limits::PAGE_CHUNK_ROWS)?;
             Ok(keys
@@ -125,7 +130,7 @@ pub(super) async fn of_channel(
     app.look(work).await.map(axum::Json)
 }
 
-/// One's own messages that have files, the newest first; `files` has only those that were asked for.
+/// One's own messages that have files, in conversations that one can still read, the newest first; `files` has only those that were asked for.
 #[utoipa::path(get, path = "/files", tag = "files", params(FilesParams), security(("bearer" = [])),
     responses((status = 200, body = Page<Message>), (status = "4XX", body = Problem)))]
 pub(super) async fn own(
@@ -136,7 +141,7 @@ pub(super) async fn own(
     let id = user.id();
     let work = move |app: &App| {
         let view = app.node.projection();
-        params.page(view, |before| {
+        params.page((view, (user.id(), user.role())), |before| {
             let range = Key::OwnFiles(id, 0)..=Key::OwnFiles(id, before.saturating_sub(1));
             let rows = view.rows::<rows::Place>(range, Direction::Down, limits::PAGE_CHUNK_ROWS)?;
             let place = |(key, row): &(Key, _)| {
@@ -154,7 +159,7 @@ pub(super) async fn own(
 }
 
 /// How much there is of some files.
-#[derive(Serialize, ToSchema)]
+#[derive(Default, Serialize, ToSchema)]
 pub(super) struct Used {
     /// How many.
     files: u64,
@@ -162,12 +167,17 @@ pub(super) struct Used {
     bytes: u64,
 }
 
+impl From<rows::FileUsage> for Used {
+    fn from(row: rows::FileUsage) -> Self {
+        Self { files: row.files, bytes: row.bytes }
+    }
+}
+
 /// How much room one's own files take, as it counts against the limit for a person: each as often as it was sent.
 #[utoipa::path(get, path = "/files/usage", tag = "files", security(("bearer" = [])),
     responses((status = 200, body = Used), (status = "4XX", body = Problem)))]
 pub(super) async fn own_usage(State(app): State<App>, user: Authed) -> Result<axum::Json<Used>, ApiError> {
-    let used = files::usage(app.node.projection(), user.id().0)?;
-    Ok(axum::Json(Used { files: used.files, bytes: used.bytes }))
+    Ok(axum::Json(files::usage(app.node.projection(), user.id().0)?.into()))
 }
 
 /// What the files of one person take.
@@ -195,8 +205,10 @@ pub(super) struct FileRoom {
     all: Used,
     /// The people with the most, the most first: up to 50.
     people: Vec<UsedByPerson>,
-    /// The channels with the most.
+    /// The public and announcement channels with the most.
     channels: Vec<UsedByChannel>,
+    /// All private channels, groups and direct messages together.
+    private: Used,
 }
 
 /// Who and which channels use the room of the files.
@@ -221,23 +233,34 @@ fn room<V: View>(view: &V) -> Result<FileRoom, ApiError> {
         }
     }
     all.sort_by_key(|(_, used)| Reverse(used.bytes));
-    let used = |row: rows::FileUsage| Used { files: row.files, bytes: row.bytes };
-    let mut found = FileRoom { all: used(files::usage(view, 0)?), people: Vec::new(), channels: Vec::new() };
+    let mut found = FileRoom {
+        all: files::usage(view, files::ALL)?.into(),
+        people: Vec::new(),
+        channels: Vec::new(),
+        private: Used::default(),
+    };
+    let mut channels: BTreeMap<u64, (Arc<rows::Channel>, Used)> = BTreeMap::new();
     let most = limits::FILE_USAGE_SHOWN_MAX;
     for (of, row) in all {
-        if found.people.len() == most && found.channels.len() == most {
-            break;
-        }
         if let Some(user) = view.row::<rows::User>(Key::User(UserId(of)))? {
             if found.people.len() < most {
-                found.people.push(UsedByPerson { user: pictures::user(view, &user)?, used: used(row) });
+                found.people.push(UsedByPerson { user: pictures::user(view, &user)?, used: row.into() });
             }
-        } else if let Some(channel) = view.row::<rows::Channel>(Key::Channel(ChannelId(of)))?
-            && found.channels.len() < most
-        {
-            let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(of)))?.unwrap_or_default();
-            found.channels.push(UsedByChannel { channel: pictures::shown(view, &channel, &head)?, used: used(row) });
+            continue;
         }
+        // The files of a thread count for its channel.
+        let channel = access::stream(view, ChannelId(of))?.channel;
+        let used = match access::is_open(channel.kind()) {
+            true => &mut channels.entry(channel.id).or_insert_with(|| (channel.clone(), Used::default())).1,
+            false => &mut found.private,
+        };
+        *used = Used { files: used.files + row.files, bytes: used.bytes + row.bytes };
+    }
+    let mut channels: Vec<_> = channels.into_values().collect();
+    channels.sort_by_key(|(_, used)| Reverse(used.bytes));
+    for (channel, used) in channels.into_iter().take(most) {
+        let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(channel.id)))?.unwrap_or_default();
+        found.channels.push(UsedByChannel { channel: pictures::shown(view, &channel, &head)?, used });
     }
     Ok(found)
 }

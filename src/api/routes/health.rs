@@ -76,6 +76,8 @@ async fn refresh_pair(app: &App) {
     gauge(metrics::ACTIVE, f64::from(u8::from(app.node.role() == crate::node::Role::Active)));
     gauge(metrics::EPOCH, status.epoch as f64);
     gauge(metrics::PAIR_PROTECTED, f64::from(u8::from(status.protected)));
+    gauge(metrics::PAIR_FILES_PENDING, status.files.pending as f64);
+    gauge(metrics::PAIR_FILES_PENDING_BYTES, status.files.pending_bytes as f64);
     gauge(metrics::REPLICATION_LAG_RECORDS, status.lag_records as f64);
 }
 

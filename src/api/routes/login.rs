@@ -14,6 +14,7 @@ use crate::api::extract::{ClientAddress, Json};
 use crate::api::{ApiError, App, Problem, expect_reply};
 use crate::auth::names::SignInNames;
 use crate::auth::rate_limit::LoginDecision;
+use crate::auth::shares::{Party, Pool};
 use crate::auth::tokens::{TokenKind, new_token, token_hash};
 use crate::core::chat::{Reply, forms, links, pictures};
 use crate::core::command::{Command, CreateSession};
@@ -77,11 +78,14 @@ pub(super) async fn login(
     ClientAddress(address): ClientAddress,
     Json(body): Json<Login>,
 ) -> Result<axum::Json<SignedIn>, ApiError> {
-    let user = match Box::pin(by_directory(&app, &body, address)).await? {
-        Some(user) => user,
-        None => UserId(proven(&app, (&body.username, body.password), address).await?.id),
+    let proofs = async {
+        let user = match Box::pin(by_directory(&app, &body, address)).await? {
+            Some(user) => user,
+            None => UserId(proven(&app, (&body.username, body.password.clone()), address).await?.id),
+        };
+        factors::pass(&app, Caller::signing_in(user, address), body.code.as_deref()).await.map(|()| user)
     };
-    factors::pass(&app, Caller::signing_in(user, address), body.code.as_deref()).await?;
+    let user = audited(&app, (&body.username, address), proofs.await)?;
     sign_in(&app, (user, address), &body.device.unwrap_or_default()).await.map(axum::Json)
 }
 
@@ -103,6 +107,23 @@ pub(super) fn count_try(app: &App, name: &str, address: IpAddr) -> Result<(), Ap
 /// Refuses who has no try left, without taking one: those who wait for a directory must not use up the tries of their whole office.
 fn has_try(app: &App, name: &str, address: IpAddr) -> Result<(), ApiError> {
     count_try(app, name, address).map(|()| app.limiter.abandoned(name, address, now_ms()))
+}
+
+/// Counts a refused proof of who somebody is for the audit log. Every route that takes a user's password goes through here.
+pub(super) fn audited<T>(
+    app: &App,
+    (username, address): (&str, IpAddr),
+    outcome: Result<T, ApiError>,
+) -> Result<T, ApiError> {
+    let Err(error) = &outcome else { return outcome };
+    let is_locked_out = error.code() == "rate_limited";
+    // Being asked for a code is a step of every such sign-in, and what the server cannot judge is no failure of the user.
+    if is_locked_out || error.is_refusal() && error.code() != "second_factor_required" {
+        // Never the name as typed: it may be a password.
+        let user = app.names.find(app.node.projection(), username)?.map_or(0, |user| user.id);
+        app.audit_notes.sign_in_failed((user, address), is_locked_out);
+    }
+    outcome
 }
 
 fn is_unjudged(error: &ApiError) -> bool {
@@ -158,7 +179,9 @@ pub(super) async fn proven(
     let name = SignInNames::counted_as(username, user.as_deref());
     count_try(app, &name, address)?;
     let hash = user.as_ref().map(|user| user.password_hash.clone()).filter(|hash| !hash.is_empty());
+    let turn = app.shares.of(Party::Name(name.clone())).enter(Pool::Threads).await;
     let verdict = app.passwords.verify(password, hash).await;
+    drop(turn);
     let verdict = verdict.inspect_err(|_| app.limiter.abandoned(&name, address, now_ms()))?;
     let Some(user) = user.filter(|_| verdict.correct) else {
         metrics::login_failure("bad_credentials");
@@ -198,7 +221,8 @@ pub(super) async fn finish(
     Json(body): Json<ProviderLogin>,
 ) -> Result<axum::Json<SignedIn>, ApiError> {
     let name = format!("?{}", body.nonce);
-    has_try(&app, &name, address)?;
-    let user = counted(&app, (&name, address), Box::pin(app.directories.finish(&body)).await)?;
+    audited(&app, ("", address), has_try(&app, &name, address))?;
+    let user = counted(&app, (&name, address), Box::pin(app.directories.finish(&body)).await);
+    let user = audited(&app, ("", address), user)?;
     sign_in(&app, (user, address), &body.device.unwrap_or_default()).await.map(axum::Json)
 }

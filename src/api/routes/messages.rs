@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use axum::response::{IntoResponse as _, Response};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -18,6 +19,7 @@ use crate::core::keys::Key;
 use crate::core::refusal::RefusalCode;
 use crate::core::rows;
 use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::limits;
 
 /// Which messages: the newest, or those before, after or around a place.
 #[derive(Deserialize, IntoParams)]
@@ -93,7 +95,7 @@ pub(super) async fn page(
     user: Authed,
     Place(id): Place<ChannelId>,
     Params(mut params): Params<MessageParams>,
-) -> Result<axum::Json<MessagePage>, ApiError> {
+) -> Result<Response, ApiError> {
     let pos = app.hub.pos().to_string();
     let root = readable(&app, &user, id)?.thread.as_deref().map(Root::of);
     let last_seq = head(app.node.projection(), id)?.last_seq;
@@ -119,7 +121,9 @@ pub(super) async fn page(
     }
     let has_before = items.first().is_some_and(|message| message.seq > 1);
     let has_after = items.last().is_some_and(|message| message.seq < last_seq);
-    Ok(axum::Json(MessagePage { items, last_seq, has_before, has_after, pos }))
+    let is_large = items.iter().map(|message| message.body.len()).sum::<usize>() > limits::LARGE_ANSWER_BYTES;
+    let page = MessagePage { items, last_seq, has_before, has_after, pos };
+    if is_large { app.encode(page).await } else { Ok(axum::Json(page).into_response()) }
 }
 
 /// A page of messages that stand here and there, in the order of `places`; each has the number that a cursor names it by. Left out: what
@@ -228,7 +232,14 @@ pub(super) async fn send(
     let extras = body.extras(&app);
     let command = messages::send((id, client_id), (body.body, files), extras);
     let sent = expect_reply!(app.act(user.caller(), command).await?, Reply::Sent(sent) => sent)?;
-    let status = if sent.duplicate { StatusCode::OK } else { StatusCode::CREATED };
+    app.files.mark_sent(user.id(), body.files).await;
+    let status = if sent.duplicate {
+        // The message may quote one that was edited after its sender lost access.
+        readable(&app, &user, sent.channel)?;
+        StatusCode::OK
+    } else {
+        StatusCode::CREATED
+    };
     let message = stored(&app, sent.channel, sent.seq)?;
     Ok((status, axum::Json(message)))
 }

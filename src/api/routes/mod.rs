@@ -19,6 +19,7 @@ mod files;
 mod groups;
 mod health;
 mod hooks;
+mod integrations;
 mod invites;
 mod linked;
 mod login;
@@ -46,7 +47,9 @@ mod setup_restore;
 mod sidebar;
 mod slash;
 mod statuses;
+mod stored_files;
 mod suspensions;
+mod syslog;
 mod topics;
 mod unread;
 mod update;
@@ -146,6 +149,7 @@ fn of_every_node<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(pair::promotion, pair::promote))
         .routes(routes!(pair::rescue))
         .routes(routes!(log_check::look, log_check::begin))
+        .routes(routes!(stored_files::check))
         .merge(of_updates::<DESCRIBED>())
 }
 
@@ -208,6 +212,8 @@ fn of_the_active<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(conflicts::one))
         .routes(routes!(conflicts::resolve))
         .routes(routes!(restores::look, restores::begin, restores::cancel))
+        .routes(routes!(restores::checklist))
+        .routes(routes!(restores::dismiss_task))
         .routes(routes!(pair::one, pair::update))
         .routes(routes!(backups::status))
         .routes(routes!(backups::settings, backups::update_settings))
@@ -264,6 +270,8 @@ fn of_notices<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(phones::list, phones::update))
         .routes(routes!(mail::one, mail::update))
         .routes(routes!(mail::test))
+        .routes(routes!(syslog::settings, syslog::update))
+        .routes(routes!(syslog::test))
 }
 
 /// Answers to messages.
@@ -288,6 +296,8 @@ fn of_files<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(file_lists::own))
         .routes(routes!(file_lists::own_usage))
         .routes(routes!(file_lists::usage))
+        .routes(routes!(stored_files::list))
+        .routes(routes!(stored_files::remove))
         .routes(routes!(pictures::one))
         .routes(routes!(pictures::set_of_user, pictures::remove_of_user))
         .routes(routes!(pictures::set_of_channel, pictures::remove_of_channel))
@@ -300,6 +310,7 @@ fn of_webhooks<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(webhooks::of_channel, webhooks::create))
         .routes(routes!(webhooks::rename, webhooks::end))
         .routes(routes!(webhooks::new_address))
+        .routes(routes!(integrations::of_channel))
         .routes(routes!(bots::list, bots::create))
         .routes(routes!(bots::new_token_of))
         .routes(routes!(bots::end))

@@ -24,6 +24,9 @@ use crate::outgoing::{Answer, Line, Signed, event, is_address, is_entry, new_sec
 /// An outgoing webhook: what happens in some channels is posted to an address.
 #[derive(Serialize, ToSchema)]
 pub(super) struct OutgoingWebhook {
+    /// Channels whose events are not posted, because the admin who saved it last has lost access to them. Saving it takes it over.
+    #[schema(value_type = Vec<String>)]
+    paused_channel_ids: Vec<ChannelId>,
     /// Its id.
     #[schema(value_type = String)]
     id: WebhookId,
@@ -149,6 +152,7 @@ fn shown(app: &App, row: &rows::Outgoing, whole: bool) -> Result<OutgoingWebhook
     }
     let moment = |ms: u64| (ms > 0).then_some(ms);
     Ok(OutgoingWebhook {
+        paused_channel_ids: crate::core::chat::sponsors::paused_channels(view, row)?,
         id,
         url: if whole { spec.url.clone() } else { outgoing::origin(&spec.url) },
         channel_ids: spec.channels.iter().map(|id| ChannelId(*id)).collect(),

@@ -6,9 +6,13 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::login::proven;
+use crate::acts::Caller;
+use crate::api::extract::Params;
 use crate::api::extract::{Admin, Auditor, ClientAddress, IfMatchUnlessOperator, Json, Place};
 use crate::api::{ApiError, App, Problem};
+use crate::core::chat::factors;
 use crate::core::event;
+use crate::core::ids::UserId;
 use crate::core::rows::{PairMemberKind, PairTimings, Role};
 use crate::replication::invite::Invitation;
 use crate::replication::{DeskError, ForceReport, PairStatus, SwitchoverReason};
@@ -176,19 +180,43 @@ pub(super) async fn invite(
     Ok((StatusCode::CREATED, axum::Json((&made).into())))
 }
 
-/// Removes a member for ever. Its number never comes back; the machine may join again under a new one.
+/// How a member is removed.
+#[derive(Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(super) struct RemovalParams {
+    /// Also when it holds the last copy of some files.
+    #[serde(default)]
+    pub(super) force: bool,
+}
+
+/// Removes a member for ever. Its number never comes back; the machine may join again under a new one. Refused with `pair_files_pending` or
+/// `pair_last_copy` while some files are only on that member.
 #[utoipa::path(delete, path = "/admin/pair/members/{number}", tag = "pair",
-    params(("number" = u64, Path, description = "The member's number")), security(("bearer" = [])),
+    params(("number" = u64, Path, description = "The member's number"), RemovalParams), security(("bearer" = [])),
     responses((status = 200, body = MemberNumber), (status = "4XX", body = Problem)))]
 pub(super) async fn remove(
     State(app): State<App>,
     Admin(caller): Admin,
     Place(number): Place<u64>,
+    Params(params): Params<RemovalParams>,
 ) -> Result<axum::Json<MemberNumber>, ApiError> {
     // A number that none can have is no member's.
     let number = u16::try_from(number).unwrap_or(u16::MAX);
-    let member = app.pair.remove(Some(number), caller.in_full()).await.map_err(|error| refused(&error))?;
-    Ok(axum::Json(MemberNumber { member: Some(member) }))
+    remove_member(&app, caller, (Some(number), params.force)).await
+}
+
+/// Removes a member; `None`: the other data node.
+pub(super) async fn remove_member(
+    app: &App,
+    caller: Caller,
+    (member, force): (Option<u16>, bool),
+) -> Result<axum::Json<MemberNumber>, ApiError> {
+    let removed = match force {
+        true => app.pair.remove_by_force(member, caller.in_full()).await,
+        false => app.pair.remove(member, caller.in_full()).await,
+    };
+    Ok(axum::Json(MemberNumber { member: Some(removed.map_err(|error| refused(&error))?) }))
 }
 
 /// Hands over to the standby. Answers when it is active, or with why it is not.
@@ -234,7 +262,7 @@ pub(super) struct Rescue {
     username: String,
     /// The password.
     password: String,
-    /// Of a second factor. It is not used up, as nothing can be written.
+    /// Of a second factor. Each request uses up one code.
     code: Option<String>,
     /// `false` looks what would be lost, `true` makes this node active.
     force: bool,
@@ -248,11 +276,19 @@ pub(super) async fn rescue(
     ClientAddress(address): ClientAddress,
     Json(body): Json<Rescue>,
 ) -> Result<axum::Json<ForceReport>, ApiError> {
-    let user = proven(&app, (&body.username, body.password), address).await?;
-    if user.disabled || user.role() < Role::Admin {
-        return Err(ApiError::forbidden());
-    }
-    super::factors::judge(&app, crate::core::ids::UserId(user.id), body.code.as_deref())?;
+    let proofs = async {
+        let user = proven(&app, (&body.username, body.password), address).await?;
+        if user.disabled || user.role() < Role::Admin {
+            return Err(ApiError::forbidden());
+        }
+        ApiError::unless_account_is_ready(
+            user.must_change_password,
+            factors::is_needed(app.node.projection(), &user)?,
+        )?;
+        super::factors::pass_without_log(&app, Caller::signing_in(UserId(user.id), address), body.code.as_deref())?;
+        Ok(user)
+    };
+    let user = super::login::audited(&app, (&body.username, address), proofs.await)?;
     let report = app.pair.force_report().await.map_err(|error| refused(&error))?;
     // Who can sign in does it there.
     if !body.force || report.active {

@@ -70,8 +70,10 @@ pub(super) struct PictureChoice {
 
 /// Chooses what somebody has uploaded: every node that has to have it has it before.
 async fn choose(app: &App, user: &Authed, (of, upload): (SetPicture, String)) -> Result<Reply, ApiError> {
-    let file = app.files.take(user.id(), &[upload]).await?.pop();
-    app.act(user.caller(), Command::SetPicture(SetPicture { file, ..of })).await
+    let file = app.files.take(user.id(), std::slice::from_ref(&upload)).await?.pop();
+    let reply = app.act(user.caller(), Command::SetPicture(SetPicture { file, ..of })).await?;
+    app.files.mark_sent(user.id(), vec![upload]).await;
+    Ok(reply)
 }
 
 const fn of_user(id: UserId) -> SetPicture {

@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use axum::response::{IntoResponse as _, Response};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -16,8 +17,11 @@ use crate::core::ids::ChannelId;
 /// What one is writing in each conversation.
 #[utoipa::path(get, path = "/drafts", tag = "messages", security(("bearer" = [])),
     responses((status = 200, body = List<Draft>), (status = "4XX", body = Problem)))]
-pub(super) async fn drafts(State(app): State<App>, user: Authed) -> Result<axum::Json<List<Draft>>, ApiError> {
-    Ok(axum::Json(List { items: planned::drafts(app.node.projection(), user.id())? }))
+pub(super) async fn drafts(State(app): State<App>, user: Authed) -> Result<Response, ApiError> {
+    app.look(move |app| {
+        Ok(axum::Json(List { items: planned::drafts(app.node.projection(), user.id())? }).into_response())
+    })
+    .await
 }
 
 /// What one is writing.
@@ -50,11 +54,11 @@ pub(super) async fn save(
 /// What one has put off: messages that are sent later, and reminders. Those whose time has come wait to be seen.
 #[utoipa::path(get, path = "/planned", tag = "messages", security(("bearer" = [])),
     responses((status = 200, body = List<Planned>), (status = "4XX", body = Problem)))]
-pub(super) async fn list(State(app): State<App>, user: Authed) -> Result<axum::Json<List<Planned>>, ApiError> {
+pub(super) async fn list(State(app): State<App>, user: Authed) -> Result<Response, ApiError> {
     let found = planned::of_user(app.node.projection(), user.id())?;
     let mut items: Vec<Planned> = found.iter().map(|(id, row)| Planned::of(*id, row)).collect();
     items.sort_by_key(|planned| planned.at_ms);
-    Ok(axum::Json(List { items }))
+    app.encode(List { items }).await
 }
 
 /// Something that is put off.

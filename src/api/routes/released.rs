@@ -13,6 +13,7 @@ use super::pair::MemberNumber;
 use super::users::{UserCreate, create_as, set_password_as};
 use super::{admin, backups, pair, restores};
 use crate::acts::Caller;
+use crate::api::extract::Params;
 use crate::api::extract::{Admin, Json, Place};
 use crate::api::{ApiError, App, expect_reply};
 use crate::core::chat::{Reply, users};
@@ -191,11 +192,10 @@ async fn invite(
 async fn remove_member(
     State(app): State<App>,
     Admin(caller): Admin,
+    Params(params): Params<pair::RemovalParams>,
     Json(body): Json<MemberNumber>,
 ) -> Result<axum::Json<MemberNumber>, ApiError> {
-    let removed = app.pair.remove(body.member, caller.in_full()).await;
-    let member = removed.map_err(|error| pair::refused(&error))?;
-    Ok(axum::Json(MemberNumber { member: Some(member) }))
+    pair::remove_member(&app, caller, (body.member, params.force)).await
 }
 
 /// A new certificate for this node: of one machine, so only for whoever is at it.

@@ -11,7 +11,7 @@ use crate::api::extract::{Authed, Json, Params, Place};
 use crate::api::page::{self, Page};
 use crate::api::{ApiError, App, Problem};
 use crate::core::access::channel;
-use crate::core::chat::{extras, forms, groups, reports, suspensions};
+use crate::core::chat::{extras, forms, reports, suspensions};
 use crate::core::command::{CloseReport, Command, DecideReport, ReportMessage};
 use crate::core::event::Message;
 use crate::core::ids::{ChannelId, UserId};
@@ -132,7 +132,7 @@ fn shown(view: &impl View, row: &rows::Report) -> Result<Option<Report>, ViewErr
         // What it quotes was not reported.
         message: message.map(|message| Message { quote: None, ..message }),
         created_ms: row.created_ms,
-        may_suspend: !among && is_user,
+        may_suspend: !among && is_user && suspensions::applies_to(view, &channel, UserId(row.author))?,
         decision,
     }))
 }
@@ -290,7 +290,7 @@ pub(super) async fn news(State(app): State<App>, user: Authed) -> Result<axum::J
         let mut kept_out = Vec::new();
         for (channel_id, row) in suspensions::of_user(view, who.0)? {
             let Some(channel) = view.row::<rows::Channel>(Key::Channel(channel_id))? else { continue };
-            let channel_name = groups::title(view, &channel)?;
+            let channel_name = suspensions::channel_name(view, &channel, who.0)?;
             kept_out.push(OwnSuspension { channel_id, channel_name, until_ms: row.until_ms });
         }
         let reports = reports::of_reporter(view, who.0)?.iter().map(own).collect();

@@ -11,6 +11,8 @@ use utoipa::ToSchema;
 
 use crate::acts::Caller;
 use crate::api::extract::{Admin, Json};
+use crate::api::extract::{Auditor, Place};
+use crate::api::overview::restore_tasks;
 use crate::api::{ApiError, App, Problem};
 use crate::backup::crypt::parse_identities;
 use crate::backup::repository::Repository;
@@ -18,16 +20,21 @@ use crate::backup::restore::RestoreError;
 use crate::backup::restore::desk::RestoreJob;
 use crate::backup::restore::live::{LiveOptions, LiveReport, put_back};
 use crate::backup::target::{Target, TargetError, open};
+use crate::core::access;
 use crate::core::chat::Reply;
+use crate::core::chat::checklist::OpenRestoreTask;
 use crate::core::chat::restores::PutBack;
 use crate::core::command::{Command, RestoreMessages};
+use crate::core::command::{DismissRestoreTask, RestoreTask};
 use crate::core::ids::{ChannelId, MessageId};
-use crate::core::keys::Key;
+
 use crate::core::pair;
 use crate::core::refusal::RefusalCode;
-use crate::core::view::View as _;
+
 use crate::limits;
 use crate::node::{Node, ProposeError};
+use crate::replication::PairHandle;
+use crate::replication::wire::ListedBlob;
 
 type TextsJob = RestoreJob<LiveReport>;
 
@@ -73,8 +80,8 @@ pub(super) async fn look(State(app): State<App>, _admin: Admin) -> Result<axum::
     app.restores.look().map(axum::Json).ok_or_else(none)
 }
 
-/// Begins to put texts of messages back that a backup still has. Deleted messages get theirs; edited ones keep the newer
-/// text unless `overwrite` is set.
+/// Begins to restore messages of a channel and its threads from a backup. Deleted messages come back with their files, reactions, pin,
+/// mentions and receipts; edited ones keep the newer text unless `overwrite` is set.
 #[utoipa::path(post, path = "/admin/restore/messages", tag = "backups", request_body = MessagesAsked,
     security(("bearer" = [])), responses((status = 202, body = RestoreJob<LiveReport>), (status = "4XX", body = Problem)))]
 pub(super) async fn begin(
@@ -102,8 +109,10 @@ fn invalid(code: &'static str, detail: String, field: &'static str) -> ApiError 
 fn start(app: &App, caller: Caller, asked: MessagesAsked) -> Result<(StatusCode, axum::Json<TextsJob>), ApiError> {
     let command = Command::RestoreMessages(RestoreMessages::default());
     pair::allowed(&command, app.node.level())?;
-    if app.node.projection().get(&Key::Channel(asked.channel_id))?.is_none() {
-        return Err(super::channels::refused(RefusalCode::ChannelNotFound));
+    access::stream(app.node.projection(), asked.channel_id)?;
+    // Also a dry run: it predicts what the real one does.
+    if !app.node.accepting() {
+        return Err(ProposeError::DiskFull.into());
     }
     if asked.message_ids.as_ref().is_some_and(|ids| ids.len() > limits::RESTORE_NAMED_MESSAGES_MAX) {
         let detail = format!("at most {} messages may be named", limits::RESTORE_NAMED_MESSAGES_MAX);
@@ -111,9 +120,9 @@ fn start(app: &App, caller: Caller, asked: MessagesAsked) -> Result<(StatusCode,
     }
     let dry_run = asked.dry_run;
     let options = live_options(app, asked)?;
-    let node = app.node.clone();
+    let (node, pair) = (app.node.clone(), app.pair.clone());
     let job = app.restores.begin((dry_run, app.stopping.child_token()), move |tell, cancel| {
-        let mut put = |command| if dry_run { Ok(would(&command)) } else { propose(&node, caller, command) };
+        let mut put = |command| if dry_run { Ok(would(&command)) } else { propose((&node, &pair), caller, command) };
         put_back(&options, (&node, &mut put), tell, cancel)
     });
     let busy = || ApiError::new(StatusCode::CONFLICT, "restore_job_running", "Texts are being put back already.");
@@ -153,6 +162,8 @@ fn live_options(app: &App, asked: MessagesAsked) -> Result<LiveOptions, ApiError
         messages: asked.message_ids.map(|ids| ids.into_iter().map(|id| id.0).collect()),
         overwrite: asked.overwrite,
         scratch: app.scratch.clone(),
+        blobs: app.files.blobs().clone(),
+        dry_run: asked.dry_run,
     })
 }
 
@@ -162,7 +173,15 @@ fn would(command: &RestoreMessages) -> PutBack {
 }
 
 /// Called from a thread that may block.
-fn propose(node: &Node, caller: Caller, command: RestoreMessages) -> Result<PutBack, RestoreError> {
+fn propose(
+    (node, pair): (&Node, &PairHandle),
+    caller: Caller,
+    command: RestoreMessages,
+) -> Result<PutBack, RestoreError> {
+    let files =
+        command.messages.iter().filter_map(|message| message.content.as_ref()).flat_map(|content| &content.files);
+    let copied = Handle::current().block_on(pair.both_have(&ListedBlob::of_files(files)));
+    copied.map_err(|text| RestoreError::Refused { code: "file_not_protected", text })?;
     let envelope = caller.asks(Command::RestoreMessages(command));
     let refused = |code: RefusalCode| RestoreError::Refused { code: code.as_str(), text: code.title().to_owned() };
     let not_taken = |error: ProposeError| match error {
@@ -179,4 +198,33 @@ fn propose(node: &Node, caller: Caller, command: RestoreMessages) -> Result<PutB
         Ok(other) => Err(RestoreError::Start(format!("unexpected reply {other:?}"))),
         Err(refusal) => Err(refused(refusal.code)),
     }
+}
+
+/// What is left to do after a whole restore.
+#[derive(serde::Serialize, ToSchema)]
+pub(super) struct RestoreChecklist {
+    /// The open tasks; empty when there was no restore or all is done.
+    items: Vec<OpenRestoreTask>,
+}
+
+/// The checklist of the last whole restore: what did not come back. A task leaves it when it is done or dismissed.
+#[utoipa::path(get, path = "/admin/restore/checklist", tag = "backups", security(("bearer" = [])),
+    responses((status = 200, body = RestoreChecklist), (status = "4XX", body = Problem)))]
+pub(super) async fn checklist(
+    State(app): State<App>,
+    _auditor: Auditor,
+) -> Result<axum::Json<RestoreChecklist>, ApiError> {
+    app.look(|app| Ok(axum::Json(RestoreChecklist { items: restore_tasks(app)? }))).await
+}
+
+/// Takes a task off the checklist.
+#[utoipa::path(delete, path = "/admin/restore/checklist/{task}", tag = "backups", params(("task" = String, Path)),
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(super) async fn dismiss_task(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Place(task): Place<RestoreTask>,
+) -> Result<StatusCode, ApiError> {
+    app.act(caller, Command::DismissRestoreTask(DismissRestoreTask { task: task.into() })).await?;
+    Ok(StatusCode::NO_CONTENT)
 }

@@ -37,6 +37,7 @@ const OF_OTHER: [(Item, &str); 9] = [
     responses((status = 200, body = String, content_type = "application/zip"), (status = "4XX", body = Problem)))]
 pub(super) async fn bundle(State(app): State<App>, Admin(caller): Admin) -> Result<impl IntoResponse, ApiError> {
     let member = app.pair.member();
+    crate::api::audit_notes::record(&app, caller, crate::core::command::AuditEvent::SupportBundle, "").await;
     let (own, other) = tokio::join!(own(&app, caller), other(&app));
     let metrics = health::metrics_text(&app).await;
     let logs = app.insight.logs.clone();

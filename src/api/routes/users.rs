@@ -248,6 +248,10 @@ pub(super) async fn set_password(
 /// Sets a password on behalf of an admin or of the operator.
 pub(super) async fn set_password_as(app: &App, caller: Caller, target: (UserId, String)) -> Result<(), ApiError> {
     let (id, password) = target;
+    if id == caller.user() {
+        return Err(ApiError::forbidden()
+            .with_detail("change your own password with POST /me/password, which asks for the old one"));
+    }
     let row = app.node.projection().row::<rows::User>(Key::User(id))?.ok_or_else(no_user)?;
     app.password_policy.check(&row.username, &password)?;
     let command = Command::SetPassword(SetPassword {

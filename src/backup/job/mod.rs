@@ -4,6 +4,7 @@
 
 mod journal;
 mod leftovers;
+mod notes;
 mod plan;
 mod seen;
 mod send;
@@ -27,6 +28,7 @@ use super::repository::{Cache, Listed, Repository};
 use super::target::TargetError;
 use super::workers;
 use crate::blobs::{BlobHash, BlobStore};
+use crate::core::chat::contents::{self, Content};
 use crate::core::records::FORMAT_SAME_BYTES;
 use crate::limits::BACKUP_NICE;
 use crate::node::now_ms;
@@ -35,8 +37,10 @@ use crate::ops::durable_file::create_private_dir;
 use crate::projection::Projection;
 
 use journal::Journal;
-use plan::{Base, Files, Known, Plan};
+use plan::{Base, Files, Known, Plan, Wanted};
 use send::Sender;
+
+pub(crate) use notes::Notes;
 
 /// What is backed up, and by whom.
 #[derive(Clone)]
@@ -56,7 +60,7 @@ pub struct Source {
     pub facts: Facts,
     /// The key that signs manifests.
     pub signer: Arc<Signer>,
-    /// Further files of the node. Stored with full backups, and only when these are encrypted.
+    /// Further files of the node. Stored only in encrypted backups: with every full one, and whenever they have changed.
     pub extras: Vec<Extra>,
 }
 
@@ -196,17 +200,64 @@ impl Run<'_> {
         // After the snapshot: the log goes on from it. Applied means committed and durable.
         let (applied, state_hash) = self.source.projection.state_hash();
         let until = point_at(&self.source.log, applied.index)?;
-        if self.base.kind == BackupKind::Incremental && self.base.until_index() == until.index {
-            "nothing changed since the last backup".clone_into(&mut outcome.reason);
+        let notes = self.base.newest().and_then(|newest| Notes::about(&self.source.scratch, newest));
+        let extras = notes::digest(if self.job.recipients.is_empty() { &[] } else { &self.source.extras });
+        let with_extras = notes.as_ref().is_none_or(|notes| notes.extras != extras);
+        let is_idle = self.base.kind == BackupKind::Incremental && self.base.until_index() == until.index;
+        // Without a new record there is still something to store when a certificate was replaced or a missing file is back.
+        let is_same = is_idle && notes.as_ref().is_none_or(|notes| notes.extras == extras);
+        if is_same && notes.is_none_or(|notes| notes.files_missing == 0) {
+            NOTHING_CHANGED.clone_into(&mut outcome.reason);
             return Ok(());
         }
+        // Before the store is listed: a content is stored before a record refers to it.
+        let referenced = contents::filter(&self.source.projection, |_| true).map_err(unreadable)?;
         let name = backup_name(started_ms, until.index);
         let Before { snapshot, known, sender } = match before {
             Some(before) => before,
             // Not before: a run that has nothing to store, every minute, reads no lists.
             None => self.prepare(listed)?,
         };
-        let plan = Plan::new(self.source, self.repository, (&self.base, &known), (snapshot, until.index, &name))?;
+        let wanted = Wanted { snapshot, last: until.index, name: &name, with_extras };
+        let plan = Plan::new(self.source, self.repository, (&self.base, &known), wanted)?;
+        if is_same && plan.pieces.is_empty() && plan.known_blobs.is_empty() {
+            NOTHING_CHANGED.clone_into(&mut outcome.reason);
+            return self.compare(referenced, (&known, &[]), (self.base.newest().unwrap_or_default(), extras));
+        }
+        let (manifest, lines) = self.send((plan, sender), (started_ms, until, state_hash.to_bytes()), outcome)?;
+        self.compare(referenced, (&known, &lines), (&name, extras))?;
+        outcome.made = Some(Made { name, manifest });
+        Ok(())
+    }
+
+    /// Compares the referenced contents with those that the backup restores, and writes the notes.
+    fn compare(
+        &self,
+        mut referenced: Vec<Content>,
+        (known, lines): (&Known, &[BlobLine]),
+        (backup, extras): (&str, String),
+    ) -> Result<(), BackupError> {
+        let mut stored = known.in_chain(&self.base);
+        stored.extend(lines.iter().filter_map(|line| line.blob.parse::<BlobHash>().ok()));
+        let state = &self.source.projection;
+        // One that was deleted meanwhile is not missed.
+        let is_needed = |content: &Content| !matches!(contents::referenced(state, &content.hash), Ok(None));
+        referenced.retain(|content| !stored.contains(&BlobHash(content.hash)) && is_needed(content));
+        referenced.iter().for_each(|content| self.source.blobs.suspect(BlobHash(content.hash)));
+        let missing_names = contents::names(state, &referenced).map_err(unreadable)?;
+        Notes { backup: backup.to_owned(), extras, files_missing: referenced.len() as u64, missing_names }
+            .write(&self.source.scratch);
+        Ok(())
+    }
+
+    /// Stores what was planned, then the manifest. Returns it with the blobs that it lists.
+    fn send(
+        &self,
+        (plan, sender): (Plan, Sender<'_>),
+        (started_ms, until, state_hash): (u64, LogPoint, [u8; 32]),
+        outcome: &mut Outcome,
+    ) -> Result<(Manifest, Vec<BlobLine>), BackupError> {
+        let name = backup_name(started_ms, until.index);
         let (sent_parts, sent_blobs) = sender.send_all(&plan.pieces, Phase::Storing)?.noted_in(outcome);
         let mut lines = plan.known_blobs;
         lines.extend(sent_blobs);
@@ -233,7 +284,7 @@ impl Run<'_> {
             finished_ms: now_ms().max(started_ms),
             log_first,
             until,
-            state_hash: Some(HEXLOWER.encode(&state_hash.to_bytes())),
+            state_hash: Some(HEXLOWER.encode(&state_hash)),
             same_bytes: FORMAT_SAME_BYTES,
             snapshot: plan.snapshot,
             previous: self.base.previous.clone(),
@@ -250,8 +301,7 @@ impl Run<'_> {
             self.cache.keep_list(&part, &file);
         }
         sender.journal.forget()?;
-        outcome.made = Some(Made { name, manifest });
-        Ok(())
+        Ok((manifest, lines))
     }
 
     /// Reads what the repository has.
@@ -330,6 +380,12 @@ impl Run<'_> {
         self.cache.keep_manifest(&name, &bytes);
         Ok(())
     }
+}
+
+const NOTHING_CHANGED: &str = "nothing changed since the last backup";
+
+fn unreadable(error: crate::core::view::ViewError) -> BackupError {
+    BackupError::Part { path: "state".to_owned(), what: error.to_string() }
 }
 
 /// Where the log is after the record `index`.

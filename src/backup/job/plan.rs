@@ -226,6 +226,11 @@ impl Known {
         self.blobs.insert(hash, line);
     }
 
+    /// The blobs of the backups that an incremental rests on.
+    pub(super) fn in_chain(&self, base: &Base) -> HashSet<BlobHash> {
+        base.chain.iter().filter_map(|name| self.listed_in.get(name)).flatten().copied().collect()
+    }
+
     /// Whether all is known that manifests name.
     pub(super) const fn is_complete(&self) -> bool {
         !self.has_gaps
@@ -289,8 +294,7 @@ pub(super) struct Files {
 impl Files {
     /// Sorts the files of the node's store.
     pub(super) fn look(source: &Source, (base, known): (&Base, &Known)) -> Result<Self, BackupError> {
-        let in_chain: HashSet<BlobHash> =
-            base.chain.iter().filter_map(|name| known.listed_in.get(name)).flatten().copied().collect();
+        let in_chain = known.in_chain(base);
         let mut new = Vec::new();
         source.blobs.list(&mut |entry| {
             if !in_chain.contains(&entry.hash) {
@@ -322,6 +326,18 @@ impl Files {
     }
 }
 
+/// What a backup is to hold.
+pub(super) struct Wanted<'a> {
+    /// Of a full one: its snapshot.
+    pub(super) snapshot: Option<PathBuf>,
+    /// Up to where the log goes.
+    pub(super) last: u64,
+    /// The backup's name.
+    pub(super) name: &'a str,
+    /// The node's own files, also in an incremental one.
+    pub(super) with_extras: bool,
+}
+
 /// All that a run stores.
 pub(super) struct Plan {
     pub(super) pieces: Vec<Piece>,
@@ -334,12 +350,11 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// `last`: up to where the log goes; `name`: of the backup.
     pub(super) fn new(
         source: &Source,
         repository: &Repository,
         (base, known): (&Base, &Known),
-        (snapshot, last, name): (Option<PathBuf>, u64, &str),
+        Wanted { snapshot, last, name, with_extras }: Wanted<'_>,
     ) -> Result<Self, BackupError> {
         let mut plan =
             Self { pieces: Vec::new(), kept_parts: Vec::new(), known_blobs: Vec::new(), log_first: 0, snapshot: None };
@@ -351,6 +366,8 @@ impl Plan {
                 plan.log_first = manifest.index + 1;
             }
             plan.add_snapshot(&names, dir, &manifest)?;
+        }
+        if with_extras || snapshot.is_some() {
             plan.add_extras(source, &names)?;
         }
         plan.add_log(source, &names, last)?;

@@ -331,3 +331,10 @@ impl From<ProjectionError> for RestoreError {
         Self::State(error)
     }
 }
+
+impl RestoreError {
+    /// A state that cannot be read.
+    pub(super) fn state(error: crate::core::view::ViewError) -> Self {
+        Self::Start(error.to_string())
+    }
+}

@@ -1,6 +1,6 @@
-//! Texts of messages out of a backup into the running system, "as of five past two". The backup's state is made in a scratch
-//! directory; what differs becomes commands like any other. Must never write into the running node's data itself, never
-//! propose text that is not of this node's own history, and never show text to whoever asks for it.
+//! Messages out of a backup into the running system, "as of five past two". The backup's state is made in a scratch directory; what differs
+//! becomes commands like any other. Must never propose text that is not of this node's own history, and never show text to the admin who
+//! asks for it.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -11,21 +11,29 @@ use tokio_util::sync::CancellationToken;
 
 use super::error::RestoreError;
 use super::fetch::{Source, Stage, Tell};
+use super::file;
 use super::open::Opened;
 use super::plan::{Catalogue, Moment};
 use super::stage::Staging;
 use super::{Checked, build_and_open, check_room, fetch, try_keys};
 use crate::backup::crypt::Identity;
 use crate::backup::repository::Repository;
+use crate::blobs::{BlobHash, BlobStore};
+use crate::core::access;
+use crate::core::chat::contents::Content;
+use crate::core::chat::restores;
 use crate::core::chat::restores::PutBack;
+use crate::core::command::RestoredContent;
 use crate::core::command::{RestoreMessages, RestoredMessage};
 use crate::core::entry::Digest;
 use crate::core::ids::ChannelId;
+use crate::core::ids::MessageId;
 use crate::core::keys::Key;
 use crate::core::rows;
-use crate::core::view::{Direction, ViewError, ViewExt as _};
+use crate::core::view::{Direction, ViewExt as _};
 use crate::limits;
 use crate::node::Node;
+use crate::projection::Projection;
 
 /// Which texts, from where.
 #[derive(Clone)]
@@ -48,6 +56,10 @@ pub(crate) struct LiveOptions {
     pub overwrite: bool,
     /// Where the backup's state is made for the time of the work.
     pub scratch: PathBuf,
+    /// The node's files.
+    pub blobs: BlobStore,
+    /// Read and verify the files, but store none.
+    pub dry_run: bool,
 }
 
 /// What was found, and what became of it.
@@ -65,6 +77,24 @@ pub(crate) struct LiveReport {
     /// What became of them; with a dry run what would.
     #[serde(flatten)]
     pub outcome: PutBack,
+    /// Messages that cannot come back.
+    pub failed: u64,
+    /// The first 100 messages that cannot come back, or only in part.
+    pub problems: Vec<MessageProblem>,
+}
+
+/// A message that does not come back whole.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, utoipa::ToSchema)]
+pub(crate) struct MessageProblem {
+    /// The message's id.
+    #[schema(value_type = String)]
+    pub message_id: MessageId,
+    /// `file_missing`, `too_large` or `upgrade_pending`.
+    pub code: &'static str,
+    /// The cause, in English.
+    pub detail: String,
+    /// The rest of the message comes back.
+    pub restored: bool,
 }
 
 /// Carries one command out, or says what it would do.
@@ -93,7 +123,7 @@ pub(crate) fn put_back(
     cancel: &CancellationToken,
 ) -> Result<LiveReport, RestoreError> {
     let source = Source::new(options.repository.place(), &options.keys, (tell, cancel));
-    if live.projection().row::<rows::Channel>(Key::Channel(options.channel)).map_err(state)?.is_none() {
+    if access::stream(live.projection(), options.channel).is_err() {
         return Err(RestoreError::ChannelGone(options.channel));
     }
     let checked = check(&source, options)?;
@@ -108,17 +138,21 @@ pub(crate) fn put_back(
         at_ms: opened.at_ms,
         found: 0,
         outcome: PutBack::default(),
+        failed: 0,
+        problems: Vec::new(),
     };
-    compare(&source, (&opened, live), (options, put), &mut report)?;
+    let then = opened.node.projection();
+    let mut work = Comparison { source: &source, then, live, options, put, report: &mut report };
+    work.stream(options.channel)?;
+    let threads = Key::ThreadAt(options.channel, 0)..=Key::ThreadAt(options.channel, u64::MAX);
+    for (_, thread) in then.rows::<rows::Reference>(threads, Direction::Up, usize::MAX).map_err(RestoreError::state)? {
+        work.stream(ChannelId(thread.id))?;
+    }
     drop(opened); // before the scratch directory goes
     Ok(report)
 }
 
-fn state(error: ViewError) -> RestoreError {
-    RestoreError::Start(error.to_string())
-}
-
-/// As for a restore, but without files: only texts are wanted.
+/// As for a restore, but without files: those that are needed are fetched one by one.
 fn check(source: &Source<'_>, options: &LiveOptions) -> Result<Checked, RestoreError> {
     source.enter(Stage::Checking)?;
     let moment = Moment::Time(options.as_of_ms);
@@ -142,46 +176,113 @@ fn same_history(opened: &Opened, (live, options): (&Node, &LiveOptions)) -> Resu
     }
 }
 
-/// Goes through the channel as it was, and proposes what is to change.
-fn compare(
-    source: &Source<'_>,
-    (opened, live): (&Opened, &Node),
-    (options, put): (&LiveOptions, Put<'_>),
-    report: &mut LiveReport,
-) -> Result<(), RestoreError> {
-    let (then, now) = (opened.node.projection(), live.projection());
-    let mut batch = Batch { options, backup: report.backup.clone(), messages: Vec::new(), bytes: 0 };
-    let mut next = 0;
-    loop {
-        source.go_on()?;
-        let range = Key::Message(options.channel, next)..=Key::Message(options.channel, u64::MAX);
-        let page = then.rows::<rows::Message>(range, Direction::Up, limits::RESTORE_PAGE_MESSAGES).map_err(state)?;
-        let Some((Key::Message(_, last), _)) = page.last() else { break };
-        next = last + 1;
-        for (key, old) in &page {
-            let asked = options.messages.as_ref().is_none_or(|wanted| wanted.contains(&old.id));
-            let Key::Message(_, seq) = *key else { continue };
-            if !asked || old.deleted_ms != 0 {
-                continue;
-            }
-            report.found += 1;
-            let new = now.row::<rows::Message>(*key).map_err(state)?;
-            match judge(old, new.as_deref(), options.overwrite) {
-                Some(verdict) => report.outcome = report.outcome.plus(verdict),
-                None => {
-                    let message = RestoredMessage { seq, id: old.id, body: old.body.clone() };
-                    if let Some(full) = batch.add(message) {
-                        report.outcome = report.outcome.plus(put(full)?);
-                    }
-                }
+/// Goes through a conversation as it was, and proposes what is to change. A dry run differs only in `put` and in not storing files.
+struct Comparison<'a, 'b> {
+    source: &'a Source<'a>,
+    then: &'a Projection,
+    live: &'a Node,
+    options: &'a LiveOptions,
+    put: Put<'b>,
+    report: &'a mut LiveReport,
+}
+
+impl Comparison<'_, '_> {
+    /// Does it for a channel or for one thread.
+    fn stream(&mut self, id: ChannelId) -> Result<(), RestoreError> {
+        let backup = self.report.backup.clone();
+        let mut batch = Batch { options: self.options, stream: id, backup, messages: Vec::new(), bytes: 0 };
+        let mut next = 0;
+        loop {
+            self.source.go_on()?;
+            let range = Key::Message(id, next)..=Key::Message(id, u64::MAX);
+            let page = self.then.rows::<rows::Message>(range, Direction::Up, limits::RESTORE_PAGE_MESSAGES);
+            let page = page.map_err(RestoreError::state)?;
+            let Some((Key::Message(_, last), _)) = page.last() else { break };
+            next = last + 1;
+            for (key, old) in &page {
+                let Key::Message(_, seq) = *key else { continue };
+                let full = self.message((id, seq), old)?.and_then(|message| batch.add(message));
+                self.propose(full)?;
             }
         }
+        self.propose(batch.take())
     }
-    if let Some(rest) = batch.take() {
-        report.outcome = report.outcome.plus(put(rest)?);
+
+    fn propose(&mut self, command: Option<RestoreMessages>) -> Result<(), RestoreError> {
+        if let Some(command) = command {
+            self.report.outcome = self.report.outcome.plus((self.put)(command)?);
+        }
+        Ok(())
     }
-    Ok(())
+
+    /// What is to be proposed of one message; everything else is counted.
+    fn message(
+        &mut self,
+        (id, seq): (ChannelId, u64),
+        old: &Arc<rows::Message>,
+    ) -> Result<Option<RestoredMessage>, RestoreError> {
+        if old.deleted_ms != 0 || self.options.messages.as_ref().is_some_and(|wanted| !wanted.contains(&old.id)) {
+            return Ok(None);
+        }
+        self.report.found += 1;
+        let new = self.live.projection().row::<rows::Message>(Key::Message(id, seq)).map_err(RestoreError::state)?;
+        if let Some(verdict) = judge(old, new.as_deref(), self.options.overwrite) {
+            self.report.outcome = self.report.outcome.plus(verdict);
+            return Ok(None);
+        }
+        let mut content = restores::content_of(self.then, (id, seq), old.id).map_err(RestoreError::state)?;
+        let is_deleted = new.is_some_and(|new| new.deleted_ms != 0);
+        let mut problem = None;
+        let content = if self.live.level() < CONTENT_LEVEL {
+            let why = "files, reactions and the like need the newer version on both nodes".to_owned();
+            (is_deleted && content != RestoredContent::default()).then(|| {
+                problem = Some(("upgrade_pending", why));
+                content
+            })
+        } else if is_deleted {
+            problem = self.fetch_files(&mut content.files)?.map(|why| ("file_missing", why));
+            Some(content)
+        } else {
+            // An edit changed nothing but the text and its mentions.
+            Some(RestoredContent { files: content.files, extras: content.extras, ..RestoredContent::default() })
+        };
+        let mut message = RestoredMessage { seq, id: old.id, body: old.body.clone(), content };
+        if restores::size_of_message(&message) > limits::RESTORE_MESSAGES_BYTES_MAX {
+            message.content.iter_mut().for_each(|content| content.versions.clear());
+            problem.get_or_insert(("too_large", "its edit history or its reactions are too large".to_owned()));
+        }
+        let restored = restores::is_restorable(&message) && !matches!(problem, Some(("upgrade_pending", _)));
+        self.report.failed += u64::from(!restored);
+        if let Some((code, detail)) = problem.filter(|_| self.report.problems.len() < limits::RESTORE_PROBLEMS_MAX) {
+            self.report.problems.push(MessageProblem { message_id: MessageId(old.id), code, detail, restored });
+        }
+        Ok(restored.then_some(message))
+    }
+
+    /// Brings the contents of a message's files onto this node. Takes out those that the backup cannot supply, and says why.
+    fn fetch_files(&self, files: &mut Vec<rows::File>) -> Result<Option<String>, RestoreError> {
+        let (options, mut problem) = (self.options, None);
+        for file in std::mem::take(files) {
+            self.source.go_on()?;
+            let Some(content) = Content::new(&file.hash, file.bytes) else { continue };
+            let store = (!options.dry_run).then_some(&options.blobs);
+            let fetched = match options.blobs.has(&BlobHash(content.hash), content.bytes) {
+                true => Ok(()),
+                false => file::fetch(self.source.place, &options.keys, content, store),
+            };
+            match fetched {
+                Ok(()) => files.push(file),
+                // A target that does not answer says nothing about this message.
+                Err(error @ (RestoreError::Target(_) | RestoreError::Start(_))) => return Err(error),
+                Err(error) => problem = Some(format!("one of its files cannot be read from the backup: {error}")),
+            }
+        }
+        Ok(problem)
+    }
 }
+
+/// The command level from which messages come back with more than their text.
+const CONTENT_LEVEL: u32 = 5;
 
 /// What is clear without asking; `None`: it is to be put back.
 fn judge(old: &Arc<rows::Message>, new: Option<&rows::Message>, overwrite: bool) -> Option<PutBack> {
@@ -203,6 +304,7 @@ fn judge(old: &Arc<rows::Message>, new: Option<&rows::Message>, overwrite: bool)
 /// Messages that wait to become a command.
 struct Batch<'a> {
     options: &'a LiveOptions,
+    stream: ChannelId,
     backup: String,
     messages: Vec<RestoredMessage>,
     bytes: usize,
@@ -212,9 +314,9 @@ impl Batch<'_> {
     /// Adds one; gives the command of those before it when it is full.
     fn add(&mut self, message: RestoredMessage) -> Option<RestoreMessages> {
         let full = self.messages.len() == limits::RESTORE_MESSAGES_MAX
-            || self.bytes + message.body.len() > limits::RESTORE_MESSAGES_BYTES_MAX;
+            || self.bytes + restores::size_of_message(&message) > limits::RESTORE_MESSAGES_BYTES_MAX;
         let ready = if full { self.take() } else { None };
-        self.bytes += message.body.len();
+        self.bytes += restores::size_of_message(&message);
         self.messages.push(message);
         ready
     }
@@ -223,7 +325,7 @@ impl Batch<'_> {
         self.bytes = 0;
         let messages = std::mem::take(&mut self.messages);
         (!messages.is_empty()).then(|| RestoreMessages {
-            channel: self.options.channel.0,
+            channel: self.stream.0,
             as_of_ms: self.options.as_of_ms,
             backup: self.backup.clone(),
             overwrite: self.options.overwrite,

@@ -6,6 +6,7 @@ mod build;
 pub(crate) mod desk;
 mod error;
 pub(crate) mod fetch;
+pub(crate) mod file;
 pub(crate) mod first_run;
 pub(crate) mod in_use;
 pub(crate) mod live;
@@ -29,6 +30,8 @@ pub(crate) use plan::{Catalogue, Moment, Plan};
 
 use super::crypt::Identity;
 use super::repository::{Place, Repository};
+use crate::core::chat::checklist::OpenRestoreTask;
+use crate::core::chat::contents::{self, Content};
 use crate::node::now_ms;
 use crate::ops::datadir::DataDir;
 use crate::ops::disk::free_bytes;
@@ -97,6 +100,15 @@ pub(crate) struct RestoreReport {
     /// Where what was at the destination is now.
     #[schema(value_type = Option<String>)]
     pub moved_aside: Option<PathBuf>,
+    /// Files that messages refer to and the backup lacks.
+    #[serde(default)]
+    pub files_missing: u64,
+    /// The first of them.
+    #[serde(default)]
+    pub missing_names: Vec<String>,
+    /// What has to be set up again.
+    #[serde(default)]
+    pub checklist: Vec<OpenRestoreTask>,
 }
 
 /// What a restore would do.
@@ -219,7 +231,11 @@ pub(crate) fn restore(
     let plan = &checked.plan;
     let mut report = report_of(&opened, plan, counts);
     let by = options.in_use.as_ref().map(|in_use| in_use.by.clone());
-    let (node, epoch) = open::begin_again(opened, (plan, by), staging.dir())?;
+    (report.files_missing, report.missing_names) = missing_files(&opened, &checked.blobs)?;
+    // A server that is in use keeps its own certificates.
+    let new_ca = options.in_use.is_none() && plan.extras().is_empty() && !plan.is_encrypted();
+    let (node, epoch, checklist) = open::begin_again(opened, (plan, by, new_ca), staging.dir())?;
+    report.checklist = checklist;
     let cluster: [u8; 16] = data_encoding::HEXLOWER
         .decode(plan.base().cluster.as_bytes())
         .ok()
@@ -236,6 +252,14 @@ pub(crate) fn restore(
     report.moved_aside = aside.or(report.moved_aside);
     report.took_ms = started.elapsed().as_millis() as u64;
     Ok(report)
+}
+
+/// The files that a restored state refers to and the backup lacks: how many, and the first of them for people.
+pub(crate) fn missing_files(opened: &Opened, blobs: &[WantedBlob]) -> Result<(u64, Vec<String>), RestoreError> {
+    let state = opened.node.projection();
+    let is_there = |content: &Content| blobs.binary_search_by_key(&content.hash, |blob| blob.hash.0).is_ok();
+    let missing = contents::filter(state, |content| !is_there(content)).map_err(RestoreError::state)?;
+    Ok((missing.len() as u64, contents::names(state, &missing).map_err(RestoreError::state)?))
 }
 
 fn sum(blobs: &[WantedBlob]) -> u64 {
@@ -258,6 +282,9 @@ fn report_of(opened: &Opened, plan: &Plan, counts: Counts) -> RestoreReport {
         node: 0,
         epoch: 0,
         moved_aside: None,
+        files_missing: 0,
+        missing_names: Vec::new(),
+        checklist: Vec::new(),
     }
 }
 
@@ -281,6 +308,12 @@ pub(crate) fn preview(
     }
     if plan.is_encrypted() && options.keys.is_empty() {
         warnings.push("the restore needs the private key: --key FILE".to_owned());
+    }
+    if !plan.is_encrypted() && options.in_use.is_none() {
+        warnings.push(
+            "the backup is not encrypted, so it has no certificates: the server will create a new CA certificate"
+                .to_owned(),
+        );
     }
     if plan.time_ms.is_some_and(|wanted| wanted > plan.newest().until.at_ms) {
         warnings.push("the newest backup ends before the time asked for: what came between is not in it".to_owned());

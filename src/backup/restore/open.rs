@@ -12,6 +12,7 @@ use super::error::RestoreError;
 use super::fetch::Source;
 use super::plan::Plan;
 use crate::backup::manifest::Manifest;
+use crate::core::chat::checklist::{self, OpenRestoreTask};
 use crate::core::command::{Actor, Command, Envelope, NoteRestore, RestoredBy};
 use crate::core::entry::{Digest, Origin};
 use crate::core::failover::Epoch;
@@ -281,17 +282,16 @@ pub(crate) fn count(state: &Projection) -> Result<Counts, ViewError> {
 }
 
 /// Begins a new epoch on the restored data, under a number that no member of a pair had, and notes the restore in the log, with who
-/// asked for it. Returns the node's number and the epoch.
+/// asked for it. Returns the node's number, the epoch and the checklist.
 ///
 /// # Errors
 /// [`RestoreError`].
 pub(super) fn begin_again(
     opened: Opened,
-    (plan, by): (&Plan, Option<RestoredBy>),
+    (plan, by, new_ca): (&Plan, Option<RestoredBy>, bool),
     dir: &Path,
-) -> Result<(u16, Epoch), RestoreError> {
-    let state = |e: ViewError| RestoreError::Start(e.to_string());
-    let before = opened.node.projection().row::<rows::Pair>(Key::Pair).map_err(state)?;
+) -> Result<(u16, Epoch, Vec<OpenRestoreTask>), RestoreError> {
+    let before = opened.node.projection().row::<rows::Pair>(Key::Pair).map_err(RestoreError::state)?;
     let next = before.and_then(|pair| u16::try_from(pair::next_number(&pair)).ok());
     let number = next.unwrap_or(plan.newest().node);
     let epoch = Epoch::new(opened.epoch.number() + limits::RESTORE_EPOCH_STEP, number);
@@ -299,10 +299,11 @@ pub(super) fn begin_again(
     opened.node.stop(Duration::ZERO);
     drop(opened);
     let (node, _) = start(dir, cluster_of(plan)?, number)?;
-    let note = NoteRestore { backup: plan.newest().name(), index, at_ms, by };
-    let noted = note_restore(&node, epoch, note);
+    let note = NoteRestore { backup: plan.newest().name(), index, at_ms, by, new_ca };
+    let noted = note_restore(&node, epoch, note)
+        .and_then(|()| checklist::open_tasks(node.projection()).map_err(RestoreError::state));
     node.stop(Duration::from_secs(1));
-    noted.map(|()| (number, epoch))
+    noted.map(|tasks| (number, epoch, tasks))
 }
 
 fn note_restore(node: &Node, epoch: Epoch, note: NoteRestore) -> Result<(), RestoreError> {

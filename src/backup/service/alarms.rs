@@ -115,6 +115,20 @@ fn failing(facts: &Facts<'_>, (target, look): (&str, &Look)) -> Option<Alarm> {
     })
 }
 
+/// A newest backup that cannot restore all files.
+pub(super) fn files_missing(target: &str, notes: &crate::backup::job::Notes) -> Option<Alarm> {
+    (notes.files_missing > 0).then(|| Alarm {
+        code: "backup_files_missing",
+        target: Some(target.to_owned()),
+        text: format!(
+            "the newest backup on {target} lacks {} files: {}",
+            notes.files_missing,
+            notes.missing_names.join(", ")
+        ),
+        action: "see `holdfast files list`, bring the files back or remove them, then `holdfast backup now`",
+    })
+}
+
 fn unreachable(target: &str, look: &Look, now_ms: u64) -> Option<Alarm> {
     let (since, error) = (look.failing_since_ms?, look.error.as_ref()?);
     // A disk that is not there does not come back by itself.

@@ -13,6 +13,7 @@ use crate::backup::manifest::{BackupKind, Manifest, ManifestError, PartKind};
 use crate::backup::repository::{Cache, Candidate, Drill, Listed, Repository, windows};
 use crate::backup::restore::Counts;
 use crate::backup::target::{self, Patience, TargetError};
+use crate::core::rows::BackupPlace;
 use crate::core::rows::BackupTarget;
 
 /// The clocks of the two nodes may differ by this much without one thinking that the other was ahead.
@@ -171,6 +172,8 @@ impl SeenDrill {
 /// What was seen of a target.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Look {
+    /// It is a folder on the file system of the data directory.
+    pub on_data_disk: bool,
     /// When, in Unix milliseconds.
     pub at_ms: u64,
     /// The backups that are to be believed, the oldest first. After a failure: those that were there before.
@@ -224,8 +227,19 @@ impl Look {
         let signers = signer.into_iter().map(str::to_owned).collect();
         let ours = || drills.iter().filter_map(|drill| drill.by(&signers).ok());
         let newest = |good: bool| ours().filter(|one| one.good || !good).map(|one| one.started_ms).max().unwrap_or(0);
+        // The scratch folder is in the data directory.
+        let on_data_disk = matches!(&target.place, Some(BackupPlace::Directory(place)) if target::is_same_disk(Path::new(&place.path), scratch));
         let (drill_ms, good_drill_ms) = (newest(false), newest(true));
-        Ok(Self { at_ms: now_ms, backups, damaged, drill_ms, good_drill_ms, error: None, failing_since_ms: None })
+        Ok(Self {
+            at_ms: now_ms,
+            backups,
+            damaged,
+            drill_ms,
+            good_drill_ms,
+            error: None,
+            failing_since_ms: None,
+            on_data_disk,
+        })
     }
 
     /// The newest backup. One from a time when the clock was ahead says nothing of today.

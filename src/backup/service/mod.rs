@@ -16,6 +16,7 @@ mod look;
 mod mounted;
 mod others;
 mod preview;
+mod repair;
 mod stand_in;
 mod status;
 mod work;

@@ -10,6 +10,7 @@ use super::due::Plan;
 use super::look::{Failure, Seen};
 use super::{BackupService, Held, ServiceError};
 use crate::backup::crypt::read_identities;
+use crate::backup::job::Notes;
 use crate::backup::manifest::Signer;
 use crate::backup::target::{self, Level, Patience, Report, TargetError};
 use crate::core::rows::{BackupTarget, Backups, Secret};
@@ -96,7 +97,7 @@ impl BackupService {
         let alarms = self.alarms(&settings, now);
         let next = plan.upcoming(now, BACKUP_NEXT_RUNS).into_iter();
         Ok(BackupStatus {
-            summary: summary(&settings, &targets, alarms.len()),
+            summary: summary(&settings, &targets, (alarms.len(), !self.only_on_data_disk(&settings).is_empty())),
             works_here: duty.is_here(),
             reason: duty.reason(),
             paused: plan.is_paused(now),
@@ -141,7 +142,22 @@ impl BackupService {
             trimmed_ahead: self.0.trimmed_ahead.load(std::sync::atomic::Ordering::Relaxed),
             drill_key: key.map(|path| read_identities(path).map(|_| ()).map_err(|error| error.to_string())),
         };
-        alarms::alarms(&facts, now)
+        let mut found = alarms::alarms(&facts, now);
+        for (target, look) in &looks {
+            let notes = look.backups.last().and_then(|newest| Notes::about(&self.scratch(target), &newest.name));
+            found.extend(notes.and_then(|notes| alarms::files_missing(target, &notes)));
+        }
+        found
+    }
+
+    /// The enabled targets, if every one of them is a folder on the file system of the data directory.
+    pub(crate) fn only_on_data_disk(&self, settings: &Backups) -> Vec<String> {
+        let held = self.0.held.lock();
+        let is_beside_data =
+            |name: &String| held.get(name).and_then(|held| held.look.as_ref()).is_some_and(|look| look.on_data_disk);
+        let names: Vec<String> =
+            settings.targets.iter().filter(|target| target.enabled).map(|target| target.name.clone()).collect();
+        if names.iter().all(is_beside_data) { names } else { Vec::new() }
     }
 
     /// Tells the log of new alarms, and the metrics of all.
@@ -196,13 +212,14 @@ fn of(target: &BackupTarget, held: Option<&Held>, (plan, now): (&Plan, u64)) -> 
     }
 }
 
-fn summary(settings: &Backups, targets: &[TargetStatus], alarms: usize) -> String {
+fn summary(settings: &Backups, targets: &[TargetStatus], (alarms, on_data_disk): (usize, bool)) -> String {
     let enabled: Vec<_> = targets.iter().filter(|target| target.enabled).collect();
     if enabled.is_empty() {
         return "no backups are made: `holdfast backup target add` says where they go".to_owned();
     }
     let without = enabled.iter().filter(|target| target.newest.is_none()).count();
     let state = match (alarms, without) {
+        (0, 0) if on_data_disk => "backups are only on the data disk".to_owned(),
         (0, 0) => "backups are in order".to_owned(),
         (0, count) => format!("{count} of {} backup targets have no backup yet", enabled.len()),
         (1, _) => "1 backup alarm".to_owned(),

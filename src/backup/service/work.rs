@@ -109,10 +109,16 @@ impl Work<'_> {
         if let Some(made) = &outcome.made {
             text = format!("{} stored up to record {}: {text}", made.name, made.manifest.until.index);
         }
-        let lines: Vec<String> =
+        let mut lines: Vec<String> =
             outcome.damaged_blobs.iter().take(LINES_MAX).map(|blob| format!("file {blob} is damaged here")).collect();
         if !lines.is_empty() {
             text.push_str("; some files of this node are damaged and are not in it");
+        }
+        let notes =
+            outcome.made.as_ref().and_then(|made| job::Notes::about(&self.scratch, &made.name)).unwrap_or_default();
+        if notes.files_missing > 0 {
+            text.push_str(&format!("; it lacks {} files that messages refer to", notes.files_missing));
+            lines.extend(notes.missing_names.iter().map(|name| format!("missing: {name}")));
         }
         let backup = outcome.made.as_ref().map(|made| made.name.clone());
         let (made, idle) = (backup.is_some(), backup.is_none());

@@ -94,6 +94,12 @@ pub(super) fn look(path: &Path, data: Option<&Path>) -> Vec<Finding> {
     }
 }
 
+/// Whether two folders are on one file system, so that one broken disk takes both.
+pub(crate) fn is_same_disk(one: &Path, other: &Path) -> bool {
+    let device = |path: &Path| fs::metadata(path).map(|found| found.dev()).ok();
+    device(one).is_some_and(|found| Some(found) == device(other))
+}
+
 fn facts(path: &Path, data: Option<&Path>) -> std::io::Result<Facts> {
     let magic = rustix::fs::statfs(path)?.f_type;
     // The magic numbers have 32 bits; the type that they come in has a sign.
@@ -107,7 +113,7 @@ fn facts(path: &Path, data: Option<&Path>) -> std::io::Result<Facts> {
         free_bytes: room.f_bavail.saturating_mul(room.f_frsize),
         on_root: of(Path::new("/")) == Some(device),
         is_empty: std::fs::read_dir(path)?.next().is_none(),
-        with_data: data.and_then(of) == Some(device),
+        with_data: data.is_some_and(|data| is_same_disk(path, data)),
     })
 }
 

@@ -28,7 +28,7 @@ use tokio::runtime::{Handle, Runtime};
 
 pub use error::TargetError;
 pub use fault::Patience;
-pub(crate) use filesystem::mount_of;
+pub(crate) use filesystem::{is_same_disk, mount_of};
 pub use probe::{Finding, Level, Report};
 pub use s3::S3Settings;
 pub use settings::{TargetSettings, open, open_with};

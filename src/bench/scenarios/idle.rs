@@ -33,7 +33,10 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
             "{connections} connections need more open files than the {open_files} allowed: raise `ulimit -Hn`"
         )));
     }
-    let people = run.target.people(PEOPLE.min(connections), &mut run.progress).await?;
+    let people = run
+        .target
+        .people(PEOPLE.min(connections).max(connections.div_ceil(crate::limits::SHARE_SOCKETS_MAX)), &mut run.progress)
+        .await?;
     if let Some(server) = run.target.server() {
         // What password hashing left behind would be used up first and hide what connections take.
         let url = server.end_and_start().await?;

@@ -63,6 +63,9 @@ pub(crate) fn set_token(ctx: &mut Context<'_>, command: &SetBotToken) -> Ruled<R
     if ctx.late_ms > 0 && before.as_ref().is_some_and(|before| before.changed_ms > ctx.now_ms) {
         return Ok(Reply::Done);
     }
+    if !ends && ctx.has_third_rules()? {
+        super::sponsors::may_hold_token(ctx, user)?;
+    }
     let used_ms = before.map_or(0, |before| before.used_ms);
     ctx.changes.put(Key::Bot(user), rows::Bot { creator: ctx.actor.user, changed_ms: ctx.now_ms, used_ms })?;
     sessions::end_all(ctx, user, SessionId(0))?;

@@ -36,6 +36,14 @@ pub(crate) fn is_member(ctx: &Context<'_>, channel: ChannelId, user: UserId) -> 
 pub(crate) fn join(ctx: &mut Context<'_>, joining: Joining<'_>) -> Ruled<ChannelEntry> {
     let Joining { channel: row, user, role } = joining;
     let id = ChannelId(row.id);
+    // Only before the log: counting would hold up the apply thread.
+    if ctx.index == Context::UNLOGGED && ctx.actor.user == user.0 {
+        let all = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
+        let most = crate::limits::CONVERSATIONS_PER_PERSON_MAX;
+        if ctx.changes.scan(all, Direction::Up, most)?.len() >= most {
+            return Err(RefusalCode::TooManyConversations.into());
+        }
+    }
     let mut head = (*head(&ctx.changes, id)?).clone();
     head.members += 1;
     let member = rows::Member { role: role.into(), joined_ms: ctx.now_ms };
@@ -237,9 +245,10 @@ fn add(ctx: &mut Context<'_>, joining: Joining<'_>) -> Ruled<Reply> {
     join(ctx, joining)?;
     let member = ctx.changes.row::<rows::Member>(Key::Member(id, user))?.ok_or(RefusalCode::InvalidCommand)?;
     let view = event::Member::of(user, &member);
-    if ctx.actor.user != user.0 {
-        let after = Some(audit::member(user, &member));
-        ctx.audit(Act { action: "member.add", kind: "channel", target: id.0, before: None, after });
+    let own = ctx.actor.user == user.0;
+    if !own || ctx.has_third_rules()? {
+        let (action, after) = (if own { "member.join" } else { "member.add" }, Some(audit::member(user, &member)));
+        ctx.audit(Act { action, kind: "channel", target: id.0, before: None, after });
     }
     Ok(Reply::Member(view))
 }
@@ -279,14 +288,18 @@ pub(crate) fn remove_member(ctx: &mut Context<'_>, command: &RemoveMember) -> Ru
     let member = ctx.changes.row::<rows::Member>(Key::Member(id, user))?;
     let Some(member) = member else {
         ctx.acting_seat(&row)?.see()?;
+        if !own && ctx.has_third_rules()? {
+            return suspensions::remove_for_good(ctx, (id, user));
+        }
         return Err(RefusalCode::UserNotFound.into());
     };
     if row.kind() == ChannelKind::Direct {
         return Err(RefusalCode::WrongChannelKind.into());
     }
-    if !own {
-        let before = Some(audit::member(user, &member));
-        ctx.audit(Act { action: "member.remove", kind: "channel", target: id.0, before, after: None });
+    // Admins do not learn of groups.
+    if !own || !row.is_group() && ctx.has_third_rules()? {
+        let (action, before) = (if own { "member.leave" } else { "member.remove" }, Some(audit::member(user, &member)));
+        ctx.audit(Act { action, kind: "channel", target: id.0, before, after: None });
     }
     take_out(ctx, &row, (user, &member))?;
     Ok(Reply::Done)
@@ -307,6 +320,9 @@ pub(super) fn take_out(
     ctx.events.push(Event::MemberRemoved { channel_id: id, user_id: user });
     if row.is_group() {
         groups::left(ctx, row, user)?;
+    }
+    if row.kind() == ChannelKind::Private && ctx.has_third_rules()? {
+        super::sponsors::remove_bots(ctx, row, user)?;
     }
     if row.kind() == ChannelKind::Private && member.role() == MemberRole::Manager {
         hand_over(ctx, id, user)?;

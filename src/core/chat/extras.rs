@@ -152,6 +152,27 @@ pub(crate) fn call_anew(
     keep(ctx, place, before.is_some(), row)
 }
 
+/// Gives a message what a backup had of it, in place of what it has now. Nobody is notified again.
+pub(super) fn restore(
+    ctx: &mut Context<'_>,
+    ((id, seq), message): ((ChannelId, u64), u64),
+    extras: &rows::Extras,
+) -> Ruled<()> {
+    let before = of_message(&ctx.changes, (id, seq))?;
+    if let Some(calls) = before.as_ref().and_then(|row| row.calls.as_ref()) {
+        uncall(ctx, ((id, seq), message), calls)?;
+    }
+    if let Some(calls) = &extras.calls {
+        for one in &calls.people {
+            ctx.changes.put(Key::Call(UserId(one.user), message), rows::Place { channel: id.0, seq })?;
+        }
+        if calls.everybody() == Everybody::All {
+            ctx.changes.put(Key::CallOfAll(id, seq), rows::Reference { id: message })?;
+        }
+    }
+    keep(ctx, (id, seq), before.is_some(), extras.clone())
+}
+
 fn uncall(ctx: &mut Context<'_>, ((id, seq), message): ((ChannelId, u64), u64), calls: &rows::Calls) -> Ruled<()> {
     for one in &calls.people {
         ctx.changes.delete(Key::Call(UserId(one.user), message))?;

@@ -15,7 +15,7 @@ use crate::core::view::{View, ViewError, ViewExt};
 use crate::limits;
 
 /// Whose usage is that of all contents together, each counted once.
-const ALL: u64 = 0;
+pub const ALL: u64 = 0;
 
 /// Before anybody has said anything of it.
 #[must_use]
@@ -81,7 +81,7 @@ pub fn shown(row: &rows::Files) -> Vec<event::File> {
     row.files.iter().map(event::File::from).collect()
 }
 
-fn is_whole(file: &rows::File) -> bool {
+pub(super) fn is_whole(file: &rows::File) -> bool {
     let name = 1..=limits::FILE_NAME_BYTES_MAX;
     file.hash.len() == 32
         && name.contains(&file.name.len())
@@ -120,16 +120,25 @@ pub(crate) fn check(view: &(impl View + ?Sized), sender: UserId, files: &[rows::
 }
 
 /// Gives a new message its files.
-pub(crate) fn attach(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), files: &[rows::File]) -> Ruled<()> {
+pub(crate) fn attach(ctx: &mut Context<'_>, place: (ChannelId, u64), files: &[rows::File]) -> Ruled<()> {
+    attach_to(ctx, place, (UserId(ctx.actor.user), ctx.id), files)
+}
+
+/// Gives files to a message that has none, by its sender and id.
+pub(super) fn attach_to(
+    ctx: &mut Context<'_>,
+    (id, seq): (ChannelId, u64),
+    (sender, message): (UserId, u64),
+    files: &[rows::File],
+) -> Ruled<()> {
     if files.is_empty() {
         return Ok(());
     }
-    let sender = UserId(ctx.actor.user);
     for file in files {
         refer(ctx, file)?;
     }
     ctx.changes.put(Key::Files(id, seq), rows::Files { files: files.to_vec() })?;
-    ctx.changes.put(Key::OwnFiles(sender, ctx.id), rows::Place { channel: id.0, seq })?;
+    ctx.changes.put(Key::OwnFiles(sender, message), rows::Place { channel: id.0, seq })?;
     use_more(ctx, sender.0, files)?;
     use_more(ctx, id.0, files)
 }

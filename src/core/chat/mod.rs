@@ -1,9 +1,12 @@
 //! The rules of chat: who may do what, and what it changes. One file per kind of record.
 
+pub mod audit_log;
 pub mod bots;
 pub mod calls;
 pub mod cards;
 pub mod channels;
+pub mod checklist;
+pub mod contents;
 pub mod directories;
 pub mod earlier;
 pub mod emoji;
@@ -33,6 +36,7 @@ pub mod settings;
 pub mod sidebar;
 pub mod slash;
 pub mod slow_mode;
+pub mod sponsors;
 pub mod statuses;
 pub mod suspensions;
 pub mod threads;
@@ -164,6 +168,15 @@ pub struct Context<'a> {
 pub type Ruled<T> = Result<T, RuleError>;
 
 impl Context<'_> {
+    /// The index of a command that is only checked, before it is logged.
+    pub(crate) const UNLOGGED: u64 = u64::MAX;
+
+    /// Whether the corrections that came with the third level of the rules apply. Before the log they always do, so a pair refuses what
+    /// they forbid from the moment its active node is upgraded.
+    pub(crate) fn has_third_rules(&self) -> Ruled<bool> {
+        Ok(self.index == Self::UNLOGGED || super::machine::rules_in_force(&self.changes)? >= 3)
+    }
+
     /// The user who acts.
     pub(crate) fn acting_user(&self) -> Ruled<Arc<rows::User>> {
         active_user(&self.changes, UserId(self.actor.user))

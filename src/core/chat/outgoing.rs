@@ -61,6 +61,9 @@ pub(crate) fn set(ctx: &mut Context<'_>, command: &SetOutgoing) -> Ruled<Reply> 
     new.spec = command.spec.clone().or(new.spec);
     if command.spec.is_some() || command.secret.is_some() || command.from.is_some() {
         may_hear(ctx, new.spec.as_ref())?;
+        if ctx.has_third_rules()? {
+            new.creator = ctx.actor.user;
+        }
     }
     if let Some(secret) = &command.secret {
         is_secret(secret)?;

@@ -130,3 +130,18 @@ fn put(ctx: &mut Context<'_>, of: u64, file: Option<&rows::File>) -> Ruled<bool>
     ctx.changes.put(key, new)?;
     Ok(true)
 }
+
+/// Takes away the picture of a user or a channel if it has this content. Returns whether it did.
+pub(super) fn remove(ctx: &mut Context<'_>, of: u64, hash: &[u8]) -> Ruled<bool> {
+    let is_chosen = ctx.changes.row::<rows::Picture>(Key::Picture(of))?.is_some_and(|row| row.hash == hash);
+    if !is_chosen || !put(ctx, of, None)? {
+        return Ok(false);
+    }
+    if let Some(row) = ctx.changes.row::<rows::User>(Key::User(UserId(of)))? {
+        ctx.events.push(Event::UserUpdated { user: user(&ctx.changes, &row)? });
+    } else if let Some(row) = ctx.changes.row::<rows::Channel>(Key::Channel(ChannelId(of)))? {
+        let head = head(&ctx.changes, ChannelId(of))?;
+        ctx.events.push(Event::ChannelUpdated { channel: shown(&ctx.changes, &row, &head)? });
+    }
+    Ok(true)
+}

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::{Context, Reply, Ruled};
+use crate::core::access::Readable;
 use crate::core::access::stream;
 use crate::core::command::{EndPlan, Plan, SaveDraft};
 use crate::core::event::{self, Event};
@@ -23,11 +24,14 @@ const DAY_MS: u64 = 86_400_000;
 pub(crate) fn save_draft(ctx: &mut Context<'_>, command: &SaveDraft) -> Ruled<Reply> {
     let user = UserId(ctx.acting_user()?.id);
     let id = ChannelId(command.channel);
-    ctx.acting_seat(&stream(&ctx.changes, id)?.channel)?.read()?;
+    let key = Key::Draft(user, id);
+    // One's own draft can be cleared also after leaving its conversation.
+    if !(command.body.is_empty() && ctx.changes.get(&key)?.is_some() && ctx.has_third_rules()?) {
+        ctx.acting_seat(&stream(&ctx.changes, id)?.channel)?.read()?;
+    }
     if command.body.len() > limits::MESSAGE_BYTES_MAX {
         return Err(RefusalCode::MessageTooLong.into());
     }
-    let key = Key::Draft(user, id);
     let before = ctx.changes.row::<rows::Draft>(key)?.unwrap_or_default();
     let shown = |row: &rows::Draft| event::Draft { channel_id: id, body: row.body.clone(), saved_ms: row.at_ms };
     if before.body == command.body || ctx.late_ms > 0 && before.at_ms > ctx.now_ms {
@@ -35,6 +39,9 @@ pub(crate) fn save_draft(ctx: &mut Context<'_>, command: &SaveDraft) -> Ruled<Re
     }
     if ctx.late_ms == 0 && command.seen_ms.is_some_and(|seen_ms| seen_ms != before.at_ms) {
         return Err(Refusal::stale(Current::Draft(shown(&before))).into());
+    }
+    if before.body.is_empty() && ctx.has_third_rules()? {
+        make_room_for_draft(ctx, user)?;
     }
     let row = rows::Draft { body: command.body.clone(), at_ms: ctx.now_ms };
     let draft = shown(&row);
@@ -142,4 +149,26 @@ pub fn due(
         found.extend(view.row::<rows::Planned>(Key::Planned(user, id))?.map(|plan| (user, id, plan)));
     }
     Ok(found)
+}
+
+/// At the limit, drops the drafts of conversations that the user can no longer read, and refuses if that is not enough.
+fn make_room_for_draft(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
+    let all = ctx.changes.scan(
+        Key::Draft(user, ChannelId(0))..=Key::Draft(user, ChannelId(u64::MAX)),
+        Direction::Up,
+        usize::MAX,
+    )?;
+    if all.len() < limits::DRAFTS_PER_PERSON_MAX {
+        return Ok(());
+    }
+    let mut readable = Readable::new(&ctx.changes, (user, ctx.acting_role()?));
+    let mut unreachable = Vec::new();
+    for (key, _) in &all {
+        let Key::Draft(_, id) = *key else { continue };
+        unreachable.extend(readable.channel(id)?.is_none().then_some(*key));
+    }
+    if all.len() - unreachable.len() >= limits::DRAFTS_PER_PERSON_MAX {
+        return Err(RefusalCode::TooManyDrafts.into());
+    }
+    Ok(unreachable.into_iter().try_for_each(|key| ctx.changes.delete(key))?)
 }

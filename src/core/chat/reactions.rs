@@ -17,7 +17,7 @@ use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits;
 
 /// The bit of a person's row that stands for an emoji.
-const fn bit(reaction: &rows::Reaction) -> u32 {
+pub(super) const fn bit(reaction: &rows::Reaction) -> u32 {
     1 << (reaction.slot % u32::BITS)
 }
 

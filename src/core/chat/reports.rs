@@ -151,6 +151,9 @@ fn suspend(ctx: &mut Context<'_>, channel: &rows::Channel, (row, seconds): (&row
     if seconds > limits::SUSPENSION_SECONDS_MAX || ctx.changes.get(&Key::User(author))?.is_none() {
         return Err(RefusalCode::InvalidCommand.into());
     }
+    if ctx.has_third_rules()? && !suspensions::applies_to(&ctx.changes, channel, author)? {
+        return Ok(0);
+    }
     Ok(suspensions::keep_out(ctx, channel, (author, seconds))?.map_or(0, |kept| kept.until_ms))
 }
 

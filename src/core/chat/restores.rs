@@ -1,18 +1,22 @@
-//! What restoring from a backup means for the state: the note that a log begins with after it, and texts of messages that
+//! What restoring from a backup means for the state: the note that a log begins with after it, and messages that
 //! are put back into a living system. Must never let text of a deleted message into the audit trail.
 
 use std::collections::HashSet;
 
-use super::{Context, Reply, Ruled, earlier, files, sessions};
+use prost::Message as _;
+
+use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, sessions};
 use crate::core::access::stream;
 use crate::core::audit::{self, Act};
-use crate::core::command::{NoteRestore, RestoreMessages, RestoredMessage};
+use crate::core::command::{
+    NoteRestore, RestoreMessages, RestoredContent, RestoredMessage, RestoredReaction, RestoredReceipt, RestoredVersion,
+};
 use crate::core::event::Event;
-use crate::core::ids::ChannelId;
+use crate::core::ids::{ChannelId, UserId};
 use crate::core::keys::Key;
 use crate::core::refusal::RefusalCode;
 use crate::core::rows::{self, Value};
-use crate::core::view::ViewExt;
+use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits;
 
 /// What became of messages that a backup still has.
@@ -55,6 +59,9 @@ pub(crate) fn note(ctx: &mut Context<'_>, command: &NoteRestore) -> Ruled<Reply>
     }
     if !is_name(&command.backup) {
         return Err(RefusalCode::InvalidCommand.into());
+    }
+    if ctx.has_third_rules()? {
+        checklist::begin(ctx, command.new_ca)?;
     }
     let ended = sessions::end_everybodys(ctx)?;
     let pair = ctx.changes.row::<rows::Pair>(Key::Pair)?;
@@ -112,12 +119,66 @@ pub(crate) fn put_back(ctx: &mut Context<'_>, command: &RestoreMessages) -> Rule
     Ok(Reply::PutBack(done))
 }
 
+/// What a message counts towards [`limits::RESTORE_MESSAGES_BYTES_MAX`].
+#[must_use]
+pub fn size_of_message(message: &RestoredMessage) -> usize {
+    message.body.len() + message.content.as_ref().map_or(0, RestoredContent::encoded_len)
+}
+
+/// Whether the rule accepts this message: it has text or files, within the limits.
+#[must_use]
+pub fn is_restorable(message: &RestoredMessage) -> bool {
+    let files = message.content.as_ref().map_or(&[][..], |content| &content.files);
+    let has_something = !message.body.trim().is_empty() || !files.is_empty();
+    let fits = message.body.len() <= limits::MESSAGE_BYTES_MAX
+        && size_of_message(message) <= limits::RESTORE_MESSAGES_BYTES_MAX;
+    has_something && fits && files.len() <= limits::FILES_PER_MESSAGE_MAX && files.iter().all(files::is_whole)
+}
+
+/// Everything that a message has beside its text, as a restore brings it back.
+///
+/// # Errors
+/// A failing state.
+pub fn content_of(
+    view: &(impl View + ?Sized),
+    (id, seq): (ChannelId, u64),
+    message: u64,
+) -> Result<RestoredContent, ViewError> {
+    let (first, last) = (UserId(0), UserId(u64::MAX));
+    let reactors = view.rows::<rows::Reactor>(
+        Key::Reactor(message, first)..=Key::Reactor(message, last),
+        Direction::Up,
+        usize::MAX,
+    )?;
+    let confirmed = view.rows::<rows::Confirmed>(
+        Key::Confirmed(message, first)..=Key::Confirmed(message, last),
+        Direction::Up,
+        usize::MAX,
+    )?;
+    let user = |key: &Key| match key {
+        Key::Reactor(_, user) | Key::Confirmed(_, user) => user.0,
+        _ => 0,
+    };
+    let version = |(version, row): (u64, std::sync::Arc<rows::Earlier>)| RestoredVersion {
+        version,
+        body: row.body.clone(),
+        at_ms: row.at_ms,
+    };
+    Ok(RestoredContent {
+        files: view.row::<rows::Files>(Key::Files(id, seq))?.map_or_else(Vec::new, |row| row.files.clone()),
+        extras: extras::of_message(view, (id, seq))?.map(|row| (*row).clone()),
+        emoji: view.row::<rows::Reactions>(Key::Reactions(id, seq))?.map_or_else(Vec::new, |row| row.emoji.clone()),
+        reactions: reactors.iter().map(|(key, row)| RestoredReaction { user: user(key), slots: row.slots }).collect(),
+        receipts: confirmed.iter().map(|(key, row)| RestoredReceipt { user: user(key), at_ms: row.at_ms }).collect(),
+        pin: marks::of_channel(view, id)?.pins.into_iter().find(|pin| pin.seq == seq),
+        versions: earlier::of_message(view, message)?.into_iter().map(version).collect(),
+    })
+}
+
 fn check_form(command: &RestoreMessages) -> Ruled<()> {
     let mut seen = HashSet::new();
-    let text = |message: &RestoredMessage| {
-        !message.body.trim().is_empty() && message.body.len() <= limits::MESSAGE_BYTES_MAX && seen.insert(message.seq)
-    };
-    let bytes: usize = command.messages.iter().map(|message| message.body.len()).sum();
+    let text = |message: &RestoredMessage| is_restorable(message) && seen.insert(message.seq);
+    let bytes: usize = command.messages.iter().map(size_of_message).sum();
     let bounded = (1..=limits::RESTORE_MESSAGES_MAX).contains(&command.messages.len())
         && bytes <= limits::RESTORE_MESSAGES_BYTES_MAX;
     if !bounded || !is_name(&command.backup) || !command.messages.iter().all(text) {
@@ -154,8 +215,75 @@ fn restore(
     new.body.clone_from(&wanted.body);
     new.deleted_ms = 0;
     new.edited_ms = ctx.now_ms;
-    let view = files::message(&ctx.changes, (id, wanted.seq), &new)?;
+    let place = (id, wanted.seq);
+    let content = wanted.content.clone().unwrap_or_default();
+    let was_deleted = row.deleted_ms != 0;
+    if was_deleted {
+        files::attach_to(ctx, place, (UserId(row.sender), row.id), &content.files)?;
+        restore_history(ctx, row.id, &content)?;
+    }
+    if let Some(beside) = content.extras.as_ref().filter(|_| was_deleted) {
+        extras::restore(ctx, (place, row.id), beside)?;
+    } else if wanted.content.is_some() && !was_deleted {
+        // Reactions and receipts that came since stay; only the mentions belong to the text.
+        let calls = content.extras.as_ref().and_then(|beside| beside.calls.clone());
+        let now = extras::of_message(&ctx.changes, place)?.unwrap_or_default();
+        extras::restore(ctx, (place, row.id), &rows::Extras { calls, ..(*now).clone() })?;
+    }
+    ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &new)? });
+    if was_deleted {
+        restore_marks(ctx, (place, row.id), &content)?;
+    }
     ctx.changes.replace(Key::Message(id, wanted.seq), Some(Value::Message(row)), new);
-    ctx.events.push(Event::MessageUpdated { message: view });
     Ok(())
+}
+
+/// Brings back a message's earlier texts and who confirmed it.
+fn restore_history(ctx: &mut Context<'_>, message: u64, content: &RestoredContent) -> Ruled<()> {
+    for old in &content.versions {
+        ctx.changes
+            .put(Key::Earlier(message, old.version), rows::Earlier { body: old.body.clone(), at_ms: old.at_ms })?;
+    }
+    for receipt in &content.receipts {
+        ctx.changes.put(Key::Confirmed(message, UserId(receipt.user)), rows::Confirmed { at_ms: receipt.at_ms })?;
+    }
+    Ok(())
+}
+
+/// Brings back a message's reactions and its pin. The pin comes back even above the limit of pins.
+fn restore_marks(
+    ctx: &mut Context<'_>,
+    ((id, seq), message): ((ChannelId, u64), u64),
+    content: &RestoredContent,
+) -> Ruled<()> {
+    if content.emoji.is_empty() && content.pin.is_none() {
+        return Ok(());
+    }
+    let mut beside = marks::of_channel(&ctx.changes, id)?;
+    let heard_in = ChannelId(stream(&ctx.changes, id)?.channel.id);
+    if !content.emoji.is_empty() {
+        beside.reacted += 1;
+        ctx.changes.put(Key::Reactions(id, seq), rows::Reactions { emoji: content.emoji.clone() })?;
+    }
+    for reaction in &content.reactions {
+        ctx.changes.put(Key::Reactor(message, UserId(reaction.user)), rows::Reactor { slots: reaction.slots })?;
+    }
+    for one in &content.emoji {
+        let first = content.reactions.iter().find(|reaction| reaction.slots & super::reactions::bit(one) != 0);
+        let (user_id, emoji) = (UserId(first.map_or(0, |reaction| reaction.user)), one.emoji.clone());
+        ctx.events.push(Event::MessageReacted {
+            channel_id: id,
+            seq,
+            user_id,
+            emoji,
+            count: one.count,
+            added: true,
+            heard_in,
+        });
+    }
+    if let Some(pin) = &content.pin {
+        beside.pins.push(rows::Pin { seq, ..*pin });
+        ctx.events.push(Event::MessagePinned { channel_id: id, seq, user_id: UserId(pin.user), pinned: true });
+    }
+    marks::put_of_channel(ctx, id, beside)
 }

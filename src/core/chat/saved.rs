@@ -1,7 +1,7 @@
 //! Messages that people have saved for themselves. Nobody else learns of it.
 
 use super::{Context, Reply, Ruled, marks};
-use crate::core::access::Seat;
+use crate::core::access::{Readable, Seat};
 use crate::core::command::SaveMessage;
 use crate::core::event::{Event, Message};
 use crate::core::ids::{ChannelId, UserId};
@@ -20,7 +20,10 @@ pub(crate) fn save(ctx: &mut Context<'_>, command: &SaveMessage) -> Ruled<Reply>
     if ctx.changes.get(&key)?.is_some() != command.back {
         return Ok(Reply::Done);
     }
-    let before = count(&ctx.changes, user)?;
+    let mut before = count(&ctx.changes, user)?;
+    if !command.back && before >= limits::SAVED_PER_PERSON_MAX && ctx.has_third_rules()? {
+        before -= forget_unreachable(ctx, user)?;
+    }
     if command.back {
         ctx.changes.delete(key)?;
     } else if before >= limits::SAVED_PER_PERSON_MAX {
@@ -34,6 +37,23 @@ pub(crate) fn save(ctx: &mut Context<'_>, command: &SaveMessage) -> Ruled<Reply>
     }
     ctx.events.push(Event::MessageSaved { channel_id: id, seq, user, saved: !command.back });
     Ok(Reply::Done)
+}
+
+/// Forgets the saved messages that are deleted or in a conversation that the user can no longer read. Returns how many there were.
+fn forget_unreachable(ctx: &mut Context<'_>, user: UserId) -> Ruled<u32> {
+    let mut readable = Readable::new(&ctx.changes, (user, ctx.acting_role()?));
+    let mut gone = Vec::new();
+    for (message, row) in between(&ctx.changes, user, (0, u64::MAX))? {
+        let id = ChannelId(row.channel);
+        let exists = || {
+            Ok::<_, ViewError>(
+                ctx.changes.row::<rows::Message>(Key::Message(id, row.seq))?.is_some_and(|row| row.deleted_ms == 0),
+            )
+        };
+        gone.extend((readable.channel(id)?.is_none() || !exists()?).then_some(message));
+    }
+    gone.iter().try_for_each(|message| ctx.changes.delete(Key::Saved(user, *message)))?;
+    Ok(gone.len() as u32)
 }
 
 fn count(view: &(impl View + ?Sized), user: UserId) -> Result<u32, ViewError> {

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::{Context, Reply, Ruled, channels};
-use crate::core::access::{Seat, channel, knows};
+use crate::core::access::{Seat, channel, is_open, knows};
 use crate::core::audit::{self, Act};
 use crate::core::command::SuspendMember;
 use crate::core::event::{Audience, Event};
@@ -33,6 +33,10 @@ pub(crate) fn suspend(ctx: &mut Context<'_>, command: SuspendMember) -> Ruled<Re
             return Err(RefusalCode::UserNotFound.into());
         }
         forget(ctx, (id, user))?;
+        // The row was the only way back into a private channel.
+        if !is_open(row.kind()) && super::active_user(&ctx.changes, user).is_ok() && ctx.has_third_rules()? {
+            channels::join(ctx, channels::Joining { channel: &row, user, role: rows::MemberRole::Member })?;
+        }
         ctx.audit(Act { action: "member.readmit", kind: "channel", target: id.0, before: kept_out, after: None });
         return Ok(Reply::Done);
     }
@@ -59,6 +63,10 @@ pub(super) fn keep_out(
     }
     if let Some(member) = ctx.changes.row::<rows::Member>(Key::Member(id, user))? {
         channels::take_out(ctx, row, (user, &member))?;
+        if !is_open(row.kind()) && ctx.has_third_rules()? {
+            ctx.changes
+                .put(Key::NameAtSuspension(user, id), rows::Earlier { body: row.name.clone(), at_ms: ctx.now_ms })?;
+        }
     }
     let new = rows::Suspension { until_ms, by: ctx.actor.user, since_ms: ctx.now_ms };
     ctx.changes.put(Key::Suspension(id, user), new)?;
@@ -67,11 +75,49 @@ pub(super) fn keep_out(
     Ok(Some(new))
 }
 
+/// Removes a suspended user like a member: after that the user does not come back into a private channel alone.
+pub(super) fn remove_for_good(ctx: &mut Context<'_>, (id, user): (ChannelId, UserId)) -> Ruled<Reply> {
+    let row = ctx.changes.row::<rows::Suspension>(Key::Suspension(id, user))?.ok_or(RefusalCode::UserNotFound)?;
+    // Anybody joins an open channel, so there the suspension has to stay.
+    if is_open(channel(&ctx.changes, id)?.kind()) {
+        return Err(RefusalCode::UserNotFound.into());
+    }
+    forget(ctx, (id, user))?;
+    let before = Some(audit::suspension(user, &row));
+    ctx.audit(Act { action: "member.remove", kind: "channel", target: id.0, before, after: None });
+    Ok(Reply::Done)
+}
+
+/// Whether a suspension means anything for this user. Its end lets the user join, so it must not be given to one who is out of a private
+/// channel for good.
+///
+/// # Errors
+/// A failing state.
+pub fn applies_to(view: &(impl View + ?Sized), row: &rows::Channel, user: UserId) -> Result<bool, ViewError> {
+    let id = ChannelId(row.id);
+    Ok(is_open(row.kind())
+        || view.get(&Key::Member(id, user))?.is_some()
+        || view.get(&Key::Suspension(id, user))?.is_some())
+}
+
+/// The name of a channel as a suspended user may know it: of a private one, the name that it had then.
+///
+/// # Errors
+/// A failing state.
+pub fn channel_name(view: &(impl View + ?Sized), row: &rows::Channel, user: UserId) -> Result<String, ViewError> {
+    if is_open(row.kind()) {
+        return Ok(row.name.clone());
+    }
+    let then = view.row::<rows::Earlier>(Key::NameAtSuspension(user, ChannelId(row.id)))?;
+    Ok(then.map(|then| then.body.clone()).unwrap_or_default())
+}
+
 /// The person is back, or may be.
 pub(super) fn forget(ctx: &mut Context<'_>, (id, user): (ChannelId, UserId)) -> Ruled<()> {
     if ctx.changes.get(&Key::Suspension(id, user))?.is_some() {
         ctx.changes.delete(Key::Suspension(id, user))?;
         ctx.changes.delete(Key::SuspendedFrom(user, id))?;
+        ctx.changes.delete(Key::NameAtSuspension(user, id))?;
         ctx.events.push(Event::ModerationChanged { audience: Audience::User(user) });
     }
     Ok(())

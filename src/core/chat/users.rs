@@ -155,6 +155,10 @@ pub(crate) fn set_password(ctx: &mut Context<'_>, command: &SetPassword) -> Rule
     if links::of(&ctx.changes, UserId(command.user))?.is_some() {
         return Err(RefusalCode::PasswordInDirectory.into());
     }
+    // With a password, its private conversations would be open to the admin who set it.
+    if super::bots::is_confined(&ctx.changes, UserId(command.user))? && ctx.has_third_rules()? {
+        return Err(RefusalCode::Forbidden.into());
+    }
     let mut new = (*row).clone();
     new.version += 1;
     new.password_hash.clone_from(&command.password_hash);
@@ -162,8 +166,9 @@ pub(crate) fn set_password(ctx: &mut Context<'_>, command: &SetPassword) -> Rule
     let (view, after) = (pictures::user(&ctx.changes, &new)?, Some(audit::user(&new)));
     ctx.changes.put(key, new)?;
     sessions::end_all(ctx, UserId(command.user), SessionId(command.keep_session))?;
-    if !own {
-        ctx.audit(Act { action: "user.set_password", kind: "user", target: command.user, before: None, after });
+    if !own || ctx.has_third_rules()? {
+        let action = if own { "user.change_password" } else { "user.set_password" };
+        ctx.audit(Act { action, kind: "user", target: command.user, before: None, after });
     }
     ctx.events.push(Event::UserUpdated { user: view });
     Ok(Reply::Done)

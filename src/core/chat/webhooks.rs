@@ -70,6 +70,10 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateWebhook) -> Ruled<Re
                 has_room(ctx, channel)?;
             }
             claim(ctx, id, token)?;
+            if ctx.has_third_rules()? {
+                new.creator = ctx.actor.user;
+                ctx.changes.put(Key::ChannelWebhook(channel, id), rows::Reference { id: id.0 })?;
+            }
         }
         if let Ok(old) = LookupHash::try_from(row.token_hash.as_ref()) {
             ctx.changes.delete(Key::WebhookToken(old))?;
@@ -108,8 +112,15 @@ fn claim(ctx: &mut Context<'_>, id: WebhookId, token: &[u8]) -> Ruled<()> {
     Ok(ctx.changes.put(key, rows::Reference { id: id.0 })?)
 }
 
-fn has_room(ctx: &Context<'_>, channel: ChannelId) -> Ruled<()> {
+fn has_room(ctx: &mut Context<'_>, channel: ChannelId) -> Ruled<()> {
     let all = of_channel(&ctx.changes, channel)?;
+    if ctx.has_third_rules()? {
+        // The rows of ended ones stay, as senders of their messages; only the list forgets them.
+        for old in all.iter().rev().filter(|row| row.token_hash.is_empty()).skip(limits::ENDED_WEBHOOKS_PER_CHANNEL_MAX)
+        {
+            ctx.changes.delete(Key::ChannelWebhook(channel, WebhookId(old.id)))?;
+        }
+    }
     if all.iter().filter(|row| !row.token_hash.is_empty()).count() >= limits::WEBHOOKS_PER_CHANNEL_MAX {
         return Err(RefusalCode::TooManyWebhooks.into());
     }
@@ -141,7 +152,8 @@ pub fn shown(view: &(impl View + ?Sized), row: &rows::Webhook) -> Result<event::
         Some((_, sent)) => view.row::<rows::Message>(Key::Message(ChannelId(sent.channel), sent.seq))?,
         None => None,
     };
-    Ok(event::Webhook::of(row, last.map(|message| message.created_ms)))
+    let paused = !row.token_hash.is_empty() && !super::sponsors::has_access(view, row.creator, ChannelId(row.channel))?;
+    Ok(event::Webhook { paused, ..event::Webhook::of(row, last.map(|message| message.created_ms)) })
 }
 
 /// The webhook that has this token.
@@ -150,7 +162,8 @@ pub fn shown(view: &(impl View + ?Sized), row: &rows::Webhook) -> Result<event::
 /// A failing state.
 pub fn by_token(view: &(impl View + ?Sized), token: LookupHash) -> Result<Option<Arc<rows::Webhook>>, ViewError> {
     let Some(found) = view.row::<rows::Reference>(Key::WebhookToken(token))? else { return Ok(None) };
-    view.row::<rows::Webhook>(Key::Webhook(WebhookId(found.id)))
+    let Some(row) = view.row::<rows::Webhook>(Key::Webhook(WebhookId(found.id)))? else { return Ok(None) };
+    Ok(super::sponsors::has_access(view, row.creator, ChannelId(row.channel))?.then_some(row))
 }
 
 /// Whether what has no account may send this: a webhook writes texts in its own channel, also where only managers do.

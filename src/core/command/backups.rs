@@ -78,6 +78,9 @@ pub struct NoteRestore {
     /// Who had a server restored that people were working with; absent: somebody at the machine, or from the set-up page.
     #[prost(message, optional, tag = "4")]
     pub by: Option<RestoredBy>,
+    /// The backup had no CA certificate, so the server creates a new one. Level 5.
+    #[prost(bool, tag = "5")]
+    pub new_ca: bool,
 }
 
 /// Who asked for a restore.
@@ -123,4 +126,7 @@ pub struct RestoredMessage {
     /// Its Markdown then.
     #[prost(string, tag = "3")]
     pub body: String,
+    /// What it had beside its text; absent: nothing. Level 5.
+    #[prost(message, optional, tag = "4")]
+    pub content: Option<super::RestoredContent>,
 }

@@ -7,17 +7,17 @@
 use super::{
     AcceptInvite, Actor, Command, ConfirmMessage, CreateChannel, CreateInvite, CreateSession, CreateUsers,
     CreateWebhook, DeleteMessage, EditMessage, EndPlan, Envelope, FollowThread, MarkRead, NewUser, NoteBackup,
-    NoteBotUse, NoteCertificate, NotePair, NoteRestore, NoteUpdate, OpenDirect, OpenThread, PinMessage, Plan,
-    PutMember, React, ReadMark, RemoveMember, ResolveConflict, RestoreMessages, RestoredBy, RestoredMessage,
-    RevokeInvite, RevokeSession, Salvage, SaveDraft, SaveMessage, SendMessage, SetBotToken, SetManager, SetPassword,
-    SetPicture, SetUp, TailId, UpdateBackups, UpdateChannel, UpdateChatRules, UpdateFileRules, UpdateMembership,
-    UpdatePair, UpdateSettings, UpdateUser, UpdateWebhook, UpdateWelcome,
+    NoteBotUse, NoteCertificate, NotePair, NoteUpdate, OpenDirect, OpenThread, PinMessage, Plan, PutMember, React,
+    ReadMark, RemoveMember, ResolveConflict, RevokeInvite, RevokeSession, Salvage, SaveDraft, SaveMessage, SendMessage,
+    SetBotToken, SetManager, SetPassword, SetPicture, SetUp, TailId, UpdateBackups, UpdateChannel, UpdateChatRules,
+    UpdateFileRules, UpdateMembership, UpdatePair, UpdateSettings, UpdateUser, UpdateWebhook, UpdateWelcome,
 };
 use super::{
     ArrangeSidebar, FieldText, MarkUnread, SetStatus, UpdateCard, UpdateCardRules, directories, factors, notices,
     outgoing,
 };
 use super::{CloseReport, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember};
+use super::{FilePlace, RemoveFiles, audit, restores};
 use crate::core::ids::ChannelId;
 use crate::core::refusal::RefusalCode;
 use crate::core::rows::{
@@ -206,12 +206,8 @@ impl Command {
                     Late::Overruled("the backups' settings are what the active says")),
             Self::NoteBackup(NoteBackup { what: _, target: _, text: _ }) =>
                 facts("note_backup", 3, Late::Gone),
-            Self::NoteRestore(NoteRestore { backup: _, index: _, at_ms: _, by }) =>
-                facts("note_restore", 3.max(highest(by, |RestoredBy { actor: _, name: _ }| 4)), Late::Gone),
-            // Whoever asked for it sees that the texts are not there, and the backup still has them.
-            Self::RestoreMessages(RestoreMessages { channel, as_of_ms: _, backup: _, overwrite: _, messages }) =>
-                facts("restore_messages", 3.max(highest(messages, |RestoredMessage { seq: _, id: _, body: _ }| 1)),
-                    Late::Gone).at(*channel),
+            Self::NoteRestore(c) => restores::note(c),
+            Self::RestoreMessages(c) => restores::messages(c),
             Self::OpenThread(OpenThread { channel, seq: _ }) =>
                 facts("open_thread", 4, Late::Gone).at(*channel),
             Self::FollowThread(FollowThread { thread: _, follow: _, quiet: _ }) =>
@@ -266,6 +262,11 @@ impl Command {
             Self::UpdateMailRules(c) => notices::mail(c),
             Self::SetNoticeWishes(c) => notices::wishes(c),
             Self::NoteMail(c) => notices::mailed(c),
+            Self::RemoveFiles(RemoveFiles { places }) => facts("remove_files", highest(places, |FilePlace { of: _, seq: _, hash: _ }| 5).max(5), Late::Gone),
+            Self::DismissRestoreTask(c) => restores::dismiss(c),
+            Self::NoteAudit(c) => audit::note(c),
+            Self::UpdateSyslog(c) => audit::update_syslog(c),
+            Self::NoteSyslog(c) => audit::note_syslog(c),
         }
     }
 }
@@ -286,7 +287,7 @@ fn extras(shape: &Extras) -> u32 {
     4.max(from).max(highest(called, calls))
 }
 
-fn calls(Calls { people, everybody: _ }: &Calls) -> u32 {
+pub(super) fn calls(Calls { people, everybody: _ }: &Calls) -> u32 {
     4.max(highest(people, |Called { user: _, name: _ }| 4))
 }
 

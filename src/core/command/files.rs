@@ -23,3 +23,25 @@ pub struct SetPicture {
     #[prost(message, optional, tag = "3")]
     pub file: Option<File>,
 }
+
+/// Remove stored files from where they are used. Every node then frees the space of all deleted files at once, also when the list is empty.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct RemoveFiles {
+    /// Where the files are.
+    #[prost(message, repeated, tag = "1")]
+    pub places: Vec<FilePlace>,
+}
+
+/// One use of a stored file.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct FilePlace {
+    /// The channel or thread of the message; for a picture, its user or channel.
+    #[prost(fixed64, tag = "1")]
+    pub of: u64,
+    /// The message's sequence number; 0: a picture.
+    #[prost(uint64, tag = "2")]
+    pub seq: u64,
+    /// The BLAKE3 of the content, 32 bytes.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub hash: bytes::Bytes,
+}

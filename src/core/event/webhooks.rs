@@ -25,6 +25,9 @@ pub struct Webhook {
     pub created_ms: u64,
     /// It has no address any more. A new one lets it write again.
     pub ended: bool,
+    /// Its address does not work, because its creator has lost access to the channel. A new address takes it over.
+    #[serde(default)]
+    pub paused: bool,
     /// When it last wrote, in Unix milliseconds; null: never.
     pub last_used_ms: Option<u64>,
 }
@@ -40,6 +43,7 @@ impl Webhook {
             creator_id: UserId(row.creator),
             created_ms: row.created_ms,
             ended: row.token_hash.is_empty(),
+            paused: false,
             last_used_ms,
         }
     }

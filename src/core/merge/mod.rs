@@ -114,3 +114,12 @@ fn attempt(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, &Envel
     ctx.events.extend(events);
     Ok(reply)
 }
+
+/// Whether a conflict waits for a decision. What it holds may refer to files that no row does.
+///
+/// # Errors
+/// A failing state.
+pub fn has_open_conflicts(view: &(impl super::view::View + ?Sized)) -> Result<bool, super::view::ViewError> {
+    use super::keys::Key;
+    Ok(!view.scan(Key::OpenConflict(0)..=Key::OpenConflict(u64::MAX), super::view::Direction::Up, 1)?.is_empty())
+}

@@ -9,12 +9,13 @@ use crate::core::view::StateHash;
 use crate::projection::store::Batch;
 use crate::projection::unit::{Packer, UnitKey};
 
-/// The rows of formats 1 and 2, which are released: this file never changes.
-const RELEASED: &str = include_str!("../../../tests/fixtures/rows-v1.txt");
-const RELEASED_BLAKE3: &str = "4532a20a17b18f3b0b40c19ba9ed151cebafc4e7db02a013c063f9aef909152a";
-const RELEASED_FORMAT: u32 = 2;
+/// The rows of formats 1 to 3, which are released: these files never change.
+const RELEASED: &str =
+    concat!(include_str!("../../../tests/fixtures/rows-v1.txt"), include_str!("../../../tests/fixtures/rows-v3.txt"));
+const RELEASED_BLAKE3: &str = "44ef2d308ef4d34ccd9015bfdeb75e247bd1676742b61698b474b262a441e8b0";
+const RELEASED_FORMAT: u32 = 3;
 /// The rows that came with the present format. `UPDATE_GOLDEN=1` writes them anew, as long as it is not released.
-const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/rows-v3.txt");
+const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/rows-v4.txt");
 
 fn present() -> String {
     let text = std::fs::read_to_string(PRESENT).unwrap();

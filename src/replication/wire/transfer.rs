@@ -173,6 +173,15 @@ pub struct ListedBlob {
     pub size: u64,
 }
 
+impl ListedBlob {
+    /// The contents of these files.
+    pub(crate) fn of_files<'a>(files: impl IntoIterator<Item = &'a crate::core::rows::File>) -> Vec<Self> {
+        let listed =
+            |file: &crate::core::rows::File| Some(Self { hash: blob_hash(&file.hash).ok()?, size: file.bytes });
+        files.into_iter().filter_map(listed).collect()
+    }
+}
+
 /// A message on a blob link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BlobMessage {
@@ -219,6 +228,15 @@ pub enum BlobMessage {
     UploadAt {
         /// So many bytes.
         offset: u64,
+    },
+    /// "Which of these does nothing refer to any more?" The answer is `Blobs`. Older versions give none.
+    AskDeleted {
+        /// The last record of the asking node's log.
+        index: u64,
+        /// The chain hash after it.
+        chain: crate::core::entry::Digest,
+        /// The blobs.
+        blobs: Vec<ListedBlob>,
     },
 }
 
@@ -298,6 +316,16 @@ struct UploadAtProto {
     offset: u64,
 }
 
+#[derive(Clone, PartialEq, prost::Message)]
+struct AskDeletedProto {
+    #[prost(uint64, tag = "1")]
+    index: u64,
+    #[prost(bytes = "bytes", tag = "2")]
+    chain: Bytes,
+    #[prost(message, required, tag = "3")]
+    blobs: BlobsProto,
+}
+
 const PART_KIND: u32 = 4;
 
 #[derive(Clone, PartialEq, prost::Oneof)]
@@ -320,11 +348,13 @@ enum BlobKind {
     Upload(UploadProto),
     #[prost(message, tag = "9")]
     UploadAt(UploadAtProto),
+    #[prost(message, tag = "10")]
+    AskDeleted(AskDeletedProto),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct BlobProto {
-    #[prost(oneof = "BlobKind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
+    #[prost(oneof = "BlobKind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
     kind: Option<BlobKind>,
 }
 
@@ -336,11 +366,9 @@ impl Wire for BlobMessage {
             Self::List { after, max } => {
                 BlobKind::List(ListProto { after: after.map(|hash| owned(&hash.0)), max: *max })
             }
-            Self::Blobs(blobs) => {
-                let mut hashes = BytesMut::with_capacity(blobs.len() * 32);
-                blobs.iter().for_each(|blob| hashes.extend_from_slice(&blob.hash.0));
-                let sizes = blobs.iter().map(|blob| blob.size).collect();
-                BlobKind::Blobs(BlobsProto { hashes: hashes.freeze(), sizes })
+            Self::Blobs(blobs) => BlobKind::Blobs(packed(blobs)),
+            Self::AskDeleted { index, chain, blobs } => {
+                BlobKind::AskDeleted(AskDeletedProto { index: *index, chain: owned(chain), blobs: packed(blobs) })
             }
             Self::Get { hash, offset } => BlobKind::Get(GetProto { hash: owned(&hash.0), offset: *offset }),
             Self::Part { offset, bytes, last } => {
@@ -383,12 +411,23 @@ impl Wire for BlobMessage {
                 Self::Upload(SharedUpload { name: it.name, about: it.about, part: it.part })
             }
             BlobKind::UploadAt(it) => Self::UploadAt { offset: it.offset },
+            BlobKind::AskDeleted(it) => Self::AskDeleted {
+                index: it.index,
+                chain: digest(&it.chain, "a chain hash")?,
+                blobs: listed(&it.blobs)?,
+            },
         }))
     }
 }
 
 fn blob_hash(bytes: &Bytes) -> Result<BlobHash, WireError> {
     digest(bytes, "a blob's hash").map(BlobHash)
+}
+
+fn packed(blobs: &[ListedBlob]) -> BlobsProto {
+    let mut hashes = BytesMut::with_capacity(blobs.len() * 32);
+    blobs.iter().for_each(|blob| hashes.extend_from_slice(&blob.hash.0));
+    BlobsProto { hashes: hashes.freeze(), sizes: blobs.iter().map(|blob| blob.size).collect() }
 }
 
 fn listed(proto: &BlobsProto) -> Result<Vec<ListedBlob>, WireError> {

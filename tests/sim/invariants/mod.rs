@@ -6,6 +6,7 @@ use holdfast::oplog::LogError;
 pub(crate) mod epochs_rise;
 pub(crate) mod equal_nodes;
 pub(crate) mod everything_once;
+pub(crate) mod files;
 pub(crate) mod later_actives;
 pub(crate) mod one_history;
 pub(crate) mod recovery;

@@ -27,6 +27,7 @@ pub(super) async fn whole(desk: &Desk<'_>) -> Left {
     let owner = on(&server, &owner);
     let day = a_day(&owner).await;
     flood(&owner, &day.public, ENOUGH).await;
+    super::features::use_all(&owner).await;
     let named = ["user", "add", "olaf", "--role", "admin", "--json"];
     server.command(&named).run().await.expect(0);
     server.command(&["user", "disable", "olaf"]).run().await.expect(0);

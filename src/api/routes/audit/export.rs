@@ -4,6 +4,7 @@
 use std::io;
 
 use axum::body::Body;
+use axum::extract::RawQuery;
 use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse as _, Response};
@@ -15,9 +16,11 @@ use serde::{Deserialize, Serialize};
 use utoipa::IntoParams;
 
 use super::{AuditParams, Filter};
+use crate::api::audit_notes;
 use crate::api::extract::{Auditor, Params};
 use crate::api::{ApiError, App, Problem, serve_file};
 use crate::core::access::is_open;
+use crate::core::command::AuditEvent;
 use crate::core::event::Audit;
 use crate::core::ids::{ChannelId, UserId};
 use crate::core::keys::Key;
@@ -77,13 +80,15 @@ pub(in crate::api::routes) struct ExportParams {
     responses((status = 200, body = String, content_type = "text/csv"), (status = "4XX", body = Problem)))]
 pub(in crate::api::routes) async fn whole(
     State(app): State<App>,
-    _auditor: Auditor,
+    Auditor(caller): Auditor,
+    RawQuery(query): RawQuery,
     Params(params): Params<ExportParams>,
 ) -> Result<Response, ApiError> {
     let ExportParams { format, separator, actor, action, target_kind, target, from_ms, to_ms } = params;
     let (limit, cursor) = (None, None);
     let asked = AuditParams { actor, action, target_kind, target, from_ms, to_ms, limit, cursor };
-    let filter = Filter::of(&app, asked)?;
+    let filter = Filter::of(&app, caller, asked)?;
+    audit_notes::record(&app, caller, AuditEvent::AuditExported, &query.unwrap_or_default()).await;
     let settings = app.node.projection().row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
     let form = Form {
         format: format.unwrap_or_default(),
@@ -285,7 +290,7 @@ impl Reading {
             if self.form.format == Format::Json {
                 piece.push_str(if self.place == Place::First { "\n" } else { ",\n" });
             }
-            piece.push_str(&self.form.act(view, (index, row))?);
+            piece.push_str(&self.form.act(view, (index, &*self.filter.visible(view, row)?))?);
             self.place = Place::Among;
         }
         if rows.len() < limits::AUDIT_EXPORT_ROWS {

@@ -1,0 +1,80 @@
+//! Makes each request wait for its party's turn. See [`crate::auth::shares`].
+
+use std::sync::Arc;
+
+use axum::body::{Body, HttpBody as _};
+use axum::extract::Request;
+use axum::http::Method;
+use axum::response::Response;
+use bytes::Bytes;
+
+use super::App;
+use super::extract::{ClientAddress, bearer};
+use crate::auth::authenticate;
+use crate::auth::shares::{Party, Pool, Share, Turn};
+use crate::limits;
+use crate::node::now_ms;
+
+tokio::task_local! {
+    /// The share of the party whose request is being answered.
+    static SHARE: Arc<Share>;
+}
+
+/// Waits until the party of the current request may use a thread. `None`: the server itself or the operator asks.
+pub(super) async fn for_thread() -> Option<Turn> {
+    Some(SHARE.try_with(Arc::clone).ok()?.enter(Pool::Threads).await)
+}
+
+/// The share that a request counts against, and the pool that it waits for.
+pub(super) fn share_of(app: &App, request: &Request) -> Option<(Arc<Share>, Option<Pool>)> {
+    let path = request.uri().path();
+    if !path.starts_with("/api/") || request.extensions().get::<super::AtMachine>().is_some() {
+        return None;
+    }
+    let user = bearer(request.headers()).and_then(|token| authenticate(app.node.projection(), token, now_ms()).ok());
+    let pool = match *request.method() {
+        // These wait for other machines or for previews, and must not hold up their user's chat meanwhile.
+        Method::GET | Method::HEAD
+            if user.is_none() || path.starts_with("/api/v1/admin/") || path.contains("/files/") =>
+        {
+            None
+        }
+        Method::GET | Method::HEAD => Some(Pool::Reads),
+        _ => Some(Pool::Writes),
+    };
+    let party = match user {
+        Some(identity) => Party::User(identity.user.id),
+        None => Party::at(request.extensions().get::<ClientAddress>()?.0),
+    };
+    Some((app.shares.of(party), pool))
+}
+
+/// Answers a request when it is its party's turn.
+pub(super) async fn take(
+    share: Option<(Arc<Share>, Option<Pool>)>,
+    answering: impl Future<Output = Response>,
+) -> Response {
+    let Some((share, pool)) = share else { return answering.await };
+    let turn = match pool {
+        Some(pool) => Some(share.clone().enter(pool).await),
+        None => None,
+    };
+    let response = SHARE.scope(share, answering).await;
+    let is_large = response.body().size_hint().exact().is_some_and(|bytes| bytes > limits::LARGE_ANSWER_BYTES as u64);
+    let Some(turn) = turn.filter(|_| is_large) else { return response };
+    let (parts, body) = response.into_parts();
+    let bytes = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
+    Response::from_parts(parts, Body::from(Bytes::from_owner(Unwritten { bytes, _turn: turn })))
+}
+
+/// An answer that keeps its turn until the connection has written it: a client that does not read cannot pile them up.
+struct Unwritten {
+    bytes: Bytes,
+    _turn: Turn,
+}
+
+impl AsRef<[u8]> for Unwritten {
+    fn as_ref(&self) -> &[u8] {
+        &self.bytes
+    }
+}

@@ -1,0 +1,141 @@
+//! Each party's share of the queues and pools that all use. A party that asks for more waits behind its own requests, never in front of
+//! another party's.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::atomic::AtomicU32;
+use std::sync::{Arc, Weak};
+
+use parking_lot::Mutex;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use crate::limits;
+
+/// Who has a share.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Party {
+    /// A user, with all its devices.
+    User(u64),
+    /// Those who are not signed in and come from one address.
+    Address(IpAddr),
+    /// Those who try passwords for one sign-in name, whether it exists or not.
+    Name(String),
+}
+
+impl Party {
+    /// The party of an address. One IPv6 host has a whole /64.
+    pub(crate) fn at(address: IpAddr) -> Self {
+        Self::Address(match address.to_canonical() {
+            IpAddr::V6(v6) => IpAddr::V6((u128::from(v6) & !u128::from(u64::MAX)).into()),
+            v4 @ IpAddr::V4(_) => v4,
+        })
+    }
+}
+
+/// A pool of which each party has a part.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Pool {
+    /// Requests that read, with their answers until these are written.
+    Reads,
+    /// Requests that write, with their bodies.
+    Writes,
+    /// Work that keeps a thread busy: long reads of the state, password hashes.
+    Threads,
+    /// TLS handshakes.
+    Handshakes,
+}
+
+/// What one party has.
+#[derive(Debug)]
+pub(crate) struct Share {
+    pools: [Arc<Semaphore>; 4],
+    /// Changes that its WebSockets have proposed and that are not answered yet.
+    pub(crate) unanswered: AtomicU32,
+}
+
+impl Share {
+    fn new() -> Self {
+        let sizes = [
+            limits::SHARE_READS_MAX,
+            limits::SHARE_WRITES_MAX,
+            limits::SHARE_THREADS_MAX,
+            limits::SHARE_HANDSHAKES_MAX,
+        ];
+        Self { pools: sizes.map(|size| Arc::new(Semaphore::new(size))), unanswered: AtomicU32::new(0) }
+    }
+
+    /// Waits for a place in a pool, in the order of arrival.
+    pub(crate) async fn enter(self: Arc<Self>, pool: Pool) -> Turn {
+        // The semaphores are never closed.
+        Turn { _permit: self.pools[pool as usize].clone().acquire_owned().await.ok(), _share: self }
+    }
+}
+
+/// A place in a pool, until it is dropped.
+#[derive(Debug)]
+pub(crate) struct Turn {
+    _permit: Option<OwnedSemaphorePermit>,
+    _share: Arc<Share>,
+}
+
+#[derive(Default)]
+struct Table {
+    shares: HashMap<Party, Weak<Share>>,
+    /// At this size the entries of idle parties are removed.
+    sweep_at: usize,
+}
+
+/// The shares of all parties that are using any. Clones share it.
+#[derive(Clone, Default)]
+pub(crate) struct Shares(Arc<Mutex<Table>>);
+
+impl Shares {
+    /// The share of a party.
+    pub(crate) fn of(&self, party: Party) -> Arc<Share> {
+        let mut table = self.0.lock();
+        if let Some(share) = table.shares.get(&party).and_then(Weak::upgrade) {
+            return share;
+        }
+        if table.shares.len() >= table.sweep_at {
+            table.shares.retain(|_, share| share.strong_count() > 0);
+            table.sweep_at = table.shares.len() * 2 + 64;
+        }
+        let share = Arc::new(Share::new());
+        table.shares.insert(party, Arc::downgrade(&share));
+        share
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt as _;
+
+    use super::*;
+
+    #[test]
+    fn a_party_waits_for_itself_and_never_for_another() {
+        let shares = Shares::default();
+        let enter = |user| shares.of(Party::User(user)).enter(Pool::Threads).now_or_never();
+        let first = enter(1).unwrap();
+        assert!(enter(1).is_none());
+        assert!(enter(2).is_some());
+        assert!(shares.of(Party::User(1)).enter(Pool::Reads).now_or_never().is_some());
+        drop(first);
+        assert!(enter(1).is_some());
+    }
+
+    #[test]
+    fn idle_parties_are_forgotten() {
+        let shares = Shares::default();
+        (0..10_000).for_each(|user| drop(shares.of(Party::User(user))));
+        assert!(shares.0.lock().shares.len() <= 64);
+    }
+
+    #[test]
+    fn an_ipv6_host_is_one_party() {
+        let at = |text: &str| Party::at(text.parse().unwrap());
+        assert_eq!(at("fd00::1"), at("fd00::ffff:2"));
+        assert_ne!(at("fd00::1"), at("fd00:0:0:1::1"));
+        assert_eq!(at("::ffff:127.0.0.2"), at("127.0.0.2"));
+    }
+}

@@ -1,0 +1,50 @@
+//! What a run remembers for the next one, in the repository's scratch folder. Losing it costs one more copy of the node's own files.
+
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+
+use super::Extra;
+use crate::ops::durable_file::write_private;
+
+const FILE: &str = "notes.json";
+
+/// The notes of the last run that stored a backup.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Notes {
+    /// The name of that backup.
+    pub(crate) backup: String,
+    /// A digest of the certificates and the configuration that it restores.
+    pub(crate) extras: String,
+    /// How many referenced files it lacks.
+    pub(crate) files_missing: u64,
+    /// The first of them, for people.
+    pub(crate) missing_names: Vec<String>,
+}
+
+impl Notes {
+    /// The notes, if they are about this backup: another node may have made a newer one.
+    pub(crate) fn about(scratch: &Path, backup: &str) -> Option<Self> {
+        let notes: Self = serde_json::from_slice(&std::fs::read(scratch.join(FILE)).ok()?).ok()?;
+        (notes.backup == backup).then_some(notes)
+    }
+
+    pub(super) fn write(&self, scratch: &Path) {
+        let text = serde_json::to_vec(self).map_err(std::io::Error::other);
+        if let Err(error) = text.and_then(|text| write_private(&scratch.join(FILE), &text)) {
+            tracing::warn!(%error, "the notes of a backup could not be written");
+        }
+    }
+}
+
+/// A digest of the names and contents of the node's own files.
+pub(super) fn digest(extras: &[Extra]) -> String {
+    let mut hasher = blake3::Hasher::new();
+    for extra in extras {
+        let content =
+            std::fs::File::open(&extra.path).and_then(|file| Ok(blake3::Hasher::new().update_reader(file)?.finalize()));
+        hasher.update(extra.name.as_bytes()).update(content.map_or([0; 32], |hash| *hash.as_bytes()).as_slice());
+    }
+    hasher.finalize().to_hex().to_string()
+}

@@ -1,0 +1,78 @@
+//! One file out of a repository, by its hash. The hash proves the content, so no manifest is needed and any backup that has it will do.
+
+use std::io::{self, Read, Write};
+
+use super::RestoreError;
+use crate::backup::crypt::{CryptError, Identity, decrypt};
+use crate::backup::manifest::blob_path;
+use crate::backup::repository::Place;
+use crate::blobs::{BlobHash, BlobStore};
+use crate::core::chat::contents::Content;
+
+/// Reads a content from a repository and verifies it. With `store` it is put there; without, it is only read.
+///
+/// # Errors
+/// [`RestoreError`]: it is not there, is damaged, or none of the keys opens it.
+pub(crate) fn fetch(
+    place: &dyn Place,
+    keys: &[Identity],
+    content: Content,
+    store: Option<&BlobStore>,
+) -> Result<(), RestoreError> {
+    let plain = blob_path(&BlobHash(content.hash));
+    let folder = plain.rsplit_once('/').map_or("blobs", |(folder, _)| folder);
+    let mut failure = RestoreError::PartMissing(plain.clone());
+    // It is stored once for each set of public keys.
+    for stored in place.list(folder)?.into_iter().filter(|stored| stored.path.starts_with(&plain)) {
+        match read(place, keys, (&stored.path, content), store) {
+            Ok(()) => return Ok(()),
+            Err(error) => failure = error,
+        }
+    }
+    Err(failure)
+}
+
+fn read(
+    place: &dyn Place,
+    keys: &[Identity],
+    (path, content): (&str, Content),
+    store: Option<&BlobStore>,
+) -> Result<(), RestoreError> {
+    let stored = place.open(path)?;
+    let source: Box<dyn Read + '_> = match path.ends_with(".age") {
+        false => stored,
+        true if keys.is_empty() => return Err(RestoreError::KeyMissing),
+        true => Box::new(decrypt(stored, keys).map_err(|error| match error {
+            CryptError::Wrong => RestoreError::KeyWrong,
+            other => RestoreError::damaged(path, other),
+        })?),
+    };
+    let not_stored = |error| RestoreError::Start(format!("the file cannot be stored: {error}"));
+    let mut copy = Verified {
+        hasher: blake3::Hasher::new(),
+        writer: store.map(|store| store.writer(content.bytes)).transpose().map_err(not_stored)?,
+    };
+    io::copy(&mut source.take(content.bytes), &mut copy).map_err(|error| RestoreError::damaged(path, error))?;
+    if *copy.hasher.finalize().as_bytes() != content.hash {
+        return Err(RestoreError::damaged(path, "its content is not what its name says"));
+    }
+    copy.writer.map_or(Ok(()), |writer| writer.finish().map(drop).map_err(not_stored))
+}
+
+/// Hashes what is written, and passes it on to the store.
+struct Verified {
+    hasher: blake3::Hasher,
+    writer: Option<crate::blobs::BlobWriter>,
+}
+
+impl Write for Verified {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.hasher.update(bytes);
+        self.writer.as_mut().map_or(Ok(()), |writer| writer.write(bytes).map_err(io::Error::other))?;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

@@ -1,0 +1,169 @@
+//! `holdfast files`: the stored files of the running server.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use hyper::Method;
+use serde_json::{Value, json};
+
+use super::Global;
+use super::admin_client::AdminClient;
+use super::output::{CliError, Output, Progress, table};
+use super::pair::confirmed;
+use super::repository::text_of;
+use super::restore::time;
+use crate::core::chat::contents::{FileUse, StoredFile};
+use crate::ops::disk::size_text;
+
+const FILES: &str = "/api/v1/admin/files";
+
+/// `holdfast files`
+#[derive(Debug, Args)]
+#[command(after_help = "\
+All of these work when the disk is full.
+
+Examples:
+  holdfast files list                 the largest files, and the missing ones
+  holdfast files remove 3e976d6acf20  remove a file from all its messages
+  holdfast files purge                free the space of deleted files now
+  holdfast files check --key key.txt  read all files, repair from the backups")]
+pub struct FilesArgs {
+    #[command(subcommand)]
+    command: FilesCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum FilesCommand {
+    /// List the 100 largest files, and those that are missing or damaged
+    List,
+    /// Remove files from all messages, and free their space at once
+    Remove {
+        /// The ids, as `holdfast files list` shows them
+        #[arg(required = true, value_name = "ID")]
+        ids: Vec<String>,
+        /// Do not ask
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Free the space of deleted files now instead of after 25 hours
+    Purge,
+    /// Read all files now; repair them from the other node or from a backup
+    Check {
+        /// The private key of encrypted backups
+        #[arg(long, value_name = "FILE")]
+        key: Option<PathBuf>,
+    },
+}
+
+/// Runs it.
+pub(crate) fn run(global: &Global, args: &FilesArgs, output: &Output) -> Result<(), CliError> {
+    let client = AdminClient::new(&global.data);
+    match &args.command {
+        FilesCommand::List => list(&client, output),
+        FilesCommand::Remove { ids, yes } => {
+            let files = find(&client, ids)?;
+            let names: String = files.iter().map(|file| format!("  {file}, {}\n", size_text(file.bytes))).collect();
+            if !yes && !confirmed(&format!("{names}Remove these files from all messages?"))? {
+                return Err(CliError::failed("nothing was done"));
+            }
+            remove(&client, &files, output)
+        }
+        FilesCommand::Purge => remove(&client, &[], output),
+        FilesCommand::Check { key } => check(&client, key.as_deref().map(text_of).transpose()?, output),
+    }
+}
+
+fn files_in(list: &Value) -> Vec<StoredFile> {
+    serde_json::from_value(list.clone()).unwrap_or_default()
+}
+
+fn amount(used: &Value) -> String {
+    format!("{} files, {}", used["files"], size_text(used["bytes"].as_u64().unwrap_or(0)))
+}
+
+fn file_table(files: &[StoredFile]) -> String {
+    let row = |file: &StoredFile| {
+        let place = match file.used_as {
+            FileUse::Public => format!("#{}", file.channel.as_deref().unwrap_or_default()),
+            FileUse::Private => "(private)".to_owned(),
+            FileUse::Picture => "(picture)".to_owned(),
+            FileUse::PhoneApp => "(phone app)".to_owned(),
+        };
+        let or_dash = |text: &Option<String>| text.clone().unwrap_or_else(|| "-".to_owned());
+        let id = file.id.chars().take(12).collect();
+        vec![
+            id,
+            size_text(file.bytes),
+            time(file.sent_ms.unwrap_or(0)),
+            or_dash(&file.username),
+            place,
+            or_dash(&file.name),
+        ]
+    };
+    let head = ["ID", "SIZE", "SENT", "BY", "WHERE", "NAME"].map(str::to_owned).to_vec();
+    table(&std::iter::once(head).chain(files.iter().map(row)).collect::<Vec<_>>())
+}
+
+fn missing_text(stored: &Value) -> String {
+    format!("{} files are missing or damaged:\n{}", stored["missing_count"], file_table(&files_in(&stored["missing"])))
+}
+
+fn list(client: &AdminClient, output: &Output) -> Result<(), CliError> {
+    let stored = client.request_blocking(Method::GET, FILES, None)?;
+    let mut text = file_table(&files_in(&stored["largest"]));
+    text.push_str(&format!("\nDeleted and still on the disk: {}\n", amount(&stored["deleted"])));
+    if stored["missing_count"] != 0 {
+        text.push_str(&format!("\n{}", missing_text(&stored)));
+    }
+    output.show(&stored, &text)
+}
+
+/// The listed files whose ids begin with these texts.
+fn find(client: &AdminClient, ids: &[String]) -> Result<Vec<StoredFile>, CliError> {
+    let stored = client.request_blocking(Method::GET, FILES, None)?;
+    let listed = [files_in(&stored["largest"]), files_in(&stored["missing"])].concat();
+    let one = |id: &String| {
+        let found = listed.iter().find(|file| id.len() >= 12 && file.id.starts_with(&id.to_lowercase()));
+        found
+            .cloned()
+            .ok_or_else(|| CliError::failed(format!("{id} is none of the ids that `holdfast files list` shows")))
+    };
+    ids.iter().map(one).collect()
+}
+
+fn remove(client: &AdminClient, files: &[StoredFile], output: &Output) -> Result<(), CliError> {
+    let body = json!({ "ids": files.iter().map(|file| &file.id).collect::<Vec<_>>() });
+    let done = client.request_blocking(Method::POST, &format!("{FILES}/removal"), Some(&body))?;
+    let removed =
+        if files.is_empty() { String::new() } else { format!("Removed from {} messages and pictures. ", done["uses"]) };
+    let freed = match &done["freed"] {
+        Value::Null => "The space is freed once the pair's conflicts are resolved.".to_owned(),
+        freed => format!("Freed: {}.", amount(freed)),
+    };
+    output.show(&done, &(removed + &freed))
+}
+
+fn check(client: &AdminClient, key: Option<String>, output: &Output) -> Result<(), CliError> {
+    client.request_blocking(Method::POST, &format!("{FILES}/check"), Some(&json!({ "key": key })))?;
+    let mut progress = Progress::new();
+    let stored = loop {
+        std::thread::park_timeout(Duration::from_secs(1));
+        let work = client.request_blocking(Method::GET, "/api/v1/admin/work", None)?;
+        let mut all = work["items"].as_array().into_iter().flatten();
+        if let Some(running) = all.find(|work| work["name"] == "file_check" && work["state"] == "running") {
+            let size = |name: &str| size_text(running["progress"][name].as_u64().unwrap_or(0));
+            progress.say(&format!("{} of {} read", size("done"), size("total")));
+            continue;
+        }
+        let stored = client.request_blocking(Method::GET, FILES, None)?;
+        if stored["checking"] == false {
+            break stored;
+        }
+    };
+    if stored["missing_count"] == 0 {
+        return output.show(&stored, "No file is missing or damaged.");
+    }
+    output.show(&stored, &missing_text(&stored))?;
+    Err(CliError::failed("some files could not be repaired (files_missing); `holdfast status` says why"))
+}

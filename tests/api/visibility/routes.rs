@@ -1,0 +1,216 @@
+//! Every GET route for every reader. A new route fails here until it has a row.
+
+use std::collections::BTreeSet;
+use std::io::Read as _;
+
+use self::Access::{Absent, Admins, Anyone, Auditors, Colleagues, Insiders, NotGuests, Own, SignedIn};
+use super::{DELETED, Reader, SECRET, World};
+use crate::routes::{operations, placeholders};
+use crate::support::{Answer, until};
+
+/// Who is answered. Whatever the row says, only the insider may find a secret in the answer.
+#[derive(Clone, Copy)]
+enum Access {
+    Anyone,
+    SignedIn,
+    /// Signed in; the insider's answer has something of the private conversations.
+    Own,
+    NotGuests,
+    /// Guests are told that there is no such user.
+    Colleagues,
+    /// Everybody else is told that there is no such channel.
+    Insiders {
+        has_secrets: bool,
+    },
+    Auditors,
+    Admins,
+    /// Those who may ask are told that there is no such record on this server.
+    Absent(&'static Access),
+}
+
+const ROUTES: &[(&str, Access)] = &[
+    ("/server", Anyone),
+    ("/tls/ca.pem", Absent(&Anyone)),
+    ("/phones/app", Absent(&Anyone)),
+    ("/me", SignedIn),
+    ("/me/notices", SignedIn),
+    ("/me/sessions", SignedIn),
+    ("/me/sidebar", SignedIn),
+    ("/me/sign-in", SignedIn),
+    ("/me/unread", SignedIn),
+    ("/commands", SignedIn),
+    ("/files/ticket", SignedIn),
+    ("/files/usage", SignedIn),
+    ("/moderation", SignedIn),
+    ("/presence", SignedIn),
+    ("/reports", SignedIn),
+    ("/settings", SignedIn),
+    ("/settings/cards", SignedIn),
+    ("/settings/chat", SignedIn),
+    ("/settings/files", SignedIn),
+    ("/settings/welcome", SignedIn),
+    ("/statuses", SignedIn),
+    ("/threads/followed", SignedIn),
+    ("/users", SignedIn),
+    ("/webhooks", SignedIn),
+    ("/channels", Own),
+    ("/drafts", Own),
+    ("/files", Own),
+    ("/linked", Own),
+    ("/mentions", Own),
+    ("/planned", Own),
+    ("/saved", Own),
+    ("/search", Own),
+    ("/threads", Own),
+    ("/files/uploads/{upload_id}", Absent(&SignedIn)),
+    ("/pictures/{owner_id}/{picture}", Absent(&SignedIn)),
+    ("/users/{user_id}", Colleagues),
+    ("/users/{user_id}/card", Colleagues),
+    ("/channels/browse", NotGuests),
+    ("/channels/{channel_id}", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/files", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages/{seq}", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages/{seq}/earlier", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages/{seq}/files/{file_id}", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/pins", Insiders { has_secrets: true }),
+    ("/threads/{thread_id}", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/integrations", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/members", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/messages/{seq}/reactions", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/messages/{seq}/receipts", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/read-marks", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/suspensions", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/webhooks", Insiders { has_secrets: false }),
+    ("/admin/backups", Auditors),
+    ("/admin/backups/jobs", Auditors),
+    ("/admin/backups/settings", Auditors),
+    ("/admin/channels", Auditors),
+    ("/admin/configuration", Auditors),
+    ("/admin/conflicts", Auditors),
+    ("/admin/directories", Auditors),
+    ("/admin/doctor", Auditors),
+    ("/admin/figures", Auditors),
+    ("/admin/files", Auditors),
+    ("/admin/log/check", Auditors),
+    ("/admin/logs", Auditors),
+    ("/admin/mail", Auditors),
+    ("/admin/overview", Auditors),
+    ("/admin/pair", Auditors),
+    ("/admin/phones", Auditors),
+    ("/admin/restore/checklist", Auditors),
+    ("/admin/second-factor", Auditors),
+    ("/admin/status", Auditors),
+    ("/admin/syslog", Auditors),
+    ("/admin/update", Auditors),
+    ("/admin/work", Auditors),
+    ("/audit", Auditors),
+    ("/audit/export", Auditors),
+    ("/bots", Auditors),
+    ("/invites", Auditors),
+    ("/outgoing", Auditors),
+    ("/settings/addresses", Auditors),
+    ("/settings/files/usage", Auditors),
+    ("/users/{user_id}/sessions", Auditors),
+    ("/users/{user_id}/sign-in", Auditors),
+    ("/admin/backups/jobs/{job}", Absent(&Auditors)),
+    ("/admin/backups/targets/{target}/backups", Absent(&Auditors)),
+    ("/admin/backups/targets/{target}/drills", Absent(&Auditors)),
+    ("/admin/backups/targets/{target}/drills/{drill}", Absent(&Auditors)),
+    ("/admin/certificate", Absent(&Auditors)),
+    ("/admin/conflicts/{conflict_id}", Absent(&Auditors)),
+    ("/admin/directories/{directory_id}/accounts", Absent(&Auditors)),
+    ("/admin/pair/promotion", Admins),
+    ("/admin/support", Admins),
+    ("/admin/restore/messages", Absent(&Admins)),
+    ("/admin/restore/server", Absent(&Admins)),
+];
+
+impl Access {
+    fn status(self, reader: Reader) -> u16 {
+        let is_guest = matches!(reader, Reader::Guest | Reader::Bot);
+        match self {
+            Absent(access) => Some(access.status(reader)).filter(|status| *status != 200).unwrap_or(404),
+            Anyone => 200,
+            _ if reader == Reader::Stranger => 401,
+            NotGuests if is_guest => 403,
+            Colleagues if is_guest => 404,
+            Insiders { .. } if reader != Reader::Insider => 404,
+            Auditors if reader < Reader::Auditor => 403,
+            Admins if reader < Reader::Admin => 403,
+            _ => 200,
+        }
+    }
+}
+
+fn address(world: &World, route: &str) -> String {
+    let mut path = route.to_owned();
+    for name in placeholders(route) {
+        let value = match name.as_str() {
+            "channel_id" => &world.channel,
+            "thread_id" => &world.thread,
+            "user_id" | "owner_id" => &world.colleague.id,
+            "file_id" => world.first["files"][0]["id"].as_str().unwrap(),
+            "seq" if route.ends_with("/receipts") => "2",
+            _ => "1",
+        };
+        path = path.replace(&format!("{{{name}}}"), value);
+    }
+    match route {
+        "/search" => format!("{path}?q={SECRET}"),
+        "/linked" => format!("{path}?at={0}-1,{0}-1-1,{1}-1,{2}-1", world.channel, world.direct, world.group),
+        _ => path,
+    }
+}
+
+/// An answer as text; of an archive, that of all its files.
+fn text(answer: &Answer) -> String {
+    let Ok(mut archive) = zip::ZipArchive::new(std::io::Cursor::new(&answer.body)) else { return answer.text() };
+    let mut all = String::new();
+    for at in 0..archive.len() {
+        archive.by_index(at).unwrap().read_to_string(&mut all).unwrap();
+    }
+    all
+}
+
+#[test]
+fn every_get_route_has_a_row() {
+    let document = serde_json::to_value(holdfast::api::openapi()).unwrap();
+    let described = operations(&document).into_iter().filter(|(method, ..)| method.eq_ignore_ascii_case("GET"));
+    let described: BTreeSet<String> =
+        described.map(|(_, path, _)| path.trim_start_matches("/api/v1").to_owned()).collect();
+    let listed: BTreeSet<String> = ROUTES.iter().map(|(path, _)| (*path).to_owned()).collect();
+    assert_eq!(described.symmetric_difference(&listed).collect::<Vec<_>>(), Vec::<&String>::new());
+    assert_eq!(listed.len(), ROUTES.len(), "one row each");
+}
+
+#[tokio::test]
+async fn every_get_route_shows_each_reader_only_what_is_theirs() {
+    let mut world = World::new().await;
+    let search = address(&world, "/search");
+    until("the search finds it", async || {
+        world.removed.api.get(&search).await.text().contains("zqsecret-reply").then_some(())
+    })
+    .await;
+    world.remove().await;
+    let mut wrong = Vec::new();
+    for (route, access) in ROUTES {
+        for (reader, api) in world.readers() {
+            let answer = api.get(&address(&world, route)).await;
+            // A search repeats the words that it was asked for, and those have no hyphen.
+            let (text, secret) = (text(&answer), format!("{SECRET}-"));
+            let must_have_secrets = reader == Reader::Insider && matches!(access, Own | Insiders { has_secrets: true });
+            let faults = [
+                (answer.status != access.status(reader), "has another status"),
+                (reader != Reader::Insider && text.contains(&secret), "leaks"),
+                (must_have_secrets && !text.contains(&secret), "shows nothing, so it proves nothing"),
+                (text.contains(DELETED), "has deleted text"),
+                (text.contains("$argon2"), "has a password hash"),
+            ];
+            let found = faults.into_iter().filter(|(is_there, _)| *is_there);
+            wrong.extend(found.map(|(_, fault)| format!("{route} for {reader:?} {fault} ({})", answer.status)));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    world.server.stop().await;
+}

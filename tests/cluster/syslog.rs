@@ -1,0 +1,147 @@
+//! The audit log reaches a real rsyslog over TLS, through failovers and an outage of the receiver.
+
+use std::collections::BTreeMap;
+use std::process::{Child, Stdio};
+
+use serde_json::{Value, json};
+
+use crate::support::pair::other;
+use crate::support::people::log_in;
+use crate::support::server::free_port;
+use crate::support::{Call, Pair, PairOptions, until};
+
+/// Debian's rsyslog with a certificate of its own. It writes the parsed fields of each message into a file.
+struct Rsyslog {
+    place: tempfile::TempDir,
+    port: u16,
+    ca_pem: String,
+    process: Option<Child>,
+}
+
+impl Rsyslog {
+    fn new() -> Self {
+        let (place, port) = (tempfile::tempdir().unwrap(), free_port());
+        let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        let at = place.path().display();
+        let config = format!(
+            r#"global(workDirectory="{at}" defaultNetstreamDriverCAFile="{at}/cert.pem"
+  defaultNetstreamDriverCertFile="{at}/cert.pem" defaultNetstreamDriverKeyFile="{at}/key.pem")
+module(load="imtcp" streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="anon")
+input(type="imtcp" address="127.0.0.1" port="{port}")
+template(name="fields" type="string" string="%protocol-version% %syslogfacility% %msgid% %msg%\n")
+if $app-name == "holdfast" then action(type="omfile" file="{at}/received" template="fields")
+"#
+        );
+        for (name, text) in
+            [("cert.pem", own.cert.pem()), ("key.pem", own.signing_key.serialize_pem()), ("conf", config)]
+        {
+            std::fs::write(place.path().join(name), text).unwrap();
+        }
+        Self { place, port, ca_pem: own.cert.pem(), process: None }
+    }
+
+    async fn start(&mut self) {
+        let mut command = std::process::Command::new("/usr/sbin/rsyslogd");
+        command.arg("-n").arg("-f").arg(self.place.path().join("conf")).arg("-i").arg(self.place.path().join("pid"));
+        self.process = Some(command.stdin(Stdio::null()).spawn().expect("rsyslog is missing: `make test` installs it"));
+        until("rsyslog listens", async || tokio::net::TcpStream::connect(("127.0.0.1", self.port)).await.ok()).await;
+    }
+
+    /// Stops it in order, so that it writes what it has taken.
+    fn stop(&mut self) {
+        if let Some(mut process) = self.process.take() {
+            rustix::process::kill_process(rustix::process::Pid::from_child(&process), rustix::process::Signal::TERM)
+                .unwrap();
+            process.wait().unwrap();
+        }
+    }
+
+    /// The id and the JSON of each whole line.
+    fn received(&self) -> Vec<(String, Value)> {
+        let text = std::fs::read_to_string(self.place.path().join("received")).unwrap_or_default();
+        let parse = |line: &str| {
+            let (id, body) = line
+                .strip_prefix("1 13 ")
+                .unwrap_or_else(|| panic!("no RFC 5424 of log audit: {line}"))
+                .split_once(' ')
+                .unwrap();
+            (id.to_owned(), serde_json::from_str(body).unwrap())
+        };
+        text.split_inclusive('\n').filter(|line| line.ends_with('\n')).map(parse).collect()
+    }
+}
+
+impl Drop for Rsyslog {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn rsyslog_has_every_audit_record_after_two_failovers() {
+    let (mut pair, mut rsyslog) = (Pair::start(PairOptions::default()).await, Rsyslog::new());
+    rsyslog.start().await;
+    let admin = pair.person(0, &pair.owner);
+    let mut settings = json!({"on": true, "host": "127.0.0.1", "port": rsyslog.port});
+    assert_eq!(admin.api.post("/admin/syslog/test", settings.clone()).await.expect(200)["error"]["code"], "syslog_tls");
+    settings["ca_pem"] = rsyslog.ca_pem.clone().into();
+    assert_eq!(admin.api.post("/admin/syslog/test", settings.clone()).await.expect(200)["error"], Value::Null);
+    admin.api.send(Call::new("PUT", "/api/v1/admin/syslog").json(&settings).if_match(1)).await.expect(200);
+
+    let mut active = 0;
+    for with_outage in [false, true] {
+        let admin = pair.person(active, &pair.owner);
+        if with_outage {
+            rsyslog.stop();
+        }
+        log_in(&admin.api.anonymous(), &admin.username, "not the password").await.refused(401, "login_failed");
+        assert_eq!(
+            pair.api(other(active), &admin).get("/audit/export").await.status,
+            200,
+            "the standby has the active record it"
+        );
+        for number in 0..20 {
+            let create = json!({"kind": if number % 2 == 0 { "public" } else { "private" }, "name": format!("频道 {number} {with_outage}")});
+            admin.api.post("/channels", create).await.expect(201);
+        }
+        if with_outage {
+            until("the overview tells", async || admin.finding("syslog_failing").await).await;
+        }
+        pair.nodes[active].kill9();
+        pair.is_active(other(active)).await;
+        pair.nodes[active].start_again().await;
+        active = pair.protected().await;
+    }
+    rsyslog.start().await;
+
+    let admin = pair.person(active, &pair.owner);
+    let all = admin.api.get("/audit/export?format=json").await.expect(200);
+    let wanted: BTreeMap<String, &Value> =
+        all.as_array().unwrap().iter().map(|record| (record["index"].to_string(), record)).collect();
+    let got = until("rsyslog has every record", async || {
+        let records = rsyslog.received().into_iter().filter(|(_, body)| body["action"].is_string());
+        let got: BTreeMap<String, (String, Value)> =
+            records.map(|(id, body)| (body["index"].to_string(), (id, body))).collect();
+        wanted.keys().all(|index| got.contains_key(index)).then_some(got)
+    })
+    .await;
+    for (index, record) in &wanted {
+        let ((id, body), mut after) = (&got[index], record["after"].clone());
+        if after["kind"] == "private" {
+            after["name"] = "".into();
+        }
+        assert_eq!((&json!(id), &body["at_ms"], &body["after"]), (&record["action"], &record["at_ms"], &after));
+    }
+    let count = |action: &str| wanted.values().filter(|record| record["action"] == action).count();
+    assert_eq!((count("channel.create"), count("audit.export")), (41, 3));
+
+    let chain =
+        until("the chain hash", async || rsyslog.received().into_iter().rfind(|(id, _)| id == "log.chain")).await.1;
+    let data = pair.nodes[active].data().to_owned();
+    pair.nodes[other(active)].stop().await;
+    pair.nodes[active].stop().await;
+    let node = crate::support::pair::open_offline(&data);
+    let own = node.log().chain_hash_at(chain["index"].as_u64().unwrap()).unwrap();
+    assert_eq!(chain["chain"], data_encoding::HEXLOWER.encode(&own));
+    node.stop(std::time::Duration::ZERO);
+}
