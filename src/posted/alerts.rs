@@ -13,7 +13,8 @@ const TOLD: usize = 10;
 pub(super) fn text(fields: &Fields, language: Language) -> Option<String> {
     let all = objects(fields, "alerts").count();
     let mut parts: Vec<String> = objects(fields, "alerts").take(TOLD).map(|fields| alert(fields, language)).collect();
-    let more = all.saturating_sub(TOLD) as u64 + fields.get("truncatedAlerts").and_then(Value::as_u64).unwrap_or(0);
+    let truncated = fields.get("truncatedAlerts").and_then(Value::as_u64).unwrap_or(0);
+    let more = truncated.saturating_add(all.saturating_sub(TOLD) as u64);
     if more > 0 {
         parts.push(format!("+ {more}"));
     }

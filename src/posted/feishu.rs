@@ -3,12 +3,12 @@
 use serde_json::Value;
 
 use super::robots::without_tags;
-use super::{Fields, inner, markdown, objects, string};
+use super::{Fields, inner, json, markdown, objects, string};
 
 /// The text of a message.
 pub(super) fn text(fields: &Fields) -> Option<String> {
     // Some clients write the inner object as a text.
-    let parsed = string(fields, "content").and_then(|json| serde_json::from_str::<Value>(json).ok());
+    let parsed = fields.get("content").and_then(Value::as_str).and_then(json::read).map(|(value, _)| value);
     let content = parsed.as_ref().or_else(|| fields.get("content")).and_then(Value::as_object);
     match string(fields, "msg_type")? {
         "text" => string(content?, "text").map(without_tags),
@@ -29,7 +29,7 @@ fn post(content: &Fields) -> Option<String> {
 }
 
 fn piece(fields: &Fields) -> String {
-    let text = fields.get("text").and_then(Value::as_str).unwrap_or_default();
+    let text = markdown::clipped(fields.get("text").and_then(Value::as_str).unwrap_or_default());
     match string(fields, "tag").unwrap_or_default() {
         "a" => markdown::link(text, string(fields, "href").unwrap_or_default()),
         "at" => format!("@{}", string(fields, "user_name").or_else(|| string(fields, "user_id")).unwrap_or_default()),
@@ -56,14 +56,16 @@ fn element(fields: &Fields) -> String {
         let opens = objects(fields, "behaviors").find_map(|act| string(act, "default_url"));
         string(fields, "url").or_else(|| inner(fields, ["multi_url", "url"])).or(opens).unwrap_or_default()
     };
-    let within = |name| objects(fields, name).map(element).filter(|text| !text.is_empty()).collect::<Vec<_>>();
+    let within = |name, separator| {
+        markdown::concatenated(objects(fields, name).map(element).filter(|text| !text.is_empty()), separator)
+    };
     match string(fields, "tag").unwrap_or_default() {
         "hr" => "---".to_owned(),
         "button" => markdown::link(inner(fields, ["text", "content"]).unwrap_or_default(), address()),
-        "action" => within("actions").join(" · "),
-        "note" => within("elements").join(" "),
-        "column_set" => within("columns").join("\n"),
-        "column" => within("elements").join("\n"),
+        "action" => within("actions", " · "),
+        "note" => within("elements", " "),
+        "column_set" => within("columns", "\n"),
+        "column" => within("elements", "\n"),
         "div" => {
             let text = fields.get("text").and_then(Value::as_object).map(say);
             let parts = objects(fields, "fields").filter_map(|field| field.get("text")?.as_object()).map(say);

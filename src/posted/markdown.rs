@@ -1,5 +1,7 @@
 //! Pieces of Markdown. The chat's own rules leave a text as it is where it would mean nothing, so little has to be escaped.
 
+use crate::limits::WEBHOOK_TEXT_BYTES_MAX;
+
 /// A line in bold, without what would end it.
 pub(super) fn bold(text: &str) -> String {
     let line = one_line(text).replace("**", "");
@@ -46,7 +48,25 @@ fn is_balanced(text: &str) -> bool {
 
 /// Lines without those that are empty at both ends, and never two empty ones together.
 pub(super) fn joined(parts: impl IntoIterator<Item = String>) -> Option<String> {
-    let parts: Vec<String> =
-        parts.into_iter().map(|part| part.trim().to_owned()).filter(|part| !part.is_empty()).collect();
-    (!parts.is_empty()).then(|| parts.join("\n"))
+    let parts = parts.into_iter().map(|part| part.trim().to_owned()).filter(|part| !part.is_empty());
+    Some(concatenated(parts, "\n")).filter(|text| !text.is_empty())
+}
+
+/// Parts with a separator between them. Stops taking parts when there is more than a message could show, so nested markup cannot
+/// multiply a text.
+pub(super) fn concatenated(parts: impl Iterator<Item = String>, separator: &str) -> String {
+    let mut text = String::new();
+    for (at, part) in parts.enumerate() {
+        text.push_str(if at > 0 { separator } else { "" });
+        text.push_str(clipped(&part));
+        if text.len() >= WEBHOOK_TEXT_BYTES_MAX {
+            break;
+        }
+    }
+    text
+}
+
+/// The start of a text: still too long for a message, if the text is.
+pub(super) fn clipped(text: &str) -> &str {
+    &text[..text.floor_char_boundary(WEBHOOK_TEXT_BYTES_MAX)]
 }

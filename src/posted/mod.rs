@@ -3,11 +3,13 @@
 //!
 //! - Pure: bytes in, text out. Nothing that is posted is fetched, and no address in it is called.
 //! - A form that is not known is shown as it came, rather than refused: whoever posts it would not learn why.
+//! - Time is linear in the body, and memory a small multiple of it: depth and size are bounded while reading, not at the end.
 
 mod alerts;
 mod answers;
 mod feishu;
 mod gitlab;
+mod json;
 mod markdown;
 mod robots;
 mod slack;
@@ -66,6 +68,19 @@ pub(crate) fn read(content_type: &str, body: &[u8], language: Language) -> Poste
     Posted { text, ..posted }
 }
 
+/// How the sender of a post that is not parsed wants to be answered, from a search for two field names in its start.
+pub(crate) fn manners_of(start: &[u8]) -> Manners {
+    let has = |name: &str| memchr::memmem::find(start, name.as_bytes()).is_some();
+    if has("\"msgtype\"") || has("%22msgtype%22") {
+        Manners::Robot
+    } else if has("\"msg_type\"") || has("%22msg_type%22") {
+        Manners::Feishu
+    } else {
+        // Slack's refusals are the same.
+        Manners::Text
+    }
+}
+
 enum FormField {
     Payload,
     Text,
@@ -85,15 +100,23 @@ fn of_json(text: &str, language: Language) -> Option<Posted> {
     if !text.trim_start().starts_with(['{', '[', '"']) {
         return None; // a number is a text
     }
-    let value: Value = serde_json::from_str(text).ok()?;
-    let fields = match &value {
-        Value::String(text) => return Some(Posted { manners: Manners::Text, text: Some(text.clone()) }),
+    let (value, skipped) = json::read(text)?;
+    let mut posted = of_value(&value, language);
+    if let Some(text) = posted.text.as_mut().filter(|text| skipped && !text.is_empty()) {
+        text.push_str(cut_note(language));
+    }
+    Some(posted)
+}
+
+fn of_value(value: &Value, language: Language) -> Posted {
+    let fields = match value {
+        Value::String(text) => return Posted { manners: Manners::Text, text: Some(text.clone()) },
         Value::Object(fields) => fields,
-        other => return Some(Posted { manners: Manners::Text, text: Some(as_it_came(other)) }),
+        other => return Posted { manners: Manners::Text, text: Some(as_it_came(other)) },
     };
     let has = |name: &str| fields.contains_key(name);
     let (manners, text) = if has("object_kind") || has("event_name") {
-        (Manners::Text, gitlab::text(fields).or_else(|| Some(as_it_came(&value))))
+        (Manners::Text, gitlab::text(fields).or_else(|| Some(as_it_came(value))))
     } else if has("msgtype") {
         (Manners::Robot, robots::text(fields))
     } else if has("msg_type") {
@@ -103,9 +126,9 @@ fn of_json(text: &str, language: Language) -> Option<Posted> {
     } else if ["text", "blocks", "attachments"].into_iter().any(has) {
         (Manners::Slack, slack::text(fields))
     } else {
-        (Manners::Text, plain(fields).or_else(|| (!fields.is_empty()).then(|| as_it_came(&value))))
+        (Manners::Text, plain(fields).or_else(|| (!fields.is_empty()).then(|| as_it_came(value))))
     };
-    Some(Posted { manners, text })
+    Posted { manners, text }
 }
 
 /// What programs that know no particular chat call their text.
@@ -120,13 +143,12 @@ fn plain(fields: &Fields) -> Option<String> {
 
 /// An object that nobody has a form for.
 fn as_it_came(value: &Value) -> String {
-    let json = serde_json::to_string_pretty(value).unwrap_or_default();
-    markdown::code(&json)
+    markdown::code(&json::pretty(value))
 }
 
-/// A field that has some text.
+/// A field that has some text, as far as a message could show it.
 fn string<'a>(fields: &'a Fields, name: &str) -> Option<&'a str> {
-    fields.get(name)?.as_str().map(str::trim).filter(|text| !text.is_empty())
+    fields.get(name)?.as_str().map(|text| markdown::clipped(text.trim()).trim_end()).filter(|text| !text.is_empty())
 }
 
 /// A text of an object within an object.
@@ -139,15 +161,19 @@ fn objects<'a>(fields: &'a Fields, name: &str) -> impl Iterator<Item = &'a Field
     fields.get(name).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_object)
 }
 
+const fn cut_note(language: Language) -> &'static str {
+    match language {
+        Language::English => "\n… (the rest was too long for a message)",
+        Language::Chinese => "\n……（后面的内容超出一条消息的长度，已略去）",
+    }
+}
+
 /// A text that fits into a message; what is left out is said.
 fn shortened(text: &str, language: Language) -> String {
     if text.len() <= limits::MESSAGE_BYTES_MAX {
         return text.to_owned();
     }
-    let note = match language {
-        Language::English => "\n… (the rest was too long for a message)",
-        Language::Chinese => "\n……（后面的内容超出一条消息的长度，已略去）",
-    };
+    let note = cut_note(language);
     const FENCE: &str = "\n```";
     let mut end = limits::MESSAGE_BYTES_MAX - note.len() - FENCE.len();
     while !text.is_char_boundary(end) {

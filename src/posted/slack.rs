@@ -7,13 +7,10 @@ use super::{Fields, markdown, objects, string};
 
 /// The text of a message.
 pub(super) fn text(fields: &Fields) -> Option<String> {
-    let mut parts: Vec<String> = string(fields, "text").map(mrkdwn).into_iter().collect();
-    let blocks: Vec<String> = objects(fields, "blocks").filter_map(block).collect();
-    if !blocks.is_empty() {
-        parts = blocks; // beside blocks the text is for notifications only
-    }
-    parts.extend(objects(fields, "attachments").filter_map(attachment));
-    markdown::joined(parts)
+    let mut blocks = objects(fields, "blocks").filter_map(block).peekable();
+    // Beside blocks the text is for notifications only.
+    let text = string(fields, "text").filter(|_| blocks.peek().is_none()).map(mrkdwn);
+    markdown::joined(text.into_iter().chain(blocks).chain(objects(fields, "attachments").filter_map(attachment)))
 }
 
 fn attachment(fields: &Fields) -> Option<String> {
@@ -28,14 +25,13 @@ fn attachment(fields: &Fields) -> Option<String> {
     let mut parts = vec![say("pretext"), string(fields, "author_name").map(unescaped).unwrap_or_default()];
     parts.extend(title);
     parts.push(say("text"));
-    parts.extend(objects(fields, "fields").map(|field| {
+    let labelled = objects(fields, "fields").map(|field| {
         let say = |name: &str| string(field, name).map(mrkdwn).unwrap_or_default();
         labelled(&say("title"), &say("value"))
-    }));
-    parts.extend(objects(fields, "blocks").filter_map(block));
-    parts.extend(actions(fields, "actions"));
-    parts.push(say("footer"));
-    markdown::joined(parts)
+    });
+    let blocks = objects(fields, "blocks").filter_map(block);
+    let end = actions(fields, "actions").into_iter().chain([say("footer")]);
+    markdown::joined(parts.into_iter().chain(labelled).chain(blocks).chain(end))
         .or_else(|| string(fields, "fallback").map(mrkdwn))
         .or_else(|| string(fields, "image_url").map(str::to_owned))
 }
@@ -84,7 +80,7 @@ fn text_object(fields: &Fields) -> Option<String> {
 
 /// Text as Slack's own editor has it: a tree of sections, lists and styled pieces.
 fn rich(fields: &Fields, bullet: &str) -> String {
-    let inside = || objects(fields, "elements").map(|element| rich(element, "")).collect::<String>();
+    let inside = || markdown::concatenated(objects(fields, "elements").map(|element| rich(element, "")), "");
     let text = || string(fields, "text").unwrap_or_default();
     match string(fields, "type").unwrap_or_default() {
         "rich_text_list" => {
@@ -92,7 +88,7 @@ fn rich(fields: &Fields, bullet: &str) -> String {
             let line = |(at, element): (usize, &Fields)| {
                 rich(element, &if ordered { format!("{}. ", at + 1) } else { "- ".to_owned() })
             };
-            (objects(fields, "elements").enumerate().map(line).collect::<Vec<_>>()).join("\n")
+            markdown::concatenated(objects(fields, "elements").enumerate().map(line), "\n")
         }
         "rich_text_section" => format!("{bullet}{}", inside()),
         "rich_text_preformatted" => markdown::code(&inside()),
@@ -104,7 +100,7 @@ fn rich(fields: &Fields, bullet: &str) -> String {
         "emoji" => format!(":{}:", string(fields, "name").unwrap_or_default()),
         // Spaces at the ends of a piece belong to it.
         "text" => {
-            let whole = fields.get("text").and_then(Value::as_str).unwrap_or_default();
+            let whole = markdown::clipped(fields.get("text").and_then(Value::as_str).unwrap_or_default());
             let has = |name: &str| fields.get("style").and_then(|style| style.get(name)) == Some(&Value::Bool(true));
             match text() {
                 "" => whole.to_owned(),

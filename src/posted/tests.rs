@@ -232,6 +232,49 @@ fn what_never_ends_is_read_once() {
 }
 
 #[test]
+fn depth_and_size_are_bounded_while_reading() {
+    fn measure(value: &Value) -> (usize, usize) {
+        let inside = value.as_array().into_iter().flatten().chain(value.as_object().into_iter().flat_map(Map::values));
+        inside.map(measure).fold((0, 1), |(depth, count), inner| (depth.max(inner.0 + 1), count + inner.1))
+    }
+    for (body, values_max) in [
+        (format!("{}{}", "[".repeat(100_000), "]".repeat(100_000)), limits::WEBHOOK_JSON_DEPTH_MAX + 1),
+        (format!("[{}0]", "0,".repeat(500_000)), limits::WEBHOOK_JSON_VALUES_MAX),
+        (format!("[{}0]", r#"{"a":0},"#.repeat(100_000)), limits::WEBHOOK_JSON_VALUES_MAX / 5),
+    ] {
+        let (value, skipped) = super::json::read(&body).unwrap();
+        let (depth, values) = measure(&value);
+        assert!(skipped && depth <= limits::WEBHOOK_JSON_DEPTH_MAX && values <= values_max, "{depth}, {values}");
+        assert!(as_it_came(&value).len() < 2 * limits::WEBHOOK_TEXT_BYTES_MAX);
+        assert!(read(JSON, body.as_bytes(), Language::English).text.unwrap().ends_with("too long for a message)"));
+    }
+    let late = json!({ "a": vec![0; 400_000], "msgtype": "text", "text": { "content": "after a long array" } });
+    assert!(posted(&late).text.unwrap().starts_with("after a long array"));
+}
+
+#[test]
+fn nested_quotes_do_not_multiply_a_text() {
+    let lines = json!({ "type": "text", "text": format!("a{}a", "\n".repeat(10_000)) });
+    let quote = (0..12).fold(lines, |inner, _| json!({ "type": "rich_text_quote", "elements": [inner] }));
+    let body = json!({ "blocks": vec![json!({ "type": "rich_text", "elements": [quote] }); 40] });
+    let text = slack::text(body.as_object().unwrap()).unwrap();
+    assert!(text.starts_with("> > ") && text.len() <= 2 * limits::WEBHOOK_TEXT_BYTES_MAX, "{}", text.len());
+}
+
+#[test]
+fn the_count_of_alerts_does_not_overflow() {
+    let text = posted(&json!({ "alerts": vec![json!({}); 11], "truncatedAlerts": u64::MAX })).text.unwrap();
+    assert!(text.ends_with(&format!("+ {}", u64::MAX)), "{text}");
+}
+
+#[test]
+fn the_form_of_a_refusal_is_found_without_parsing() {
+    assert_eq!(manners_of(br#"{"markdown":{"content":"a"},"msgtype":"mark"#), Manners::Robot);
+    assert_eq!(manners_of(b"payload=%7B%22msg_type%22%3A"), Manners::Feishu);
+    assert_eq!(manners_of(br#"{"text":"the field \"msgtype\""}"#), Manners::Text);
+}
+
+#[test]
 fn everybody_is_answered_in_the_words_it_knows() {
     let said = |manners, outcome| answer(manners, outcome).2;
     assert_eq!(said(Manners::Slack, Outcome::Sent), "ok");

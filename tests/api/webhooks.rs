@@ -85,7 +85,34 @@ async fn one_that_runs_wild_is_held_back_and_the_others_are_not() {
     };
     assert_eq!((refused.status, refused.text().as_str()), (429, "rate_limited"));
     assert!(refused.header("retry-after").parse::<u64>().unwrap() >= 1 && sent >= 60, "{sent}");
+    let robot = loop {
+        let answer = post(&server.api(), &wild, ("application/json", r#"{"msgtype":"text"}"#)).await;
+        if answer.status != 400 {
+            break answer;
+        }
+    };
+    assert_eq!(robot.expect(429)["errcode"], 45_009, "a post that is not parsed is still answered in its form");
     assert_eq!(post(&server.api(), &calm, ("text/plain", "once")).await.status, 200);
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn large_posts_are_refused_in_their_form_or_cut() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let (_, url) = webhook(&owner, &channel, "large").await;
+    let nested = format!("{}{}0{}", "[".repeat(120), "0,".repeat(500_000), "]".repeat(120));
+    let feishu = format!(r#"{{"msg_type":"text","content":{{"text":"a"}},"more":{nested}}}"#);
+    for wrong in ["/api/v1/hooks/none", "/api/v1/hooks/hfr_none"] {
+        assert_eq!(post(&server.api(), wrong, ("application/json", &feishu)).await.expect(404)["code"], 19_001);
+        let plain = post(&server.api(), wrong, ("application/json", &nested)).await;
+        assert_eq!((plain.status, plain.text().as_str()), (404, "no_service"));
+    }
+    for body in [&feishu, &nested] {
+        assert_eq!(post(&server.api(), &url, ("application/json", body)).await.status, 200);
+        let last = owner.history(&channel).await.last().unwrap()["body"].clone();
+        assert!(last.as_str().unwrap().ends_with("too long for a message)"), "{last}");
+    }
     server.stop().await;
 }
 

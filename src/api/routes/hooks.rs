@@ -2,14 +2,18 @@
 //! words of the service that it was made for.
 //!
 //! A program knows one address of a pair. A standby passes on what comes there, so that no failover has to be told to it.
+//!
+//! The token and its rate limit are checked first. The body of a refused post is never parsed, passed on or held in memory whole.
 
 use std::net::IpAddr;
 
-use axum::body::to_bytes;
+use axum::body::{Body, to_bytes};
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use http_body_util::{BodyExt as _, Limited};
+use tokio::sync::Semaphore;
 
 use crate::acts::{Caller, messages};
 use crate::api::{ApiError, App, ClientAddress, elsewhere};
@@ -21,7 +25,7 @@ use crate::core::rows;
 use crate::core::view::ViewExt as _;
 use crate::limits;
 use crate::node::{Role, now_ms};
-use crate::outgoing::LATER_PREFIX;
+use crate::outgoing::{LATER_PREFIX, Later};
 use crate::posted::{self, Language, Manners, Outcome, Posted};
 
 /// Where webhooks are: the token follows.
@@ -34,21 +38,34 @@ pub(super) async fn post(State(app): State<App>, Path(token): Path<String>, requ
     let (parts, body) = request.into_parts();
     let content_type =
         parts.headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let address = parts.extensions.get::<ClientAddress>().map(|address| address.0);
+    let passes_on = app.node.role() != Role::Active && parts.extensions.get::<elsewhere::PassedOn>().is_none();
+    let pass_on =
+        |body| elsewhere::pass_on(&app, elsewhere::Post { target: parts.uri.path(), content_type, body, address });
+    let admitted = admit(&app, &token);
+    if let Err(refused @ (outcome, _)) = admitted {
+        // A standby may not have a new webhook yet: an empty post asks the active node whether it knows the token.
+        let may_be_new = passes_on && outcome != Outcome::TooMany && is_well_formed(&token);
+        let probe = if may_be_new { pass_on(Bytes::new()).await } else { None };
+        if probe.is_none_or(|answer| answer.status() == StatusCode::NOT_FOUND) {
+            return refuse(body, refused).await;
+        }
+    }
     let Ok(body) = to_bytes(body, limits::WEBHOOK_BODY_BYTES_MAX).await else {
         return told((Manners::Text, Outcome::TooLarge), None);
     };
-    let address = parts.extensions.get::<ClientAddress>().map(|address| address.0);
-    if app.node.role() != Role::Active && parts.extensions.get::<elsewhere::PassedOn>().is_none() {
-        let passed = elsewhere::Post { target: parts.uri.path(), content_type, body: body.clone(), address };
-        if let Some(answered) = elsewhere::pass_on(&app, passed).await {
-            return answered;
-        }
+    if passes_on && let Some(answered) = pass_on(body.clone()).await {
+        return answered;
     }
-    let Posted { manners, text } = posted::read(content_type, &body, language(&app));
-    let said = if token.starts_with(LATER_PREFIX) {
-        answer_later(&app, &token, (text, &body)).await
-    } else {
-        say(&app, &token, (text, address)).await
+    let (Ok(recipient), Some(Posted { manners, text })) = (admitted, parse(&app, content_type, &body).await) else {
+        return refuse(body.into(), (Outcome::Unavailable, Some(limits::WEBHOOK_RETRY_SECONDS))).await;
+    };
+    let said = match (recipient, text) {
+        (_, None) => Err((Outcome::NoText, None)),
+        (Recipient::Webhook(sender, channel), Some(text)) => say(&app, (sender, channel), (text, address)).await,
+        (Recipient::Command, Some(text)) => {
+            super::slash::answer_later(&app, &token, (text, &body)).await.map_err(|error| refused(&error))
+        }
     };
     match said {
         Ok(()) => told((manners, Outcome::Sent), None),
@@ -64,25 +81,76 @@ pub(super) fn language(app: &App) -> Language {
 /// Why a post is no message, and after how many seconds trying again makes sense.
 type Refused = (Outcome, Option<u64>);
 
-/// Passes on what a program answers later to a command.
-async fn answer_later(app: &App, token: &str, (text, body): (Option<String>, &[u8])) -> Result<(), Refused> {
-    let text = text.ok_or((Outcome::NoText, None))?;
-    super::slash::answer_later(app, token, (text, body)).await.map_err(|error| refused(&error))
+/// What a valid token stands for.
+#[derive(Clone, Copy)]
+enum Recipient {
+    /// A webhook, as the sender of its messages, and its channel.
+    Webhook(UserId, ChannelId),
+    /// A slash command that answers later.
+    Command,
 }
 
-/// Writes a text into the channel of the webhook that has this token.
-async fn say(app: &App, token: &str, (text, address): (Option<String>, Option<IpAddr>)) -> Result<(), Refused> {
-    let unknown = (Outcome::NoWebhook, None);
-    check_token_form(TokenKind::Webhook, token).map_err(|_| unknown)?;
-    let found =
-        webhooks::by_token(app.node.projection(), token_hash(token)).map_err(|_| (Outcome::Unavailable, None))?;
-    let webhook = found.ok_or(unknown)?;
-    let sender = UserId(webhook.id);
-    app.sends.take_post(sender, now_ms()).map_err(|wait| (Outcome::TooMany, Some(wait)))?;
-    let text = text.ok_or((Outcome::NoText, None))?;
+fn is_well_formed(token: &str) -> bool {
+    check_token_form(TokenKind::Webhook, token).is_ok() || Later::read(token).is_some()
+}
+
+/// Checks a token, and counts the post against its rate limit.
+fn admit(app: &App, token: &str) -> Result<Recipient, Refused> {
+    let (unknown, unavailable) = ((Outcome::NoWebhook, None), (Outcome::Unavailable, None));
+    let view = app.node.projection();
+    let (recipient, bucket) = if token.starts_with(LATER_PREFIX) {
+        let (later, mac) = Later::read(token).filter(|(later, _)| now_ms() < later.until_ms).ok_or(unknown)?;
+        let command = view.row::<rows::Slash>(Key::Slash(later.command)).map_err(|_| unavailable)?.ok_or(unknown)?;
+        let secret = command.secret.as_ref().filter(|secret| !secret.bytes.is_empty());
+        secret.filter(|secret| later.is_signed(secret, &mac)).ok_or(unknown)?;
+        // A bucket apart from the command's own, from which `answer_later` takes: an answer must not count twice.
+        (Recipient::Command, UserId(!command.id))
+    } else {
+        check_token_form(TokenKind::Webhook, token).map_err(|_| unknown)?;
+        let webhook = webhooks::by_token(view, token_hash(token)).map_err(|_| unavailable)?.ok_or(unknown)?;
+        (Recipient::Webhook(UserId(webhook.id), ChannelId(webhook.channel)), UserId(webhook.id))
+    };
+    app.sends.take_post(bucket, now_ms()).map_err(|wait| (Outcome::TooMany, Some(wait)))?;
+    Ok(recipient)
+}
+
+/// Refuses a post in the form that its start suggests. The rest is discarded as it arrives: closing the connection instead would give
+/// a program that is still sending a reset in place of the answer.
+async fn refuse(body: Body, (outcome, wait): Refused) -> Response {
+    let (mut body, mut start) = (Limited::new(body, limits::WEBHOOK_BODY_BYTES_MAX), Vec::new());
+    while let Some(frame) = body.frame().await {
+        let Ok(frame) = frame else { return told((Manners::Text, Outcome::TooLarge), None) };
+        let data = frame.data_ref().map_or(&[][..], |data| data);
+        start.extend_from_slice(data.get(..limits::WEBHOOK_SNIFF_BYTES_MAX - start.len()).unwrap_or(data));
+    }
+    told((posted::manners_of(&start), outcome), wait)
+}
+
+/// Parses a post; a large one off the serving threads. `None`: that thread failed.
+async fn parse(app: &App, content_type: &str, body: &Bytes) -> Option<Posted> {
+    static PLACES: Semaphore = Semaphore::const_new(limits::WEBHOOK_PARSES_AT_ONCE);
+    let language = language(app);
+    if body.len() <= limits::WEBHOOK_INLINE_BYTES_MAX {
+        return Some(posted::read(content_type, body, language));
+    }
+    let (place, content_type, body) = (PLACES.acquire().await.ok()?, content_type.to_owned(), body.clone());
+    // The place goes along: a client that hangs up must not let one more begin.
+    let parsed = tokio::task::spawn_blocking(move || {
+        let _place = place;
+        posted::read(&content_type, &body, language)
+    });
+    parsed.await.ok()
+}
+
+/// Writes a text into the channel of a webhook.
+async fn say(
+    app: &App,
+    (sender, channel): (UserId, ChannelId),
+    (text, address): (String, Option<IpAddr>),
+) -> Result<(), Refused> {
     let client_id = Bytes::copy_from_slice(uuid::Uuid::new_v4().as_bytes());
     let extras = messages::calling(messages::calls(&app.names, &app.node, &text));
-    let command = messages::send((ChannelId(webhook.channel), client_id), (text, Vec::new()), extras);
+    let command = messages::send((channel, client_id), (text, Vec::new()), extras);
     let caller = Caller::signing_in(sender, address.unwrap_or(std::net::Ipv4Addr::LOCALHOST.into()));
     app.act(caller, command).await.map(drop).map_err(|error| refused(&error))
 }
