@@ -4,6 +4,14 @@
 
 /// Characters of a search: some sentences out of a message. What is longer was pasted by mistake.
 pub const SEARCH_CHARS_MAX: usize = 500;
+/// Different words and phrases of a search: each has highlights of its own in every message that is read.
+pub const SEARCH_PARTS_MAX: usize = 32;
+/// Different filters of a search: `from:` and `in:` each go through all of one's conversations.
+pub const SEARCH_FILTERS_MAX: usize = 8;
+/// Whole terms that the index is asked for. The others are only checked in the messages that it proposes.
+pub const SEARCH_TERMS_MAX: usize = 64;
+/// The same for prefixes, each of which reads up to [`SEARCH_BEGINNING_WORDS_MAX`] words side by side.
+pub const SEARCH_PREFIXES_MAX: usize = 6;
 /// Letters of a word that the index keeps together; a longer one, such as a key or an address, becomes several. Every dictionary word
 /// is shorter, and 10 million messages have fewer terms.
 pub const SEARCH_WORD_CHARS_MAX: usize = 64;
@@ -14,6 +22,10 @@ pub const SEARCH_MEANT_MAX: usize = 200;
 /// Messages that are read for one page. Mostly as many as are shown; more when the terms of a long search stand apart in many texts, or
 /// much was edited lately.
 pub const SEARCH_ROWS_READ_MAX: usize = 1_000;
+/// Text that is searched for one page; then the page ends with a cursor. The longest page of the largest messages fits.
+pub const SEARCH_TEXT_BYTES_MAX: usize = 4 << 20;
+/// So many bytes of a file's text count as one of those when they are only loaded.
+pub const SEARCH_LOADED_BYTES_PER_BYTE: usize = 16;
 /// Messages that a search passes over in one part of the index before it asks whether the others have newer ones.
 pub const SEARCH_STRIDE_MESSAGES: usize = 16;
 /// Places in one message that are marked: more than anybody looks at.

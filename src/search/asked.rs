@@ -11,8 +11,9 @@ use jiff::tz::TimeZone;
 
 use super::book::NameBook;
 use super::contents::Mark;
-use super::language::{FilterKey, Piece, pieces};
+use super::language::FilterKey;
 use super::names::NameSearch;
+use super::query::{Filter, Query};
 use super::units::Part;
 use crate::core::access::Circle;
 use crate::core::chat::{calls, groups, saved, webhooks};
@@ -92,9 +93,9 @@ impl<V: View> Asker<'_, V> {
     /// # Errors
     /// A failing state.
     pub(crate) fn understand(&self, typed: &str) -> Result<Asked, ViewError> {
-        let pieces = pieces(typed);
+        let Query { parts, filters, name } = Query::new(typed);
         let mut asked = Asked {
-            parts: Vec::new(),
+            parts,
             channels: self.own_channels()?,
             senders: None,
             ids: 0..u64::MAX,
@@ -104,26 +105,15 @@ impl<V: View> Asker<'_, V> {
             name: None,
             not_understood: Vec::new(),
         };
-        let mut words = Vec::new();
-        for (at, piece) in pieces.iter().enumerate() {
-            match piece {
-                Piece::Word(text) => {
-                    words.push(text.as_str());
-                    // Whoever types the last word may not be done with it.
-                    asked.parts.extend(Part::new(text, at + 1 == pieces.len()));
-                }
-                Piece::Phrase(text) => asked.parts.extend(Part::new(text, false)),
-                Piece::Filter(key, value, typed) => {
-                    if let Err((code, detail)) = self.filter(&mut asked, (*key, value))? {
-                        asked.not_understood.push(NotUnderstood { typed: typed.clone(), code, detail });
-                    }
-                }
+        let names_senders = filters.iter().any(|filter| filter.key == FilterKey::From && !is_me(&filter.value));
+        let programs = if names_senders { self.programs(&asked.channels)? } else { Vec::new() };
+        for Filter { key, value, typed } in &filters {
+            if let Err((code, detail)) = self.filter(&mut asked, (*key, value), &programs)? {
+                asked.not_understood.push(NotUnderstood { typed: typed.clone(), code, detail });
             }
         }
-        let only_words = words.len() == pieces.len();
-        asked.name = Some(NameSearch::new(Some(&words.join(" ")))).filter(|name| only_words && !name.is_empty());
-        let has_filter = pieces.iter().any(|piece| matches!(piece, Piece::Filter(..)));
-        if asked.parts.is_empty() && !has_filter && !pieces.is_empty() {
+        asked.name = name.map(|name| NameSearch::new(Some(&name))).filter(|name| !name.is_empty());
+        if asked.parts.is_empty() && filters.is_empty() && !typed.trim().is_empty() {
             let detail = "there is no letter, digit or picture in it that could be found".to_owned();
             asked.not_understood.push(NotUnderstood { typed: typed.trim().to_owned(), code: "no_words", detail });
         }
@@ -135,11 +125,12 @@ impl<V: View> Asker<'_, V> {
         &self,
         asked: &mut Asked,
         (key, value): (FilterKey, &str),
+        programs: &[Arc<rows::Webhook>],
     ) -> Result<Result<(), (&'static str, String)>, ViewError> {
         let no_value = |known: &str| Ok(Err(("unknown_value", format!("write one of these behind it: {known}"))));
         match (key, value.to_lowercase().as_str()) {
             (FilterKey::From, _) => {
-                let people = self.people_meant(value)?;
+                let people = self.people_meant(value, programs)?;
                 if people.is_empty() {
                     return Ok(Err(("unknown_person", format!("nobody here is called {value:?}"))));
                 }
@@ -203,8 +194,8 @@ impl<V: View> Asker<'_, V> {
     }
 
     /// Whom a name means: whoever is called exactly so, or else everybody whose name has it.
-    fn people_meant(&self, typed: &str) -> Result<BTreeSet<UserId>, ViewError> {
-        if matches!(typed.to_lowercase().as_str(), "me" | "我") {
+    fn people_meant(&self, typed: &str, programs: &[Arc<rows::Webhook>]) -> Result<BTreeSet<UserId>, ViewError> {
+        if is_me(typed) {
             return Ok(BTreeSet::from([UserId(self.user.id)]));
         }
         let search = NameSearch::new(Some(typed.trim_start_matches(['@', '＠'])));
@@ -212,7 +203,7 @@ impl<V: View> Asker<'_, V> {
             return Ok(BTreeSet::new());
         }
         let found = self.people(&search, SEARCH_MEANT_MAX)?;
-        let programs = self.programs(&search)?;
+        let programs = programs.iter().filter(|row| search.finds(&[&row.name])).collect::<Vec<_>>();
         let is_exact = |user: &&Arc<rows::User>| search.is_one_of(&[&user.username, &user.display_name]);
         let exact = found.iter().filter(is_exact).map(|user| UserId(user.id));
         let exact_programs = programs.iter().filter(|row| search.is_one_of(&[&row.name])).map(|row| UserId(row.id));
@@ -221,12 +212,11 @@ impl<V: View> Asker<'_, V> {
         Ok(if exact.is_empty() { all.collect() } else { exact })
     }
 
-    /// Webhooks of one's own conversations whose names have what was typed: their messages have them as senders.
-    fn programs(&self, search: &NameSearch) -> Result<Vec<Arc<rows::Webhook>>, ViewError> {
+    /// The webhooks of these conversations: their messages have them as senders.
+    fn programs(&self, channels: &BTreeSet<ChannelId>) -> Result<Vec<Arc<rows::Webhook>>, ViewError> {
         let mut found = Vec::new();
-        for channel in self.own_channels()? {
-            let all = webhooks::of_channel(self.view, channel)?;
-            found.extend(all.into_iter().filter(|row| search.finds(&[&row.name])));
+        for channel in channels {
+            found.extend(webhooks::of_channel(self.view, *channel)?);
         }
         Ok(found)
     }
@@ -279,6 +269,10 @@ impl<V: View> Asker<'_, V> {
         let other = self.view.row::<rows::User>(Key::User(UserId(*other)))?;
         Ok(other.map(|user| vec![user.username.clone(), user.display_name.clone()]).unwrap_or_default())
     }
+}
+
+fn is_me(typed: &str) -> bool {
+    matches!(typed.to_lowercase().as_str(), "me" | "我")
 }
 
 /// Both filters of one kind count.

@@ -55,8 +55,11 @@ pub(super) fn contents<'a>(message: &'a rows::Message, files: &'a [Attached]) ->
 
 fn has_link(text: &str) -> bool {
     text.match_indices("://").any(|(at, _)| {
-        let scheme = text.get(..at).unwrap_or_default().to_ascii_lowercase();
-        (scheme.ends_with("http") || scheme.ends_with("https"))
+        let follows = |scheme: &str| {
+            let before = at.checked_sub(scheme.len()).and_then(|start| text.get(start..at));
+            before.is_some_and(|before| before.eq_ignore_ascii_case(scheme))
+        };
+        (follows("http") || follows("https"))
             && text.get(at + 3..).is_some_and(|rest| rest.starts_with(|c: char| c.is_alphanumeric() || c == '['))
     })
 }

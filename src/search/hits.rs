@@ -7,6 +7,7 @@ use super::asked::{Asked, Asker};
 use super::attached::{Attached, Attachments};
 use super::contents::contents;
 use super::error::SearchError;
+use super::matcher::Matcher;
 use super::units::Units;
 use super::walk::{Proposed, Walk};
 use super::{SearchIndex, folder::Opened};
@@ -15,7 +16,7 @@ use crate::core::ids::{ChannelId, UserId};
 use crate::core::keys::Key;
 use crate::core::rows;
 use crate::core::view::{View, ViewError, ViewExt};
-use crate::limits::{SEARCH_HIGHLIGHTS_MAX, SEARCH_ROWS_READ_MAX};
+use crate::limits::{SEARCH_HIGHLIGHTS_MAX, SEARCH_LOADED_BYTES_PER_BYTE, SEARCH_ROWS_READ_MAX, SEARCH_TEXT_BYTES_MAX};
 
 /// A message that was found.
 pub(crate) struct Hit {
@@ -70,10 +71,19 @@ fn found<V: View>(
 ) -> Result<Hits, SearchError> {
     let mut walk = Walk::begin(opened, asked)?;
     let person = (UserId(asker.user.id), asker.user.role());
-    let mut places = Places { asker, attachments, readable: Readable::new(asker.view, person) };
+    let mut places = Places {
+        asker,
+        attachments,
+        readable: Readable::new(asker.view, person),
+        matcher: Matcher::new(&asked.parts),
+        searched_bytes: 0,
+    };
     let mut hits = Hits::default();
     let mut last = None;
     for _ in 0..SEARCH_ROWS_READ_MAX {
+        if places.searched_bytes >= SEARCH_TEXT_BYTES_MAX {
+            break;
+        }
         let Some(proposed) = walk.next()? else { return Ok(hits) };
         // The index may have a message twice, one after the other.
         if last.replace(proposed.id) == Some(proposed.id) {
@@ -95,6 +105,9 @@ struct Places<'a, V> {
     asker: &'a Asker<'a, V>,
     attachments: &'a Attachments,
     readable: Readable<'a, V>,
+    matcher: Matcher<'a>,
+    /// The text that this page has cost so far.
+    searched_bytes: usize,
 }
 
 impl<V: View> Places<'_, V> {
@@ -107,7 +120,7 @@ impl<V: View> Places<'_, V> {
             return Ok(None);
         };
         let files = self.attachments.of(self.asker.view, (proposed.stream, proposed.seq))?;
-        Ok(highlights((&message, &files), asked).map(|highlights| Hit {
+        Ok(highlights((&message, &files), (asked, &self.matcher), &mut self.searched_bytes).map(|highlights| Hit {
             channel,
             stream: proposed.stream,
             seq: proposed.seq,
@@ -118,22 +131,30 @@ impl<V: View> Places<'_, V> {
 }
 
 /// Where a message has what was looked for; `None` when it has not all of it.
-fn highlights((message, files): (&rows::Message, &[Attached]), asked: &Asked) -> Option<Vec<Range<u32>>> {
+fn highlights(
+    (message, files): (&rows::Message, &[Attached]),
+    (asked, matcher): (&Asked, &Matcher<'_>),
+    searched_bytes: &mut usize,
+) -> Option<Vec<Range<u32>>> {
     let contents = contents(message, files);
+    *searched_bytes += contents.texts.iter().map(|text| text.len()).sum::<usize>() / SEARCH_LOADED_BYTES_PER_BYTE;
     if contents.texts.is_empty() || !asked.marks.iter().all(|mark| contents.marks.contains(mark)) {
         return None;
     }
-    let texts: Vec<Units> = contents.texts.iter().map(|text| Units::of(text)).collect();
-    let (own, others) = texts.split_first()?;
-    let mut places = Vec::new();
-    for part in &asked.parts {
-        let found = part.places(own);
-        if found.is_empty() && !others.iter().any(|other| !part.places(other).is_empty()) {
-            return None;
+    let (mut missing, mut places): (Vec<usize>, _) = ((0..asked.parts.len()).collect(), Vec::new());
+    // One text at a time, and only while something is missing: the units of a file take megabytes.
+    for (at, text) in contents.texts.iter().enumerate() {
+        if missing.is_empty() {
+            break;
         }
-        places.extend(found);
+        *searched_bytes += text.len();
+        let found = matcher.places(&Units::of(text));
+        missing.retain(|part| found.get(*part).is_none_or(Vec::is_empty));
+        if at == 0 {
+            places = found.concat();
+        }
     }
-    Some(joined(places))
+    missing.is_empty().then(|| joined(places))
 }
 
 /// Places in order, with those that touch as one.

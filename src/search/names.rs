@@ -4,6 +4,8 @@
 //! found in any order, and words that one writes together or apart (`田中太郎`, `田中 太郎`) either way. Chinese names are found by
 //! their pinyin, too.
 
+use std::collections::BTreeSet;
+
 use super::pinyin;
 use super::simplified::simplified;
 use crate::core::text;
@@ -11,6 +13,8 @@ use crate::core::text;
 /// What is looked for.
 pub(crate) struct NameSearch {
     words: Vec<String>,
+    /// The words without repetitions.
+    distinct: BTreeSet<String>,
     together: String,
 }
 
@@ -29,7 +33,7 @@ impl NameSearch {
     /// A search for what somebody typed. Nothing typed finds everything.
     pub(crate) fn new(typed: Option<&str>) -> Self {
         let words: Vec<String> = form(typed.unwrap_or_default()).split_whitespace().map(str::to_owned).collect();
-        Self { together: words.concat(), words }
+        Self { together: words.concat(), distinct: words.iter().cloned().collect(), words }
     }
 
     /// Whether there is nothing to look for.
@@ -44,7 +48,7 @@ impl NameSearch {
 
     /// The same for names as they are compared.
     pub(super) fn finds_forms(&self, names: &[String]) -> bool {
-        self.words.iter().all(|word| names.iter().any(|name| name.contains(word.as_str())))
+        self.distinct.iter().all(|word| names.iter().any(|name| name.contains(word.as_str())))
             || names.iter().any(|name| self.begins_a_word_of(name) || pinyin::finds(&self.together, name))
     }
 

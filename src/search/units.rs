@@ -21,17 +21,17 @@ pub(super) enum Kind {
     Number,
 }
 
-/// One unit of a text.
+/// One unit of a text. Small, as the text of a file may have half a million.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Unit {
     kind: Kind,
     /// Nothing but marks that show nothing lies between it and the one before.
     glued: bool,
     /// Where it is in the folded text.
-    folded: Range<usize>,
+    folded: Range<u32>,
     /// Where it is in the text, in code units of UTF-16.
     shown: Range<u32>,
-    chars: usize,
+    chars: u16,
 }
 
 /// A text as its units.
@@ -83,14 +83,12 @@ impl Units {
     /// Adds a folded character. Returns whether the next one may belong to it.
     fn push(&mut self, c: char, glued: bool, place: &Range<u32>) -> bool {
         let Some(kind) = kind_of(c) else { return false };
-        let start = self.folded.len();
+        let start = self.folded.len() as u32;
         self.folded.push(c);
-        let end = self.folded.len();
-        if let Some(last) = self
-            .units
-            .last_mut()
-            .filter(|last| glued && kind != Kind::Sign && last.kind == kind && last.chars < SEARCH_WORD_CHARS_MAX)
-        {
+        let end = self.folded.len() as u32;
+        if let Some(last) = self.units.last_mut().filter(|last| {
+            glued && kind != Kind::Sign && last.kind == kind && usize::from(last.chars) < SEARCH_WORD_CHARS_MAX
+        }) {
             (last.folded.end, last.shown.end, last.chars) = (end, place.end, last.chars + 1);
         } else {
             self.units.push(Unit { kind, glued, folded: start..end, shown: place.clone(), chars: 1 });
@@ -106,12 +104,22 @@ impl Units {
         self.units.is_empty()
     }
 
-    fn text(&self, at: usize) -> &str {
-        self.units.get(at).and_then(|unit| self.folded.get(unit.folded.clone())).unwrap_or_default()
+    /// A unit, folded.
+    pub(super) fn text(&self, at: usize) -> &str {
+        self.units
+            .get(at)
+            .and_then(|unit| self.folded.get(unit.folded.start as usize..unit.folded.end as usize))
+            .unwrap_or_default()
+    }
+
+    /// Where these units are in the text, in code units of UTF-16.
+    pub(super) fn shown(&self, range: Range<usize>) -> Range<u32> {
+        let units = self.units.get(range).unwrap_or_default();
+        units.first().zip(units.last()).map_or(0..0, |(first, last)| first.shown.start..last.shown.end)
     }
 
     /// Whether the unit and the next one are signs without anything between them.
-    fn is_pair(&self, at: usize) -> bool {
+    pub(super) fn is_pair(&self, at: usize) -> bool {
         let is_sign = |at: usize| self.units.get(at).is_some_and(|unit| unit.kind == Kind::Sign);
         is_sign(at) && is_sign(at + 1) && self.units.get(at + 1).is_some_and(|next| next.glued)
     }
@@ -120,7 +128,7 @@ impl Units {
     pub(super) fn term(&self, at: usize) -> &str {
         let Some(unit) = self.units.get(at) else { return "" };
         let end = if self.is_pair(at) { self.units.get(at + 1).map(|next| next.folded.end) } else { None };
-        self.folded.get(unit.folded.start..end.unwrap_or(unit.folded.end)).unwrap_or_default()
+        self.folded.get(unit.folded.start as usize..end.unwrap_or(unit.folded.end) as usize).unwrap_or_default()
     }
 }
 
@@ -155,7 +163,20 @@ impl Part {
         (!units.is_empty()).then_some(Self { units, open })
     }
 
-    fn is_open_at(&self, at: usize) -> bool {
+    /// Its units; at least one.
+    pub(super) const fn units(&self) -> &Units {
+        &self.units
+    }
+
+    /// Whether both find the same, however they were typed.
+    pub(super) fn is_same(&self, other: &Self) -> bool {
+        let (one, two) = (&self.units, &other.units);
+        (self.open, one.len()) == (other.open, two.len())
+            && (0..one.len()).all(|at| (one.text(at), one.is_pair(at)) == (two.text(at), two.is_pair(at)))
+    }
+
+    /// Whether this unit also matches as a prefix.
+    pub(super) fn is_open_at(&self, at: usize) -> bool {
         self.open && at + 1 == self.units.len()
     }
 
@@ -175,29 +196,6 @@ impl Part {
             }
         }
         terms
-    }
-
-    /// Where a text has the part, in code units of UTF-16. Blanks and signs between words make no difference.
-    pub(super) fn places(&self, text: &Units) -> Vec<Range<u32>> {
-        let (mut places, mut at) = (Vec::new(), 0);
-        while at + self.units.len() <= text.len() {
-            if (0..self.units.len()).all(|step| self.fits(text, (at, step))) {
-                let last = at + self.units.len() - 1;
-                if let (Some(first), Some(last)) = (text.units.get(at), text.units.get(last)) {
-                    places.push(first.shown.start..last.shown.end);
-                }
-                at += self.units.len();
-            } else {
-                at += 1;
-            }
-        }
-        places
-    }
-
-    fn fits(&self, text: &Units, (at, step): (usize, usize)) -> bool {
-        let (there, sought) = (text.text(at + step), self.units.text(step));
-        let same = if self.is_open_at(step) { there.starts_with(sought) } else { there == sought };
-        same && (step == 0 || !self.units.is_pair(step - 1) || text.is_pair(at + step - 1))
     }
 }
 
@@ -240,7 +238,12 @@ fn is_unspaced(c: char) -> bool {
 mod tests {
     use proptest::prelude::*;
 
+    use super::super::matcher::Matcher;
     use super::*;
+
+    fn places(part: &Part, text: &str) -> Vec<Range<u32>> {
+        Matcher::new(std::slice::from_ref(part)).places(&Units::of(text)).concat()
+    }
 
     fn terms(text: &str) -> Vec<String> {
         let units = Units::of(text);
@@ -255,7 +258,7 @@ mod tests {
             Term::Whole(term) => there.contains(term),
             Term::Begin(begin) => there.iter().any(|term| term.starts_with(begin.as_str())),
         };
-        let is_there = !part.places(&Units::of(text)).is_empty();
+        let is_there = !places(&part, text).is_empty();
         assert!(
             !is_there || part.terms().iter().all(fits),
             "{sought:?} is in {text:?}, and the index does not give it"
@@ -306,7 +309,7 @@ mod tests {
     #[test]
     fn places_are_counted_as_browsers_do() {
         let text = "👩‍🚀 ok：檢查，㎡ 检查";
-        let places = Part::new("检查", true).unwrap().places(&Units::of(text));
+        let places = places(&Part::new("检查", true).unwrap(), text);
         let utf16: Vec<u16> = text.encode_utf16().collect();
         let shown: Vec<String> = places
             .iter()

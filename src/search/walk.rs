@@ -19,7 +19,7 @@ use super::contents::Mark;
 use super::folder::Opened;
 use super::units::{Part, Term};
 use crate::core::ids::ChannelId;
-use crate::limits::SEARCH_STRIDE_MESSAGES;
+use crate::limits::{SEARCH_PREFIXES_MAX, SEARCH_STRIDE_MESSAGES, SEARCH_TERMS_MAX};
 use crate::ops::metrics::SEARCH_INDEX_SECONDS;
 
 /// A message that the index proposes.
@@ -230,24 +230,22 @@ pub(super) fn marked(opened: &Opened, mark: Mark) -> Result<Vec<Place>, TantivyE
     Ok(places)
 }
 
-/// What the terms of a message must be.
+/// What the terms of a message must be. A long search gives only some of them: every proposed message is checked for the whole of it.
 fn query(opened: &Opened, asked: &Asked) -> Box<dyn Query> {
     let (text, mark) = (opened.fields.text, opened.fields.mark);
-    let mut all: Vec<Box<dyn Query>> = asked.parts.iter().map(|part| having(text, part)).collect();
+    let (mut whole, mut prefixes) = (BTreeSet::new(), BTreeSet::new());
+    // From the end, where the word is that is still being typed.
+    for wanted in asked.parts.iter().flat_map(Part::terms).rev() {
+        match wanted {
+            Term::Whole(wanted) if whole.len() < SEARCH_TERMS_MAX => drop(whole.insert(wanted)),
+            Term::Begin(wanted) if prefixes.len() < SEARCH_PREFIXES_MAX => drop(prefixes.insert(wanted)),
+            _ => {}
+        }
+    }
+    let mut all: Vec<Box<dyn Query>> = whole.iter().map(|wanted| term(text, wanted)).collect();
+    all.extend(prefixes.iter().map(|wanted| Box::new(Beginning::new(text, wanted)) as Box<dyn Query>));
     all.extend(asked.marks.iter().map(|wanted| term(mark, wanted.term())));
     every(all)
-}
-
-fn having(field: Field, part: &Part) -> Box<dyn Query> {
-    let terms = part.terms().into_iter();
-    every(
-        terms
-            .map(|wanted| match wanted {
-                Term::Whole(text) => term(field, &text),
-                Term::Begin(text) => Box::new(Beginning::new(field, &text)),
-            })
-            .collect(),
-    )
 }
 
 fn every(mut queries: Vec<Box<dyn Query>>) -> Box<dyn Query> {

@@ -63,6 +63,29 @@ async fn everything_one_may_read_is_found_however_it_is_written() {
 }
 
 #[tokio::test]
+async fn repetitions_are_free_and_different_words_and_filters_are_limited() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let words = |count: usize| (0..count).map(|n| format!("w{n}")).collect::<Vec<_>>().join(" ");
+    let (text, signs) = (words(40), "一，二，三，四，五，六，七，八");
+    owner.say(&channel, &text).await;
+    owner.say(&channel, "二，三，四，五，六，七，八").await;
+    owner.say(&channel, signs).await;
+    finds(&owner, signs, &[signs]).await;
+    for typed in ["w1 ".repeat(150), "w1 from:me ".repeat(40), words(32), format!("\"{text}\"")] {
+        assert_eq!(texts(&owner, &typed).await, [text.as_str()], "{typed}");
+    }
+    let filters = |count: usize| (0..count).map(|n| format!("after:200{n} ")).collect::<String>();
+    assert_eq!(texts(&owner, &filters(8)).await.len(), 3);
+    for (typed, limit) in [(words(33), "32 different words"), (filters(9), "8 different filters")] {
+        let refused = owner.api.get(&format!("/search?q={}", typed.replace(' ', "+"))).await;
+        assert!(refused.text().contains(limit), "{}", refused.text());
+        refused.refused(400, "invalid_query");
+    }
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn edited_and_deleted_texts_are_gone_at_once() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let channel = owner.channel("private", &[]).await;

@@ -17,7 +17,7 @@ use crate::core::view::ViewExt;
 use crate::limits::{SEARCH_CHARS_MAX, SEARCH_NAMES_MAX};
 use crate::node::now_ms;
 use crate::projection::Projection;
-use crate::search::{Asker, Hit, NameSearch, SearchError, SearchIndex};
+use crate::search::{Asker, Hit, NameSearch, SearchError, SearchIndex, check_limits};
 
 /// What to look for.
 #[derive(Deserialize, IntoParams)]
@@ -25,7 +25,7 @@ use crate::search::{Asker, Hit, NameSearch, SearchError, SearchIndex};
 #[into_params(parameter_in = Query)]
 pub(super) struct SearchParams {
     /// Words, `"exact phrases"`, and filters: `from:NAME`, `in:CHANNEL`, `before:DAY`, `after:DAY`, `on:DAY`, `has:link|file|picture`,
-    /// `is:mentioned|saved`.
+    /// `is:mentioned|saved`. At most 500 characters, 32 different words and phrases, and 8 different filters.
     q: Option<String>,
     /// How many messages, 1 to 200; 50 if absent.
     limit: Option<usize>,
@@ -128,6 +128,7 @@ pub(super) async fn find(
     if typed.chars().count() > SEARCH_CHARS_MAX {
         return Err(ApiError::invalid_query(format!("q has more than {SEARCH_CHARS_MAX} characters")));
     }
+    check_limits(&typed).map_err(ApiError::invalid_query)?;
     let limit = page::limit(params.limit)?;
     let before = params.before.as_deref().map(|cursor| page::cursor(Some(cursor))).transpose()?;
     let zone = params.time_zone.as_deref().map(zone).transpose()?;
