@@ -7,7 +7,8 @@
 //! The state finds names by their exact form. What is beside it here is derived from the users: the few names that differ from their
 //! own key, such as `ışıl`, or `ｚhang` from before full-width letters counted as plain ones.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::Bound;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
@@ -36,6 +37,15 @@ pub(crate) struct SignInNames {
 struct Shown {
     people: HashMap<String, Vec<UserId>>,
     names: HashMap<UserId, String>,
+    usernames: HashMap<UserId, String>,
+    /// Display names and sign-in names, [`folded`], with how often each is in use. It tells where a name can end in a text, so that
+    /// only those few lengths are looked up.
+    in_use: BTreeMap<String, usize>,
+}
+
+/// A text in lower case, character by character, so that the fold of a prefix is a prefix of the fold.
+fn folded(text: &str) -> impl Iterator<Item = char> {
+    text.chars().flat_map(char::to_lowercase).map(|c| if c == 'ς' { 'σ' } else { c })
 }
 
 impl Shown {
@@ -45,10 +55,43 @@ impl Shown {
         if before.as_ref() == Some(&name) {
             return;
         }
-        if let Some(people) = before.and_then(|before| self.people.get_mut(&before)) {
+        self.replace_in_use(before.as_deref(), &name);
+        if let Some(before) = before
+            && let Some(people) = self.people.get_mut(&before)
+        {
             people.retain(|other| *other != id);
+            if people.is_empty() {
+                self.people.remove(&before);
+            }
         }
         self.people.entry(name).or_default().push(id);
+    }
+
+    fn note_username(&mut self, id: UserId, name: &str) {
+        let before = self.usernames.insert(id, name.to_owned());
+        self.replace_in_use(before.as_deref(), name);
+    }
+
+    fn replace_in_use(&mut self, before: Option<&str>, name: &str) {
+        *self.in_use.entry(folded(name).collect()).or_default() += 1;
+        let Some(before) = before.map(|before| folded(before).collect::<String>()) else { return };
+        match self.in_use.get_mut(&before) {
+            Some(count) if *count > 1 => *count -= 1,
+            _ => drop(self.in_use.remove(&before)),
+        }
+    }
+
+    /// The lengths, in bytes and ascending, at which the start of a text may be a name. Stops where no name goes on.
+    fn name_ends(&self, text: &str) -> Vec<usize> {
+        let (mut start, mut found) = (String::new(), Vec::new());
+        for (at, c) in text.char_indices().take(limits::DISPLAY_NAME_CHARS_MAX) {
+            start.extend(folded(c.encode_utf8(&mut [0; 4])));
+            let next = self.in_use.range::<str, _>((Bound::Included(start.as_str()), Bound::Unbounded)).next();
+            let names = next.map(|(name, _)| name.as_str()).into_iter().chain(ALL).chain(ONLINE);
+            let Some(shortest) = names.filter(|name| name.starts_with(&start)).map(str::len).min() else { break };
+            found.extend((shortest == start.len()).then_some(at + c.len_utf8()));
+        }
+        found
     }
 }
 
@@ -87,7 +130,7 @@ impl SignInNames {
             let Some((name, who)) = self.longest(view, rest)? else { continue };
             match who {
                 Who::People(people) => {
-                    for user in people {
+                    for user in people.into_iter().take(2 * limits::CALLS_PER_MESSAGE_MAX) {
                         if calls.people.len() < limits::CALLS_PER_MESSAGE_MAX
                             && calls.people.iter().all(|one| one.user != user.0)
                         {
@@ -109,8 +152,7 @@ impl SignInNames {
         if text.starts_with(|c: char| c.is_whitespace() || matches!(c, '@' | '＠')) {
             return Ok(None);
         }
-        let ends_at: Vec<usize> =
-            text.char_indices().take(limits::DISPLAY_NAME_CHARS_MAX).map(|(at, c)| at + c.len_utf8()).collect();
+        let ends_at = self.shown.read().name_ends(text);
         for end in ends_at.into_iter().rev() {
             let name = text.get(..end).unwrap_or_default();
             if !ends(name, text) {
@@ -135,6 +177,7 @@ impl SignInNames {
     }
 
     fn note(&self, id: UserId, name: &str) {
+        self.shown.write().note_username(id, name);
         let key = text::sign_in_key(name);
         if key == name {
             return;
@@ -305,6 +348,21 @@ mod tests {
         names.shown.write().note(UserId(2), "林晓（财务）");
         assert_eq!(called("@林晓"), (Vec::new(), Everybody::Nobody));
         assert_eq!(called("@林晓（财务）请看"), one(2, "林晓（财务）"));
+    }
+
+    #[test]
+    fn only_lengths_at_which_a_name_ends_are_looked_up() {
+        let (view, names) = accounts(&["anna", "οδυσσεας"]);
+        names.shown.write().note(UserId(1), "的的");
+        let ends = |text: &str| names.shown.read().name_ends(text);
+        assert_eq!((ends(&"的".repeat(100)), ends(&"了".repeat(100)), ends("Allan")), (vec![6], vec![], vec![3]));
+        assert_eq!(names.called(&view, "@ΟΔΥΣΣΕΑΣ!").unwrap().people.len(), 1, "a final sigma");
+        // A former display name takes no memory, and does not take an equal sign-in name with it.
+        for name in ["Anna", "Anne"] {
+            names.shown.write().note(UserId(1), name);
+        }
+        assert_eq!((ends("的的"), ends("anna")), (vec![], vec![4]));
+        assert!(!names.shown.read().people.contains_key("的的"));
     }
 
     #[tokio::test]
