@@ -40,6 +40,8 @@ pub const PDF_FORMS_DEEP_MAX: usize = 6;
 pub const PDF_FORMS_MAX: usize = 20_000;
 /// Characters that the fonts of a PDF may name in one table: all of Unicode's planes that are in use.
 pub const PDF_CODES_MAX: usize = 200_000;
+/// Ranges of code lengths in such a table: each character of a text is compared with all of them.
+pub const PDF_CODE_SPACES_MAX: usize = 64;
 
 /// Bytes of metadata that are read for the one number that is kept of them.
 pub const CLEAN_METADATA_BYTES_MAX: u64 = 1 << 20;

@@ -34,7 +34,7 @@ pub(crate) fn sheets(bytes: &[u8]) -> Result<Option<Vec<Vec<Row>>>, TableError> 
     for at in 0..archive.len() {
         unpacked = unpacked.saturating_add(archive.by_index_raw(at).map_err(damaged)?.size());
     }
-    if unpacked > limits::TABLE_UNPACKED_BYTES_MAX {
+    if unpacked > limits::TABLE_UNPACKED_BYTES_MAX || unpacks_to_too_much(&mut archive) {
         return Err(TableError::TooLarge);
     }
     if archive.file_names_raw().any(|name| name.starts_with(b"xl/")) {
@@ -47,6 +47,39 @@ pub(crate) fn sheets(bytes: &[u8]) -> Result<Option<Vec<Vec<Row>>>, TableError> 
     ods(&text).map(Some)
 }
 
+/// Whether the parts really unpack to more than is allowed: the sizes that an archive declares may be false.
+fn unpacks_to_too_much(archive: &mut zip::ZipArchive<Cursor<&[u8]>>) -> bool {
+    let mut left = limits::TABLE_UNPACKED_BYTES_MAX + 1;
+    for at in 0..archive.len() {
+        // A damaged part is reported when it is needed.
+        let Ok(part) = archive.by_index(at) else { continue };
+        let mut part = part.take(left);
+        let _ = std::io::copy(&mut part, &mut std::io::sink());
+        left = part.limit();
+    }
+    left == 0
+}
+
+/// What the sheets of a file may still take. Bytes count too: one long shared string or number format may be used by every cell, and a
+/// cell far to the right fills its row.
+struct Budget {
+    cells: usize,
+    bytes: u64,
+}
+
+impl Default for Budget {
+    fn default() -> Self {
+        Self { cells: limits::TABLE_CELLS_MAX, bytes: limits::TABLE_UNPACKED_BYTES_MAX }
+    }
+}
+
+impl Budget {
+    fn take_bytes(&mut self, bytes: usize) -> Result<(), TableError> {
+        self.bytes = self.bytes.checked_sub(bytes as u64).ok_or(TableError::TooLarge)?;
+        Ok(())
+    }
+}
+
 /// A sheet while its cells come in.
 #[derive(Default)]
 struct Cells {
@@ -54,15 +87,17 @@ struct Cells {
 }
 
 impl Cells {
-    /// Takes in a cell by row and column, from 0. `left` is how many more there may be.
-    fn put(&mut self, (row, column): (u32, u32), text: &str, left: &mut usize) -> Result<(), TableError> {
+    /// Takes in a cell by row and column, from 0.
+    fn put(&mut self, (row, column): (u32, u32), text: &str, left: &mut Budget) -> Result<(), TableError> {
+        left.take_bytes(text.len())?;
         let (text, column) = (text.trim(), column as usize);
         if text.is_empty() || column >= limits::TABLE_COLUMNS_MAX {
             return Ok(());
         }
-        *left = left.checked_sub(1).ok_or(TableError::TooLarge)?;
+        left.cells = left.cells.checked_sub(1).ok_or(TableError::TooLarge)?;
         let cells = self.rows.entry(row).or_default();
         if cells.len() <= column {
+            left.take_bytes((column + 1 - cells.len()) * size_of::<String>())?;
             cells.resize(column + 1, String::new());
         }
         if let Some(cell) = cells.get_mut(column) {
@@ -72,7 +107,7 @@ impl Cells {
     }
 
     fn into_rows(self) -> Vec<Row> {
-        self.rows.into_iter().map(|(row, cells)| Row { line: row + 1, cells }).collect()
+        self.rows.into_iter().map(|(row, cells)| Row { line: row.saturating_add(1), cells }).collect()
     }
 }
 
@@ -87,12 +122,15 @@ fn xlsx(bytes: &[u8]) -> Table {
     };
     let mut book = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     let names: Vec<String> = book.sheets_metadata().iter().filter(is_shown).map(|sheet| sheet.name.clone()).collect();
-    let (mut sheets, mut left) = (Vec::new(), limits::TABLE_CELLS_MAX);
+    let (mut sheets, mut left) = (Vec::new(), Budget::default());
     for name in names {
         let (mut cells, mut reader) = (Cells::default(), book.worksheet_cells_reader(&name).map_err(damaged)?);
         while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
             let format = reader.styles().get(style).and_then(|style| style.number_format.as_ref());
             let code = format.map_or("General", |format| format.format_code.as_str());
+            if matches!(cell.get_value(), DataRef::Int(_) | DataRef::Float(_) | DataRef::DateTime(_)) {
+                left.take_bytes(code.len())?;
+            }
             let text = match cell.get_value() {
                 DataRef::Int(value) => shown::number(*value as f64, code),
                 DataRef::Float(value) => shown::number(*value, code),
@@ -125,7 +163,7 @@ fn xls(bytes: &[u8]) -> Table {
     options.max_cells = 4 * limits::TABLE_CELLS_MAX;
     let mut book = Xls::new_with_options(Cursor::new(bytes), options).map_err(damaged)?;
     let names: Vec<String> = book.sheets_metadata().iter().filter(is_shown).map(|sheet| sheet.name.clone()).collect();
-    let (mut sheets, mut left) = (Vec::new(), limits::TABLE_CELLS_MAX);
+    let (mut sheets, mut left) = (Vec::new(), Budget::default());
     for name in names {
         let range = book.worksheet_range(&name).map_err(damaged)?;
         let (mut cells, (top, first)) = (Cells::default(), range.start().unwrap_or_default());
@@ -157,7 +195,7 @@ fn date(at: ExcelDateTime, code: &str) -> String {
 fn ods(text: &str) -> Table {
     let damaged = |error: quick_xml::Error| TableError::Damaged(error.to_string());
     let mut reader = quick_xml::Reader::from_str(text);
-    let mut reading = Ods { left: limits::TABLE_CELLS_MAX, ..Ods::default() };
+    let mut reading = Ods::default();
     loop {
         match reader.read_event().map_err(damaged)? {
             Event::Start(tag) => reading.begin(&tag),
@@ -180,7 +218,7 @@ fn ods(text: &str) -> Table {
 struct Ods {
     sheets: Vec<Vec<Row>>,
     cells: Cells,
-    left: usize,
+    left: Budget,
     /// Where the next cell is, from 0.
     place: (u32, u32),
     /// How often the present row and cell stand there.
@@ -230,6 +268,7 @@ impl Ods {
                 let (row, first) = self.place;
                 let last = first.saturating_add(self.times.1);
                 // The same person many times is one mistake; a row that is repeated is there once.
+                self.left.take_bytes(self.text.len())?;
                 let shown =
                     if self.text.trim().is_empty() { first } else { last.min(limits::TABLE_COLUMNS_MAX as u32) };
                 for column in first..shown {
@@ -325,6 +364,27 @@ mod tests {
         let file = archive(&[("mimetype", "application/vnd.oasis.opendocument.spreadsheet"), ("content.xml", content)]);
         let sheets = sheets(&file).unwrap().unwrap();
         assert_eq!(cells(&sheets[0]), [(3, vec!["Name", "", "User"]), (4, vec!["Tom & Co", "", "007"])]);
+    }
+
+    fn open_document(rows: &str) -> Vec<u8> {
+        archive(&[("content.xml", &format!("<table:table>{rows}</table:table>"))])
+    }
+
+    #[test]
+    fn a_small_file_cannot_take_much_memory() {
+        let text = "x".repeat(300_000);
+        let repeated = format!(
+            "<table:table-cell table:number-columns-repeated=\"256\"><text:p>{text}</text:p></table:table-cell>"
+        );
+        assert_eq!(sheets(&open_document(&repeated)), Err(TableError::TooLarge));
+        let far_right: String = (1..12_000).map(|row| format!("<row><c r=\"IV{row}\"><v>1</v></c></row>")).collect();
+        assert_eq!(sheets(&excel(&far_right)), Err(TableError::TooLarge));
+    }
+
+    #[test]
+    fn the_last_possible_row_has_a_number() {
+        let rows = "<table:table-row table:number-rows-repeated=\"4294967295\"/><table:table-cell><text:p>a</text:p></table:table-cell>";
+        assert_eq!(cells(&sheets(&open_document(rows)).unwrap().unwrap()[0]), [(u32::MAX, vec!["a"])]);
     }
 
     #[test]

@@ -54,7 +54,7 @@ impl CMap {
         }
         let at = self.ranges.partition_point(|(first, ..)| *first <= code).checked_sub(1)?;
         let (first, last, character) = *self.ranges.get(at)?;
-        let found = (code <= last).then(|| char::from_u32(character + (code - first))).flatten();
+        let found = (code <= last).then(|| char::from_u32(character.checked_add(code - first)?)).flatten();
         found.map(Found::Character)
     }
 
@@ -103,7 +103,7 @@ impl CMap {
     }
 
     fn take_lengths(&mut self, tokens: &[Token<'_>]) {
-        for pair in tokens.chunks_exact(2).take(64) {
+        for pair in tokens.chunks_exact(2).take(limits::PDF_CODE_SPACES_MAX - self.lengths.len()) {
             if let [Token::Bytes(first), Token::Bytes(last)] = pair
                 && (1..=4).contains(&first.len())
             {
@@ -192,5 +192,11 @@ mod tests {
         for text in [&b"<"[..], b"<01 endbfchar", b"1 beginbfrange <00> <ffffffff> [ endbfrange", b"<<>> [ ]", b"%"] {
             assert!(CMap::read(text).get(0).is_none());
         }
+    }
+
+    #[test]
+    fn a_range_beyond_unicode_gives_no_characters() {
+        let map = CMap::read(b"beginbfrange <00000000> <FFFFFFFF> <0041> endbfrange");
+        assert!(map.get(1).is_some() && map.get(u32::MAX).is_none());
     }
 }

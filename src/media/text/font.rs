@@ -265,7 +265,7 @@ fn shape_widths(font: &Dict<'_>) -> HashMap<u32, f32> {
     for object in font.get::<Array<'_>>("W").into_iter().flat_map(|list| list.iter::<Object<'_>>()) {
         match (object, &range[..]) {
             (Object::Array(listed), [first]) => {
-                widths.extend((*first as u32..).zip(listed.iter::<f32>()));
+                widths.extend((*first as u32..=u32::MAX).zip(listed.iter::<f32>()));
                 range.clear();
             }
             (Object::Number(width), [first, last]) => {
