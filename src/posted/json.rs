@@ -21,7 +21,7 @@ pub(super) fn read(text: &str) -> Option<(Value, bool)> {
 
 /// The start of a value with indentation, which alone can make it many times larger.
 pub(super) fn pretty(value: &Value) -> String {
-    let mut buffer = io::Cursor::new(vec![0; WEBHOOK_TEXT_BYTES_MAX]);
+    let mut buffer = io::Cursor::new(vec![0; WEBHOOK_TEXT_BYTES_MAX].into_boxed_slice());
     // Fails only when the buffer is full.
     let _ = serde_json::to_writer_pretty(&mut buffer, value);
     let written = buffer.get_ref().get(..buffer.position() as usize).unwrap_or_default();
