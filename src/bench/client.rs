@@ -247,19 +247,25 @@ impl Http {
     /// # Errors
     /// No answer came, or it was too long. Any status is an answer.
     pub async fn exchange(&mut self, request: &Call<'_>) -> Result<(StatusCode, u64, Bytes), BenchError> {
+        let body = request.body.as_ref().map_or_else(Bytes::new, |body| body.to_string().into());
+        self.exchange_bytes(request, body).await
+    }
+
+    /// The same with JSON that is encoded already, in place of the request's own body.
+    pub(crate) async fn exchange_bytes(
+        &mut self,
+        request: &Call<'_>,
+        body: Bytes,
+    ) -> Result<(StatusCode, u64, Bytes), BenchError> {
         let failed = |detail: String| BenchError::Protocol { op: request.to_string(), detail };
         let mut builder =
             Request::builder().method(request.method.clone()).uri(request.path).header(HOST, self.authority.as_str());
         if let Some(token) = request.token {
             builder = builder.header(AUTHORIZATION, format!("Bearer {token}"));
         }
-        let body = match &request.body {
-            Some(body) => {
-                builder = builder.header(CONTENT_TYPE, "application/json");
-                Bytes::from(body.to_string())
-            }
-            None => Bytes::new(),
-        };
+        if !body.is_empty() {
+            builder = builder.header(CONTENT_TYPE, "application/json");
+        }
         let message = builder.body(Full::new(body)).map_err(|error| failed(error.to_string()))?;
         self.sender.ready().await.map_err(|error| failed(error.to_string()))?;
         let answer = self.sender.send_request(message).await.map_err(|error| failed(error.to_string()))?;

@@ -1,10 +1,11 @@
 //! The load generator behind `holdfast bench`: real clients over real connections, against a server of one's own.
 //!
 //! It measures, and it checks: every acknowledged message must be stored and delivered exactly once, or the run fails.
-//! Everything runs on one thread, as it shares the machine with the server it measures.
+//! Everything but the load of `abuse` runs on one thread, as it shares the machine with the server it measures.
 //!
 //! Must never use anything but the public API, and never report a number that it did not measure.
 
+pub(crate) mod abuse;
 pub(crate) mod archive;
 pub(crate) mod audit;
 pub(crate) mod check;
@@ -64,6 +65,8 @@ pub enum Scenario {
     Backup,
     /// People search while others write.
     Search,
+    /// A member reads while one account or a stranger sends the most expensive requests.
+    Abuse,
 }
 
 /// What is done to the active node of a pair.
@@ -98,7 +101,7 @@ impl Fault {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -107,6 +110,7 @@ impl Scenario {
         Self::Failover,
         Self::Backup,
         Self::Search,
+        Self::Abuse,
     ];
 
     /// Its name on the command line.
@@ -121,6 +125,7 @@ impl Scenario {
             Self::Failover => "failover",
             Self::Backup => "backup",
             Self::Search => "search",
+            Self::Abuse => "abuse",
         }
     }
 }
@@ -136,7 +141,7 @@ impl FromStr for Scenario {
     fn from_str(text: &str) -> Result<Self, BenchError> {
         Self::ALL.into_iter().find(|scenario| scenario.name() == text).ok_or_else(|| {
             BenchError::options(format!(
-                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup and search"
+                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search and abuse"
             ))
         })
     }
@@ -173,6 +178,8 @@ pub struct BenchOptions {
     pub phones: Option<usize>,
     /// Connections (`idle`; `fanout` when `clients` is not given).
     pub connections: Option<usize>,
+    /// Channels of the abusive account (`abuse`).
+    pub channels: Option<usize>,
     /// Times that the active fails (`failover`).
     pub rounds: Option<u64>,
     /// How it fails (`failover`).
@@ -204,6 +211,7 @@ impl BenchOptions {
             sqlite: false,
             phones: None,
             connections: None,
+            channels: None,
             rounds: None,
             fault: Fault::Kill,
             witness: true,
@@ -228,9 +236,16 @@ impl BenchOptions {
         if self.body_bytes.is_some_and(|bytes| !(17..=BENCH_BODY_BYTES_MAX).contains(&bytes)) {
             return Err(BenchError::options(format!("--body-bytes must be from 17 to {BENCH_BODY_BYTES_MAX}")));
         }
-        let paced = [Scenario::Send, Scenario::Fanout, Scenario::Failover, Scenario::Backup, Scenario::Search];
+        let paced =
+            [Scenario::Send, Scenario::Fanout, Scenario::Failover, Scenario::Backup, Scenario::Search, Scenario::Abuse];
         if self.rate.is_some() && !paced.contains(&self.scenario) {
-            return wrong("--rate is for the scenarios send, fanout, failover, backup and search");
+            return wrong("--rate is for the scenarios send, fanout, failover, backup, search and abuse");
+        }
+        if self.channels.is_some_and(|count| count == 0 || self.scenario != Scenario::Abuse) {
+            return wrong("--channels is for the scenario abuse, and must be at least 1");
+        }
+        if self.scenario == Scenario::Abuse && self.url.is_some() {
+            return wrong("abuse floods the server, so it only works on one that it starts itself: leave out --url");
         }
         if self.phones.is_some() && self.scenario != Scenario::Send {
             return wrong("--phones is for the scenario send");
@@ -308,7 +323,7 @@ impl BenchOptions {
             "scenario": self.scenario.name(), "seconds": self.seconds(), "clients": self.clients,
             "body_bytes": self.body_bytes, "rate": self.rate, "url": self.url, "no_tls": self.no_tls,
             "messages": self.messages, "file_bytes": self.file_bytes, "connections": self.connections, "pair": self.needs_pair(),
-            "rounds": self.rounds, "fault": self.fault.name(), "witness": self.needs_pair() && self.witness,
+            "channels": self.channels, "rounds": self.rounds, "fault": self.fault.name(), "witness": self.needs_pair() && self.witness,
         })
     }
 }
@@ -385,7 +400,7 @@ mod tests {
             run(options).unwrap_err().to_string()
         };
         assert!(of(Scenario::Failover, |options| options.rounds = Some(0)).contains("--rounds"));
-        for scenario in [Scenario::Failover, Scenario::Backup] {
+        for scenario in [Scenario::Failover, Scenario::Backup, Scenario::Abuse] {
             assert!(of(scenario, |options| options.url = Some("http://127.0.0.1:1".to_owned())).contains("--url"));
         }
         assert!(

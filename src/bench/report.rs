@@ -5,6 +5,7 @@ use std::fmt;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::abuse::{self, AbusePhase};
 use super::archive::BackupFigures;
 use super::crew::Usage;
 use super::finding::SearchFigures;
@@ -16,7 +17,7 @@ use super::verify::Verdict;
 /// What a benchmark found. `null` in JSON: does not apply, or cannot be known.
 #[derive(Clone, Debug, Serialize)]
 pub struct BenchReport {
-    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup` or `search`.
+    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search` or `abuse`.
     pub scenario: String,
     /// What was counted per second: acknowledged sends, deliveries, pages, connections opened or messages stored.
     pub rate_per_s: Option<f64>,
@@ -60,6 +61,8 @@ pub struct BenchReport {
     /// What only `search` finds.
     #[serde(flatten)]
     pub search: SearchFigures,
+    /// The phases of `abuse`; the first is the quiet one.
+    pub phases: Option<Vec<AbusePhase>>,
     /// The server's resident memory at the end of the measurement.
     pub server_rss_bytes: Option<u64>,
     /// The server's processor time during the measurement.
@@ -114,6 +117,7 @@ impl BenchReport {
             failover: FailoverFigures::default(),
             backup: BackupFigures::default(),
             search: SearchFigures::default(),
+            phases: None,
             server_rss_bytes: None,
             server_cpu_seconds: None,
             client_cpu_seconds: None,
@@ -224,6 +228,9 @@ impl fmt::Display for BenchReport {
         }
         for (name, value) in [("server CPU s", self.server_cpu_seconds), ("client CPU s", self.client_cpu_seconds)] {
             line(name, value.map(|seconds| format!("{seconds:.1}")))?;
+        }
+        if let Some(phases) = &self.phases {
+            abuse::write_table(f, phases)?;
         }
         for detail in &self.error_details {
             writeln!(f, "error: {detail}")?;

@@ -26,6 +26,8 @@ pub enum Scenario {
     Backup,
     /// Searches while others write: how long they take, and how soon a new message is found
     Search,
+    /// One account or a stranger sends the most expensive requests: what that costs another member
+    Abuse,
 }
 
 /// What is done to the active node.
@@ -72,6 +74,7 @@ Examples:
   holdfast bench failover --fault partition --witness no
   holdfast bench backup --messages 10000000 --file-bytes 10000000000
   holdfast bench search --messages 10000000
+  holdfast bench abuse --seconds 5
   holdfast bench send --url https://10.0.0.5:8443 --token hf_...")]
 pub struct BenchArgs {
     /// What to measure
@@ -80,13 +83,13 @@ pub struct BenchArgs {
     /// Seconds of measuring, after a warm-up [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
-    /// Clients: senders (send, default 200; failover and backup, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20)
+    /// Clients: senders (send, default 200; failover and backup, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub clients: Option<u32>,
     /// Bytes of each message's text [default: 200; restart, backup and search: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: sends (send, failover, backup, search) or deliveries (fanout) a second in all [default: as fast as answers come; backup and search: 2000]
+    /// Open loop: sends (send, failover, backup, search), deliveries (fanout) or pages (abuse) a second in all [default: as fast as answers come; backup and search: 2000; abuse: 200]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
     /// A running server to load [default: start one]
@@ -113,6 +116,9 @@ pub struct BenchArgs {
     /// Connections held open (idle) [default: 10000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub connections: Option<u32>,
+    /// Channels of the abusive account (abuse) [default: 4900]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=5_000))]
+    pub channels: Option<u16>,
     /// Failures of the active (failover) [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
@@ -142,6 +148,7 @@ impl Scenario {
             Self::Failover => bench::Scenario::Failover,
             Self::Backup => bench::Scenario::Backup,
             Self::Search => bench::Scenario::Search,
+            Self::Abuse => bench::Scenario::Abuse,
         }
     }
 }
@@ -173,6 +180,7 @@ pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
         sqlite: args.sqlite,
         phones: args.phones.map(usize::from),
         connections: args.connections.map(|count| count as usize),
+        channels: args.channels.map(usize::from),
         rounds: args.rounds,
         fault: args.fault.map_or(bench::Fault::Kill, Fault::done),
         witness: args.witness != Some(Choice::No),
@@ -220,6 +228,7 @@ mod tests {
             sqlite: false,
             phones: None,
             connections: None,
+            channels: None,
             rounds: None,
             fault: None,
             witness: None,

@@ -1,4 +1,4 @@
-//! The load generator against a server that fails under it, and whole runs that back up and restore, and that search.
+//! The load generator against a server that fails under it, and whole runs that back up and restore, search, and abuse the server.
 
 use std::cell::Cell;
 
@@ -84,4 +84,27 @@ async fn the_search_is_measured_beside_a_server_without_an_index() {
     let figures = &report.search;
     assert!(figures.index_bytes > Some(0) && figures.found_after_ms_max > Some(0.0), "{report}");
     assert!(figures.search_cores.is_some() && figures.search_bytes.is_some(), "{report}");
+}
+
+#[tokio::test]
+async fn every_kind_of_abuse_reaches_the_server_and_is_measured() {
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        channels: Some(3),
+        clients: Some(2),
+        rate: Some(20),
+        seconds: Some(1),
+        no_tls: true,
+        ..BenchOptions::new(Scenario::Abuse)
+    };
+    let report = tokio::task::spawn_blocking(move || bench::run(options)).await.unwrap().unwrap();
+    assert!(report.passed(), "{report}");
+    let (quiet, loaded) = report.phases.as_ref().unwrap().split_first().unwrap();
+    assert_eq!((quiet.name, quiet.p99_ratio, loaded.len()), ("quiet", 1.0, 10), "{report}");
+    for phase in loaded {
+        assert!(phase.pages > 0 && phase.p99_ratio > 0.0 && phase.growth_bytes.is_some(), "{report}");
+        // A request that is refused as malformed would measure nothing.
+        let of_stranger = ["invalid_webhook", "failed_sign_ins"].contains(&phase.name);
+        assert_eq!((phase.requests.refused > 0, phase.requests.accepted > 0), (of_stranger, !of_stranger), "{report}");
+    }
 }

@@ -1,5 +1,6 @@
-//! The eight measurements. Each prepares people and channels through the API, measures, and then checks.
+//! The nine measurements. Each prepares people and channels through the API, measures, and then checks.
 
+mod abuse;
 mod backup;
 mod failover;
 mod fanout;
@@ -54,6 +55,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         Scenario::Failover => Box::pin(failover::run(&mut run)).await?,
         Scenario::Backup => Box::pin(backup::run(&mut run)).await?,
         Scenario::Search => Box::pin(search::run(&mut run)).await?,
+        Scenario::Abuse => Box::pin(abuse::run(&mut run)).await?,
     }
     let Run { mut target, mut report, .. } = run;
     if let Err(error) = target.end().await {
