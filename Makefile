@@ -17,7 +17,7 @@ SEED ?=
 ROUNDS ?= 5000
 SEEDS ?= 5000
 
-.PHONY: help build run dist dist-twice packers test verify fix screens bench crash sim ui tools chromium network archivers backup-servers clean
+.PHONY: help build run dist dist-twice packers test verify fix screens bench fuzz crash sim ui tools chromium network archivers backup-servers clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F':.*## ' '{printf "  make %-8s %s\n", $$1, $$2}'
@@ -158,11 +158,15 @@ bench: build ## Measure this machine: every scenario of docs/PERFORMANCE.md at i
 	$(BINARY) bench history --seconds $(SECONDS_EACH)
 	$(BINARY) bench restart
 	$(BINARY) bench search --messages 10000000
+	$(BINARY) bench abuse
 	$(BINARY) bench send --pair yes --seconds $(SECONDS_EACH)
 	$(BINARY) bench failover --rounds 20
 	$(BINARY) bench failover --rounds 20 --witness no
 	$(BINARY) bench failover --rounds 20 --fault switchover
 	$(BINARY) bench backup --seconds $(SECONDS_EACH) --messages 10000000 --file-bytes 10000000000
+
+fuzz: ## Fuzz the parsers of outside input for ten minutes each, under a memory cap (needs cargo-fuzz)
+	tests/fuzz/run.sh
 
 crash: ## Kill the server ROUNDS times under load and check every acknowledged message (long)
 	HOLDFAST_CRASH_ROUNDS=$(ROUNDS) HOLDFAST_CRASH_SEED=$(SEED) cargo nextest run --locked --test crash --no-capture

@@ -46,7 +46,7 @@ enum FilesCommand {
         #[arg(long)]
         yes: bool,
     },
-    /// Free the space of deleted files now instead of after 25 hours
+    /// Free the space of deleted files now
     Purge,
     /// Read all files now; repair them from the other node or from a backup
     Check {
@@ -79,7 +79,8 @@ fn files_in(list: &Value) -> Vec<StoredFile> {
 }
 
 fn amount(used: &Value) -> String {
-    format!("{} files, {}", used["files"], size_text(used["bytes"].as_u64().unwrap_or(0)))
+    let unit = if used["files"] == 1 { "file" } else { "files" };
+    format!("{} {unit}, {}", used["files"], size_text(used["bytes"].as_u64().unwrap_or(0)))
 }
 
 fn file_table(files: &[StoredFile]) -> String {
@@ -106,7 +107,7 @@ fn file_table(files: &[StoredFile]) -> String {
 }
 
 fn missing_text(stored: &Value) -> String {
-    format!("{} files are missing or damaged:\n{}", stored["missing_count"], file_table(&files_in(&stored["missing"])))
+    format!("Missing or damaged files: {}\n{}", stored["missing_count"], file_table(&files_in(&stored["missing"])))
 }
 
 fn list(client: &AdminClient, output: &Output) -> Result<(), CliError> {
@@ -136,7 +137,7 @@ fn remove(client: &AdminClient, files: &[StoredFile], output: &Output) -> Result
     let body = json!({ "ids": files.iter().map(|file| &file.id).collect::<Vec<_>>() });
     let done = client.request_blocking(Method::POST, &format!("{FILES}/removal"), Some(&body))?;
     let removed =
-        if files.is_empty() { String::new() } else { format!("Removed from {} messages and pictures. ", done["uses"]) };
+        if files.is_empty() { String::new() } else { format!("Messages and pictures changed: {}. ", done["uses"]) };
     let freed = match &done["freed"] {
         Value::Null => "The space is freed once the pair's conflicts are resolved.".to_owned(),
         freed => format!("Freed: {}.", amount(freed)),

@@ -50,6 +50,19 @@ next start puts them back, messages marked as late.
 Example:
   holdfast log mend --data /srv/holdfast")]
     Mend(MendArgs),
+
+    /// Print the chain hash after a record, to compare it with a copy
+    #[command(after_help = "\
+The syslog export sends an index and its chain hash every minute (log.chain).
+If the hash is the same here and `holdfast log verify` passes, no record up to
+that index was changed since.
+
+Example:
+  holdfast log chain 4720 --data /srv/holdfast")]
+    Chain {
+        /// The record's index
+        index: u64,
+    },
 }
 
 /// `holdfast log mend`
@@ -78,6 +91,7 @@ pub(crate) fn run(global: &Global, args: &LogArgs, output: &Output) -> Result<()
         LogCommand::Verify => verify(&dir, output),
         LogCommand::Dump(dump_args) => dump(&dir, dump_args.from.unwrap_or(0), output),
         LogCommand::Mend(mend_args) => mend(global, mend_args, output),
+        LogCommand::Chain { index } => chain(&dir, *index, output),
     }
 }
 
@@ -152,6 +166,14 @@ fn verify(dir: &std::path::Path, output: &Output) -> Result<(), CliError> {
     }
     output.show(&state, &text)?;
     if report.is_clean() { Ok(()) } else { Err(CliError::Reported) }
+}
+
+fn chain(dir: &std::path::Path, index: u64, output: &Output) -> Result<(), CliError> {
+    let absent = || format!("record {index} is not in the log, or is behind damage; see `holdfast log verify --json`");
+    let hash =
+        oplog::chain_hash_after(dir, index).map_err(CliError::failed)?.ok_or_else(|| CliError::failed(absent()))?;
+    let chain = data_encoding::HEXLOWER.encode(&hash);
+    output.show(&json!({ "index": index, "chain": chain }), &chain)
 }
 
 fn dump(dir: &std::path::Path, from: u64, output: &Output) -> Result<(), CliError> {

@@ -83,7 +83,7 @@ use super::ids::UserId;
 ///   directories and second factors (tags 130 to 136); phones and mail (`CreateSession::phone`, tags 140 to 143).
 /// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
 ///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
-///   (`UpdateSyslog`, `NoteSyslog`).
+///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`).
 pub const LEVEL: u32 = 5;
 
 /// Who asked for a change.
@@ -141,7 +141,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155"
     )]
     pub command: Option<Command>,
 }
@@ -410,6 +410,10 @@ pub enum Command {
     /// Note how far the audit log was delivered. Level 5.
     #[prost(message, tag = "154")]
     NoteSyslog(NoteSyslog),
+
+    /// Put newer rules in force without waiting for the next epoch. Level 5.
+    #[prost(message, tag = "155")]
+    RaiseRules(RaiseRules),
 }
 
 /// Make a private, public or announcement channel. The actor becomes its manager.
@@ -736,6 +740,14 @@ pub struct EpochRecord {
     /// The level of the rules in force from here on: see [`RULES`]. Absent: 1.
     #[prost(uint32, optional, tag = "1")]
     pub rules: Option<u32>,
+}
+
+/// Put newer rules in force once every member knows them. By the system only.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct RaiseRules {
+    /// The level of the rules: see [`RULES`].
+    #[prost(uint32, tag = "1")]
+    pub rules: u32,
 }
 
 /// The level of commands ([`LEVEL`]) from which on a program knows each level of the rules. A rule that has to be corrected gets a

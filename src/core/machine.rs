@@ -19,7 +19,7 @@ use super::entry::{Digest, Entry, EntryKind};
 use super::event::Event;
 use super::keys::Key;
 use super::records::FORMAT_SAME_BYTES;
-use super::refusal::{Refusal, RuleError};
+use super::refusal::{Refusal, RefusalCode, RuleError};
 use super::view::{Changes, View, ViewError, ViewExt as _, Write};
 use super::{backups, merge, pair, rows, updates};
 
@@ -204,6 +204,7 @@ impl Machine {
             Command::NoteAudit(c) => audit_log::note(ctx, c),
             Command::UpdateSyslog(c) => audit_log::update_syslog(ctx, c),
             Command::NoteSyslog(c) => audit_log::note_syslog(ctx, *c),
+            Command::RaiseRules(c) => raise_rules(ctx, c.rules),
         }
     }
 
@@ -215,12 +216,22 @@ impl Machine {
     }
 }
 
-/// The level of the rules in force: that of the newest epoch. A rule that was corrected asks it which way to go.
+/// The level of the rules in force: that of the newest epoch, unless it was raised since. A rule that was corrected asks it which way to go.
 ///
 /// # Errors
 /// A failing state.
 pub fn rules_in_force(view: &(impl View + ?Sized)) -> Result<u32, ViewError> {
     Ok(view.row::<rows::Rules>(Key::Rules)?.map_or(1, |rules| rules.level))
+}
+
+fn raise_rules(ctx: &mut Context<'_>, level: u32) -> Ruled<Reply> {
+    if !ctx.actor.is_system() || level > RULES {
+        return Err(RefusalCode::Forbidden.into());
+    }
+    if level > rules_in_force(&ctx.changes)? {
+        ctx.changes.put(Key::Rules, rows::Rules { level })?;
+    }
+    Ok(Reply::Done)
 }
 
 /// An epoch begins, perhaps under other rules.

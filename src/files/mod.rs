@@ -22,6 +22,7 @@ pub(crate) use error::FileError;
 pub(crate) use scanner::{Scans, answers};
 pub(crate) use uploads::{Upload, Wish};
 
+use crate::auth::shares::{Party, Pool, Shares};
 use crate::blobs::{BlobHash, BlobStore};
 use crate::core::chat::files;
 use crate::core::ids::UserId;
@@ -43,6 +44,8 @@ pub(crate) struct Files {
     blobs: BlobStore,
     uploads: Arc<Uploads>,
     derived: Derived,
+    /// Each user's uploads are looked into one at a time.
+    shares: Shares,
     scanner: Option<Scanner>,
 }
 
@@ -57,7 +60,15 @@ impl Files {
         (derived, scanner): (Derived, Option<PathBuf>),
     ) -> std::io::Result<Self> {
         let uploads = Arc::new(Uploads::open(&blobs.uploads())?);
-        Ok(Self { node: node.clone(), pair: pair.clone(), blobs, uploads, derived, scanner: scanner.map(Scanner::new) })
+        Ok(Self {
+            node: node.clone(),
+            pair: pair.clone(),
+            blobs,
+            uploads,
+            derived,
+            shares: Shares::default(),
+            scanner: scanner.map(Scanner::new),
+        })
     }
 
     /// What is made of contents.
@@ -144,7 +155,11 @@ impl Files {
         let Some(file) = upload.file.clone().filter(|file| !file.is_known()) else { return Ok(upload) };
         self.pass(&upload, file.hash()).await?;
         let row = [file.row()];
-        let (known, taken) = tokio::join!(self.derived.look(file.hash(), &upload.name), self.both_have(&row));
+        let look = async {
+            let _turn = self.shares.of(Party::User(upload.owner)).enter(Pool::Threads).await;
+            self.derived.look(file.hash(), &upload.name).await
+        };
+        let (known, taken) = tokio::join!(look, self.both_have(&row));
         taken?;
         let uploads = self.uploads.clone();
         let upload = blocking(move || uploads.know(&upload, &known)).await?;

@@ -7,13 +7,14 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 
 use super::cursor::{is_bad_block, read_around};
+
 use super::damage::Gap;
 use super::error::LogError;
 use super::frame::{Depth, FrameDecoder, FrameHeader, INDEX_MAX, LogPosition, Tracker, Verified};
 use super::recovery::read_header;
 use super::scan::{Tail, classify, good_frame_behind, read_segment, used_bytes};
 use super::segment::{SEGMENT_HEADER_BYTES, SegmentFooter, SegmentName, list};
-use crate::core::entry::Entry;
+use crate::core::entry::{Digest, Entry};
 
 /// What is met on the way through a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,6 +53,18 @@ pub fn survivors(dir: &Path, from: u64) -> Result<Survivors, LogError> {
         ready: VecDeque::new(),
         from,
         first,
+    })
+}
+
+/// The chain hash after the record with this index, computed from the records. `None`: the record is not there, or is behind damage.
+///
+/// # Errors
+/// As [`survivors`].
+pub fn chain_hash_after(dir: &Path, index: u64) -> Result<Option<Digest>, LogError> {
+    let mut records = survivors(dir, index)?;
+    Ok(match records.next_step()? {
+        Some(Step::Record(record)) if record.entry.index == index && records.chained => Some(record.chain),
+        _ => None,
     })
 }
 

@@ -4,8 +4,10 @@ use std::time::{Duration, Instant};
 
 use super::{outgoing, planned};
 use crate::api::App;
+use crate::core::command::{Actor, Command, Envelope, RaiseRules, rules_at};
+use crate::core::machine::rules_in_force;
 use crate::limits;
-use crate::node::{now_ms, now_seconds};
+use crate::node::{Node, Role, now_ms, now_seconds};
 use crate::ops::work::WorkName;
 
 /// How often histogram samples are folded into their buckets.
@@ -24,8 +26,22 @@ pub(super) async fn chores(app: App) {
         wake_phones(&app),
         crate::api::audit_notes::keep(&app),
         app.syslog.keep(&app.node),
-        demand_factors(&app)
+        demand_factors(&app),
+        raise_rules(&app.node)
     );
+}
+
+/// Corrected rules apply as soon as an update is accepted: the next epoch may be months away.
+async fn raise_rules(node: &Node) {
+    loop {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        let rules = rules_at(node.level());
+        if node.role() == Role::Active && rules_in_force(node.projection()).is_ok_and(|in_force| in_force < rules) {
+            let command = Command::RaiseRules(RaiseRules { rules });
+            // Refused below level 5, and while the disk is full: tried again.
+            drop(node.propose(&Envelope { actor: Some(Actor::system()), command: Some(command) }).await);
+        }
+    }
 }
 
 /// A second factor also comes to be lacking by a new role, the end of a link or that of the factor.

@@ -110,6 +110,18 @@ async fn an_incoming_webhook_stops_with_its_creator_until_a_manager_takes_it_ove
 }
 
 #[tokio::test]
+async fn a_paused_webhook_of_a_public_channel_is_an_alarm() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let member = owner.invite("member", &[]).await;
+    let channel = member.channel("public", &[&owner]).await;
+    member.api.post(&format!("/channels/{channel}/webhooks"), json!({"name": "Alarms"})).await.expect(201);
+    assert!(owner.finding("integrations_paused").await.is_none());
+    owner.api.patch(&format!("/users/{}", member.id), 1, json!({"disabled": true})).await.expect(200);
+    assert!(owner.finding("integrations_paused").await.unwrap().to_string().contains("Alarms"));
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn a_suspension_is_no_key_for_a_removed_member_and_no_lock_for_a_readmitted_one() {
     let (mut server, owner, (manager, admin), channel) = board().await;
     let rude = owner.invite("member", &[]).await;

@@ -173,3 +173,29 @@ async fn another_witness_takes_the_place_of_the_old_one() {
     let book = load.stop().await;
     settle(pair, &book).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn corrected_rules_apply_as_soon_as_both_nodes_know_them() {
+    const LEVEL_MAX: &str = "HOLDFAST_PAIR_LEVEL_MAX";
+    let env = vec![(LEVEL_MAX.to_owned(), "4".to_owned())];
+    let mut pair = Pair::start(PairOptions { env, ..PairOptions::default() }).await;
+    let joins = async |pair: &Pair, active: usize| {
+        let owner = pair.person(active, &pair.owner);
+        let (member, channel) = (owner.invite("member", &[]).await, owner.channel("public", &[]).await);
+        member.api.put(&format!("/channels/{channel}/members/{}", member.id), json!({})).await.expect(200);
+        owner.api.get("/audit?action=member.join").await.expect(200)["items"].as_array().unwrap().len()
+    };
+    for standby in [1, 0] {
+        assert_eq!(joins(&pair, 1 - standby).await, 0);
+        pair.nodes[standby].stop().await;
+        pair.nodes[standby].change(|options| options.env.retain(|(name, _)| name != LEVEL_MAX));
+        pair.nodes[standby].start_again().await;
+        assert_eq!(pair.protected().await, 1 - standby);
+        if standby == 1 {
+            pair.nodes[0].command(&["switchover"]).run().await.expect(0);
+            pair.is_active(1).await;
+        }
+    }
+    until("joining is audited", async || (joins(&pair, 1).await > 0).then_some(())).await;
+    pair.finish().await;
+}

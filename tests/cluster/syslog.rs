@@ -137,11 +137,10 @@ async fn rsyslog_has_every_audit_record_after_two_failovers() {
 
     let chain =
         until("the chain hash", async || rsyslog.received().into_iter().rfind(|(id, _)| id == "log.chain")).await.1;
-    let data = pair.nodes[active].data().to_owned();
+    admin.channel("public", &[]).await;
+    let own = pair.nodes[active].command(&["log", "chain", "--json", &chain["index"].to_string()]).run().await.json();
+    assert_eq!(own, chain);
+    pair.nodes[active].command(&["log", "chain", "999999"]).run().await.expect(1);
     pair.nodes[other(active)].stop().await;
     pair.nodes[active].stop().await;
-    let node = crate::support::pair::open_offline(&data);
-    let own = node.log().chain_hash_at(chain["index"].as_u64().unwrap()).unwrap();
-    assert_eq!(chain["chain"], data_encoding::HEXLOWER.encode(&own));
-    node.stop(std::time::Duration::ZERO);
 }

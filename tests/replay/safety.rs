@@ -29,6 +29,7 @@ pub(crate) fn samples((user, channel): (u64, u64), version: u64) -> Vec<Command>
         }),
         Command::UpdateSyslog(UpdateSyslog { settings }),
         Command::NoteSyslog(NoteSyslog { version, index: 3 }),
+        Command::RaiseRules(holdfast::core::command::RaiseRules { rules: 3 }),
     ]
 }
 

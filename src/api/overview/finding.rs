@@ -31,7 +31,7 @@ pub(crate) enum FindingLevel {
 /// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
-/// `syslog_failing` \[the host\], `integrations_paused` \[bots and outgoing webhooks\].
+/// `syslog_failing` \[the host\], `integrations_paused` \[bots and webhooks\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
 /// `records_set_aside`, `state_rebuilt`, `write_cut_off`.

@@ -2,10 +2,14 @@
 
 use super::finding::{Finding, FindingCode};
 use crate::api::App;
+use crate::core::access;
 use crate::core::chat::directories;
 use crate::core::chat::{audit_log, outgoing, sessions, sponsors};
+use crate::core::ids::ChannelId;
+use crate::core::ids::WebhookId;
 use crate::core::keys::Key;
 use crate::core::rows;
+use crate::core::view::Direction;
 use crate::core::view::ViewError;
 use crate::core::view::ViewExt as _;
 use crate::directory::{Cause, DirectoryState};
@@ -77,7 +81,7 @@ pub(super) fn of_syslog(app: &App) -> Result<Vec<Finding>, ViewError> {
     Ok(failing.into_iter().collect())
 }
 
-/// The finding of bots and outgoing webhooks whose sponsor has lost access.
+/// The finding of bots and webhooks whose sponsor has lost access. Incoming webhooks of private channels are their managers' to take over.
 pub(super) fn of_integrations(app: &App) -> Result<Vec<Finding>, ViewError> {
     let (view, mut names) = (app.node.projection(), Vec::new());
     for (id, bot) in sponsors::bots(view)? {
@@ -90,9 +94,19 @@ pub(super) fn of_integrations(app: &App) -> Result<Vec<Finding>, ViewError> {
             names.extend(webhook.spec.as_ref().map(|spec| spec.name.clone()));
         }
     }
+    let all = Key::Webhook(WebhookId(0))..=Key::Webhook(WebhookId(u64::MAX));
+    for (_, webhook) in view.rows::<rows::Webhook>(all, Direction::Up, usize::MAX)? {
+        let id = ChannelId(webhook.channel);
+        let is_open = view
+            .row::<rows::Channel>(Key::Channel(id))?
+            .is_some_and(|row| access::is_open(row.kind()) && !row.archived);
+        if is_open && !webhook.token_hash.is_empty() && !sponsors::has_access(view, webhook.creator, id)? {
+            names.push(webhook.name.clone());
+        }
+    }
     let text = format!(
-        "These integrations are paused, because the admin who set them up has lost access: {}. On the Integrations page, create a new token for \
-         a bot, or save a webhook again.",
+        "These integrations are paused, because the user who set them up has lost access: {}. Create a new token for a bot or a new address \
+         for an incoming webhook, or save an outgoing webhook again.",
         names.join(", ")
     );
     Ok((!names.is_empty())

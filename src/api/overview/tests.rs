@@ -33,6 +33,7 @@ fn pair(condition: PairCondition) -> PairStatus {
         active: Some(1),
         summary: String::new(),
         protected,
+        files: crate::replication::PairFiles::default(),
         exposed_since_ms: (!protected).then_some(NOW - 60_000),
         exposed_from: None,
         isolated: false,

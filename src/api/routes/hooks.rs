@@ -99,12 +99,8 @@ fn admit(app: &App, token: &str) -> Result<Recipient, Refused> {
     let (unknown, unavailable) = ((Outcome::NoWebhook, None), (Outcome::Unavailable, None));
     let view = app.node.projection();
     let (recipient, bucket) = if token.starts_with(LATER_PREFIX) {
-        let (later, mac) = Later::read(token).filter(|(later, _)| now_ms() < later.until_ms).ok_or(unknown)?;
-        let command = view.row::<rows::Slash>(Key::Slash(later.command)).map_err(|_| unavailable)?.ok_or(unknown)?;
-        let secret = command.secret.as_ref().filter(|secret| !secret.bytes.is_empty());
-        secret.filter(|secret| later.is_signed(secret, &mac)).ok_or(unknown)?;
-        // A bucket apart from the command's own, from which `answer_later` takes: an answer must not count twice.
-        (Recipient::Command, UserId(!command.id))
+        let (command, _) = super::slash::later(app, token).map_err(|_| unavailable)?.ok_or(unknown)?;
+        (Recipient::Command, UserId(command.id))
     } else {
         check_token_form(TokenKind::Webhook, token).map_err(|_| unknown)?;
         let webhook = webhooks::by_token(view, token_hash(token)).map_err(|_| unavailable)?.ok_or(unknown)?;
@@ -133,6 +129,8 @@ async fn parse(app: &App, content_type: &str, body: &Bytes) -> Option<Posted> {
     if body.len() <= limits::WEBHOOK_INLINE_BYTES_MAX {
         return Some(posted::read(content_type, body, language));
     }
+    let _turn = crate::api::turns::for_thread().await;
+
     let (place, content_type, body) = (PLACES.acquire().await.ok()?, content_type.to_owned(), body.clone());
     // The place goes along: a client that hangs up must not let one more begin.
     let parsed = tokio::task::spawn_blocking(move || {

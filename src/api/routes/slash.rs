@@ -305,7 +305,7 @@ async fn say(app: &App, command: &rows::Slash, (channel, text): (ChannelId, Stri
 }
 
 /// The command whose later answer this is; `None`: nobody may answer there, or not any more.
-fn later(app: &App, token: &str) -> Result<Option<(std::sync::Arc<rows::Slash>, Later)>, ViewError> {
+pub(super) fn later(app: &App, token: &str) -> Result<Option<(std::sync::Arc<rows::Slash>, Later)>, ViewError> {
     let Some((later, mac)) = Later::read(token) else { return Ok(None) };
     let row = app.node.projection().row::<rows::Slash>(Key::Slash(later.command))?;
     let secret = |row: &rows::Slash| row.secret.clone().filter(|secret| !secret.bytes.is_empty());
@@ -316,7 +316,7 @@ fn later(app: &App, token: &str) -> Result<Option<(std::sync::Arc<rows::Slash>, 
 /// Takes a later answer. Whoever has asked may have lost the channel since.
 pub(super) async fn answer_later(app: &App, token: &str, (text, body): (String, &[u8])) -> Result<(), ApiError> {
     let (row, later) = later(app, token)?.ok_or_else(unknown)?;
-    app.sends.take_post(UserId(row.id), now_ms()).map_err(ApiError::too_many_changes)?;
+
     let view = app.node.projection();
     let stream = access::stream(view, later.channel)?;
     let user = view.row::<rows::User>(Key::User(later.user))?.filter(|user| !user.disabled).ok_or_else(unknown)?;

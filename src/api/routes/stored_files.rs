@@ -27,7 +27,7 @@ pub(super) struct StoredFiles {
     missing: Vec<StoredFile>,
     /// How many such files there are.
     missing_count: u64,
-    /// Deleted files that still take space. They go after 25 hours, when the disk is full, or with any removal.
+    /// Deleted files that still take space. They go within the hour once they are 25 hours old, when the disk is full, or with any removal.
     deleted: Used,
     /// A check of all files is running; `/admin/work` has its progress.
     checking: bool,

@@ -267,6 +267,8 @@ impl Command {
             Self::NoteAudit(c) => audit::note(c),
             Self::UpdateSyslog(c) => audit::update_syslog(c),
             Self::NoteSyslog(c) => audit::note_syslog(c),
+
+Self::RaiseRules(super::RaiseRules { rules: _ }) => facts("raise_rules", 5, Late::Overruled("the rules in force are those of the active")),
         }
     }
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use self::Audience::{Insiders, NotGuests};
 use super::{DELETED, Reader, SECRET, World};
 use crate::support::people::client_id;
-use crate::support::{Call, Ws};
+use crate::support::{Call, Frame, Ws};
 
 /// Who gets an event.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -67,8 +67,9 @@ fn kinds(frames: &[Value]) -> BTreeSet<&str> {
     frames.iter().map(|frame| frame["event"].as_str().unwrap()).collect()
 }
 
-/// Makes every event happen. `listener` is the insider's.
-async fn cause_all(world: &World, listener: &mut Ws) {
+/// Makes every event happen.
+async fn cause_all(world: &World) {
+    let mut listener = Ws::connect(&world.insider.api).await;
     let (insider, colleague, owner) = (&world.insider, &world.colleague, &world.owner);
     let patch = async |path: String, body: Value| {
         insider.api.send(Call::new("PATCH", &format!("/api/v1{path}")).json(&body)).await.expect(200)
@@ -114,12 +115,16 @@ async fn cause_all(world: &World, listener: &mut Ws) {
     let version = owner.api.get("/settings").await.expect(200)["version"].clone();
     owner.api.patch("/settings", version, json!({"session_days": 7})).await.expect(200);
     owner.api.patch("/settings/chat", 1, json!({"everybody_by_managers": true})).await.expect(200);
-    crate::outgoing::answered_later(owner, insider, (&world.channel, listener)).await;
+    crate::outgoing::answered_later(owner, insider, (&world.channel, &mut Ws::connect(&insider.api).await)).await;
     // These come once a second.
     let _online = Ws::connect(&newcomer.api).await;
-    listener.event("read_by").await;
-    listener.event("read").await;
-    while !listener.event("presence").await["online"].as_array().unwrap().contains(&json!(newcomer.id)) {}
+    let mut awaited = BTreeSet::from(["read", "read_by", "presence"]);
+    while !awaited.is_empty() {
+        let Frame::Json(frame) = listener.next().await else { panic!("closed before {awaited:?}") };
+        if frame["online"].as_array().is_none_or(|online| online.contains(&json!(newcomer.id))) {
+            awaited.retain(|name| frame["event"] != *name);
+        }
+    }
 }
 
 #[test]
@@ -147,9 +152,8 @@ async fn every_event_reaches_only_its_audience_live_and_on_resume() {
     for (_, _, socket) in &mut sockets {
         socket.drain().await;
     }
-    let mut listener = Ws::connect(&world.insider.api).await;
-    let before = listener.pos;
-    cause_all(&world, &mut listener).await;
+    let before = Ws::connect(&world.insider.api).await.pos;
+    cause_all(&world).await;
     for (reader, api, mut socket) in sockets {
         let live = socket.drain().await;
         assert_eq!(kinds(&live), expected(reader), "{reader:?}, live");

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::io::Read as _;
 
-use self::Access::{Absent, Admins, Anyone, Auditors, Colleagues, Insiders, NotGuests, Own, SignedIn};
+use self::Access::{Absent, Admins, Anyone, Auditors, Colleagues, Insiders, NotGuests, Own, Owners, SignedIn};
 use super::{DELETED, Reader, SECRET, World};
 use crate::routes::{operations, placeholders};
 use crate::support::{Answer, until};
@@ -24,6 +24,7 @@ enum Access {
     },
     Auditors,
     Admins,
+    Owners,
     /// Those who may ask are told that there is no such record on this server.
     Absent(&'static Access),
 }
@@ -31,7 +32,7 @@ enum Access {
 const ROUTES: &[(&str, Access)] = &[
     ("/server", Anyone),
     ("/tls/ca.pem", Absent(&Anyone)),
-    ("/phones/app", Absent(&Anyone)),
+    ("/phones/app", Absent(&SignedIn)),
     ("/me", SignedIn),
     ("/me/notices", SignedIn),
     ("/me/sessions", SignedIn),
@@ -48,7 +49,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/settings/cards", SignedIn),
     ("/settings/chat", SignedIn),
     ("/settings/files", SignedIn),
-    ("/settings/welcome", SignedIn),
+    ("/settings/welcome", Auditors),
     ("/statuses", SignedIn),
     ("/threads/followed", SignedIn),
     ("/users", SignedIn),
@@ -107,7 +108,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/audit", Auditors),
     ("/audit/export", Auditors),
     ("/bots", Auditors),
-    ("/invites", Auditors),
+    ("/invites", Admins),
     ("/outgoing", Auditors),
     ("/settings/addresses", Auditors),
     ("/settings/files/usage", Auditors),
@@ -123,7 +124,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/admin/pair/promotion", Admins),
     ("/admin/support", Admins),
     ("/admin/restore/messages", Absent(&Admins)),
-    ("/admin/restore/server", Absent(&Admins)),
+    ("/admin/restore/server", Absent(&Owners)),
 ];
 
 impl Access {
@@ -137,6 +138,8 @@ impl Access {
             Colleagues if is_guest => 404,
             Insiders { .. } if reader != Reader::Insider => 404,
             Auditors if reader < Reader::Auditor => 403,
+            Owners if reader < Reader::Owner => 403,
+
             Admins if reader < Reader::Admin => 403,
             _ => 200,
         }

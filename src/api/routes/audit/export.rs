@@ -344,7 +344,7 @@ mod tests {
             limit: None,
             cursor: None,
         };
-        let filter = Filter { actor: None, target: None, asked };
+        let filter = Filter { reader: crate::acts::Caller::OPERATOR, actor: None, target: None, asked };
         let form = Form { format, separator: ';', zone: TimeZone::get("Asia/Shanghai").unwrap() };
         let mut reading = Reading { filter, form, before: u64::MAX, place: Place::Beginning };
         let (mut all, mut longest) = (String::new(), 0);

@@ -22,6 +22,8 @@ fn options(rig: &Rig) -> LiveOptions {
         messages: None,
         overwrite: false,
         scratch: rig.dir.path().join("texts"),
+        blobs: rig.blobs.clone(),
+        dry_run: false,
     }
 }
 
