@@ -314,7 +314,10 @@ fn every_source_is_part_of_the_program() {
     let all = [sources("src/"), sources("tests/")].concat();
     let is_root = |path: &&String| {
         let parts: Vec<_> = path.split('/').collect();
-        matches!(parts[..], ["src", "main.rs" | "lib.rs"] | ["tests", _] | ["tests", _, "main.rs"])
+        matches!(
+            parts[..],
+            ["src", "main.rs" | "lib.rs"] | ["tests", _] | ["tests", _, "main.rs"] | ["tests", "fuzz", "parsers.rs"]
+        )
     };
     let mut reached: BTreeSet<String> = BTreeSet::new();
     let mut waiting: Vec<String> = all.iter().filter(is_root).cloned().collect();

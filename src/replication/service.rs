@@ -187,9 +187,8 @@ impl PairService {
         });
         // A node from before there were pairs: its log says in which epochs it was active.
         let durable = self.state.unwrap_or(Durable { epoch: Epoch(end.epoch), was_active: true, ..Durable::default() });
-        let log = LogEnd { epoch: Epoch(end.epoch), index: end.index };
+        let (log, (enable, enabled)) = (LogEnd { epoch: Epoch(end.epoch), index: end.index }, mpsc::channel(1));
         let core = DataMember::new(context.member, durable, log, context.settings.latest().protocol());
-        let (enable, enabled) = mpsc::channel(1);
         let desk = Desk { context: context.clone(), node: node.clone(), invites: Arc::new(Invites::default()) };
         let handle = PairHandle { context: context.clone(), node: node.clone(), desk, enable };
         let parts = DriverParts {

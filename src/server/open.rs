@@ -62,19 +62,15 @@ impl Service {
         let reach = reach_of(&options, listen.local_addr().map_err(failed)?);
         let place = place_of(&options.dir)?;
         let (cluster, rejoined) = (place.cluster, settle_log(place.clone()).await?);
-        install_web_ca(&data.join("pair"), &data.join("tls")).map_err(failed)?;
-        let tls = options.tls.then(|| open_tls(&options, &reach)).transpose()?;
-        let (hub, names, phones) = (Hub::default(), SignInNames::default(), Phones::default());
-        let figures = FigureKeeper::new(&data, options.dir.identity().node);
+        let tls = open_tls(&options, &reach)?;
 
         let client_url = reach.of_node().to_string();
-        let face = Face::alone(client_url.clone());
+        let (face, hub) = (Face::alone(client_url.clone()), Hub::default());
         let pair = PairService::open(pair_options(&options, (place, client_url), (&hub, &face))).map_err(failed)?;
         let blobs = pair.blobs().clone();
         let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
-        let search = SearchIndex::new(&data, cluster, derived.clone(), options.search_index);
         let (alone, lone) = (pair.is_alone(), pair.is_lone());
-        let told = Told { hub, names, figures, search, phones };
+        let told = told(&options, hub, (cluster, derived.clone()));
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
         let (runtime, pair) = pair.with_node(node.clone()).map_err(failed)?;
         let backups = open_backups(&options, (&node, &pair), blobs.clone())?;
@@ -82,8 +78,7 @@ impl Service {
         if lone {
             node.watch_role().wait_for(|role| *role == Role::Active).await.map_err(failed)?;
         }
-        let setup = setup_link(&data, &node, alone)?;
-        let started_with = notices(&report, rejoined);
+        let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined));
         let (site, admission) = (options.dir.identity().site, admission(&options));
         let app = App::new(AppParts {
             updates: updates(&options, (&node, &pair, &backups)),
@@ -92,9 +87,9 @@ impl Service {
             directories: Directories::new(node.clone(), told.names.clone()),
             codes: Codes::default(),
             file_check: FileCheck::default(),
-            shares: Default::default(),
-            audit_notes: Default::default(),
-            syslog: Default::default(),
+            shares: crate::auth::shares::Shares::default(),
+            audit_notes: crate::api::audit_notes::AuditNotes::default(),
+            syslog: crate::syslog::Sender::default(),
             files: Files::open((&node, &pair), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
             node,
             hub: told.hub,
@@ -162,9 +157,10 @@ fn reach_of(options: &ServiceOptions, listen: SocketAddr) -> Reach {
     })
 }
 
-fn open_tls(options: &ServiceOptions, reach: &Reach) -> Result<ServerTls, ServiceError> {
+fn open_tls(options: &ServiceOptions, reach: &Reach) -> Result<Option<ServerTls>, ServiceError> {
+    install_web_ca(&options.dir.path("pair"), &options.dir.path("tls")).map_err(failed)?;
     let tls = TlsOptions { dir: options.dir.path("tls"), names: options.names.clone(), hosts: reach.hosts() };
-    ServerTls::open(tls, now_seconds()).map_err(failed)
+    options.tls.then(|| ServerTls::open(tls, now_seconds()).map_err(failed)).transpose()
 }
 
 fn open_backups(
@@ -265,4 +261,16 @@ fn setup_link(data: &Path, node: &Node, alone: bool) -> Result<SetupLink, Servic
         return Ok(link);
     }
     SetupLink::create_or_load(data).map_err(failed)
+}
+
+/// Everything that follows the node's events.
+fn told(options: &ServiceOptions, hub: Hub, (cluster, derived): ([u8; 16], Derived)) -> Told {
+    let data = options.dir.root();
+    Told {
+        hub,
+        names: SignInNames::default(),
+        figures: FigureKeeper::new(data, options.dir.identity().node),
+        search: SearchIndex::new(data, cluster, derived, options.search_index),
+        phones: Phones::default(),
+    }
 }

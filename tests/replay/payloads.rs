@@ -121,8 +121,7 @@ pub(crate) fn samples() -> Vec<Command> {
     all.extend([beside_samples(), put_off_samples(), card_samples(), program_samples(), pair_samples()].concat());
     all.push(Command::NoteBackup(NoteBackup { what: 6, target: text("disk"), text: text("为什么") }));
     all.push(Command::UpdateBackups(UpdateBackups { version: 4, settings: Some(backups()) }));
-    all.extend(backup_samples());
-    all.extend(crate::safety::samples((ID, OTHER), 2));
+    all.extend([backup_samples(), crate::safety::samples((ID, OTHER), 2)].concat());
     all
 }
 

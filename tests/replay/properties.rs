@@ -608,7 +608,8 @@ fn indexes_agree(node: &Node, state: &State) {
     crate::decency::expect(&node.view, &mut expected);
     crate::sign_in::expect(node, &mut expected);
     let reference = |(key, value): (&Key, &Value)| match value {
-        Value::Reference(row) => Some((*key, row.id)),
+        // These two are log positions, not entries of an index.
+        Value::Reference(row) if !matches!(key, Key::FilePurge | Key::SyslogDelivered) => Some((*key, row.id)),
         _ => None,
     };
     assert_eq!(node.view.iter().filter_map(reference).collect::<BTreeMap<_, _>>(), expected);

@@ -56,6 +56,6 @@ pub(crate) fn new_fields(id: u64) -> [(&'static str, Command); 2] {
 
 /// One of them, now and then by the node.
 pub(crate) fn command(step: Step, actor: Actor, about: (u64, u64)) -> Envelope {
-    let command = samples(about, u64::from(step.a % 2) + 1).into_iter().nth(usize::from(step.c % 5));
+    let command = samples(about, u64::from(step.a % 2) + 1).into_iter().nth(usize::from(step.c % 6));
     Envelope { actor: Some(if step.b < 80 { Actor::system() } else { actor }), command }
 }

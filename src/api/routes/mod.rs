@@ -211,9 +211,7 @@ fn of_the_active<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(conflicts::list))
         .routes(routes!(conflicts::one))
         .routes(routes!(conflicts::resolve))
-        .routes(routes!(restores::look, restores::begin, restores::cancel))
-        .routes(routes!(restores::checklist))
-        .routes(routes!(restores::dismiss_task))
+        .merge(of_restores::<DESCRIBED>())
         .routes(routes!(pair::one, pair::update))
         .routes(routes!(backups::status))
         .routes(routes!(backups::settings, backups::update_settings))
@@ -235,6 +233,14 @@ fn of_the_active<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .merge(of_moderation::<DESCRIBED>())
         .merge(ahead_and_back::<DESCRIBED>())
         .merge(many_at_once::<DESCRIBED>())
+}
+
+/// Restoring messages, and the checklist after a whole restore.
+fn of_restores<const DESCRIBED: bool>() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(restores::look, restores::begin, restores::cancel))
+        .routes(routes!(restores::checklist))
+        .routes(routes!(restores::dismiss_task))
 }
 
 /// The ways in: passwords, directories, the second factor.
