@@ -518,6 +518,60 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The largest files and the missing ones. Names are given only of files in public channels. */
+        get: operations["get_admin_files"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/files/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reads all files of this node now, and repairs missing and damaged ones from the other node or from a backup. */
+        post: operations["post_admin_files_check"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/files/removal": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Removes files from every message and picture that has them, and frees the space of all deleted files at once, on both nodes of a pair. A
+         *     message that has nothing else is deleted. It works on a full disk.
+         */
+        post: operations["post_admin_files_removal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/log/check": {
         parameters: {
             query?: never;
@@ -650,7 +704,10 @@ export interface paths {
         get?: never;
         put?: never;
         post?: never;
-        /** Removes a member for ever. Its number never comes back; the machine may join again under a new one. */
+        /**
+         * Removes a member for ever. Its number never comes back; the machine may join again under a new one. Refused with `pair_files_pending` or
+         *     `pair_last_copy` while some files are only on that member.
+         */
         delete: operations["delete_admin_pair_members_number"];
         options?: never;
         head?: never;
@@ -727,6 +784,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/restore/checklist": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The checklist of the last whole restore: what did not come back. A task leaves it when it is done or dismissed. */
+        get: operations["get_admin_restore_checklist"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/restore/checklist/{task}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Takes a task off the checklist. */
+        delete: operations["delete_admin_restore_checklist_task"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/restore/messages": {
         parameters: {
             query?: never;
@@ -738,8 +829,8 @@ export interface paths {
         get: operations["get_admin_restore_messages"];
         put?: never;
         /**
-         * Begins to put texts of messages back that a backup still has. Deleted messages get theirs; edited ones keep the newer
-         *     text unless `overwrite` is set.
+         * Begins to restore messages of a channel and its threads from a backup. Deleted messages come back with their files, reactions, pin,
+         *     mentions and receipts; edited ones keep the newer text unless `overwrite` is set.
          */
         post: operations["post_admin_restore_messages"];
         /** Ends the job that runs. What it has put back stays. */
@@ -837,6 +928,41 @@ export interface paths {
         get: operations["get_admin_support"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/syslog": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Where the audit log is sent, and how far it has come. */
+        get: operations["get_admin_syslog"];
+        /** Changes where the audit log is sent. A new host or port gets all records from the first one. */
+        put: operations["put_admin_syslog"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/syslog/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sends a test message with these settings, and saves nothing. */
+        post: operations["post_admin_syslog_test"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1166,6 +1292,23 @@ export interface paths {
         };
         /** The messages of a channel that have files, the newest first; `files` has only those that were asked for. */
         get: operations["get_channels_channel_id_files"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/integrations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Every bot and outgoing webhook that reads a conversation. For its managers; in a group or a direct message, for all members. */
+        get: operations["get_channels_channel_id_integrations"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1704,7 +1847,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** One's own messages that have files, the newest first; `files` has only those that were asked for. */
+        /** One's own messages that have files, in conversations that one can still read, the newest first; `files` has only those that were asked for. */
         get: operations["get_files"];
         put?: never;
         post?: never;
@@ -1983,7 +2126,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Changes one's own password; all other devices are signed out. */
+        /** Changes one's own password; all other devices are signed out. It takes the same proofs as a sign-in. */
         post: operations["post_me_password"];
         delete?: never;
         options?: never;
@@ -3808,6 +3951,8 @@ export interface components {
              * @description When it was last there, in Unix milliseconds, to the hour; null: never.
              */
             last_used_ms?: number | null;
+            /** @description Its token does not work, because the admin who issued it is disabled or no admin any more. A new token takes it over. */
+            paused: boolean;
             /** @description Its account. */
             user: components["schemas"]["User"];
         };
@@ -4010,6 +4155,26 @@ export interface components {
             member?: null | components["schemas"]["OwnMember"];
             /** @description The numbers of unread messages that call one by name, or everybody. Absent: none. */
             mention_seqs?: number[];
+        };
+        /** @description An integration that reads a conversation. */
+        ChannelIntegration: {
+            /** @description Of a webhook: the scheme and host that it posts to. */
+            address?: string | null;
+            /** @description The id of the bot or the webhook. */
+            id: string;
+            /** @description Which of the two it is. */
+            kind: "bot" | "outgoing_webhook";
+            /** @description Its name. */
+            name: string;
+            /** @description It receives nothing now: it is switched off, or its sponsor has lost access. */
+            paused: boolean;
+            /** @description The name of the admin who set it up; null: the operator, or a bot with a password. */
+            sponsor?: string | null;
+        };
+        /** @description The integrations of a conversation. */
+        ChannelIntegrations: {
+            /** @description Bots first, then webhooks. */
+            items: components["schemas"]["ChannelIntegration"][];
         };
         /**
          * @description What kind of conversation a channel is.
@@ -4903,14 +5068,26 @@ export interface components {
              */
             width?: number | null;
         };
+        /** @description What a check of all files is given. */
+        FileCheckRequest: {
+            /** @description The text of the key file, to fetch missing files from encrypted backups. Not kept. */
+            key?: string | null;
+        };
+        /** @description Which files are to go. */
+        FileRemoval: {
+            /** @description Up to 100 ids of files. Empty: only free the space of the files that are deleted already. */
+            ids: string[];
+        };
         /** @description What uses the room. */
         FileRoom: {
             /** @description All contents, each counted once however often it was sent. */
             all: components["schemas"]["Used"];
-            /** @description The channels with the most. */
+            /** @description The public and announcement channels with the most. */
             channels: components["schemas"]["UsedByChannel"][];
             /** @description The people with the most, the most first: up to 50. */
             people: components["schemas"]["UsedByPerson"][];
+            /** @description All private channels, groups and direct messages together. */
+            private: components["schemas"]["Used"];
         };
         /** @description What the organisation allows of files. A limit of 0: there is none. */
         FileRules: {
@@ -4961,6 +5138,15 @@ export interface components {
         FileTicket: {
             /** @description It: the parameter `ticket` in the address of a file. It is good as long as the session is. */
             ticket: string;
+        };
+        /** @description What a removal did. */
+        FilesRemoved: {
+            freed?: null | components["schemas"]["Used"];
+            /**
+             * Format: int64
+             * @description From how many messages and pictures the files were removed.
+             */
+            uses: number;
         };
         /** @description One thing that an administrator should know. */
         Finding: {
@@ -5025,6 +5211,11 @@ export interface components {
         ForceReport: {
             /** @description Whether this node is active already, so that nothing would be lost and little changed. */
             active: boolean;
+            /**
+             * Format: int64
+             * @description Files that messages refer to and this node lacks.
+             */
+            files_lost: number;
             /**
              * Format: int64
              * @description When the other node was last heard, in milliseconds before now; null: never since this node started.
@@ -5355,6 +5546,8 @@ export interface components {
                  * @description When it was last there, in Unix milliseconds, to the hour; null: never.
                  */
                 last_used_ms?: number | null;
+                /** @description Its token does not work, because the admin who issued it is disabled or no admin any more. A new token takes it over. */
+                paused: boolean;
                 /** @description Its account. */
                 user: components["schemas"]["User"];
             }[];
@@ -5466,6 +5659,8 @@ export interface components {
                 name: string;
                 /** @description Nothing is posted. */
                 off: boolean;
+                /** @description Channels whose events are not posted, because the admin who saved it last has lost access to them. Saving it takes it over. */
+                paused_channel_ids: string[];
                 /** @description Where events are posted to. Who may not change it sees only the server. */
                 url: string;
                 /** @description How many events wait; 1,000: or more. */
@@ -5657,6 +5852,8 @@ export interface components {
                 last_used_ms?: number | null;
                 /** @description The name above its messages. */
                 name: string;
+                /** @description Its address does not work, because its creator has lost access to the channel. A new address takes it over. */
+                paused?: boolean;
             }[];
         };
         /** @description A member and who that is. */
@@ -6451,6 +6648,17 @@ export interface components {
             /** @description The log position that this answer is at least at. */
             pos: string;
         };
+        /** @description A message that does not come back whole. */
+        MessageProblem: {
+            /** @description `file_missing`, `too_large` or `upgrade_pending`. */
+            code: string;
+            /** @description The cause, in English. */
+            detail: string;
+            /** @description The message's id. */
+            message_id: string;
+            /** @description The rest of the message comes back. */
+            restored: boolean;
+        };
         /** @description A new text. */
         MessageUpdate: {
             /** @description Markdown. */
@@ -6491,6 +6699,11 @@ export interface components {
             backup: string;
             /**
              * Format: int64
+             * @description Messages that cannot come back.
+             */
+            failed: number;
+            /**
+             * Format: int64
              * @description Messages of the channel that had a text then, as far as they were asked for.
              */
             found: number;
@@ -6499,6 +6712,8 @@ export interface components {
              * @description The last record of the state that was made.
              */
             index: number;
+            /** @description The first 100 messages that cannot come back, or only in part. */
+            problems: components["schemas"]["MessageProblem"][];
         };
         /** @description What keeps conversations decent, as far as it waits for whoever asks. */
         Moderation: {
@@ -6658,6 +6873,15 @@ export interface components {
          * @enum {string}
          */
         NotifyLevel: "all" | "mentions" | "muted";
+        /** @description A task that is still open. */
+        OpenRestoreTask: {
+            /** @description What is missing and what to do, in English. */
+            detail: string;
+            /** @description The bots, or the users with phones, that it is about. */
+            names: string[];
+            /** @description Which. */
+            task: "bot_tokens" | "phones" | "certificate" | "standby";
+        };
         /** @description An outgoing webhook to be made. */
         OutgoingCreate: {
             /** @description Likewise those that call this person or bot. */
@@ -6751,6 +6975,8 @@ export interface components {
             name: string;
             /** @description Nothing is posted. */
             off: boolean;
+            /** @description Channels whose events are not posted, because the admin who saved it last has lost access to them. Saving it takes it over. */
+            paused_channel_ids: string[];
             /** @description Where events are posted to. Who may not change it sees only the server. */
             url: string;
             /** @description How many events wait; 1,000: or more. */
@@ -6776,6 +7002,8 @@ export interface components {
              * @description In a pair, if not: since when, Unix milliseconds.
              */
             exposed_since_ms?: number | null;
+            /** @description How far the files are on both machines of a pair. */
+            files: components["schemas"]["PairFiles"];
             /** @description What somebody should know, the most urgent first. */
             findings: components["schemas"]["Finding"][];
             /** @description Whether there is another data node. */
@@ -6787,7 +7015,7 @@ export interface components {
             member: number;
             /** @description The people. */
             people: components["schemas"]["OverviewPeople"];
-            /** @description Whether every acknowledged message is on two machines. */
+            /** @description Whether every acknowledged message and every file is on two machines. */
             protected: boolean;
             /** @description What this node is to its clients: `active` or `standby`. */
             role: string;
@@ -7363,6 +7591,8 @@ export interface components {
                 last_used_ms?: number | null;
                 /** @description The name above its messages. */
                 name: string;
+                /** @description Its address does not work, because its creator has lost access to the channel. A new address takes it over. */
+                paused?: boolean;
             }[];
             /** @description Where the next page begins; null at the end. */
             next_cursor?: string | null;
@@ -7394,6 +7624,36 @@ export interface components {
              * @description Counts the changes.
              */
             version: number;
+        };
+        /** @description How far the files of a pair are on both data nodes. */
+        PairFiles: {
+            /** @description The nodes are still comparing, so more files may turn out to be pending. */
+            comparing: boolean;
+            /**
+             * Format: int64
+             * @description Of those, the files that only the other node has.
+             */
+            missing_here: number;
+            /**
+             * Format: int64
+             * @description Files that are not on both data nodes yet.
+             */
+            pending: number;
+            /**
+             * Format: int64
+             * @description Their bytes.
+             */
+            pending_bytes: number;
+            /**
+             * Format: int64
+             * @description Files that messages and pictures refer to; each content counts once.
+             */
+            total: number;
+            /**
+             * Format: int64
+             * @description Their bytes.
+             */
+            total_bytes: number;
         };
         /** @description A member of the pair. */
         PairMember: {
@@ -7473,6 +7733,8 @@ export interface components {
              * @description If not: since when, Unix milliseconds.
              */
             exposed_since_ms?: number | null;
+            /** @description How far the files are on both data nodes. */
+            files: components["schemas"]["PairFiles"];
             /** @description Whether this node's disk has room for what the active sends. */
             has_room: boolean;
             /** @description Nothing is acknowledged, because neither the other node nor the witness is heard. */
@@ -7502,7 +7764,7 @@ export interface components {
             pairing: components["schemas"]["PairingReport"];
             /** @description Whether the other data node acknowledges records, as far as it said: not while its disk is full, nor when it stops. */
             peer_takes_records: boolean;
-            /** @description Whether every acknowledged record is on both data nodes. */
+            /** @description Whether every acknowledged record and every file is on both data nodes. */
             protected: boolean;
             /** @description Records that were on this node only and are kept apart. */
             quarantine: components["schemas"]["QuarantineReport"][];
@@ -7650,6 +7912,8 @@ export interface components {
         };
         /** @description A change of one's own password. */
         PasswordChange: {
+            /** @description With two-factor authentication: the code of the app, or a recovery code. */
+            code?: string | null;
             /** @description The password as it is. */
             current_password: string;
             /** @description The password as it shall be. */
@@ -8052,7 +8316,7 @@ export interface components {
         ReportReason: "other" | "abuse" | "spam" | "confidential";
         /** @description An admin who cannot sign in. */
         Rescue: {
-            /** @description Of a second factor. It is not used up, as nothing can be written. */
+            /** @description Of a second factor. Each request uses up one code. */
             code?: string | null;
             /** @description `false` looks what would be lost, `true` makes this node active. */
             force: boolean;
@@ -8073,6 +8337,11 @@ export interface components {
             record_version: number;
             settings?: null | components["schemas"]["MergedSettings"];
             user?: null | components["schemas"]["MergedUser"];
+        };
+        /** @description What is left to do after a whole restore. */
+        RestoreChecklist: {
+            /** @description The open tasks; empty when there was no restore or all is done. */
+            items: components["schemas"]["OpenRestoreTask"][];
         };
         /** @description How much there is. */
         RestoreCounts: {
@@ -8147,6 +8416,11 @@ export interface components {
                 backup: string;
                 /**
                  * Format: int64
+                 * @description Messages that cannot come back.
+                 */
+                failed: number;
+                /**
+                 * Format: int64
                  * @description Messages of the channel that had a text then, as far as they were asked for.
                  */
                 found: number;
@@ -8155,6 +8429,8 @@ export interface components {
                  * @description The last record of the state that was made.
                  */
                 index: number;
+                /** @description The first 100 messages that cannot come back, or only in part. */
+                problems: components["schemas"]["MessageProblem"][];
             };
             /** @description What it does. */
             stage: components["schemas"]["RestoreStage"];
@@ -8200,6 +8476,8 @@ export interface components {
                  * @description Stored bytes that were read.
                  */
                 bytes_read: number;
+                /** @description What has to be set up again. */
+                checklist?: components["schemas"]["OpenRestoreTask"][];
                 /** @description The cluster's id. */
                 cluster: string;
                 /**
@@ -8207,6 +8485,11 @@ export interface components {
                  * @description The number of the epoch that begins with the restore.
                  */
                 epoch: number;
+                /**
+                 * Format: int64
+                 * @description Files that messages refer to and the backup lacks.
+                 */
+                files_missing?: number;
                 /**
                  * Format: int64
                  * @description State hashes in the log and in manifests that the state was compared with.
@@ -8217,6 +8500,8 @@ export interface components {
                  * @description The last record restored.
                  */
                 index: number;
+                /** @description The first of them. */
+                missing_names?: string[];
                 /** @description Where what was at the destination is now. */
                 moved_aside?: string | null;
                 /**
@@ -8325,6 +8610,8 @@ export interface components {
              * @description Stored bytes that were read.
              */
             bytes_read: number;
+            /** @description What has to be set up again. */
+            checklist?: components["schemas"]["OpenRestoreTask"][];
             /** @description The cluster's id. */
             cluster: string;
             /**
@@ -8332,6 +8619,11 @@ export interface components {
              * @description The number of the epoch that begins with the restore.
              */
             epoch: number;
+            /**
+             * Format: int64
+             * @description Files that messages refer to and the backup lacks.
+             */
+            files_missing?: number;
             /**
              * Format: int64
              * @description State hashes in the log and in manifests that the state was compared with.
@@ -8342,6 +8634,8 @@ export interface components {
              * @description The last record restored.
              */
             index: number;
+            /** @description The first of them. */
+            missing_names?: string[];
             /** @description Where what was at the destination is now. */
             moved_aside?: string | null;
             /**
@@ -8810,6 +9104,50 @@ export interface components {
              */
             until_ms?: number | null;
         };
+        /** @description A stored file as admins see it. */
+        StoredFile: {
+            /**
+             * Format: int64
+             * @description Its length.
+             */
+            bytes: number;
+            /** @description The channel's name; null outside public channels. */
+            channel?: string | null;
+            /** @description The BLAKE3 of its content, in hex. */
+            id: string;
+            /** @description The file's name; null outside public channels. */
+            name?: string | null;
+            /**
+             * Format: int64
+             * @description When it was sent, in Unix milliseconds.
+             */
+            sent_ms?: number | null;
+            /** @description What it is used as. With several uses, the fields below describe a public one if there is any. */
+            used_as: "public" | "private" | "picture" | "phone_app";
+            /** @description The sign-in name of the sender, or of the user whose picture it is. */
+            username?: string | null;
+            /**
+             * Format: int64
+             * @description How many messages and pictures have it.
+             */
+            uses: number;
+        };
+        /** @description What takes the space of the files on this node, and what is missing there. */
+        StoredFiles: {
+            /** @description A check of all files is running; `/admin/work` has its progress. */
+            checking: boolean;
+            /** @description Deleted files that still take space. They go after 25 hours, when the disk is full, or with any removal. */
+            deleted: components["schemas"]["Used"];
+            /** @description The 100 largest files, the largest first. */
+            largest: components["schemas"]["StoredFile"][];
+            /** @description The first 100 files that are missing or damaged and could not be repaired. */
+            missing: components["schemas"]["StoredFile"][];
+            /**
+             * Format: int64
+             * @description How many such files there are.
+             */
+            missing_count: number;
+        };
         /** @description Somebody who is kept out. */
         Suspension: {
             /**
@@ -8827,6 +9165,66 @@ export interface components {
              * @description So many seconds from now on, up to 366 days.
              */
             seconds: number;
+        };
+        /** @description Why the syslog server does not take messages. */
+        SyslogError: {
+            /** @description `syslog_unreachable`, `syslog_tls` or `syslog_interrupted`. */
+            code: string;
+            /** @description The cause, in English. */
+            detail: string;
+            /**
+             * Format: int64
+             * @description Since when, in Unix milliseconds.
+             */
+            since_ms: number;
+        };
+        /** @description A syslog server that takes RFC 5424 over TLS. */
+        SyslogSettings: {
+            /** @description The CA certificates that its certificate is verified with, in PEM; absent: those of the machine. */
+            ca_pem?: string;
+            /** @description Its name or address, as its certificate has it. */
+            host: string;
+            /** @description Whether anything is sent. */
+            on: boolean;
+            /**
+             * Format: int32
+             * @description Its TLS port; 6514 if absent.
+             */
+            port?: number | null;
+        };
+        /** @description The syslog server, and how far the audit log was delivered to it. */
+        SyslogStatus: {
+            /** @description The CA certificates that its certificate is verified with; empty: those of the machine. */
+            ca_pem: string;
+            /**
+             * Format: int64
+             * @description The index of the last audit record that was delivered; 0: none.
+             */
+            delivered_index: number;
+            error?: null | components["schemas"]["SyslogError"];
+            /** @description The server's name or address. */
+            host: string;
+            /** @description Whether anything is sent. */
+            on: boolean;
+            /**
+             * Format: int32
+             * @description Its TLS port.
+             */
+            port: number;
+            /**
+             * Format: int64
+             * @description Counts the changes; for `If-Match`.
+             */
+            version: number;
+            /**
+             * Format: int64
+             * @description Records that wait, counted up to 1,000.
+             */
+            waiting: number;
+        };
+        /** @description What a test message did. */
+        SyslogTest: {
+            error?: null | components["schemas"]["SyslogError"];
         };
         /** @description A group, with how many people are in it, also through other groups. */
         TestedGroup: {
@@ -9120,6 +9518,8 @@ export interface components {
             last_used_ms?: number | null;
             /** @description The name above its messages. */
             name: string;
+            /** @description Its address does not work, because its creator has lost access to the channel. A new address takes it over. */
+            paused?: boolean;
         };
         /** @description A webhook with a new address. */
         WebhookAddress: {
@@ -10443,6 +10843,96 @@ export interface operations {
             };
         };
     };
+    get_admin_files: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StoredFiles"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_files_check: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FileCheckRequest"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_files_removal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FileRemoval"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FilesRemoved"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_admin_log_check: {
         parameters: {
             query?: {
@@ -10764,7 +11254,10 @@ export interface operations {
     };
     delete_admin_pair_members_number: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Also when it holds the last copy of some files. */
+                force?: boolean;
+            };
             header?: never;
             path: {
                 /** @description The member's number */
@@ -10964,6 +11457,63 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Phones"];
                 };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_admin_restore_checklist: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RestoreChecklist"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_admin_restore_checklist_task: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                task: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": {
                 headers: {
@@ -11290,6 +11840,101 @@ export interface operations {
                 };
                 content: {
                     "application/zip": string;
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_admin_syslog: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SyslogStatus"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_admin_syslog: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SyslogSettings"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SyslogStatus"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_syslog_test: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SyslogSettings"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SyslogTest"];
                 };
             };
             "4XX": {
@@ -12071,6 +12716,35 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Page_Message"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_channels_channel_id_integrations: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChannelIntegrations"];
                 };
             };
             "4XX": {
