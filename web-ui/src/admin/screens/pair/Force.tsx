@@ -68,13 +68,20 @@ function Loss({ report, status }: { report: ForceReport; status: PairStatus }) {
       <p className="pr-text">
         <strong>
           {report.records_lost === 0
-            ? t("pairing.force.lost_none", names)
+            ? t(report.files_lost > 0 ? "pairing.force.no_records_lost" : "pairing.force.lost_none", names)
             : t("pairing.force.lost", { ...names, count: report.records_lost, records: number(report.records_lost) })}
         </strong>{" "}
         {heard == null
           ? t("pairing.force.never_heard", names)
           : t("pairing.force.heard", { ...names, time: ago(Date.now() - heard) })}
       </p>
+      {report.files_lost > 0 ? (
+        <p className="pr-text">
+          <strong>
+            {t("pairing.force.files_lost", { ...names, count: report.files_lost, files: number(report.files_lost) })}
+          </strong>
+        </p>
+      ) : null}
       <p className="pr-text">{t("pairing.force.comes_back", names)}</p>
       {report.text.includes("damaged") ? <p className="pr-text">{t("pairing.force.damaged", names)}</p> : null}
       <p className="pr-text">{t("pairing.force.both", names)}</p>

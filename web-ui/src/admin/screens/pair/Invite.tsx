@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import { timeOfDay } from "../../../i18n/format";
 import { CopyButton, ErrorNote, useSecondsLeft } from "../../../ui/feedback";
 import { useAct } from "../../reading";
+import { FileCopy } from "../../ui/FileCopy";
 import { State } from "../../ui/State";
 import "../security/security.css";
 import { Print } from "../security/Print";
@@ -179,7 +180,12 @@ function Joined({
         <strong>{t("pairing.joined.title", { name: name(member) })}</strong>
       </div>
       <p className="pr-text">{t(`pairing.joined.${kind}_${step}`)}</p>
-      {step === "filling" && kind === "standby" ? <Filling status={status} /> : null}
+      {step === "filling" && kind === "standby" ? (
+        <>
+          {judge(status) === "copying_files" ? null : <Filling status={status} />}
+          <FileCopy files={status.files} />
+        </>
+      ) : null}
       <div className="hf-row" data-end>
         <Button onClick={onDone} data-autofocus>
           {t(ready ? "console.done" : "common.close")}

@@ -9,7 +9,7 @@ import { useAct } from "../../reading";
 import { Card } from "../../ui/Page";
 import type { PairSettings, PairStatus } from "./calls";
 import * as calls from "./calls";
-import { witness } from "./judge";
+import { judge, witness } from "./judge";
 import { useNaming } from "./names";
 
 export function Maintenance({
@@ -34,7 +34,12 @@ export function Maintenance({
           <li>{t("pairing.maintenance.active", names)}</li>
         </ul>
       ) : (
-        <p className="pr-text">{t("pairing.maintenance.not_now", names)}</p>
+        <p className="pr-text">
+          {t(
+            judge(status) === "copying_files" ? "pairing.maintenance.copying_files" : "pairing.maintenance.not_now",
+            names,
+          )}
+        </p>
       )}
       {canChange && status.protected ? (
         <div>

@@ -4,11 +4,12 @@ import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { fullDate, number } from "../../../i18n/format";
 import { span } from "../../format";
+import { FileCopy } from "../../ui/FileCopy";
 import { Icon } from "../../ui/icons";
 import { State } from "../../ui/State";
 import { useWords } from "../../words";
 import type { PairStatus } from "./calls";
-import { CONDITIONS, filled, judge, NEEDS_FORCE, wrongClock } from "./judge";
+import { CONDITIONS, filled, judge, NEEDS_FORCE, WORKS, wrongClock } from "./judge";
 import { useNaming } from "./names";
 import { obstacle, waiting } from "./reasons";
 
@@ -33,6 +34,7 @@ export function Summary({ status, children }: { status: PairStatus; children?: R
       {wait ? <Explained {...explain(wait)} /> : null}
       {act ? <Act>{act}</Act> : null}
       {condition === "filling" ? <Filling status={status} /> : null}
+      {WORKS.has(condition) ? <FileCopy files={status.files} /> : null}
       {children}
     </div>
   );

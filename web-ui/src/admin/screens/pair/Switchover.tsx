@@ -47,7 +47,10 @@ export function Switchover({
       opened={opened}
       calm
       title={t("pairing.switchover.title")}
-      text={t("pairing.switchover.text", names)}
+      text={t(
+        judge(status) === "copying_files" ? "pairing.switchover.files_pending" : "pairing.switchover.text",
+        names,
+      )}
       confirm={t("pairing.switchover.confirm")}
       onConfirm={act}
       onClose={onClose}

@@ -53,8 +53,10 @@ export const promoteByForce = (node: string) =>
 
 export const invite = (kind: InvitedKind) => unwrap(http.POST(`${V1}/admin/pair/invitations`, { body: { kind } }));
 export const switchOver = () => unwrap(http.POST(`${V1}/admin/pair/switchover`));
-export const removeMember = (number: number) =>
-  unwrap(http.DELETE(`${V1}/admin/pair/members/{number}`, { params: { path: { number } } }));
+export const removeMember = (number: number, force: boolean) =>
+  unwrap(
+    http.DELETE(`${V1}/admin/pair/members/{number}`, { params: { path: { number }, query: force ? { force } : {} } }),
+  );
 export const updatePair = (version: number, body: PairUpdate) =>
   unwrap(http.PATCH(`${V1}/admin/pair`, { params: { header: ifMatch(version) }, body }));
 

@@ -25,6 +25,8 @@ export const CONDITIONS = {
   unready: "warn",
   /** The standby is there and gets what it lacks. */
   filling: "work",
+  /** Both have all messages, and not yet all files. */
+  copying_files: "work",
   /** The standby is gone or takes nothing. */
   exposed: "warn",
 } as const satisfies Record<string, Tone>;
@@ -46,6 +48,9 @@ export const standby = (status: PairStatus) =>
     ? undefined
     : status.members.find((member) => member.kind === "data" && member.number !== status.active);
 
+/** What the summary says when only files are left to copy. */
+export const COPYING_FILES = "all messages but not yet all files";
+
 export function judge(status: PairStatus): Condition {
   const second = other(status);
   if (!status.paired) return "alone";
@@ -58,11 +63,19 @@ export function judge(status: PairStatus): Condition {
   if (status.isolated) return "isolated";
   if (status.switchover) return "switching";
   if (status.protected) return status.automatic_failover ? "protected" : "unready";
-  return isHeard(second) && status.peer_takes_records ? "filling" : "exposed";
+  if (!isHeard(second) || !status.peer_takes_records) return "exposed";
+  return status.summary.includes(COPYING_FILES) ? "copying_files" : "filling";
 }
 
 /** In these the active server can be asked for something. */
-export const WORKS: ReadonlySet<Condition> = new Set(["switching", "protected", "unready", "filling", "exposed"]);
+export const WORKS: ReadonlySet<Condition> = new Set([
+  "switching",
+  "protected",
+  "unready",
+  "filling",
+  "copying_files",
+  "exposed",
+]);
 
 /** In these a person may have to make a server active by force. */
 export const NEEDS_FORCE: ReadonlySet<Condition> = new Set(["vacant", "silent", "isolated"]);
@@ -78,3 +91,7 @@ export function filled(status: PairStatus): number | null {
   if (status.role !== "active" || status.standby_index === 0 || status.committed_index === 0) return null;
   return Math.min(1, status.standby_index / status.committed_index);
 }
+
+/** How many files only the other server has, by the detail of a `pair_last_copy` refusal. */
+export const lastCopies = (detail: string, status: PairStatus): number =>
+  Number(/(\d+) files \(/.exec(detail)?.[1] ?? status.files.missing_here);
