@@ -5,11 +5,12 @@ import { useAccess } from "../../access";
 import { useGoTo } from "../../address";
 import { ManualLink } from "../../Help";
 import type { PageName } from "../../places";
+import { FileCopy } from "../../ui/FileCopy";
 import { Icon, type IconName } from "../../ui/icons";
 import { State, type Tone } from "../../ui/State";
 import { useWords } from "../../words";
 import type { Finding, Overview } from "./calls";
-import { ACTS, type ActName, FINDINGS, UNDER_WAY } from "./findings";
+import { ACTS, type ActName, FINDINGS, titleNames, UNDER_WAY } from "./findings";
 import { Lasts } from "./Lasts";
 import { Protection } from "./Protection";
 
@@ -50,6 +51,7 @@ export function Headline({ overview }: { overview: Overview }) {
         ) : null}
         {first ? <Told finding={first} main={!calm} /> : null}
         {overview.findings.some(({ code }) => code === "no_standby") ? null : <Protection overview={overview} />}
+        {overview.has_standby ? <FileCopy files={overview.files} /> : null}
         {others.length > 0 ? (
           <details className="ov-others">
             <summary>{t("overview.others", { count: others.length })}</summary>
@@ -75,7 +77,7 @@ function Told({ finding, main = false }: { finding: Finding; main?: boolean }) {
   const known = words(`overview.finding.${finding.code}.title`);
   const title = known ?? t("overview.unknown.title");
   const text = words(`overview.finding.${finding.code}.text`) ?? t("overview.unknown.text");
-  const names = finding.names.join(t("common.list_separator"));
+  const names = titleNames(finding, t("common.list_separator"));
   const said = names ? t("overview.of", { title, names }) : title;
   return (
     <div className="ov-told" data-main={main || undefined}>
@@ -98,7 +100,7 @@ function Told({ finding, main = false }: { finding: Finding; main?: boolean }) {
 }
 
 /** Leads to the page that mends it. Whoever only reads is led there too, but nothing is begun. */
-function ActButton({ act, main }: { act: ActName; main: boolean }) {
+export function ActButton({ act, main }: { act: ActName; main: boolean }) {
   const { t } = useTranslation();
   const { canChange } = useAccess();
   const goTo = useGoTo();

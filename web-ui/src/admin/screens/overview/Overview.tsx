@@ -8,6 +8,7 @@ import { Charts } from "./Charts";
 import { overview } from "./calls";
 import { FirstSteps } from "./FirstSteps";
 import { Headline } from "./Headline";
+import { RestoreChecklist } from "./RestoreChecklist";
 import { Tiles } from "./Tiles";
 
 export default function OverviewPage() {
@@ -19,6 +20,7 @@ export default function OverviewPage() {
       {reading.data ? (
         <>
           <Headline overview={reading.data} />
+          {reading.data.findings.some(({ code }) => code.startsWith("restore_")) ? <RestoreChecklist /> : null}
           <FirstSteps steps={reading.data.steps} />
           <Tiles overview={reading.data} />
           <Charts />

@@ -1,4 +1,4 @@
-// Whether a second server has every message, and what happens when this one fails.
+// Whether a second server has every message and file, and what happens when this one fails.
 import { useTranslation } from "react-i18next";
 import { Icon } from "../../ui/icons";
 import type { Overview } from "./calls";
@@ -9,7 +9,9 @@ export function Protection({ overview }: { overview: Overview }) {
   const how = !overview.has_standby
     ? "alone"
     : !overview.protected
-      ? "exposed"
+      ? overview.findings.some(({ code }) => code === "copying_files")
+        ? "copying_files"
+        : "exposed"
       : overview.automatic_failover
         ? "automatic"
         : "by_hand";

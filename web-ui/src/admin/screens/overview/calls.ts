@@ -9,6 +9,7 @@ export type Finding = Whole<Schemas["Finding"]>;
 export type FirstStep = Schemas["FirstStep"];
 export type Figures = Whole<Schemas["Figures"]>;
 export type FigurePoint = Whole<Schemas["FigurePoint"]>;
+export type RestoreTask = Schemas["OpenRestoreTask"]["task"];
 
 const V1 = "/api/v1";
 
@@ -18,3 +19,6 @@ export const figures = async (spanMs: number) => {
   const query = { from_ms: Date.now() - spanMs };
   return (await unwrap(http.GET(`${V1}/admin/figures`, { params: { query } }))) as Figures;
 };
+export const restoreChecklist = () => unwrap(http.GET(`${V1}/admin/restore/checklist`));
+export const dismissRestoreTask = (task: RestoreTask) =>
+  unwrap(http.DELETE(`${V1}/admin/restore/checklist/{task}`, { params: { path: { task } } }));

@@ -15,6 +15,9 @@ export const ACTS = {
   directories: ["directories", {}],
   integrations: ["integrations", {}],
   mail: ["phones", { tab: "mail" }],
+  phones: ["phones", {}],
+  files: ["files", {}],
+  syslog: ["audit", { tab: "syslog" }],
   jobs: ["jobs", {}],
   support: ["support", {}],
 } as const satisfies Record<string, readonly [PageName, Params]>;
@@ -22,7 +25,7 @@ export type ActName = keyof typeof ACTS;
 
 export const FINDINGS: Record<string, ActName> = {
   // Nothing can be written, or something may be lost.
-  disk_full: "support",
+  disk_full: "files",
   disk_hangs: "support",
   records_lost: "backups",
   no_active: "pair",
@@ -32,6 +35,7 @@ export const FINDINGS: Record<string, ActName> = {
   removed_from_pair: "pair",
   pair_made_anew: "pair",
   log_damaged: "back_up",
+  files_missing: "files",
   certificate_expired: "certificate",
   // Somebody should do something soon.
   exposed: "pair",
@@ -39,6 +43,11 @@ export const FINDINGS: Record<string, ActName> = {
   no_automatic_failover: "pair",
   witness_silent: "pair",
   disk_filling: "support",
+  restore_bot_tokens: "integrations",
+  restore_certificate: "certificate",
+  restore_standby: "add_standby",
+  restore_phones: "phones",
+  backup_files_missing: "files",
   backup_damaged: "back_up",
   backup_failing: "backups",
   backup_too_old: "back_up",
@@ -66,18 +75,32 @@ export const FINDINGS: Record<string, ActName> = {
   directory_people: "directories",
   mail_failing: "mail",
   mail_refused: "mail",
+  integrations_paused: "integrations",
+  syslog_failing: "syslog",
+  no_backups: "add_target",
+  backups_paused: "backups",
+  backup_pending: "backups",
+  backups_on_data_disk: "add_target",
   // Good to know.
   switching_over: "pair",
   catching_up: "pair",
+  copying_files: "pair",
   restoring: "jobs",
   proposing_again: "pair",
   no_standby: "add_standby",
-  no_backups: "add_target",
-  backups_paused: "backups",
   records_set_aside: "pair",
   state_rebuilt: "support",
   write_cut_off: "support",
 };
 
 /** What is under way and ends by itself: while it is, it is what the state speaks of. */
-export const UNDER_WAY = new Set(["switching_over", "catching_up", "restoring", "proposing_again"]);
+export const UNDER_WAY = new Set(["switching_over", "catching_up", "copying_files", "restoring", "proposing_again"]);
+
+/** A title has room for so many names. */
+const NAMES_MAX = 3;
+
+/** The names in a finding's title. Missing files are described in English there, so they are left to the Files page. */
+export function titleNames({ code, names }: { code: string; names: readonly string[] }, separator: string): string {
+  if (code === "files_missing") return "";
+  return names.slice(0, NAMES_MAX).join(separator) + (names.length > NAMES_MAX ? "…" : "");
+}
