@@ -42,7 +42,12 @@ export const PLACES: Record<PageName, Place> = {
   },
   people: { icon: "people", texts: "staff", load: () => import("./screens/people/People") },
   channels: { icon: "hash", texts: "staff", load: () => import("./screens/people/Channels") },
-  files: { icon: "file", texts: "system", load: () => import("./screens/system/Files") },
+  files: {
+    icon: "file",
+    texts: "system",
+    // The field for the key of the backups has the words of the set-up page.
+    load: async () => (await Promise.all([import("./screens/system/Files"), needTexts("setup")]))[0],
+  },
   phones: {
     icon: "phone",
     texts: "reach",
@@ -68,7 +73,12 @@ export const PLACES: Record<PageName, Place> = {
     load: async () => (await Promise.all([import("./screens/directories/Directories"), needTexts("setup")]))[0],
   },
   security: { icon: "shield", texts: "security", load: () => import("./screens/security/Security") },
-  audit: { icon: "list", texts: "security", load: () => import("./screens/security/Audit") },
+  audit: {
+    icon: "list",
+    texts: "security",
+    // Taking a text from a file has the words of the set-up page.
+    load: async () => (await Promise.all([import("./screens/security/Audit"), needTexts("setup")]))[0],
+  },
   logs: { icon: "log", texts: "system", load: () => import("./screens/system/Logs") },
   jobs: { icon: "jobs", texts: "system", load: () => import("./screens/system/Jobs") },
   settings: { icon: "settings", texts: "system", load: () => import("./screens/system/Settings") },
@@ -100,6 +110,7 @@ export const ACTIONS = {
   directory: "directories",
   factor: "security",
   mail: "phones",
+  syslog: "audit",
   bundle: "support",
 } as const satisfies Record<string, PageName>;
 export type ActionName = keyof typeof ACTIONS;

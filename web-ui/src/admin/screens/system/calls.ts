@@ -20,6 +20,9 @@ export type SettingsUpdate = Schemas["SettingsUpdate"];
 export type Welcome = Schemas["Welcome"];
 export type WelcomeUpdate = Schemas["WelcomeUpdate"];
 export type FileRulesUpdate = Schemas["FileRulesUpdate"];
+export type StoredFiles = Schemas["StoredFiles"];
+export type StoredFile = Schemas["StoredFile"];
+export type FilesRemoved = Schemas["FilesRemoved"];
 export type Audited = Schemas["Audit"];
 
 const V1 = "/api/v1";
@@ -71,6 +74,11 @@ export const fileRules = () => unwrap(http.GET(`${V1}/settings/files`));
 export const fileRoom = () => unwrap(http.GET(`${V1}/settings/files/usage`));
 export const updateFileRules = (version: number, body: FileRulesUpdate) =>
   unwrap(http.PATCH(`${V1}/settings/files`, { params: { header: ifMatch(version) }, body }));
+export const storedFiles = () => unwrap(http.GET(`${V1}/admin/files`));
+/** Also frees the space of all deleted files; without ids it does only that. */
+export const removeFiles = (ids: string[]) => unwrap(http.POST(`${V1}/admin/files/removal`, { body: { ids } }));
+/** `key` opens encrypted backups; it may be empty. */
+export const checkFiles = (key: string) => unwrap(http.POST(`${V1}/admin/files/check`, { body: key ? { key } : {} }));
 /** The latest acts of a kind, the newest first. */
 export const audited = (action: string) =>
   unwrap(http.GET(`${V1}/audit`, { params: { query: { action, limit: 200 } } }));
