@@ -11,6 +11,8 @@ import { Refused } from "../../../../ui/Refused";
 import { RestoreProgress } from "../../../../ui/RestoreProgress";
 import { useRead } from "../../../reading";
 import { Card, Facts } from "../../../ui/Page";
+import { Table } from "../../../ui/Table";
+import { useWords } from "../../../words";
 import * as calls from "../calls";
 import { useBackupAct, useChosenTarget, useStatus, useTextsJob } from "../data";
 import { TargetPick } from "../TargetPick";
@@ -18,6 +20,8 @@ import { failureOf } from "../words";
 import { MomentField } from "./MomentField";
 
 const TYPING_MS = 250;
+/** The server lists no more problems than this. */
+const PROBLEMS_MAX = 100;
 
 export function TextsRestore() {
   const { t } = useTranslation();
@@ -124,7 +128,56 @@ function Result({ job, report }: { job: calls.TextsJob; report: NonNullable<call
     [t("backups.texts.kept"), number(report.kept)],
   ] as [string, string][];
   if (report.missing > 0) lines.push([t("backups.texts.missing"), number(report.missing)]);
-  return <Facts items={lines} />;
+  if (report.failed > 0)
+    lines.push([t(job.dry_run ? "backups.texts.would_fail" : "backups.texts.failed"), number(report.failed)]);
+  return (
+    <>
+      <Facts items={lines} />
+      {report.problems.length > 0 ? <Problems problems={report.problems} /> : null}
+    </>
+  );
+}
+
+/** The messages that do not come back, or only in part. */
+function Problems({ problems }: Pick<NonNullable<calls.TextsJob["report"]>, "problems">) {
+  const { t } = useTranslation();
+  const words = useWords();
+  return (
+    <>
+      <div className="hf-note" data-tone="warn">
+        {problems.length < PROBLEMS_MAX
+          ? t("backups.texts.problems", { count: problems.length })
+          : t("backups.texts.problems_first", { number: PROBLEMS_MAX })}
+      </div>
+      <Table
+        label={t("backups.texts.problem")}
+        rows={problems}
+        keyOf={({ message_id }) => message_id}
+        empty={null}
+        columns={[
+          {
+            name: t("backups.texts.message_id"),
+            cell: ({ message_id }) => <span className="ad-mono">{message_id}</span>,
+          },
+          {
+            name: t("backups.texts.problem"),
+            cell: ({ code, detail }) => (
+              <div>
+                <div>{words(`backups.texts.problem_code.${code}`)}</div>
+                <small className="hf-dim" lang="en">
+                  {detail}
+                </small>
+              </div>
+            ),
+          },
+          {
+            name: t("backups.texts.outcome"),
+            cell: ({ restored }) => t(restored ? "backups.texts.in_part" : "backups.texts.not_at_all"),
+          },
+        ]}
+      />
+    </>
+  );
 }
 
 /** Finds a channel by its name: there may be thousands. */

@@ -4,7 +4,7 @@ import { useTranslation } from "react-i18next";
 import { useErrorText } from "../../../../ui/error-text";
 import { Said } from "../../../../ui/Refused";
 import { useAccess } from "../../../access";
-import { type Params, useAddress } from "../../../address";
+import { type Params, useAddress, useGoTo } from "../../../address";
 import type { Alarm } from "../calls";
 import { useJobs, useStatus } from "../data";
 
@@ -38,6 +38,7 @@ function OneAlarm({ alarm }: { alarm: Alarm }) {
   const { t, i18n } = useTranslation();
   const { canChange } = useAccess();
   const { change } = useAddress();
+  const goTo = useGoTo();
   const cause = useCause(alarm);
   const target = alarm.target ?? "";
   const known = i18n.exists(`backups.alarm.${alarm.code}.what`);
@@ -56,6 +57,11 @@ function OneAlarm({ alarm }: { alarm: Alarm }) {
         </div>
       )}
       {known ? <Said text={alarm.text} /> : null}
+      {alarm.code === "backup_files_missing" ? (
+        <Button variant="default" size="compact-sm" mt={8} onClick={() => goTo("files")}>
+          {t("backups.alarm_way.files")}
+        </Button>
+      ) : null}
       {way && canChange ? (
         <Button
           variant="default"

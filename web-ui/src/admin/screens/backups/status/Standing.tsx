@@ -25,6 +25,7 @@ function verdict(status: Status, settings: Settings): { tone: Tone; sentence: ke
     if (status.paused) return "paused";
     if (status.alarms.length > 0) return "alarms";
     if (used.some(({ newest }) => !newest)) return status.running > 0 ? "first_runs" : "first_missing";
+    if (status.summary.includes("only on the data disk")) return "data_disk";
     return plans ? "good" : "by_hand";
   })();
   return { tone: TONES[sentence], sentence };
@@ -36,6 +37,7 @@ const TONES = {
   alarms: "bad",
   first_runs: "work",
   first_missing: "warn",
+  data_disk: "warn",
   by_hand: "warn",
   good: "good",
 } as const satisfies Record<string, Tone>;
