@@ -9,6 +9,7 @@ import { useRead } from "../../reading";
 import { Facts } from "../../ui/Page";
 import { type Column, Table } from "../../ui/Table";
 import { useWords } from "../../words";
+import { isRedacted } from "./acts";
 import type { Act } from "./calls";
 import * as calls from "./calls";
 import { type Change, changesOf } from "./changes";
@@ -88,6 +89,7 @@ function Details({ act }: { act: Act }) {
           [t("security.audit.place"), String(act.index)],
         ]}
       />
+      {isRedacted(act) ? <div className="hf-note">{t("security.audit.redacted")}</div> : null}
       {changes.length > 0 ? (
         <Table
           label={t("security.audit.changes")}

@@ -1,6 +1,8 @@
 // The audit log: who did what, to whom, when and from where. What is looked for and the act that is open are in the address.
+import { Tabs } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { shortDate } from "../../../i18n/format";
+import { offerErrorTexts } from "../../../ui/error-text";
 import { useAddress } from "../../address";
 import { exactly } from "../../format";
 import { Card, Page } from "../../ui/Page";
@@ -14,11 +16,40 @@ import { Filters } from "./Filters";
 import { misfit, trailOf } from "./filters";
 import { useActor } from "./names";
 import "./security.css";
+import { Syslog } from "./Syslog";
 import { useTrail } from "./trail";
+
+offerErrorTexts("security.errors");
 
 const MEASURE = { enough: 25, limit: 50, rounds: 20 };
 
 export default function Audit() {
+  const { t } = useTranslation();
+  const { params, change } = useAddress();
+  const tab = params.tab === "syslog" || params.do === "syslog" ? "syslog" : "records";
+  return (
+    <Page
+      title={t("console.page.audit")}
+      intro={t("security.audit.intro")}
+      actions={tab === "records" ? <Export trail={trailOf(params)} /> : null}
+    >
+      <Tabs value={tab} keepMounted={false} onChange={(next) => change({ tab: next ?? "", do: "" })}>
+        <Tabs.List mb="md">
+          <Tabs.Tab value="records">{t("security.audit.records_tab")}</Tabs.Tab>
+          <Tabs.Tab value="syslog">{t("security.syslog.tab")}</Tabs.Tab>
+        </Tabs.List>
+        <Tabs.Panel value="records">
+          <Records />
+        </Tabs.Panel>
+        <Tabs.Panel value="syslog">
+          <Syslog />
+        </Tabs.Panel>
+      </Tabs>
+    </Page>
+  );
+}
+
+function Records() {
   const { t } = useTranslation();
   const { params, change } = useAddress();
   const trail = trailOf(params);
@@ -35,7 +66,7 @@ export default function Audit() {
     },
   ];
   return (
-    <Page title={t("console.page.audit")} intro={t("security.audit.intro")} actions={<Export trail={trail} />}>
+    <div className="hf-stack">
       <ChainCheck />
       <Card title={t("security.audit.acts")}>
         <Filters wrong={wrong} />
@@ -51,7 +82,7 @@ export default function Audit() {
         />
       </Card>
       <ActRecord index={params.open} known={found.items} onClose={() => change({ open: "" })} />
-    </Page>
+    </div>
   );
 }
 

@@ -2,7 +2,7 @@
 import { useTranslation } from "react-i18next";
 import { number } from "../../../i18n/format";
 import { useWords } from "../../words";
-import { recordOf, text, variant } from "./acts";
+import { countOf, isRedacted, recordOf, text, variant } from "./acts";
 import type { Act } from "./calls";
 import { changedFields } from "./changes";
 import { useChannel, usePerson } from "./names";
@@ -18,15 +18,24 @@ export function Deed({ act }: { act: Act }) {
   // The people and channels that a record names by their ids.
   const person = usePerson(text(record, "user_id") || text(record, "sender_id") || null);
   const inChannel = group === "member" || ["message.restore", "channel.slow_mode"].includes(act.action);
-  const channel = useChannel(text(record, "channel_id") || (inChannel ? act.target_id : null));
+  // These sentences say "the channel" before its name.
+  const afterNoun = group === "member" || group === "channel";
+  const channel = useChannel(
+    text(record, "channel_id") || (inChannel ? act.target_id : null),
+    afterNoun ? "hidden_name" : "hidden_channel",
+  );
   const role = text(record, "role");
   const changed = changedFields(act).map((name) => words(`security.field.${name}`) ?? name);
   const fields = changed.slice(0, FIELDS_MAX).join(t("common.list_separator"));
   const member = text(record, "member");
-  const records = Number(record.records ?? record.restored ?? 0);
+  const records = countOf(act);
   const accounts = [record.usernames ?? []].flat();
   const said = words(`security.did.${variant(act)}`, {
-    name: text(record, "display_name") || text(record, "name") || text(record, "device") || t("security.unnamed"),
+    name:
+      text(record, "display_name") ||
+      text(record, "name") ||
+      text(record, "device") ||
+      t(isRedacted(act) ? "security.hidden_name" : "security.unnamed"),
     person,
     channel,
     role: role ? (words(`role.${role}`) ?? role) : "",
@@ -38,7 +47,8 @@ export function Deed({ act }: { act: Act }) {
     accounts:
       accounts.slice(0, FIELDS_MAX).join(t("common.list_separator")) + (accounts.length > FIELDS_MAX ? "…" : ""),
     hosts: [record.sans].flat().filter(Boolean).join(t("common.list_separator")),
-    fields: changed.length > FIELDS_MAX ? `${fields}…` : fields,
+    fields: changed.length > FIELDS_MAX ? `${fields}…` : fields || (isRedacted(act) ? t("security.hidden_fields") : ""),
+    task: words(`security.value.${text(record, "task")}`) ?? text(record, "task"),
     kind: words(`security.value.${text(record, "text") || text(record, "kind")}`) ?? "",
     why: words(`security.why.${WHY[text(record, "text")] ?? "other"}`) ?? "",
     count: records,

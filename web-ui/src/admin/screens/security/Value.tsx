@@ -1,14 +1,14 @@
 // A value of a record as people say it: times, yes and no, names instead of ids. What has no words is shown as it is.
 import { useTranslation } from "react-i18next";
 import { limit } from "../../../i18n/bytes";
-import { shortDate } from "../../../i18n/format";
+import { number, shortDate } from "../../../i18n/format";
 import { span } from "../../format";
 import { useWords } from "../../words";
 import { useChannel, usePerson } from "./names";
 
 const PEOPLE = new Set(["user_id", "creator_id", "sender_id", "changed_by"]);
 /** Fields whose values are words of the server. */
-const WORDS = new Set(["role", "roles", "kind", "state", "locale", "default_locale", "reason", "shows"]);
+const WORDS = new Set(["role", "roles", "kind", "state", "locale", "default_locale", "reason", "shows", "task"]);
 
 function Person({ id }: { id: string }) {
   return <span title={id}>{usePerson(id)}</span>;
@@ -16,6 +16,13 @@ function Person({ id }: { id: string }) {
 
 function Channel({ id }: { id: string }) {
   return <span title={id}>{useChannel(id)}</span>;
+}
+
+/** Refused sign-ins to one account from one address. */
+function Attempts({ user_id, address, count }: { user_id: string | null; address: string; count: number }) {
+  const { t } = useTranslation();
+  const name = usePerson(user_id) || t("security.unknown_account");
+  return <span>{t("security.attempts", { name, address, count, number: number(count) })}</span>;
 }
 
 export function Value({ name, value }: { name: string; value: unknown }) {
@@ -35,6 +42,8 @@ export function Value({ name, value }: { name: string; value: unknown }) {
       </ul>
     );
   }
+  if (name === "attempts" && typeof value === "object")
+    return <Attempts {...(value as Parameters<typeof Attempts>[0])} />;
   if (typeof value === "object") return <code>{JSON.stringify(value)}</code>;
   if (typeof value === "number" && name.endsWith("_bytes_max"))
     return <span>{value === 0 ? t("console.no_limit") : limit(value)}</span>;

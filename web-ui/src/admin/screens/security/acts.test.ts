@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import en from "../../../i18n/locales/en.security.json";
-import { ACTS, KINDS, variant } from "./acts";
+import { ACTS, countOf, isRedacted, KINDS, variant } from "./acts";
 
 const SERVER = readFileSync(join(import.meta.dirname, "../../../../../src/api/routes/audit.rs"), "utf8");
 const listed = (name: string) =>
@@ -28,4 +28,21 @@ test("a sentence says more where the record does", () => {
   expect(variant({ ...act, action: "session.revoke", before: { user_id: "7" } })).toBe("session.sign_out");
   for (const name of ["user.disable", "user.enable", "session.sign_out", "member.leave", "certificate.own"])
     expect(en.security.did).toHaveProperty(name);
+});
+
+test("sums and removals are counted, and a hidden channel name is recognised", () => {
+  const act = (action: string, after: Record<string, unknown>) => ({
+    index: 1,
+    at_ms: 1,
+    address: "",
+    target_kind: "settings",
+    target_id: "0",
+    action,
+    after,
+  });
+  expect(countOf(act("session.failed", { count: 7, attempts: [] }))).toBe(7);
+  expect(countOf(act("files.remove", { files: ["a", "b"], uses: 5 }))).toBe(2);
+  expect(variant(act("files.remove", { files: [], uses: 0 }))).toBe("files.purge");
+  expect(isRedacted(act("channel.create", { kind: "private", name: "" }))).toBe(true);
+  expect(isRedacted(act("channel.create", { kind: "private", name: "board" }))).toBe(false);
 });

@@ -3,8 +3,8 @@
 import type { Act, Fields } from "./calls";
 
 export const ACTS = {
-  user: ["create", "import", "update", "set_password", "set_picture", "update_card"],
-  session: ["create", "revoke"],
+  user: ["create", "import", "update", "set_password", "change_password", "set_picture", "update_card"],
+  session: ["create", "revoke", "failed", "locked_out"],
   directory: ["create", "update", "remove", "enter", "sync", "link", "unlink"],
   second_factor: ["enrol", "new_codes", "remove", "reset", "recover", "rules"],
   invite: ["create", "accept", "revoke"],
@@ -14,12 +14,12 @@ export const ACTS = {
   addresses: ["update"],
   bot: ["set_token", "end"],
   channel: ["create", "update", "set_manager", "set_picture", "slow_mode"],
-  member: ["add", "update", "remove", "suspend", "readmit"],
+  member: ["add", "join", "leave", "update", "remove", "suspend", "readmit"],
   message: ["delete", "restore"],
   report: ["create", "decide"],
   settings: ["update"],
   welcome: ["update"],
-  files: ["update"],
+  files: ["update", "remove"],
   cards: ["update"],
   chat: ["update"],
   phones: ["update"],
@@ -46,6 +46,10 @@ export const ACTS = {
   update: ["begin", "done", "failed", "went_back", "accept", "back"],
   conflict: ["record", "resolve"],
   server: ["set_up", "restore"],
+  restore: ["dismiss_task"],
+  audit: ["export"],
+  syslog: ["update"],
+  support: ["bundle"],
 } as const;
 export type Group = keyof typeof ACTS;
 export const GROUPS = Object.keys(ACTS) as Group[];
@@ -78,6 +82,17 @@ export const text = (record: Fields, field: string): string => {
   return typeof value === "string" || typeof value === "number" ? String(value) : "";
 };
 
+/** How many records, messages, attempts or files an act was about. */
+export function countOf(act: Act): number {
+  const record = recordOf(act);
+  return Array.isArray(record.files)
+    ? record.files.length
+    : Number(record.records ?? record.restored ?? record.count ?? 0);
+}
+
+/** The server leaves out the name, topic and picture of a private channel that the reader is not in. */
+export const isRedacted = (act: Act): boolean => recordOf(act).kind === "private" && recordOf(act).name === "";
+
 /** Acts whose sentence depends on what was done: the name of the other sentence. */
 export function variant(act: Act): string {
   const record = recordOf(act);
@@ -89,6 +104,8 @@ export function variant(act: Act): string {
       return record.own_ca === true ? "certificate.own" : act.action;
     case "message.restore":
       return "restored" in record ? "message.restore_many" : act.action;
+    case "files.remove":
+      return countOf(act) === 0 ? "files.purge" : act.action;
     case "user.update":
       return { true: "user.disable", false: "user.enable" }[String(turned("disabled"))] ?? act.action;
     case "channel.update":

@@ -11,6 +11,9 @@ export type CertificateFiles = Schemas["CertificateBody"];
 export type Configuration = Schemas["Configuration"];
 export type ConfigurationEntry = Schemas["ConfigurationEntry"];
 export type LogCheck = Schemas["LogCheck"];
+export type SyslogStatus = Schemas["SyslogStatus"];
+export type SyslogSettings = Schemas["SyslogSettings"];
+export type SyslogError = Schemas["SyslogError"];
 /** A record as the log has it: its fields are those of its kind. */
 export type Fields = { [field: string]: unknown };
 export type Act = Omit<Schemas["Audit"], "before" | "after"> & { before?: Fields | null; after?: Fields | null };
@@ -66,3 +69,8 @@ export async function exportActs(
 export const factorRules = () => unwrap(http.GET(`${V1}/admin/second-factor`));
 export const setFactorRules = (version: number, roles: Schemas["Role"][]) =>
   unwrap(http.PUT(`${V1}/admin/second-factor`, { params: { header: ifMatch(version) }, body: { roles } }));
+
+export const syslog = () => unwrap(http.GET(`${V1}/admin/syslog`));
+export const setSyslog = (version: number, body: SyslogSettings) =>
+  unwrap(http.PUT(`${V1}/admin/syslog`, { params: { header: ifMatch(version) }, body }));
+export const testSyslog = (body: SyslogSettings) => unwrap(http.POST(`${V1}/admin/syslog/test`, { body }));

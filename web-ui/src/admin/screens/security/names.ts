@@ -20,7 +20,10 @@ export function usePerson(id: string | null | undefined): string {
 }
 
 /** A channel's name; a private one that is not for the reader has none. */
-export function useChannel(id: string | null | undefined): string {
+export function useChannel(
+  id: string | null | undefined,
+  hidden: "hidden_channel" | "hidden_name" = "hidden_channel",
+): string {
   const { t } = useTranslation();
   const { data, isError } = useQuery({
     ...LASTING,
@@ -28,7 +31,7 @@ export function useChannel(id: string | null | undefined): string {
     queryFn: () => calls.channel(id as string),
     enabled: Boolean(id),
   });
-  if (isError) return t("security.hidden_channel");
+  if (isError) return t(`security.${hidden}`);
   return data?.channel.name || (id ?? "");
 }
 

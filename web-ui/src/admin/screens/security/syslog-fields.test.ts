@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { bodyOf, deliveryOf, fieldsOf } from "./syslog-fields";
+
+const UNSET = { version: 1, on: false, host: "", port: 6514, ca_pem: "", delivered_index: 0, waiting: 0, error: null };
+const ON = { ...UNSET, on: true, host: "siem.example.lan" };
+
+test("sending is preselected for the first server only", () => {
+  expect(fieldsOf(UNSET).on).toBe(true);
+  expect(fieldsOf({ ...ON, on: false }).on).toBe(false);
+});
+
+test("an empty port is the default one", () => {
+  expect(bodyOf({ on: true, host: " siem ", port: "", ca_pem: "" })).toMatchObject({ host: "siem", port: 6514 });
+  expect(bodyOf({ ...fieldsOf(ON), port: "10514" }).port).toBe(10_514);
+});
+
+test("an error counts only while sending is on", () => {
+  const error = { code: "syslog_tls", detail: "", since_ms: 1 };
+  const all = [{ ...UNSET, error }, { ...ON, error, waiting: 2 }, { ...ON, waiting: 2 }, ON];
+  expect(all.map(deliveryOf)).toEqual(["off", "failing", "sending", "current"]);
+});

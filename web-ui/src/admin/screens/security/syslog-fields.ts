@@ -1,0 +1,39 @@
+// The syslog settings as the form holds them and as the server takes them, and the state of the delivery.
+import type { Tone } from "../../ui/State";
+import type { SyslogSettings, SyslogStatus } from "./calls";
+
+/** Syslog over TLS, RFC 5425. */
+export const DEFAULT_PORT = 6514;
+/** The server counts waiting records up to here. */
+export const WAITING_MAX = 1_000;
+
+export interface Fields {
+  on: boolean;
+  host: string;
+  port: string;
+  ca_pem: string;
+}
+
+/** Whoever enters the first server wants it used. */
+export const fieldsOf = ({ on, host, port, ca_pem }: SyslogStatus): Fields => ({
+  on: on || host === "",
+  host,
+  port: String(port),
+  ca_pem,
+});
+
+export const bodyOf = ({ on, host, port, ca_pem }: Fields): SyslogSettings => ({
+  on,
+  host: host.trim(),
+  port: port.trim() === "" ? DEFAULT_PORT : Number(port),
+  ca_pem,
+});
+
+export const TONES: Record<Delivery, Tone> = { off: "off", failing: "bad", sending: "work", current: "good" };
+type Delivery = "off" | "failing" | "sending" | "current";
+
+export function deliveryOf({ on, error, waiting }: SyslogStatus): Delivery {
+  if (!on) return "off";
+  if (error) return "failing";
+  return waiting > 0 ? "sending" : "current";
+}
