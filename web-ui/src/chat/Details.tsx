@@ -82,6 +82,7 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
         </section>
       )}
       {manage && !direct ? <Webhooks entry={entry} /> : null}
+      {manage || direct || group ? <Readers channelId={channel.id} showEmpty={!direct && !group} /> : null}
       {manage && moderation ? <moderation.OfChannel channel={channel} onChanged={took} /> : null}
       {direct ? null : (
         <Members
@@ -128,6 +129,12 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
       />
     </div>
   );
+}
+
+function Readers({ channelId, showEmpty }: { channelId: string; showEmpty: boolean }) {
+  const part = useWebhookPart();
+  const memberEpoch = useLive((state) => state.memberEpoch[channelId] ?? 0);
+  return part ? <part.Readers channelId={channelId} memberEpoch={memberEpoch} showEmpty={showEmpty} /> : null;
 }
 
 function Webhooks({ entry: { channel } }: { entry: ChannelEntry }) {

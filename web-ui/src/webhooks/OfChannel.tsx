@@ -38,9 +38,11 @@ export function OfChannel({ channelId, archived }: { channelId: string; archived
               <small className="hf-dim">
                 {webhook.ended
                   ? t("webhooks.ended")
-                  : webhook.last_used_ms
-                    ? t("webhooks.last_used", { time: shortDate(webhook.last_used_ms) })
-                    : t("webhooks.never_used")}
+                  : webhook.paused
+                    ? `${t("webhooks.paused")} · ${t("webhooks.paused_hint")}`
+                    : webhook.last_used_ms
+                      ? t("webhooks.last_used", { time: shortDate(webhook.last_used_ms) })
+                      : t("webhooks.never_used")}
               </small>
             </div>
             <Row webhook={webhook} onChanged={read} />

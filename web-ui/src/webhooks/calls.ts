@@ -16,6 +16,7 @@ const one = (id: string) => ({ params: { path: { webhook_id: id } } });
 const of = (id: string) => ({ params: { path: { channel_id: id } } });
 
 export const ofChannel = (id: string) => unwrap(http.GET(`${V1}/channels/{channel_id}/webhooks`, of(id)));
+export const readers = (id: string) => unwrap(http.GET(`${V1}/channels/{channel_id}/integrations`, of(id)));
 export const all = (cursor?: string) =>
   unwrap(http.GET(`${V1}/webhooks`, { params: { query: { limit: 200, ...(cursor ? { cursor } : {}) } } }));
 export const create = (channelId: string, name: string) =>

@@ -6,6 +6,7 @@ import { offerErrorTexts } from "../ui/error-text";
 export { Copied } from "./Address";
 export { Done, NewWebhook } from "./NewWebhook";
 export { OfChannel } from "./OfChannel";
+export { Readers } from "./Readers";
 export { Row } from "./Row";
 
 offerTexts({

@@ -16,6 +16,7 @@ import { State } from "../../ui/State";
 import { type Column, Table } from "../../ui/Table";
 import { ChannelPick } from "../people/ChannelPick";
 import { When } from "../people/parts";
+import { Paused } from "./Paused";
 
 /** As many channels as may be named for a bot. */
 const CHANNELS_MAX = 50;
@@ -32,9 +33,12 @@ export function Bots() {
     { name: t("webhooks.bots.username"), minor: true, cell: ({ user }) => user.username },
     {
       name: t("webhooks.state"),
-      cell: ({ ended }) => (
-        <State tone={ended ? "off" : "good"}>{t(ended ? "webhooks.ended" : "webhooks.active")}</State>
-      ),
+      cell: ({ ended, paused }) =>
+        paused && !ended ? (
+          <Paused reason={t("webhooks.bots.paused_hint")} />
+        ) : (
+          <State tone={ended ? "off" : "good"}>{t(ended ? "webhooks.ended" : "webhooks.active")}</State>
+        ),
     },
     {
       name: t("webhooks.used"),

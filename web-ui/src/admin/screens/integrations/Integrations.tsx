@@ -16,6 +16,7 @@ import { Addresses } from "./Addresses";
 import { Bots } from "./Bots";
 import { Commands } from "./Commands";
 import { OutgoingWebhooks } from "./Outgoing";
+import { Paused } from "./Paused";
 
 export default function Integrations() {
   const { t } = useTranslation();
@@ -28,9 +29,12 @@ export default function Integrations() {
     { name: t("webhooks.channel"), cell: (webhook) => <ChannelName id={webhook.channel_id} /> },
     {
       name: t("webhooks.state"),
-      cell: ({ ended }) => (
-        <State tone={ended ? "off" : "good"}>{t(ended ? "webhooks.ended" : "webhooks.active")}</State>
-      ),
+      cell: ({ ended, paused }) =>
+        paused ? (
+          <Paused reason={t("webhooks.paused_hint")} />
+        ) : (
+          <State tone={ended ? "off" : "good"}>{t(ended ? "webhooks.ended" : "webhooks.active")}</State>
+        ),
     },
     {
       name: t("webhooks.used"),

@@ -15,6 +15,7 @@ import { Asked } from "./Asked";
 import { endOutgoing, type Outgoing, outgoing, outgoingSecret, replay, tryOutgoing, updateOutgoing } from "./calls";
 import { Dialog } from "./Dialog";
 import { OutgoingForm } from "./OutgoingForm";
+import { Paused } from "./Paused";
 import "./programs.css";
 import { Secret } from "./Secret";
 import { useAnswerText } from "./words";
@@ -103,9 +104,12 @@ function Stands({ webhook }: { webhook: Outgoing }) {
         </small>
       </>
     );
-  if (!failing) return <State tone="good">{t("webhooks.active")}</State>;
+  const count = webhook.paused_channel_ids.length;
+  const paused = count > 0 ? <Paused reason={t("programs.paused_hint", { count })} /> : null;
+  if (!failing) return paused ?? <State tone="good">{t("webhooks.active")}</State>;
   return (
     <>
+      {paused}
       <State tone="warn">{t("programs.failing")}</State>
       <small className="hf-dim pr-more">
         {last ? `${answer(last)} · ` : ""}
