@@ -30,8 +30,8 @@ export const inviteAccept = (body: Schemas["InviteAccept"]) => unwrap(http.POST(
 export const me = () => unwrap(http.GET(`${V1}/me`));
 export const updateMe = (user: User, body: Schemas["MeUpdate"]) =>
   unwrap(http.PATCH(`${V1}/me`, { params: { header: ifMatch(user.version) }, body }));
-export const changePassword = (current_password: string, new_password: string) =>
-  unwrap(http.POST(`${V1}/me/password`, { body: { current_password, new_password } }));
+export const changePassword = (current_password: string, new_password: string, code = "") =>
+  unwrap(http.POST(`${V1}/me/password`, { body: { current_password, new_password, ...(code ? { code } : {}) } }));
 export const mySessions = () => unwrap(http.GET(`${V1}/me/sessions`));
 export const endMySession = (id: string) =>
   unwrap(http.DELETE(`${V1}/me/sessions/{session_id}`, { params: { path: { session_id: id } } }));

@@ -9,11 +9,15 @@ interface Props {
   onChange: (code: string) => void;
   /** Of the last try: a wrong code is selected, so that the next one replaces it. */
   error: ApiError | null;
+  /** Off where the code is one of several fields to fill in. */
+  autoFocus?: boolean;
+  size?: "sm" | "md";
 }
 
-export function CodeField({ value, onChange, error }: Props) {
+export function CodeField({ value, onChange, error, autoFocus = true, size = "md" }: Props) {
   const { t } = useTranslation();
   const [kind, setKind] = useState<"code" | "recovery">("code");
+  const [switched, setSwitched] = useState(false);
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => {
     if (error?.code !== "second_factor_wrong") return;
@@ -32,10 +36,10 @@ export function CodeField({ value, onChange, error }: Props) {
         autoComplete="one-time-code"
         autoCapitalize="none"
         spellCheck={false}
-        autoFocus
+        autoFocus={autoFocus || switched}
         required
         withAsterisk={false}
-        size="md"
+        size={size}
         value={value}
         onChange={(event) => onChange(event.currentTarget.value)}
       />
@@ -45,6 +49,7 @@ export function CodeField({ value, onChange, error }: Props) {
         mt={6}
         onClick={() => {
           setKind(other);
+          setSwitched(true);
           onChange("");
         }}
       >

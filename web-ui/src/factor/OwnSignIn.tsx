@@ -16,8 +16,8 @@ const FEW_CODES = 3;
 
 type Step = "enrol" | "renew" | "end" | calls.Made | null;
 
-/** `children` is the form that changes the password. */
-export function OwnSignIn({ whose, children }: { whose: Whose; children: ReactNode }) {
+/** `children` gives the form that changes the password. */
+export function OwnSignIn({ whose, children }: { whose: Whose; children: (withCode: boolean) => ReactNode }) {
   const { t } = useTranslation();
   const { data: way, error, ask } = useAnswer(calls.way);
   const [step, setStep] = useState<Step>(null);
@@ -46,7 +46,11 @@ export function OwnSignIn({ whose, children }: { whose: Whose; children: ReactNo
         <>
           <Standing way={way} onStep={go} />
           <h3>{t("login.password")}</h3>
-          {way.directory_id ? <p>{t("factor.in_directory", { name: way.directory_name })}</p> : children}
+          {way.directory_id ? (
+            <p>{t("factor.in_directory", { name: way.directory_name })}</p>
+          ) : (
+            children(way.second_factor)
+          )}
         </>
       ) : step === "enrol" ? (
         <Enrol onMade={go} onExists={done}>

@@ -3,16 +3,19 @@ import { Button, PasswordInput } from "@mantine/core";
 import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
+import { heldEntry } from "../entry/load";
 import { useErrorText } from "../ui/error-text";
 import { ErrorNote } from "../ui/feedback";
 import { NewPassword, passwordProblems, useFirstProblem } from "./account";
 import { errorField, useSubmit } from "./fields";
 
-const EMPTY = { current: "", password: "", repeat: "" };
+const EMPTY = { current: "", password: "", repeat: "", code: "" };
 
 export function ChangePassword(props: {
   username: string;
   minChars: number;
+  /** The account has a second factor. Whoever says so has loaded the field for its code. */
+  withCode?: boolean;
   onDone: () => void;
   /** Beside the button. */
   children?: ReactNode;
@@ -28,11 +31,12 @@ export function ChangePassword(props: {
   };
   const { busy, error, submit } = useSubmit(async () => {
     if (Object.keys(problems).length > 0) return setTries(tries + 1);
-    await calls.changePassword(value.current, value.password);
+    await calls.changePassword(value.current, value.password, value.code.trim());
     setValue(EMPTY);
     setTries(0);
     props.onDone();
   });
+  const entry = props.withCode || value.code || error?.code === "second_factor_required" ? heldEntry() : null;
   const onField = ["password", "new_password"].includes(errorField(error) ?? "");
   const shown = tries > 0 ? problems : {};
   return (
@@ -55,6 +59,15 @@ export function ChangePassword(props: {
         minChars={props.minChars}
         label={t("password.new")}
       />
+      {entry ? (
+        <entry.CodeField
+          value={value.code}
+          onChange={(code) => setValue({ ...value, code })}
+          error={error}
+          autoFocus={false}
+          size="sm"
+        />
+      ) : null}
       {error && !onField ? <ErrorNote error={error} /> : null}
       <div className="hf-row" data-end>
         {props.children}

@@ -5,7 +5,7 @@ import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
 import { getEndReason } from "../api/session";
-import type { ServerInfo, SignedIn } from "../api/types";
+import type { ForceReport, ServerInfo, SignedIn } from "../api/types";
 import { heldEntry, loadEntry, useEntry } from "../entry/load";
 import { needTexts } from "../i18n";
 import { ErrorNote, useSecondsLeft } from "../ui/feedback";
@@ -25,6 +25,7 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
   const [code, setCode] = useState<string | null>(null);
   const entry = useEntry() ?? heldEntry();
   const proof = { username: username.trim(), password, ...(code ? { code } : {}) };
+  const [report, setReport] = useState<ForceReport | null>(null);
   const [untilMs, setUntilMs] = useState<number | null>(null);
   const left = useSecondsLeft(untilMs);
   const { busy, error, submit } = useSubmit(async () => {
@@ -73,6 +74,7 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
           onChange={(event) => {
             setUsername(event.currentTarget.value);
             setCode(null);
+            setReport(null);
           }}
         />
         <PasswordInput
@@ -92,7 +94,13 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
           </div>
         ) : error?.code === "not_active" ? (
           <Suspense fallback={<ErrorNote error={error} />}>
-            <Rescue proof={proof} onCodeNeeded={() => setCode("")} onActive={submit} />
+            <Rescue
+              proof={proof}
+              report={report}
+              onReport={setReport}
+              onCodeNeeded={() => setCode("")}
+              onActive={submit}
+            />
           </Suspense>
         ) : entry && error?.code === "directory_locked" ? (
           <entry.Locked seconds={error.retryAfterSeconds} />

@@ -15,25 +15,43 @@ const LOOK_MS = 5_000;
 interface Props {
   /** What stands in the form above. */
   proof: { username: string; password: string; code?: string };
+  /** What would be lost. The page keeps it, because it cost a code and Enter in the form takes this part away for a moment. */
+  report: ForceReport | null;
+  onReport: (report: ForceReport) => void;
+  /** Shows an empty field for a code: each request uses one up. */
   onCodeNeeded: () => void;
   /** This server is active: whoever wanted to sign in can. */
   onActive: () => void;
 }
 
-export default function Rescue({ proof, onCodeNeeded, onActive }: Props) {
+export default function Rescue({ proof, report, onReport, onCodeNeeded, onActive }: Props) {
   const { t } = useTranslation();
-  const [report, setReport] = useState<ForceReport | null>(null);
-  const ask = (force: boolean) =>
-    calls.rescue({ ...proof, force }).catch((cause) => {
+  const [isActive, setActive] = useState(false);
+  const [usedCode, setUsedCode] = useState(false);
+  const ask = async (force: boolean) => {
+    const answer = await calls.rescue({ ...proof, force }).catch((cause) => {
       if (toApiError(cause).code === "second_factor_required") onCodeNeeded();
       throw cause;
     });
+    if (proof.code) {
+      setUsedCode(true);
+      onCodeNeeded();
+    }
+    return answer;
+  };
   const { busy, error, submit } = useSubmit(async () => {
-    if (report === null) return setReport(await ask(false));
+    if (report === null) return onReport(await ask(false));
     await ask(true);
     await find({ forMs: LOOK_MS });
-    onActive();
+    if (proof.code) setActive(true);
+    else onActive();
   });
+  if (isActive)
+    return (
+      <div className="hf-note" role="status">
+        {t("rescue.active")}
+      </div>
+    );
   return (
     <section className="hf-note" data-tone="warn" aria-label={t("rescue.title")}>
       <strong>{t("rescue.title")}</strong>
@@ -42,10 +60,14 @@ export default function Rescue({ proof, onCodeNeeded, onActive }: Props) {
       ) : (
         <>
           <p>
-            {report.records_lost === 0 ? t("rescue.lost_none") : t("rescue.lost", { count: report.records_lost })}{" "}
+            {report.records_lost === 0
+              ? t(report.files_lost > 0 ? "rescue.no_records_lost" : "rescue.lost_none")
+              : t("rescue.lost", { count: report.records_lost })}{" "}
+            {report.files_lost > 0 ? `${t("rescue.files_lost", { count: report.files_lost })} ` : null}
             {t("rescue.comes_back")}
           </p>
           <p>{t("rescue.both")}</p>
+          {usedCode ? <p role="status">{t("rescue.new_code")}</p> : null}
         </>
       )}
       {error?.code === "forbidden" ? <p>{t("rescue.not_admin")}</p> : error ? <ErrorNote error={error} /> : null}

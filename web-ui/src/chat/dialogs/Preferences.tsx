@@ -184,19 +184,24 @@ function Security() {
   if (!factor) return until;
   return (
     <factor.OwnSignIn whose={{ username, organisation }}>
-      <Password />
+      {(withCode) => <Password withCode={withCode} />}
     </factor.OwnSignIn>
   );
 }
 
-function Password() {
+function Password({ withCode }: { withCode: boolean }) {
   const { t } = useTranslation();
   const server = useServer();
   const username = useLive((state) => state.me.username);
   const [done, setDone] = useState(false);
   return (
     <div className="hf-stack" onChange={() => setDone(false)}>
-      <ChangePassword username={username} minChars={server.min_password_chars} onDone={() => setDone(true)} />
+      <ChangePassword
+        username={username}
+        minChars={server.min_password_chars}
+        withCode={withCode}
+        onDone={() => setDone(true)}
+      />
       {done ? (
         <div className="hf-note" role="status">
           {t("password.changed")}
