@@ -3,9 +3,11 @@ import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
+import { removeMember } from "../api/calls";
 import type { Channel } from "../api/types";
 import { shortDate } from "../i18n/format";
 import { useLive } from "../store/live";
+import { Confirm } from "../ui/Confirm";
 import { ErrorNote } from "../ui/feedback";
 import { readmit, setSlowMode, suspensions } from "./calls";
 import { SLOW } from "./durations";
@@ -14,6 +16,7 @@ import { Length } from "./Length";
 export function OfChannel({ channel, onChanged }: { channel: Channel; onChanged: (channel: Channel) => void }) {
   const { t } = useTranslation();
   const [failure, setFailure] = useState<unknown>(null);
+  const [removing, setRemoving] = useState<{ id: string; name: string } | null>(null);
   // Whoever is kept out has left the channel: the list is another one then.
   const epoch = useLive((state) => state.memberEpoch[channel.id] ?? 0);
   const { data, error, refetch } = useQuery({
@@ -57,12 +60,32 @@ export function OfChannel({ channel, onChanged }: { channel: Channel; onChanged:
                   >
                     {t("moderation.readmit")}
                   </Button>
+                  {/* Anybody may join an open channel, so only a private one can be left for good. */}
+                  {channel.kind === "private" ? (
+                    <Button
+                      size="compact-sm"
+                      variant="subtle"
+                      color="red"
+                      aria-label={t("moderation.remove_name", { name })}
+                      onClick={() => setRemoving({ id: user.id, name })}
+                    >
+                      {t("moderation.remove")}
+                    </Button>
+                  ) : null}
                 </li>
               );
             })}
           </ul>
         </>
       ) : null}
+      <Confirm
+        opened={removing !== null}
+        title={t("moderation.remove_name", { name: removing?.name ?? "" })}
+        text={t("moderation.remove_hint")}
+        confirm={t("moderation.remove")}
+        onConfirm={async () => removing && removeMember(channel.id, removing.id).then(() => refetch())}
+        onClose={() => setRemoving(null)}
+      />
     </section>
   );
 }
