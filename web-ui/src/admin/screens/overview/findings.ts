@@ -79,7 +79,7 @@ export const FINDINGS: Record<string, ActName> = {
   syslog_failing: "syslog",
   no_backups: "add_target",
   backups_paused: "backups",
-  backup_pending: "backups",
+  backup_pending: "back_up",
   backups_on_data_disk: "add_target",
   // Good to know.
   switching_over: "pair",

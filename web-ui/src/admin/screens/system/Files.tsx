@@ -45,15 +45,18 @@ export default function Files() {
       {stored.data ? <MissingFiles stored={stored.data} /> : null}
       {data ? (
         <>
-          <Card title={t("system.room.all")} note={t("system.room.all_note")}>
-            <p className="sy-room-sum">
-              <strong>{bytes(data.all.bytes)}</strong>
-              <span className="hf-dim">
-                {t("system.room.count", { count: data.all.files, number: number(data.all.files) })}
-              </span>
-            </p>
-            <Bar bytes={data.all.bytes} max={rules.data?.all_bytes_max ?? 0} />
-          </Card>
+          <Cards>
+            <Card title={t("system.room.all")} note={t("system.room.all_note")}>
+              <p className="sy-room-sum">
+                <strong>{bytes(data.all.bytes)}</strong>
+                <span className="hf-dim">
+                  {t("system.room.count", { count: data.all.files, number: number(data.all.files) })}
+                </span>
+              </p>
+              <Bar bytes={data.all.bytes} max={rules.data?.all_bytes_max ?? 0} />
+            </Card>
+            {stored.data ? <FileCheck stored={stored.data} /> : null}
+          </Cards>
           {stored.data ? <LargestFiles stored={stored.data} /> : null}
           <Cards>
             <Most
@@ -86,7 +89,6 @@ export default function Files() {
           </Cards>
         </>
       ) : null}
-      {stored.data ? <FileCheck stored={stored.data} /> : null}
       <OrganisationSettings fields={LIMITS} title={t("system.room.limits")} />
     </Page>
   );

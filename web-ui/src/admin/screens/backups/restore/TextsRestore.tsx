@@ -157,7 +157,7 @@ function Problems({ problems }: Pick<NonNullable<calls.TextsJob["report"]>, "pro
         columns={[
           {
             name: t("backups.texts.message_id"),
-            cell: ({ message_id }) => <span className="ad-mono">{message_id}</span>,
+            cell: ({ message_id }) => <span className="ad-mono bk-id">{message_id}</span>,
           },
           {
             name: t("backups.texts.problem"),
