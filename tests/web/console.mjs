@@ -2,13 +2,13 @@
 // in the browser alone: at the second and third machine the line is typed that the page shows. Then the active server dies.
 //
 // HOLDFAST_PROGRAM   the program
-// HOLDFAST_SCRATCH   an empty folder: the three machines and the share for the backups are in it
+// HOLDFAST_SCRATCH   an empty folder: the three machines are in it
 // HOLDFAST_PORTS     five free ports of 127.0.0.1, with spaces between them
 // HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: node --test tests/web/console.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
-import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { after, before } from "node:test";
 import { audit as auditOf, fits } from "./audit.mjs";
 import { fill, launch, steps, WEB } from "./browser.mjs";
@@ -50,6 +50,7 @@ const DEEPER = [
   "/admin/people?do=import",
   "/admin/pair?do=switchover",
   "/admin/security?do=certificate",
+  "/admin/audit?tab=syslog",
 ];
 
 const test = steps(async (t) => {
@@ -195,8 +196,9 @@ test("a witness joins in the same way, and the standby would take over by itself
 });
 
 test("the guide makes a key, a place, a schedule and a first backup, and has it restored", async () => {
-  const share = `${SCRATCH}/share`;
-  mkdirSync(share);
+  // Backups on the file system of the data would leave a warning.
+  const share = mkdtempSync("/dev/shm/holdfast-share-");
+  process.on("exit", () => rmSync(share, { recursive: true, force: true, maxRetries: 3 }));
   await page.goto(`${first.url}/admin/backups?guide=1`);
   await button(page, en.backups.key.make).click();
   const saving = page.waitForEvent("download");
@@ -271,6 +273,8 @@ const CHANGES = [
   en.backups.target.test,
   en.backups.key.make,
   en.backups.schedule.add,
+  en.system.file_check.start,
+  en.security.syslog.test,
 ];
 const buttonsOf = (where) =>
   where

@@ -1,6 +1,6 @@
 //! Runs the browser scripts of this folder against the program; the head of each says what it tries. Most get a server that is not set
 //! up yet, which is restarted when they ask. `failover.mjs` gets a pair, whose active node is killed, started again and switched over.
-//! `console.mjs` starts its machines itself.
+//! `console.mjs` and `data-safety.mjs` start their machines themselves.
 
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
@@ -361,4 +361,16 @@ fn an_administrator_makes_a_pair_with_backups_in_the_browser() {
         ("HOLDFAST_PORTS", &ports),
     ];
     run_script("console.mjs", &variables, || {});
+}
+
+#[test]
+fn administrators_keep_files_safe_and_the_audit_log_complete() {
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let ports = std::array::from_fn::<_, 4, _>(|_| free_port().to_string()).join(" ");
+    let variables = [
+        ("HOLDFAST_PROGRAM", PROGRAM),
+        ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
+        ("HOLDFAST_PORTS", &ports),
+    ];
+    run_script("data-safety.mjs", &variables, || {});
 }
