@@ -12,6 +12,10 @@ const BASE = [
   /src\/(i18n\/index|api\/(calls|client|errors|nodes|session)|ui\/(feedback|error-text|icons|choices|theme|later)|entry\/load|login\/(LoginPage|Frame|fields|CertificateHelp))\.tsx?$/,
 ];
 
+/** Small parts that pages of the console share. The console's frame must import none of them: the two chunks would form a cycle. */
+const CONSOLE_UI =
+  /src\/admin\/(words|ui\/(Page|Table|State|When|TypedConfirm|SearchField|FileCopy|file-copy)|screens\/(system\/(Silent|machines|calls)|security\/Print|people\/(some|roles|calls|parts)))\.tsx?$/;
+
 // The server embeds `dist`, adds the CSP nonce to the pages and compresses; nothing here may need the network.
 export default defineConfig({
   plugins: [react(), emoji],
@@ -28,7 +32,15 @@ export default defineConfig({
     manifest: true,
     // What every page needs is one file: several small ones compress worse.
     rollupOptions: {
-      output: { codeSplitting: { groups: [{ name: "base", test: (id) => BASE.some((part) => part.test(id)) }] } },
+      output: {
+        codeSplitting: {
+          groups: [
+            { name: "base", test: (id) => BASE.some((part) => part.test(id)) },
+            // Without its dependencies, which the chat loads too.
+            { name: "console-ui", test: CONSOLE_UI, includeDependenciesRecursively: false },
+          ],
+        },
+      },
     },
   },
   // Some tests read every source, which takes a busy machine longer than the usual 5 s.
