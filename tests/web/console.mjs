@@ -2,13 +2,13 @@
 // in the browser alone: at the second and third machine the line is typed that the page shows. Then the active server dies.
 //
 // HOLDFAST_PROGRAM   the program
-// HOLDFAST_SCRATCH   an empty folder: the three machines are in it
+// HOLDFAST_SCRATCH   an empty folder: the three machines and the share for the backups are in it
 // HOLDFAST_PORTS     five free ports of 127.0.0.1, with spaces between them
 // HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: node --test tests/web/console.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { audit as auditOf, fits } from "./audit.mjs";
 import { fill, launch, steps, WEB } from "./browser.mjs";
@@ -196,9 +196,8 @@ test("a witness joins in the same way, and the standby would take over by itself
 });
 
 test("the guide makes a key, a place, a schedule and a first backup, and has it restored", async () => {
-  // Backups on the file system of the data would leave a warning.
-  const share = mkdtempSync("/dev/shm/holdfast-share-");
-  process.on("exit", () => rmSync(share, { recursive: true, force: true, maxRetries: 3 }));
+  const share = `${SCRATCH}/share`;
+  mkdirSync(share);
   await page.goto(`${first.url}/admin/backups?guide=1`);
   await button(page, en.backups.key.make).click();
   const saving = page.waitForEvent("download");
@@ -226,7 +225,8 @@ test("the guide makes a key, a place, a schedule and a first backup, and has it 
   await button(page, en.backups.try.start).click();
   await seen(page.getByText(en.backups.guide.ready, { exact: true }));
   await button(page, en.backups.guide.to_backups).click();
-  await seen(page.getByText(en.backups.standing.good));
+  // A test has no second disk, and a folder in memory is refused as a target.
+  await seen(page.getByText(en.backups.standing.data_disk));
   const stored = readdirSync(share, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   assert.ok(stored.length > 0);
   for (const entry of stored) {
@@ -235,9 +235,11 @@ test("the guide makes a key, a place, a schedule and a first backup, and has it 
   }
 });
 
-test("the overview says that all is well, and what was done is ticked off", async () => {
+test("the overview warns only of backups on the data disk, and what was done is ticked off", async () => {
   await goTo(en.console.page.overview);
-  await seen(page.getByRole("status").getByText(en.overview.state.healthy, { exact: true }));
+  await seen(page.getByRole("status").getByText(en.overview.state.warning, { exact: true }));
+  await seen(page.getByRole("heading", { name: en.overview.finding.backups_on_data_disk.title }));
+  await page.locator(".ov-others").waitFor({ state: "hidden" });
   await seen(page.getByText(en.overview.protection.automatic.name, { exact: true }));
   const step = (name) => page.getByRole("listitem").filter({ hasText: en.overview.step[name].name });
   for (const name of ["backup_target", "standby", "drill"]) await seen(step(name).getByText(en.overview.steps.ready));
