@@ -222,13 +222,17 @@ impl App {
         work: impl FnOnce(&Self) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
         static PLACES: Semaphore = Semaphore::const_new(limits::LOOKS_MAX);
-        let turn = turns::for_thread().await;
+        let turn = turns::for_long_read().await;
         let place = PLACES.acquire().await.map_err(ApiError::internal)?;
         let (app, id) = (self.clone(), request_id::current());
         // The place goes along: a client that hangs up must not let one more begin.
         let looked = tokio::task::spawn_blocking(move || {
-            let _held = (turn, place);
-            request_id::within(id, || work(&app))
+            let (_held, begun) = (place, std::time::Instant::now());
+            let done = request_id::within(id, || work(&app));
+            if let Some(turn) = turn {
+                turn.end_read(begun.elapsed());
+            }
+            done
         });
         looked.await.map_err(ApiError::internal)?
     }

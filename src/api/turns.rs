@@ -25,8 +25,22 @@ pub(super) async fn for_thread() -> Option<Turn> {
     Some(SHARE.try_with(Arc::clone).ok()?.enter(Pool::Threads).await)
 }
 
-/// The share that a request counts against, and the pool that it waits for.
-pub(super) fn share_of(app: &App, request: &Request) -> Option<(Arc<Share>, Option<Pool>)> {
+/// As [`for_thread`], for a long read of the state.
+pub(super) async fn for_long_read() -> Option<Turn> {
+    Some(SHARE.try_with(Arc::clone).ok()?.enter_long_read().await)
+}
+
+/// What a request takes of its party's share.
+pub(super) struct Claim {
+    share: Arc<Share>,
+    /// The pool that it waits for.
+    pool: Option<Pool>,
+    /// The bytes of its body that are paced.
+    bytes: u64,
+}
+
+/// The claim of a request; `None`: it counts against no share.
+pub(super) fn share_of(app: &App, request: &Request) -> Option<Claim> {
     let path = request.uri().path();
     if !path.starts_with("/api/") || request.extensions().get::<super::AtMachine>().is_some() {
         return None;
@@ -46,20 +60,24 @@ pub(super) fn share_of(app: &App, request: &Request) -> Option<(Arc<Share>, Opti
         Some(identity) => Party::User(identity.user.id),
         None => Party::at(request.extensions().get::<ClientAddress>()?.0),
     };
-    Some((app.shares.of(party), pool))
+    let is_paced = !["/api/v1/uploads", "/api/v1/admin/", "/api/v1/setup"].iter().any(|start| path.starts_with(start));
+    // A body of unknown length counts as the largest message.
+    let bytes = request.body().size_hint().exact().unwrap_or(limits::MESSAGE_BYTES_MAX as u64);
+    Some(Claim { share: app.shares.of(party), pool, bytes: if is_paced { bytes } else { 0 } })
 }
 
 /// Answers a request when it is its party's turn.
-pub(super) async fn take(
-    share: Option<(Arc<Share>, Option<Pool>)>,
-    answering: impl Future<Output = Response>,
-) -> Response {
-    let Some((share, pool)) = share else { return answering.await };
+pub(super) async fn take(claim: Option<Claim>, answering: impl Future<Output = Response>) -> Response {
+    let Some(Claim { share, pool, bytes }) = claim else { return answering.await };
     let turn = match pool {
         Some(pool) => Some(share.clone().enter(pool).await),
         None => None,
     };
+    share.pace(bytes).await;
     let response = SHARE.scope(share, answering).await;
+    if response.status() == axum::http::StatusCode::TOO_MANY_REQUESTS {
+        tokio::time::sleep(std::time::Duration::from_millis(limits::REFUSAL_PAUSE_MS)).await;
+    }
     let is_large = response.body().size_hint().exact().is_some_and(|bytes| bytes > limits::LARGE_ANSWER_BYTES as u64);
     let Some(turn) = turn.filter(|_| is_large) else { return response };
     let (parts, body) = response.into_parts();

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::atomic::AtomicU32;
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -51,6 +52,10 @@ pub(crate) struct Share {
     pools: [Arc<Semaphore>; 4],
     /// Changes that its WebSockets have proposed and that are not answered yet.
     pub(crate) unanswered: AtomicU32,
+    /// Held while a large body waits.
+    pacing: tokio::sync::Mutex<()>,
+    /// How long its last long read took.
+    last_read: Mutex<Duration>,
 }
 
 impl Share {
@@ -61,13 +66,37 @@ impl Share {
             limits::SHARE_THREADS_MAX,
             limits::SHARE_HANDSHAKES_MAX,
         ];
-        Self { pools: sizes.map(|size| Arc::new(Semaphore::new(size))), unanswered: AtomicU32::new(0) }
+        Self {
+            pools: sizes.map(|size| Arc::new(Semaphore::new(size))),
+            unanswered: AtomicU32::new(0),
+            pacing: tokio::sync::Mutex::new(()),
+            last_read: Mutex::default(),
+        }
+    }
+
+    /// Waits as long as this many bytes take at the party's rate, behind its other large bodies.
+    pub(crate) async fn pace(&self, bytes: u64) {
+        if bytes > limits::UNPACED_BYTES_MAX {
+            let _one_at_a_time = self.pacing.lock().await;
+            pause(Duration::from_secs_f64(bytes as f64 / limits::SHARE_BYTES_PER_SECOND as f64)).await;
+        }
+    }
+
+    /// Waits for the party's thread for a long read, and for a rest if it was in use.
+    pub(crate) async fn enter_long_read(self: Arc<Self>) -> Turn {
+        let is_busy = self.pools[Pool::Threads as usize].available_permits() == 0;
+        let turn = self.enter(Pool::Threads).await;
+        if is_busy {
+            let took = *turn.share.last_read.lock();
+            pause(took * limits::SHARE_REST_FACTOR).await;
+        }
+        turn
     }
 
     /// Waits for a place in a pool, in the order of arrival.
     pub(crate) async fn enter(self: Arc<Self>, pool: Pool) -> Turn {
         // The semaphores are never closed.
-        Turn { _permit: self.pools[pool as usize].clone().acquire_owned().await.ok(), _share: self }
+        Turn { _permit: self.pools[pool as usize].clone().acquire_owned().await.ok(), share: self }
     }
 }
 
@@ -75,7 +104,18 @@ impl Share {
 #[derive(Debug)]
 pub(crate) struct Turn {
     _permit: Option<OwnedSemaphorePermit>,
-    _share: Arc<Share>,
+    share: Arc<Share>,
+}
+
+impl Turn {
+    /// Ends a long read that took this long.
+    pub(crate) fn end_read(self, took: Duration) {
+        *self.share.last_read.lock() = took;
+    }
+}
+
+async fn pause(time: Duration) {
+    tokio::time::sleep(time.min(Duration::from_millis(limits::SHARE_PAUSE_MS_MAX))).await;
 }
 
 #[derive(Default)]

@@ -63,7 +63,9 @@ pub(crate) fn run(_global: &Global, args: &DrillArgs, output: &Output) -> Result
 
 fn text(report: &DrillReport) -> String {
     if let Some(failure) = &report.failure {
-        return format!("Backup {} does NOT restore: {} ({})\n", report.backup, failure.text, failure.code);
+        let backup =
+            if report.backup.is_empty() { "The newest backup".to_owned() } else { format!("Backup {}", report.backup) };
+        return format!("{backup} does NOT restore: {} ({})\n", failure.text, failure.code);
     }
     let counts = &report.counts;
     let live = match report.live {

@@ -37,7 +37,7 @@ pub struct FilesArgs {
 enum FilesCommand {
     /// List the 100 largest files, and those that are missing or damaged
     List,
-    /// Remove files from all messages, and free their space at once
+    /// Remove files from all messages, then purge all deleted files
     Remove {
         /// The ids, as `holdfast files list` shows them
         #[arg(required = true, value_name = "ID")]

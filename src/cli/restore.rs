@@ -103,6 +103,9 @@ pub struct RestoreArgs {
     /// Move what is in the data directory aside (never deletes it)
     #[arg(long, conflicts_with = "live")]
     force: bool,
+    /// Leave out files that are missing or damaged in the backup, and name them
+    #[arg(long, conflicts_with = "live")]
+    skip_damaged_files: bool,
     /// Put deleted messages back into the running server instead (--channel, --to-time)
     #[arg(long, requires_all = ["channel", "to_time"], conflicts_with = "list")]
     live: bool,
@@ -144,6 +147,7 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         moment: args.moment(),
         destination: global.data.clone(),
         force: args.force,
+        skip_damaged_files: args.skip_damaged_files,
         in_use: None,
     };
     let progress = Said::new();

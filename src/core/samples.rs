@@ -538,7 +538,7 @@ fn report() -> rows::Report {
 fn samples_of_format_4() -> Vec<Sample> {
     let checklist =
         rows::RestoreChecklist { at_ms: 4, bots: vec![9], phone_owners: vec![7, 8], new_ca: true, standby: true };
-    let syslog = rows::Syslog { version: 2, on: true, host: "siem.corp".into(), port: 6514, ca_pem: "PEM".into() };
+    let syslog = rows::Syslog { version: 2, on: true, host: "siem".into(), port: 6514, ca_pem: "PEM".into() };
     let name = rows::Earlier { body: "董事会".into(), at_ms: 4 };
     vec![
         ("restore_checklist", Key::RestoreChecklist, checklist.into()),

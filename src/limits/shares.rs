@@ -17,3 +17,14 @@ pub const TYPING_PER_SECOND_MAX: u32 = 20;
 
 /// Open WebSockets: a fortieth of the connections that a server takes by default.
 pub const SHARE_SOCKETS_MAX: usize = 2_500;
+
+/// Request bodies and WebSocket messages up to this size are not paced.
+pub const UNPACED_BYTES_MAX: u64 = 4 << 10;
+/// Larger ones are taken at this rate, except uploads and administration.
+pub const SHARE_BYTES_PER_SECOND: u64 = 4_000_000;
+/// A long read that queued behind one of the same user waits this many times as long as that one took: a quarter of a core is left to a flood.
+pub const SHARE_REST_FACTOR: u32 = 3;
+/// The longest pause for a body, or between two long reads, in milliseconds.
+pub const SHARE_PAUSE_MS_MAX: u64 = 250;
+/// How long a refusal for too many requests takes, in milliseconds: a client that ignores `Retry-After` cannot spin.
+pub const REFUSAL_PAUSE_MS: u64 = 20;

@@ -228,7 +228,7 @@ impl Shared {
 }
 
 /// What is written even when the disk is nearly full: notes on the pair, which say why the node stopped, and the few bytes that
-/// it takes to sign in and free space.
+/// it takes to sign in, to free space and to revoke access.
 fn fits_the_reserve(envelope: &Envelope) -> bool {
     matches!(
         envelope.command,
@@ -241,6 +241,9 @@ fn fits_the_reserve(envelope: &Envelope) -> bool {
                 | Command::UpdateFileRules(_)
                 | Command::CreateSession(_)
                 | Command::RevokeSession(_)
+                | Command::UpdateUser(_)
+                | Command::RemoveMember(_)
+                | Command::SetBotToken(_)
                 | Command::EnterByDirectory(_)
                 | Command::UseFactor(_)
                 | Command::NoteAudit(_)

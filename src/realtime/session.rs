@@ -311,6 +311,7 @@ async fn converse<S: AsyncRead + AsyncWrite + Unpin>(
             match socket.decode() {
                 Ok(None) => break,
                 Ok(Some(Incoming::Text(text))) => {
+                    session.share.pace(text.len() as u64).await;
                     request(context, session, &text);
                 }
                 Ok(Some(Incoming::Ping(payload))) => drop(session.outbox.push(pong(&payload))),

@@ -206,6 +206,8 @@ impl PairHandle {
         let (node, blobs) = (self.node.clone(), self.context.blobs.clone());
         let scan = move || contents::filter(node.projection(), |one| !blobs.has(&BlobHash(one.hash), one.bytes));
         let mut missing = blocking(&self.context, scan).await.map_err(here)?;
+        // From now on the status counts them, and they are fetched.
+        self.fetch_from_peer(&missing);
         let state = self.context.copies.state.lock();
         missing.retain(|content| state.open.get(content) != Some(&Gap::Lost));
         Ok(missing)

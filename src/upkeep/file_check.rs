@@ -151,12 +151,28 @@ impl Checker {
                 repaired = Instant::now();
             }
         }
+        self.wait_for_peer()?;
         self.repair(Some(asked.unwrap_or_default()))?;
         match self.check.missing().contents.len() {
             0 => at_work.done(Some((total, format!("{total} files checked")))),
             count => at_work.failed("files_missing", format!("{count} of {total} files are missing or damaged")),
         }
         board.comes_again(WorkName::FileCheck, Some(now_ms() + every.as_millis() as u64));
+        Ok(())
+    }
+
+    /// Waits while the other node is being asked for files, as long as some arrive: until then it is not known what is lost.
+    fn wait_for_peer(&mut self) -> Result<(), ViewError> {
+        let (mut least, mut since) = (usize::MAX, Instant::now());
+        while since.elapsed() < TICK * 10 && !self.parts.stop.is_cancelled() {
+            self.repair(None)?;
+            match self.lacking.len().saturating_sub(self.check.missing().contents.len()) {
+                0 => break,
+                open if open < least => (least, since) = (open, Instant::now()),
+                _ => {}
+            }
+            std::thread::park_timeout(TICK);
+        }
         Ok(())
     }
 

@@ -401,7 +401,7 @@ async fn the_command_line_teaches_and_does() {
     run(&["pause", "--hours", "1"]).await.expect(0);
     assert!(run(&["status"]).await.expect(0).stdout.contains("paused"));
     run(&["resume"]).await.expect(0);
-    assert!(server.command(&["status"]).run().await.expect(0).stdout.contains("backups are in order"));
+    assert!(server.command(&["status"]).run().await.expect(0).stdout.contains("backups are only on the data disk"));
 
     // Without the server, on the disk alone.
     server.stop().await;

@@ -117,6 +117,7 @@ async fn unknown_ids_are_404() {
                 "owner_id" => "file_not_found",
                 "plan_id" => "plan_not_found",
                 "report_id" => "report_not_found",
+                "task" => "not_found",
                 _ => "message_not_found",
             };
             // The own sessions belong to the caller.

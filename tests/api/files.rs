@@ -196,15 +196,19 @@ async fn files_are_listed_by_kind_and_what_they_take_is_known() {
     assert_eq!(room["people"][0]["used"], json!({"files": 3, "bytes": 2 * photos + 1}));
     assert_eq!(room["people"][1]["used"], json!({"files": 1, "bytes": 8}));
     assert_eq!(
-        (&room["channels"][0]["channel"]["id"], &room["channels"][0]["used"]["files"]),
-        (&json!(channel), &json!(4))
+        (&room["channels"], &room["private"]["files"]),
+        (&json!([]), &json!(4)),
+        "private channels are not named"
     );
     for message in [&photo, &text, &both] {
         let place = format!("/api/v1/channels/{channel}/messages/{}", message["seq"]);
         owner.api.send(Call::new("DELETE", &place).if_match(1)).await.expect(200);
     }
     let room = owner.api.get("/settings/files/usage").await.expect(200);
-    assert_eq!(room, json!({"all": {"files": 0, "bytes": 0}, "people": [], "channels": []}));
+    assert_eq!(
+        room,
+        json!({"all": {"files": 0, "bytes": 0}, "people": [], "channels": [], "private": {"files": 0, "bytes": 0}})
+    );
     server.stop().await;
 }
 

@@ -11,7 +11,7 @@ async fn a_new_server_says_what_it_lacks() {
     let overview = auditor.api.get("/admin/overview").await.expect(200);
     assert_eq!(
         (&overview["state"], &overview["member"], &overview["role"]),
-        (&json!("healthy"), &json!(1), &json!("active"))
+        (&json!("warning"), &json!(1), &json!("active"))
     );
     let done = |overview: &Value| -> Vec<(String, bool)> {
         let steps = overview["steps"].as_array().unwrap().iter();

@@ -195,7 +195,7 @@ async fn the_trail_is_exported_whole() {
     assert_eq!((file.status, file.header("content-type")), (200, "text/csv; charset=utf-8"));
     assert!(file.header("content-disposition").contains("filename*=UTF-8''Tide%20%26%20Sons%20audit%20"), "{file}");
     let lines = file.text().matches("\r\n").count();
-    assert_eq!(lines, trail["items"].as_array().unwrap().len() + 1);
+    assert_eq!(lines, trail["items"].as_array().unwrap().len() + 2, "with the heading, and the record of this export");
     assert!(file.text().starts_with('\u{feff}') && file.text().contains("\"olga.owner\",\"Olga Owner\""));
 
     let acts = auditor.api.get("/audit/export?format=json&action=user.create").await.expect(200);

@@ -148,6 +148,18 @@ async fn a_user_has_a_bounded_number_of_websockets() {
 }
 
 #[tokio::test]
+async fn large_bodies_of_one_user_wait_for_each_other_and_none_is_refused() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (channel, text) = (owner.channel("private", &[]).await, "x".repeat(limits::MESSAGE_BYTES_MAX));
+    let begun = std::time::Instant::now();
+    futures_util::future::join_all((0..100).map(|_| owner.say(&channel, &text))).await;
+    let allowed = begun.elapsed().as_secs_f64() * limits::SHARE_BYTES_PER_SECOND as f64;
+    assert!(allowed >= (100 * text.len()) as f64);
+    assert_eq!(owner.history(&channel).await.len(), 100);
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn a_list_is_no_object_and_a_file_name_has_no_direction_marks() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     owner.api.patch("/me", 1, json!(["Somebody else", null])).await.refused(400, "invalid_body");

@@ -33,6 +33,34 @@ async fn missing_and_damaged_files_come_back_from_a_backup() {
 }
 
 #[tokio::test]
+async fn a_file_that_is_damaged_in_the_backups_is_an_alarm_and_is_stored_again() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (channel, backups) = (owner.channel("public", &[]).await, tempfile::tempdir().unwrap());
+    let message = send_file(&owner, &channel, "合同.pdf", b"a contract").await;
+    owner.add_backup_target(backups.path()).await;
+    let (from, place) = (backups.path().to_str().unwrap(), tempfile::tempdir().unwrap());
+    for check in ["verify", "drill"] {
+        back_up_on(&owner.api, "disk", true).await;
+        std::fs::write(stored_at(backups.path(), &message), b"A CONTRACT").unwrap();
+        server.command(&["backup", check, "disk"]).run().await.expect(1);
+        until("the alarm", async || owner.finding("backup_damaged").await).await;
+
+        let data = place.path().join(check);
+        let restore = || Command::new(&["restore", "--json", "--from", from, "--data", data.to_str().unwrap()]);
+        let refused = restore().run().await;
+        assert!(format!("{:?}", refused.expect(1)).contains("--skip-damaged-files"), "{refused:?}");
+        let report = restore().argument("--skip-damaged-files").run().await.json();
+        assert_eq!((&report["messages"], &report["files_missing"]), (&json!(1), &json!(1)), "{report}");
+        assert!(report["missing_names"].to_string().contains("合同.pdf") && !stored_at(&data, &message).exists());
+
+        back_up_on(&owner.api, "disk", false).await;
+        until("the alarm ends", async || owner.finding("backup_damaged").await.is_none().then_some(())).await;
+        server.command(&["backup", "drill", "disk"]).run().await.expect(0);
+    }
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn an_encrypted_backup_repairs_with_its_key() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let (channel, place) = (owner.channel("public", &[]).await, tempfile::tempdir().unwrap());
@@ -133,8 +161,10 @@ async fn signing_in_and_deleting_cure_a_full_disk() {
         send_file(&owner, &channel, "b", &vec![2; 20 << 20]).await,
     ];
 
+    let member = owner.invite("member", &[]).await;
     let filler = disk.leave(60);
     writes(503).await;
+    owner.api.patch(&format!("/users/{}", member.id), 1, json!({"disabled": true})).await.expect(200);
     owner.log_in_again().await.api.delete_version(&format!("{path}/1"), 1).await.expect(200);
     writes(201).await;
 

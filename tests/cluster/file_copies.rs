@@ -124,3 +124,13 @@ async fn a_deletion_cures_the_full_disks_of_both_nodes() {
     standby.stop().await;
     active.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_first_check_finds_a_file_that_both_nodes_have_lost() {
+    let pair = Pair::start(PairOptions::default()).await;
+    let lost = send(&pair, 0, b"lost twice").await;
+    pair.nodes.iter().for_each(|node| std::fs::remove_file(stored_at(node.data(), &lost)).unwrap());
+    let checked = pair.nodes[0].command(&["files", "check"]).run().await;
+    assert!(checked.expect(1).stdout.contains(&lost["files"][0]["id"].as_str().unwrap()[..12]), "{checked:?}");
+    pair.finish().await;
+}

@@ -662,7 +662,7 @@ proptest! {
 fn random_people_give_every_command() {
     let mut random = crate::Random(20_261_217);
     let (mut given, mut taken) = (BTreeSet::new(), BTreeSet::new());
-    for _ in 0..20 {
+    for _ in 0..40 {
         let mut node = Node::default();
         let mut order = |node: &mut Node, envelope: Envelope| {
             let name = name(envelope.command.as_ref().unwrap());

@@ -87,10 +87,11 @@ async fn attach_file(world: &World, me: usize, (id, envelope): (ClientId, &mut E
         return Ok(());
     };
     let pair = world.running(me).ok_or("it has ended")?.pair;
-    let (hash, size) = (BlobHash(*blake3::hash(send.body.as_bytes()).as_bytes()), send.body.len() as u64);
+    let content = format!("{}{}", invariants::files::UPLOAD, send.body);
+    let (hash, size) = (BlobHash(*blake3::hash(content.as_bytes()).as_bytes()), content.len() as u64);
     let path = invariants::files::stored_at(&world.dirs[me], &hash);
     std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-    std::fs::write(path, &send.body).unwrap();
+    std::fs::write(path, content).unwrap();
     send.files = vec![File { hash: hash.0.to_vec().into(), name: "a".to_owned(), bytes: size, ..File::default() }];
     pair.both_have(&[ListedBlob { hash, size }]).await
 }

@@ -95,6 +95,12 @@ fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) 
             for (key, value) in old.iter().filter(|(key, _)| !VOLATILE.contains(&key.as_str())) {
                 match new.get(key) {
                     None => found.push(format!("{at}.{key} is gone")),
+                    // Corrected in 0.2: the audit log showed these of a private channel to non-members.
+                    Some(now)
+                        if now == ""
+                            && at.contains("/audit")
+                            && old.get("kind").is_some_and(|kind| kind == "private")
+                            && ["name", "topic"].contains(&key.as_str()) => {}
                     Some(now) => differences((value, now), &format!("{at}.{key}"), found),
                 }
             }

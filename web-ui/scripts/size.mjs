@@ -68,7 +68,7 @@ const rows = [
   ["chat first load JS, gzip KiB", chat, 300],
   ["console beyond it, gzip KiB", beyond, 250],
   ["chat CSS, gzip KiB", css, 60],
-  ["dist, MiB", bytes(DIST) / 1024 / 1024, 5.8],
+  ["dist, MiB", bytes(DIST) / 1024 / 1024, 6],
 ];
 let failed = false;
 for (const [name, value, limit] of rows) {

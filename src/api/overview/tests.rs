@@ -233,7 +233,7 @@ fn the_first_steps_are_open_on_a_new_server() {
     facts.backups.targets.clear();
     let overview = Overview::from(facts);
     assert!(overview.steps.iter().all(|step| !step.done), "{overview:?}");
-    assert_eq!(overview.state, OverviewState::Healthy, "new, not broken");
+    assert_eq!(overview.state, OverviewState::Warning, "it has no backups");
     assert_eq!(overview.findings[0].code, FindingCode::NoBackups);
     let proxied = Overview::from(Facts { certificate: None, ..well() });
     assert!(proxied.steps[0].done && proxied.certificate_days_left.is_none());

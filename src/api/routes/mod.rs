@@ -458,7 +458,14 @@ mod tests {
     fn a_standby_carries_out_what_is_about_the_pair_or_its_own_log_and_nothing_else() {
         let all = all::<false>().into_openapi().paths.paths.into_keys().map(|path| format!("/api/v1{path}"));
         let answered: Vec<String> = all.filter(|path| is_of_every_node(path)).collect();
-        let own = ["log/check", "pair/invitations", "pair/members/{number}", "pair/promotion", "pair/switchover"];
+        let own = [
+            "files/check",
+            "log/check",
+            "pair/invitations",
+            "pair/members/{number}",
+            "pair/promotion",
+            "pair/switchover",
+        ];
         let updates = ["update", "update/accept", "update/back", "update/bundle", "update/look"];
         let own = own.into_iter().chain(updates).map(|path| format!("/api/v1/admin/{path}"));
         assert_eq!(answered, own.chain(["/api/v1/promotion".to_owned()]).collect::<Vec<_>>());

@@ -72,6 +72,7 @@ fn options(app: &App, asked: Asked, patience: Patience) -> Result<RestoreOptions
     let place = row.place.ok_or_else(|| no(TargetError::NotThere(row.name)))?;
     let target = target::open_with(&place, patience).map_err(no)?;
     Ok(RestoreOptions {
+        skip_damaged_files: false,
         // Nothing is ever deleted through it.
         repository: Repository::new(target, true),
         keys: keys_in(asked.key)?,

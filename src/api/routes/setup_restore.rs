@@ -86,6 +86,7 @@ fn options(app: &App, asked: Asked, patience: Patience) -> Result<RestoreOptions
     let place = BackupPlace::from(asked.place);
     let target = target::open_with(&place, patience).map_err(|error| invalid((error.code(), "place"), &error))?;
     Ok(RestoreOptions {
+        skip_damaged_files: false,
         // Nothing is ever deleted through it.
         repository: Repository::new(target, true),
         keys: keys_in(asked.key)?,

@@ -1,6 +1,8 @@
 //! Making one backup: what is to be stored is decided first, then stored, then named by a manifest. Must never name a part
-//! that was not stored and settled, never replace a part that a manifest names, and never hold the state longer than the
+//! that was not stored and settled, never replace an intact part that a manifest names, and never hold the state longer than the
 //! snapshot takes.
+
+mod damage;
 
 mod journal;
 mod leftovers;
@@ -39,6 +41,8 @@ use crate::projection::Projection;
 use journal::Journal;
 use plan::{Base, Files, Known, Plan, Wanted};
 use send::Sender;
+
+pub(crate) use damage::Damage;
 
 pub(crate) use notes::Notes;
 
@@ -306,7 +310,8 @@ impl Run<'_> {
 
     /// Reads what the repository has.
     fn prepare(&self, listed: &[Listed]) -> Result<Before<'_>, BackupError> {
-        let known = Known::load(self.repository, &self.cache, listed, self.job.keys())?;
+        let mut known = Known::load(self.repository, &self.cache, listed, self.job.keys())?;
+        known.damaged = Damage::read(&self.source.scratch).unwrap_or_default().paths;
         let journal = Journal::open(&self.source.scratch)?;
         let (source, repository, job, meter) = (self.source, self.repository, self.job, &self.meter);
         let sender = Sender { source, repository, job, journal, meter, written: Mutex::default() };

@@ -152,6 +152,8 @@ pub(super) struct Known {
     tag: Option<String>,
     /// A manifest or a blob list could not be read: nobody knows what it names.
     has_gaps: bool,
+    /// Paths whose content on the target is known to be damaged.
+    pub(super) damaged: HashSet<String>,
 }
 
 impl Known {
@@ -166,6 +168,7 @@ impl Known {
             blobs: HashMap::new(),
             listed_in: HashMap::new(),
             there: None,
+            damaged: HashSet::new(),
             tag: recipients_tag(&keys),
             has_gaps: listed.iter().any(|item| item.manifest.is_err()),
         };
@@ -222,6 +225,7 @@ impl Known {
     pub(super) fn add(&mut self, line: BlobLine) {
         let Ok(hash) = line.blob.parse() else { return };
         let path = self.blob_path(&hash);
+        self.damaged.remove(&path);
         self.there.get_or_insert_default().insert(path, line.size);
         self.blobs.insert(hash, line);
     }
@@ -250,7 +254,7 @@ impl Known {
 
     /// A part that is stored already with this very content.
     fn same(&self, path: &str, size: u64, blake3: &str) -> Option<&Part> {
-        self.parts.get(path).filter(|part| part.size == size && part.blake3 == blake3)
+        self.parts.get(path).filter(|part| part.size == size && part.blake3 == blake3 && !self.damaged.contains(path))
     }
 
     fn suffix(&self) -> &'static str {
@@ -306,14 +310,15 @@ impl Files {
         for entry in new {
             let path = known.blob_path(&entry.hash);
             let hex = entry.hash.to_string();
-            let stored = known.blobs.get(&entry.hash);
+            let is_usable = !known.damaged.contains(&path);
+            let stored = known.blobs.get(&entry.hash).filter(|_| is_usable);
             if let Some(line) = stored
                 && there.is_none_or(|there| there.get(&path) == Some(&line.size))
             {
                 files.stored.push(line.clone());
                 continue;
             }
-            if known.tag.is_none() && there.and_then(|there| there.get(&path)) == Some(&entry.bytes) {
+            if is_usable && known.tag.is_none() && there.and_then(|there| there.get(&path)) == Some(&entry.bytes) {
                 // Of an earlier run: whole, as it has its name, and its name is its content's hash.
                 let line = BlobLine { blob: hex.clone(), bytes: entry.bytes, size: entry.bytes, blake3: hex };
                 files.stored.push(line);

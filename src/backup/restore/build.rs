@@ -101,7 +101,13 @@ fn fetch_blob(source: &Source<'_>, blob: &WantedBlob, dir: &Path) -> Result<(), 
     let name = (blob.stored != blob.hash.0).then_some(blob.hash);
     let blake3 = data_encoding::HEXLOWER.encode(&blob.stored);
     let job = Job { path: blob.path(), size: blob.size, blake3, unpack: false, to: folder.join(&hex), name };
-    fetch(source, &job, PassingFile::new(new_file(&job.to)?))
+    match (fetch(source, &job, PassingFile::new(new_file(&job.to)?)), &source.skipped) {
+        (Err(error), Some(skipped)) if error.is_of_a_file() => {
+            skipped.lock().insert(blob.hash);
+            std::fs::remove_file(&job.to).map_err(RestoreError::io("remove", &job.to))
+        }
+        (fetched, _) => fetched,
+    }
 }
 
 fn new_file(path: &Path) -> Result<File, RestoreError> {

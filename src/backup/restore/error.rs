@@ -182,8 +182,11 @@ impl RestoreError {
 
     /// What the operator can do about it.
     #[must_use]
-    pub(crate) const fn hint(&self) -> &'static str {
+    pub(crate) fn hint(&self) -> &'static str {
         match self {
+            _ if self.is_of_a_file() => {
+                "use another copy of the repository, or restore without such files: holdfast restore --skip-damaged-files"
+            }
             Self::KeyMissing => "give the private key with --key FILE",
             Self::KeyWrong => "use the private key that `holdfast backup keygen` made for this target",
             Self::NotEmpty { .. } => "choose another --data, or move what is there aside with --force",
@@ -206,6 +209,11 @@ impl RestoreError {
             Self::HistoryUnknown => "say who must have signed the backup",
             _ => "",
         }
+    }
+
+    /// Whether one stored file, such as an attachment, is missing or damaged.
+    pub(super) fn is_of_a_file(&self) -> bool {
+        matches!(self, Self::PartMissing(path) | Self::PartLength { path, .. } | Self::PartDamaged { path, .. } if path.starts_with("blobs/"))
     }
 
     /// Whether a manifest is not what was stored, so that an earlier backup may lead where this one does not.

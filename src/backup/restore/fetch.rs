@@ -60,6 +60,8 @@ pub(crate) struct Source<'a> {
     pub tell: Tell<'a>,
     /// A part of the work has failed: the others need not go on.
     has_failed: AtomicBool,
+    /// The files that were missing or damaged and are left out; `None`: such a file ends the work.
+    pub(super) skipped: Option<parking_lot::Mutex<BTreeSet<BlobHash>>>,
     done: AtomicU64,
     total: AtomicU64,
 }
@@ -73,7 +75,7 @@ impl<'a> Source<'a> {
         (tell, cancel): (Tell<'a>, &'a CancellationToken),
     ) -> Self {
         let (done, total) = (AtomicU64::new(0), AtomicU64::new(0));
-        Self { place, keys, cancel, tell, has_failed: AtomicBool::new(false), done, total }
+        Self { place, keys, cancel, tell, has_failed: AtomicBool::new(false), skipped: None, done, total }
     }
 
     /// Says how many bytes there are to read.
@@ -315,7 +317,7 @@ pub(super) fn compare_lengths(source: &Source<'_>, plan: &Plan, blobs: &[WantedB
         source.go_on()?;
         there.extend(source.place.list(folder)?.into_iter().map(|file| (file.path, file.size)));
     }
-    for (path, size) in &wanted {
+    for (path, size) in wanted.iter().filter(|(path, _)| source.skipped.is_none() || !path.starts_with("blobs/")) {
         match there.get(path) {
             None => return Err(RestoreError::PartMissing(path.clone())),
             Some(found) if found != size => {

@@ -55,12 +55,19 @@ pub(crate) struct RestoreOptions {
     pub destination: PathBuf,
     /// Move what is at the destination aside instead of refusing.
     pub force: bool,
+    /// Leave out and name the files that are missing or damaged in the repository, instead of refusing.
+    pub skip_damaged_files: bool,
     /// What the server asks for that works beside the destination, and whose place this is to take; none: there is none, or nobody
     /// uses it yet.
     pub in_use: Option<InUse>,
 }
 
 impl RestoreOptions {
+    fn source<'a>(&'a self, tell: Tell<'a>, cancel: &'a CancellationToken) -> Source<'a> {
+        let mut source = Source::new(self.repository.place(), &self.keys, (tell, cancel));
+        source.skipped = self.skip_damaged_files.then(parking_lot::Mutex::default);
+        source
+    }
     /// Refuses unless the destination's disk has room, also for who works there meanwhile.
     fn check_room(&self, bytes: u64) -> Result<(), RestoreError> {
         room_for(&self.destination, bytes, self.in_use.as_ref().map_or(0, |in_use| in_use.spare_bytes))
@@ -220,12 +227,16 @@ pub(crate) fn restore(
     cancel: &CancellationToken,
 ) -> Result<RestoreReport, RestoreError> {
     let started = Instant::now();
-    let source = Source::new(options.repository.place(), &options.keys, (tell, cancel));
+    let source = options.source(tell, cancel);
     stage::check_destination(&options.destination, options.force)?;
-    let checked = check(&source, (&options.moment, options.signer.as_deref()))?;
+    let mut checked = check(&source, (&options.moment, options.signer.as_deref()))?;
     options.check_room(checked.bytes)?;
     let staging = Staging::begin(&options.destination)?;
     let opened = build_and_open(&source, &checked, staging.dir())?;
+
+    if let Some(skipped) = &source.skipped {
+        checked.blobs.retain(|blob| !skipped.lock().contains(&blob.hash));
+    }
     let counted = open::count(opened.node.projection()).map_err(|e| RestoreError::Start(e.to_string()))?;
     let counts = Counts { blobs: checked.blobs.len() as u64, blob_bytes: sum(&checked.blobs), ..counted };
     let plan = &checked.plan;
@@ -297,7 +308,7 @@ pub(crate) fn preview(
     tell: Tell<'_>,
     cancel: &CancellationToken,
 ) -> Result<RestorePreview, RestoreError> {
-    let source = Source::new(options.repository.place(), &options.keys, (tell, cancel));
+    let source = options.source(tell, cancel);
     let checked = check_for_preview(&source, options)?;
     let plan = &checked.plan;
     let mut warnings = Vec::new();

@@ -115,6 +115,16 @@ fn failing(facts: &Facts<'_>, (target, look): (&str, &Look)) -> Option<Alarm> {
     })
 }
 
+/// Damage that a verification or a drill found.
+pub(super) fn damaged(target: &str, found: &str) -> Alarm {
+    Alarm {
+        code: "backup_damaged",
+        target: Some(target.to_owned()),
+        text: format!("a backup on {target} is damaged: {found}"),
+        action: "`holdfast backup now` stores the damaged parts again; an append-only target needs a new folder or bucket",
+    }
+}
+
 /// A newest backup that cannot restore all files.
 pub(super) fn files_missing(target: &str, notes: &crate::backup::job::Notes) -> Option<Alarm> {
     (notes.files_missing > 0).then(|| Alarm {

@@ -146,6 +146,9 @@ impl BackupService {
         for (target, look) in &looks {
             let notes = look.backups.last().and_then(|newest| Notes::about(&self.scratch(target), &newest.name));
             found.extend(notes.and_then(|notes| alarms::files_missing(target, &notes)));
+
+            let damage = crate::backup::job::Damage::read(&self.scratch(target)).filter(|_| look.damaged.is_none());
+            found.extend(damage.map(|damage| alarms::damaged(target, &damage.text)));
         }
         found
     }

@@ -10,6 +10,7 @@ use tokio_util::sync::CancellationToken;
 use super::jobs::{Job, JobKind, JobOutcome, JobProgress, JobState};
 use super::{BackupOptions, look, mounted};
 use crate::backup::crypt::{CryptError, Identity, Recipient};
+use crate::backup::job::Damage;
 use crate::backup::job::{self, Extra, Facts, Source};
 use crate::backup::manifest::{BackupKind, Signer};
 use crate::backup::repository::{Keep, Policy, PruneOptions, PruneReport, Repository, VerifyReport, Wrong};
@@ -87,7 +88,24 @@ impl Work<'_> {
             // A call that was given up, and not what the target said.
             return BackupError::Cancelled.into();
         }
+        if let JobKind::Verify { backup } | JobKind::Drill { backup } = &job.work {
+            if ended.outcome.code.as_ref().is_some_and(|code| code.starts_with("part_")) {
+                Damage { text: ended.outcome.text.clone(), ..Damage::default() }.write(&self.scratch);
+            } else if ended.state == JobState::Done && backup.is_none() {
+                Damage::clear(&self.scratch);
+            }
+        }
         ended
+    }
+
+    /// After damage was found: lists all of it for the run, and says whether the newest backup is affected.
+    fn find_damage(&self, repository: &Repository, watch: Watch<'_>) -> Result<bool, BackupError> {
+        // Nothing can be replaced on an append-only target.
+        let Some(damage) = Damage::read(&self.scratch).filter(|_| !self.target.append_only) else { return Ok(false) };
+        let report = repository.verify(None, watch)?;
+        Damage { paths: report.findings.iter().map(|found| found.path.clone()).collect(), ..damage }
+            .write(&self.scratch);
+        Ok(report.backups.iter().max().is_some_and(|newest| !report.good.contains(newest)))
     }
 
     fn back_up(&self, repository: &Repository, full: bool, watch: Watch<'_>) -> Result<Ended, BackupError> {
@@ -103,8 +121,13 @@ impl Work<'_> {
             return Ok(Ended::failed("signing_key_missing", text));
         };
         let source = self.source(Arc::new(signer));
-        let kind = if full { BackupKind::Full } else { BackupKind::Incremental };
+        let is_damaged = self.find_damage(repository, watch)?;
+        let kind = if full || is_damaged { BackupKind::Full } else { BackupKind::Incremental };
         let outcome = job::run(&source, repository, &job::Job { kind, recipients }, watch)?;
+        if !self.target.append_only && (outcome.made.is_some() || !is_damaged) {
+            Damage::clear(&self.scratch);
+        }
+
         let mut text = outcome.reason.clone();
         if let Some(made) = &outcome.made {
             text = format!("{} stored up to record {}: {text}", made.name, made.manifest.until.index);
@@ -117,7 +140,7 @@ impl Work<'_> {
         let notes =
             outcome.made.as_ref().and_then(|made| job::Notes::about(&self.scratch, &made.name)).unwrap_or_default();
         if notes.files_missing > 0 {
-            text.push_str(&format!("; it lacks {} files that messages refer to", notes.files_missing));
+            text.push_str(&format!("; referenced files that it lacks: {}", notes.files_missing));
             lines.extend(notes.missing_names.iter().map(|name| format!("missing: {name}")));
         }
         let backup = outcome.made.as_ref().map(|made| made.name.clone());

@@ -202,7 +202,10 @@ fn a_meta_row_that_is_missing_foreign_newer_or_damaged_is_refused_as_such() {
     assert!(missing.is_rebuildable() && missing.to_string().contains("not the row that says"), "{missing}");
 
     let newer = with_meta(|meta| Some(meta::Meta { format: 9, ..meta }.to_bytes()));
-    assert!(matches!(newer, ProjectionError::FormatTooNew { found: 9, known: 3, .. }), "{newer}");
+    assert!(
+        matches!(newer, ProjectionError::FormatTooNew { found: 9, known: crate::core::records::FORMAT, .. }),
+        "{newer}"
+    );
     assert!(!newer.is_rebuildable(), "what a newer build wrote is never moved aside");
 
     let foreign = with_meta(|meta| Some(meta::Meta { cluster: vec![1; 16], ..meta }.to_bytes()));

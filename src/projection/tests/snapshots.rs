@@ -172,7 +172,7 @@ fn a_changed_number_in_the_manifest_is_noticed() {
     let text = fs::read_to_string(&file).unwrap();
     fs::write(&file, text.replace("\"index\": 20", "\"index\": 21")).unwrap();
     assert!(verify_snapshot(file.parent().unwrap()).unwrap_err().to_string().contains("its own hash"));
-    fs::write(&file, text.replace("\"format\": 2", "\"format\": 4")).unwrap();
+    fs::write(&file, text.replace("\"format\": 2", "\"format\": 99")).unwrap();
     assert_eq!(verify_snapshot(file.parent().unwrap()).unwrap_err().code(), "state_format_too_new");
 }
 

@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use holdfast::blobs::BlobStore;
+use holdfast::core::chat::contents;
 use holdfast::node::Node;
 
+use super::files::{UPLOAD, stored_at};
 use super::short;
 use crate::world::World;
 
@@ -32,17 +34,23 @@ pub(crate) fn check(world: &World, nodes: [&Node; 2]) -> Result<(), String> {
             return Err("P5: a state's rows are not those of its hash".to_owned());
         }
     }
-    let blobs = [blobs(&world.dirs[0]), blobs(&world.dirs[1])];
+    let blobs = [blobs(&world.dirs[0], nodes[0]), blobs(&world.dirs[1], nodes[1])];
     if blobs[0] != blobs[1] {
         return Err(format!("P5: one node has {} blobs, the other {}", blobs[0].len(), blobs[1].len()));
     }
     Ok(())
 }
 
-fn blobs(data: &Path) -> BTreeMap<String, u64> {
+/// Without uploads whose message was never logged: a node may have died before it copied one.
+fn blobs(data: &Path, node: &Node) -> BTreeMap<String, u64> {
     let mut found = BTreeMap::new();
     let store = BlobStore::open(&data.join("blobs")).unwrap();
-    let mut take = |blob: holdfast::blobs::BlobEntry| _ = found.insert(blob.hash.to_string(), blob.bytes);
+    let mut take = |blob: holdfast::blobs::BlobEntry| {
+        let is_upload = std::fs::read(stored_at(data, &blob.hash)).unwrap().starts_with(UPLOAD.as_bytes());
+        if !is_upload || contents::referenced(node.projection(), &blob.hash.0).unwrap().is_some() {
+            found.insert(blob.hash.to_string(), blob.bytes);
+        }
+    };
     store.list(&mut take).unwrap();
     found
 }

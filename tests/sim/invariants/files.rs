@@ -9,6 +9,9 @@ use holdfast::replication::PairStatus;
 
 use crate::world::World;
 
+/// What every upload begins with.
+pub(crate) const UPLOAD: &str = "upload of ";
+
 /// Where a node keeps a content.
 pub(crate) fn stored_at(data: &Path, hash: &BlobHash) -> PathBuf {
     let name = hash.to_string();

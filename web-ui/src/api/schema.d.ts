@@ -9136,7 +9136,7 @@ export interface components {
         StoredFiles: {
             /** @description A check of all files is running; `/admin/work` has its progress. */
             checking: boolean;
-            /** @description Deleted files that still take space. They go after 25 hours, when the disk is full, or with any removal. */
+            /** @description Deleted files that still take space. They go within the hour once they are 25 hours old, when the disk is full, or with any removal. */
             deleted: components["schemas"]["Used"];
             /** @description The 100 largest files, the largest first. */
             largest: components["schemas"]["StoredFile"][];
@@ -15698,7 +15698,7 @@ export interface operations {
             query?: {
                 /**
                  * @description Words, `"exact phrases"`, and filters: `from:NAME`, `in:CHANNEL`, `before:DAY`, `after:DAY`, `on:DAY`, `has:link|file|picture`,
-                 *     `is:mentioned|saved`.
+                 *     `is:mentioned|saved`. At most 500 characters, 32 different words and phrases, and 8 different filters.
                  */
                 q?: string;
                 /** @description How many messages, 1 to 200; 50 if absent. */

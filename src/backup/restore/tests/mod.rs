@@ -202,6 +202,7 @@ impl Rig {
 
     fn options(&self, moment: Moment) -> RestoreOptions {
         RestoreOptions {
+            skip_damaged_files: false,
             repository: self.repository(),
             keys: Vec::new(),
             signer: None,

@@ -85,7 +85,7 @@ fn a_preview_says_what_would_come_back_and_writes_nothing() {
     let preview = super::super::preview(&rig.options(Moment::Latest), &|_| {}, &CancellationToken::new()).unwrap();
     assert_eq!((preview.counts.users, preview.counts.messages, preview.counts.blobs), (1, 1, 1));
     assert_eq!((preview.records, preview.encrypted, preview.estimate_ms), (1, false, None));
-    assert_eq!(preview.warnings, [""; 0]);
+    assert!(matches!(&preview.warnings[..], [only] if only.contains("a new CA")), "{:?}", preview.warnings);
     rig.assert_untouched("a preview");
 }
 

@@ -1,0 +1,37 @@
+//! Damage that a verification or a drill found on a target, kept in the repository's scratch folder until a backup has replaced it.
+
+use std::collections::HashSet;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+
+use crate::ops::durable_file::{create_private_dir, write_private};
+
+const FILE: &str = "damage.json";
+
+/// What is wrong on a target.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Damage {
+    /// What was found, for people.
+    pub(crate) text: String,
+    /// Parts and files that no new backup may reuse.
+    pub(crate) paths: HashSet<String>,
+}
+
+impl Damage {
+    pub(crate) fn read(scratch: &Path) -> Option<Self> {
+        serde_json::from_slice(&std::fs::read(scratch.join(FILE)).ok()?).ok()
+    }
+
+    pub(crate) fn write(&self, scratch: &Path) {
+        let text = create_private_dir(scratch).and_then(|()| serde_json::to_vec(self).map_err(std::io::Error::other));
+        if let Err(error) = text.and_then(|text| write_private(&scratch.join(FILE), &text)) {
+            tracing::warn!(%error, "the damage of a backup could not be noted");
+        }
+    }
+
+    pub(crate) fn clear(scratch: &Path) {
+        // If it stays, the next backup verifies the target once more.
+        drop(std::fs::remove_file(scratch.join(FILE)));
+    }
+}
