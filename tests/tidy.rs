@@ -316,7 +316,7 @@ fn every_source_is_part_of_the_program() {
         let parts: Vec<_> = path.split('/').collect();
         matches!(
             parts[..],
-            ["src", "main.rs" | "lib.rs"] | ["tests", _] | ["tests", _, "main.rs"] | ["tests", "fuzz", "parsers.rs"]
+            ["src", "main.rs" | "lib.rs"] | ["tests", _] | ["tests", _, "main.rs"] | ["tests", "fuzz", _]
         )
     };
     let mut reached: BTreeSet<String> = BTreeSet::new();
