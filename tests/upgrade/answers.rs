@@ -100,7 +100,7 @@ fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) 
                         if now == ""
                             && at.contains("/audit")
                             && old.get("kind").is_some_and(|kind| kind == "private")
-                            && ["name", "topic"].contains(&key.as_str()) => {}
+                            && ["name", "topic", "picture"].contains(&key.as_str()) => {}
                     Some(now) => differences((value, now), &format!("{at}.{key}"), found),
                 }
             }

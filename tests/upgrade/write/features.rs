@@ -58,7 +58,9 @@ async fn messages(owner: &Person, member: &Person, channel: &str) {
     owner.say(&thread, "a reply").await;
     ok(&member.api.put(&format!("/threads/{thread}/following"), json!({"quiet": true})).await);
     ok(&member.api.put(&at("draft"), json!({"body": "half a sentence"})).await);
-    ok(&member.api.put(&at("unread"), json!({"seq": 1})).await);
+    let marked = owner.channel("private", &[]).await;
+    owner.say(&marked, "read it again").await;
+    ok(&owner.api.put(&format!("/channels/{marked}/unread"), json!({"seq": 1})).await);
     let later = json!({"seq": 1, "body": "", "at_ms": holdfast::node::now_ms() + 30 * 86_400_000});
     ok(&member.api.post(&at("planned"), later.clone()).await);
     let cancelled = ok(&member.api.post(&at("planned"), later).await);
