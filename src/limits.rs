@@ -759,6 +759,8 @@ pub const PAIR_STATUS_MS_MAX: u64 = 1_000;
 pub const ROOM_LOOK_MS: u64 = 100;
 /// How long an active whose disk is full waits before it tries again to hand over: an attempt that fails takes a second.
 pub const ROOM_RETRY_MS: u64 = 5_000;
+/// How long a full active node waits for its own free space to return after that of its standby has.
+pub const ROOM_SETTLE_MS: u64 = 3_000;
 /// How long the note of a switchover in the audit trail is waited for: the switchover does not depend on it.
 pub const SWITCHOVER_NOTE_MS_MAX: u64 = 1_000;
 /// How long a server that is told to stop tries to hand over to the standby first.

@@ -7,14 +7,14 @@ use tokio::time::{Instant, MissedTickBehavior, interval};
 
 use super::desk::SwitchoverReason;
 use super::service::PairHandle;
-use crate::core::failover::{Input, Role, Trouble};
+use crate::core::failover::{Input, Role, Status, Trouble};
 use crate::limits;
 
 /// Looks again and again whether the disk takes records.
 pub(super) async fn watch(pair: PairHandle) {
     let mut look = interval(Duration::from_millis(limits::ROOM_LOOK_MS));
     look.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let (mut told, mut tried) = (false, None::<Instant>);
+    let (mut told, mut not_before) = (false, Instant::now());
     loop {
         look.tick().await;
         let full = !pair.node.accepting();
@@ -22,26 +22,29 @@ pub(super) async fn watch(pair: PairHandle) {
             told = full;
             pair.context.driver.input(Input::Room { full });
         }
-        let soon = tried.is_some_and(|at| at.elapsed() < Duration::from_millis(limits::ROOM_RETRY_MS));
         if !full {
-            tried = None;
-        } else if !soon && pair.node.role() == crate::node::Role::Active && can_hand_over(&pair).await {
-            tried = Some(Instant::now());
+            not_before = Instant::now();
+            continue;
+        }
+        let Some(status) = pair.driver().status().await else { continue };
+        if status.peer_trouble.is_some_and(|trouble| matches!(trouble, Trouble::DiskFull | Trouble::Away)) {
+            // A deletion frees both disks, and the standby may notice first.
+            not_before = not_before.max(Instant::now() + Duration::from_millis(limits::ROOM_SETTLE_MS));
+        } else if Instant::now() >= not_before && can_hand_over(&pair, &status) {
+            not_before = Instant::now() + Duration::from_millis(limits::ROOM_RETRY_MS);
             hand_over(&pair).await;
         }
     }
 }
 
 /// Whether the standby holds everything and has room. If not, writes are refused until there is room somewhere.
-async fn can_hand_over(pair: &PairHandle) -> bool {
+fn can_hand_over(pair: &PairHandle, status: &Status) -> bool {
     let fail_after_ms = pair.context.settings.latest().timings().fail_after_ms.into();
-    let status = pair.driver().status().await;
-    status.is_some_and(|status| {
-        let heard = status.peer.and_then(|peer| peer.heard_ms_ago);
-        let lives = heard.is_some_and(|ms| ms <= fail_after_ms);
-        let able = status.peer_trouble.is_none_or(Trouble::may_be_active);
-        status.role == Role::Active && status.protected && lives && able && !status.switchover
-    })
+    let heard = status.peer.as_ref().and_then(|peer| peer.heard_ms_ago);
+    let lives = heard.is_some_and(|ms| ms <= fail_after_ms);
+    let able = status.peer_trouble.is_none_or(Trouble::may_be_active);
+    let active = pair.node.role() == crate::node::Role::Active && status.role == Role::Active;
+    active && status.protected && lives && able && !status.switchover
 }
 
 async fn hand_over(pair: &PairHandle) {

@@ -82,8 +82,9 @@ step("a favourite stands above all others, on all devices", async () => {
 step("a section is made by keyboard, and takes the conversation", async () => {
   await row(desk, "潮汐").focus();
   await desk.keyboard.press("Shift+F10");
-  await desk.getByRole("menuitem", { name: en.sidebar.new }).waitFor();
+  await desk.locator('[role="menu"]:focus-within').waitFor();
   await desk.keyboard.press("End");
+  await desk.getByRole("menuitem", { name: en.sidebar.new }).and(desk.locator(":focus")).waitFor();
   await desk.keyboard.press("Enter");
   await desk.getByRole("textbox", { name: en.sidebar.name }).fill("Ships 船");
   await desk.keyboard.press("Enter");

@@ -142,7 +142,7 @@ impl<'a> Source<'a> {
         self.go_on()?;
         let inner = self.place.open(stored.path)?;
         let mut counted = Counted { inner, source: self, hasher: blake3::Hasher::new(), bytes: 0 };
-        let made = self.decrypted(&mut counted, stored.path, read);
+        let made = decrypted(&mut counted, stored.path, self.keys, read);
         if matches!(made, Err(RestoreError::KeyMissing | RestoreError::Io { .. })) {
             return made; // says nothing of the part
         }
@@ -163,26 +163,26 @@ impl<'a> Source<'a> {
         }
         made
     }
+}
 
-    fn decrypted<T>(
-        &self,
-        stored_bytes: &mut dyn Read,
-        path: &str,
-        read: impl FnOnce(&mut dyn Read) -> Result<T, RestoreError>,
-    ) -> Result<T, RestoreError> {
-        if !path.ends_with(".age") {
-            return read(stored_bytes);
-        }
-        if self.keys.is_empty() {
-            return Err(RestoreError::KeyMissing);
-        }
-        let refused = |error: CryptError| match error {
-            CryptError::Wrong => RestoreError::KeyWrong,
-            other => RestoreError::damaged(path, other),
-        };
-        let mut plain = decrypt(stored_bytes, self.keys).map_err(refused)?;
-        read(&mut plain)
+/// Passes a stored file's content to `read`, decrypted if its name ends with `.age`.
+pub(super) fn decrypted<T>(
+    stored_bytes: &mut dyn Read,
+    path: &str,
+    keys: &[Identity],
+    read: impl FnOnce(&mut dyn Read) -> Result<T, RestoreError>,
+) -> Result<T, RestoreError> {
+    if !path.ends_with(".age") {
+        return read(stored_bytes);
     }
+    if keys.is_empty() {
+        return Err(RestoreError::KeyMissing);
+    }
+    let refused = |error: CryptError| match error {
+        CryptError::Wrong => RestoreError::KeyWrong,
+        other => RestoreError::damaged(path, other),
+    };
+    read(&mut decrypt(stored_bytes, keys).map_err(refused)?)
 }
 
 fn unpacked(source: &mut dyn Read, (path, unpack): (&str, bool), out: &mut dyn Write) -> Result<u64, RestoreError> {

@@ -3,7 +3,8 @@
 use std::io::{self, Read, Write};
 
 use super::RestoreError;
-use crate::backup::crypt::{CryptError, Identity, decrypt};
+use super::fetch::decrypted;
+use crate::backup::crypt::Identity;
 use crate::backup::manifest::blob_path;
 use crate::backup::repository::Place;
 use crate::blobs::{BlobHash, BlobStore};
@@ -38,21 +39,14 @@ fn read(
     (path, content): (&str, Content),
     store: Option<&BlobStore>,
 ) -> Result<(), RestoreError> {
-    let stored = place.open(path)?;
-    let source: Box<dyn Read + '_> = match path.ends_with(".age") {
-        false => stored,
-        true if keys.is_empty() => return Err(RestoreError::KeyMissing),
-        true => Box::new(decrypt(stored, keys).map_err(|error| match error {
-            CryptError::Wrong => RestoreError::KeyWrong,
-            other => RestoreError::damaged(path, other),
-        })?),
-    };
     let not_stored = |error| RestoreError::Start(format!("the file cannot be stored: {error}"));
     let mut copy = Verified {
         hasher: blake3::Hasher::new(),
         writer: store.map(|store| store.writer(content.bytes)).transpose().map_err(not_stored)?,
     };
-    io::copy(&mut source.take(content.bytes), &mut copy).map_err(|error| RestoreError::damaged(path, error))?;
+    decrypted(&mut place.open(path)?, path, keys, |plain| {
+        io::copy(&mut plain.take(content.bytes), &mut copy).map_err(|error| RestoreError::damaged(path, error))
+    })?;
     if *copy.hasher.finalize().as_bytes() != content.hash {
         return Err(RestoreError::damaged(path, "its content is not what its name says"));
     }
