@@ -59,9 +59,9 @@ pub(super) enum Key {
 /// What kind of screen it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Screen {
-    /// The kernel's text console: it draws only the glyphs of a font that is loaded
+    /// The kernel's text console, which shows only the glyphs of the loaded font
     Console,
-    /// A serial line or a window: UTF-8
+    /// A serial line or terminal window (UTF-8)
     Line,
 }
 

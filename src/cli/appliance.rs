@@ -10,25 +10,25 @@ use crate::appliance::{Language, Machine, Screen, Steps, Terminal, Ui, install, 
 /// `holdfast appliance …`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-The medium starts `install` on its screen and on the serial line, the installed
-machine `console`. Both also run in a window of 80x24.
+The installation medium runs `install` on the screen and the serial line; the
+installed machine runs `console`. Both also work in an 80x24 terminal.
 
-What only root can do is done by programs in the folder that the variable
-HOLDFAST_APPLIANCE_STEPS names [default: /usr/lib/holdfast/appliance]:
-  disks               one a line: name, size in bytes, model, removable (tabs)
+Steps that need root are run by programs in the directory named by
+HOLDFAST_APPLIANCE_STEPS [default: /usr/lib/holdfast/appliance]:
+  disks               one per line: name, size in bytes, model, removable (tabs)
   write-disk ANSWERS  installs; prints lines such as: progress 40 Copying
-  keyboard NAME       takes another layout of the keyboard
-  network ANSWERS     changes the network
-  role                which role the machine could not take on yet, and why
-  role ANSWERS        another invitation for it
-  stick mount         prints the folder in which a USB stick now lies
-  stick release       makes what was written durable, and lets the stick go
-  reboot, poweroff    restart and switch off
+  keyboard NAME       changes the keyboard layout
+  network ANSWERS     changes the network settings
+  role                prints the role the machine could not assume yet, and why
+  role ANSWERS        supplies a new invitation for that role
+  stick mount         mounts a USB drive and prints its mount point
+  stick release       syncs and unmounts the USB drive
+  reboot, poweroff    restart and power off
 
-The kernel's text console draws Chinese with a font that is loaded with each
-page, by `setfont`. The font is a .hex file as GNU Unifont has it, such as
-/usr/share/unifont/unifont.hex of Debian's package unifont; packed with gzip,
-its name ends in .hex.gz. Without it the pages are English there.
+To show Chinese on the kernel's text console, `setfont` loads a font for each
+page. The font is a .hex file in GNU Unifont format, such as
+/usr/share/unifont/unifont.hex from Debian's unifont package, or a gzipped
+.hex.gz file. Without a font, the text console shows English.
 
 Examples:
   holdfast appliance install
@@ -40,25 +40,25 @@ pub struct ApplianceArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum ApplianceCommand {
-    /// Ask everything that an installation needs, and install
+    /// Ask for the installation settings, then install
     Install(ScreenArgs),
-    /// Show address and state of the server on this machine, with a few menus
+    /// Show this server's address and status, with maintenance menus
     Console(ScreenArgs),
 }
 
 /// Of the screen, not of the machine.
 #[derive(Clone, Debug, Args)]
 struct ScreenArgs {
-    /// The first language: en or zh-CN
+    /// The initial language: en or zh-CN
     #[arg(long, value_name = "LANGUAGE", env = "LANG", default_value = "en")]
     language: String,
-    /// What draws the pages [default: found out]
+    /// The terminal type [default: detected]
     #[arg(long, value_enum)]
     screen: Option<Screen>,
     /// The font for the text console [default: console-font.hex or .hex.gz in /usr/share/holdfast]
     #[arg(long, value_name = "FILE")]
     font: Option<PathBuf>,
-    /// A folder in memory, for answers and pass phrases
+    /// An in-memory directory for answers and passphrases
     #[arg(long, value_name = "DIR", default_value = "/run/holdfast-appliance")]
     run: PathBuf,
 }

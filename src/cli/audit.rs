@@ -18,11 +18,11 @@ pub struct AuditArgs {
 /// The commands on the audit log.
 #[derive(Clone, Debug, Subcommand)]
 pub enum AuditCommand {
-    /// Print all administrative acts, the newest first
+    /// Print the audit log, newest entry first
     #[command(after_help = "\
 Examples:
-  holdfast audit export --csv > acts.csv
-  holdfast audit export --csv --semicolon --actor lilei > acts.csv
+  holdfast audit export --csv > audit.csv
+  holdfast audit export --csv --semicolon --actor lilei > audit.csv
   holdfast audit export --action user. --from '2026-12-01 00:00'")]
     Export(ExportArgs),
 }
@@ -30,28 +30,28 @@ Examples:
 /// `holdfast audit export`
 #[derive(Clone, Debug, Args)]
 pub struct ExportArgs {
-    /// For spreadsheets instead of programs
+    /// Print CSV instead of JSON
     #[arg(long)]
     pub csv: bool,
     /// Separate cells with semicolons, as Excel expects in most of Europe
     #[arg(long, requires = "csv")]
     pub semicolon: bool,
-    /// Only acts of this user; local: of whoever stood at the machine
+    /// Only actions by this user; local selects the server's command line
     #[arg(long, value_name = "NAME")]
     pub actor: Option<String>,
-    /// Only this act, such as user.create; user. for all that begin so
+    /// Only this action, such as user.create; user. matches every action with that prefix
     #[arg(long, value_name = "ACT")]
     pub action: Option<String>,
-    /// Only acts on this kind of record, such as channel
+    /// Only actions on this kind of record, such as channel
     #[arg(long, value_name = "KIND")]
     pub kind: Option<String>,
-    /// Only acts on this person, open channel or id
+    /// Only actions on this user, public channel or ID
     #[arg(long, value_name = "NAME")]
     pub target: Option<String>,
-    /// Only acts at or after this time
+    /// Only actions at or after this time
     #[arg(long, value_name = "TIME")]
     pub from: Option<String>,
-    /// Only acts before this time
+    /// Only actions before this time
     #[arg(long, value_name = "TIME")]
     pub to: Option<String>,
 }

@@ -8,38 +8,38 @@ use crate::bench::{self, BenchOptions};
 /// What to measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Scenario {
-    /// For how many people this machine is enough, and why: takes a minute
+    /// Estimate how many users this machine supports, and why (takes a minute)
     People,
     /// Durable sends: pairs of clients, each send waits for its acknowledgement
     Send,
-    /// Deliveries: a few senders, channels full of online members
+    /// Message delivery from a few senders to channels full of online members
     Fanout,
-    /// Memory of the server for each idle connection
+    /// Server memory per idle connection
     Idle,
-    /// Pages of a long channel: the latest 50 messages, again and again
+    /// Repeated reads of the latest 50 messages of a long channel
     History,
     /// Time from kill -9 to ready with many messages stored
     Restart,
-    /// The active node of a pair fails under load: how long until the other took over
+    /// Failover time when the active node of a pair fails under load
     Failover,
-    /// A full backup under load, checked and restored: its speed, and what it costs those who write
+    /// A full backup under load, verified and restored: its speed and its effect on senders
     Backup,
-    /// Searches while others write: how long they take, and how soon a new message is found
+    /// Search under write load: query latency and indexing delay
     Search,
-    /// One account or a stranger sends the most expensive requests: what that costs another member
+    /// The effect on another member when one account or an anonymous client sends the most expensive requests
     Abuse,
 }
 
 /// What is done to the active node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Fault {
-    /// kill -9; started again after the other node took over
+    /// kill -9; restarted after the failover
     Kill,
     /// SIGSTOP for 8 s
     Pause,
-    /// Nothing passes between it and the other members for 8 s
+    /// Network partition from the other members for 8 s
     Partition,
-    /// Its disk is full for 8 s (a disk in memory; needs root)
+    /// Full disk for 8 s (uses a RAM disk; needs root)
     DiskFull,
     /// A planned switchover
     Switchover,
@@ -57,9 +57,9 @@ pub enum Choice {
 /// `holdfast bench`
 #[derive(Clone, Debug, PartialEq, Args)]
 #[command(after_help = "\
-Without --url it starts a server of its own in a scratch directory, on
-loopback, with TLS unless --no-tls, and ends it after. The load runs on the
-same machine, so it competes with the server for the processors.
+Without --url, starts a temporary server on loopback in a scratch directory,
+with TLS unless --no-tls is given. The load generator runs on the same machine,
+so it competes with the server for CPU.
 
 Examples:
   holdfast bench people
@@ -80,37 +80,37 @@ pub struct BenchArgs {
     /// What to measure
     #[arg(value_enum)]
     pub scenario: Scenario,
-    /// Seconds of measuring, after a warm-up [default: 10]
+    /// Seconds to measure, after a warm-up [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
     /// Clients: senders (send, default 200; failover and backup, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub clients: Option<u32>,
-    /// Bytes of each message's text [default: 200; restart, backup and search: 150]
+    /// Size of each message body in bytes [default: 200; restart, backup and search: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: sends (send, failover, backup, search), deliveries (fanout) or pages (abuse) a second in all [default: as fast as answers come; backup and search: 2000; abuse: 200]
+    /// Open loop: total sends (send, failover, backup, search), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup and search: 2000; abuse: 200]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
-    /// A running server to load [default: start one]
+    /// A running server to benchmark [default: start one]
     #[arg(long, value_name = "URL")]
     pub url: Option<String>,
-    /// The token of an administrator of that server; it makes the users that send
+    /// An admin token for that server, used to create the test users
     #[arg(long, value_name = "TOKEN", requires = "url", env = "HOLDFAST_BENCH_TOKEN", hide_env_values = true)]
     pub token: Option<String>,
-    /// Plain HTTP for the server that is started
+    /// Start the server with plain HTTP
     #[arg(long, conflicts_with = "url")]
     pub no_tls: bool,
     /// Messages stored before measuring [default: history and backup 1000000, restart 10000000, search 100000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     pub messages: Option<u64>,
-    /// Bytes of files stored beside them (backup) [default: 1000000000]
+    /// Bytes of files stored before measuring (backup) [default: 1000000000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(0..=100_000_000_000_000))]
     pub file_bytes: Option<u64>,
-    /// For scale, measure the trigram index of SQLite too; needs the program sqlite3 (search)
+    /// Also measure SQLite's trigram index for comparison; needs sqlite3 (search)
     #[arg(long)]
     pub sqlite: bool,
-    /// Phones that listen meanwhile, first those of the writers (send)
+    /// Phones subscribed to notifications during the run, the senders' first (send)
     #[arg(long, value_name = "N")]
     pub phones: Option<u16>,
     /// Connections held open (idle) [default: 10000]
@@ -119,16 +119,16 @@ pub struct BenchArgs {
     /// Channels of the abusive account (abuse) [default: 4900]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=5_000))]
     pub channels: Option<u16>,
-    /// Failures of the active (failover) [default: 10]
+    /// Number of times the active node fails (failover) [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
-    /// How the active fails (failover) [default: kill]
+    /// How the active node fails (failover) [default: kill]
     #[arg(long, value_enum)]
     pub fault: Option<Fault>,
-    /// Whether the pair that is started has a witness (failover, send --pair yes) [default: yes]
+    /// Whether the pair has a witness (failover, send --pair yes) [default: yes]
     #[arg(long, value_enum)]
     pub witness: Option<Choice>,
-    /// Start a pair instead of a server (send) [default: no]
+    /// Start a pair instead of a single server (send) [default: no]
     #[arg(long, value_enum, conflicts_with = "url")]
     pub pair: Option<Choice>,
     /// Print one JSON object instead of text

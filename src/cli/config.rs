@@ -19,16 +19,17 @@ pub struct ConfigArgs {
 
 #[derive(Debug, Subcommand)]
 enum ConfigCommand {
-    /// Print a configuration file with every setting, its default and what it does
+    /// Print an example configuration file with every setting, its default and a description
     #[command(after_help = "\
 Examples:
   holdfast config example > /srv/holdfast/holdfast.toml
   HOLDFAST_SERVER_LISTEN=0.0.0.0:443 holdfast serve
-      a variable counts over the file, a flag over both")]
+      environment variables override the file; flags override both")]
     Example,
-    /// Show every setting as it is in force, and where its value comes from
+    /// Show the effective value and source of every setting
     #[command(after_help = "\
-Of the running server, or of the next start when none runs.
+Shows the running server's settings or, if it is stopped, those of its next
+start.
 
 Examples:
   holdfast config show --data /srv/holdfast
@@ -39,7 +40,7 @@ Examples:
 /// `holdfast config show`
 #[derive(Debug, Args)]
 struct ShowArgs {
-    /// Show what this file would give instead of what the running server has
+    /// Show the settings this file would produce instead of the running server's
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
 }

@@ -29,17 +29,17 @@ pub struct DirectoryArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum DirectoryCommand {
-    /// List the directories, and how each is
+    /// List the directories and their status
     List,
-    /// Print settings to begin with
+    /// Print example settings
     Example {
-        /// What it speaks
+        /// The directory type
         #[arg(value_parser = ["active_directory", "openldap", "freeipa", "oidc"])]
         kind: String,
     },
-    /// Say what would happen, with a file or the name of a directory
+    /// Test a settings file or a named directory and show what would happen
     Test(Given),
-    /// Add a directory: its people can sign in at once
+    /// Add a directory; its users can sign in immediately
     Add(Given),
     /// Print the settings of a directory
     Show(Named),
@@ -50,26 +50,26 @@ enum DirectoryCommand {
         #[command(flatten)]
         given: Given,
     },
-    /// Read a directory now
+    /// Sync a directory now
     Sync {
         #[command(flatten)]
         which: Named,
-        /// Disable the accounts that are held, if they are so many
+        /// Confirm disabling the accounts on hold; N must match their number
         #[arg(long, value_name = "N")]
         confirm: Option<usize>,
     },
-    /// Give accounts that are there to people of a directory
+    /// Link existing accounts to directory users
     Link(LinkArgs),
-    /// Make an account a local one again
+    /// Unlink an account, making it a local account again
     Unlink {
-        /// Its sign-in name
+        /// The account's username
         account: String,
     },
-    /// Remove a directory; its accounts stay, without a password
+    /// Remove a directory; its accounts remain, without a password
     Remove {
         #[command(flatten)]
         which: Named,
-        /// Although it has accounts
+        /// Remove it even if it has accounts
         #[arg(long)]
         force: bool,
     },
@@ -77,18 +77,18 @@ enum DirectoryCommand {
 
 #[derive(Clone, Debug, Args)]
 struct Named {
-    /// The directory's name or id
+    /// The directory's name or ID
     name: String,
 }
 
 #[derive(Clone, Debug, Args)]
 struct Given {
-    /// The settings, as `example` and `show` print them
+    /// The settings file, as printed by `example` and `show`
     file: PathBuf,
-    /// The certificate of the company's authority, PEM or DER
+    /// The company's CA certificate, PEM or DER
     #[arg(long, value_name = "FILE")]
     ca: Option<PathBuf>,
-    /// Read the service account's password, or the client's secret, from standard input
+    /// Read the service account password or client secret from standard input
     #[arg(long)]
     password_stdin: bool,
 }
@@ -97,16 +97,16 @@ struct Given {
 struct LinkArgs {
     #[command(flatten)]
     which: Named,
-    /// All whose names are equal, but for admins, owners and bots
+    /// Link all accounts with matching names, except admins, owners and bots
     #[arg(long, required_unless_present = "person", conflicts_with = "person")]
     by_name: bool,
-    /// One person: the name in the directory, or the OpenID subject
+    /// One directory user: the name in the directory, or the OpenID subject
     #[arg(long, requires = "account")]
     person: Option<String>,
-    /// The account that is this person's
+    /// The account to link to that user
     #[arg(long, requires = "person")]
     account: Option<String>,
-    /// Only say what would be done
+    /// Only show what would be done
     #[arg(long)]
     dry_run: bool,
 }

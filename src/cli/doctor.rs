@@ -14,8 +14,8 @@ use crate::ops::doctor::{Patient, Report, Verdict, examine_all};
 /// `holdfast doctor`
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Exit code 0: all well, or only warnings. 1: something would stop the server or
-break its promise.
+Exit code 0: no problems, or only warnings. 1: a problem would stop the server
+or break its guarantees.
 
 Examples:
   holdfast doctor --data /srv/holdfast

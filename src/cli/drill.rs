@@ -14,23 +14,23 @@ use crate::ops::durable_file::write_private;
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
 Restores the newest backup into a scratch directory exactly as a real restore
-would, opens it, compares the state with what was recorded, counts what came
-back and says how long it took. The scratch directory is removed.
+would, opens it, compares its state with the recorded state, and reports record
+counts and duration. The scratch directory is then removed.
 
-Exit code 0: the backup is good. 1: it is not; the report says why.
+Exit code 0: the drill passed. 1: it failed; the report says why.
 
 Examples:
   holdfast drill --from /mnt/usb/backups --key drill-key.txt
   holdfast drill --from /mnt/usb/backups --report drill.json --json
   holdfast drill --target-file store.toml --key drill-key.txt
-      on S3, WebDAV or SFTP; `holdfast restore --help` shows the file")]
+      for S3, WebDAV or SFTP; see `holdfast restore --help` for the file format")]
 pub struct DrillArgs {
     #[command(flatten)]
     from: From,
     /// The backup [default: the newest]
     #[arg(long, value_name = "NAME")]
     backup: Option<String>,
-    /// Where to restore it for the time of the drill [default: the system's directory for temporary files]
+    /// The directory for the temporary restore [default: the system's temporary directory]
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
     /// Also write the report to this file

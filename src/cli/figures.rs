@@ -16,14 +16,14 @@ const HOUR_MS: u64 = 3_600_000;
 /// `holdfast figures`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-A day is known by the minute, a year by the hour. The text has at most 24 rows
-for each node; --json has every figure.
+Statistics are kept per minute for a day and per hour for a year. Text output
+has at most 24 rows per node; --json has every data point.
 
 Examples:
   holdfast figures --data /srv/holdfast
   holdfast figures --hours 720 --json | jq '.series[].points[-1]'")]
 pub struct FiguresArgs {
-    /// So many hours up to now
+    /// Show the last N hours
     #[arg(long, value_name = "N", default_value_t = 24, value_parser = clap::value_parser!(u64).range(1..=8_784))]
     pub hours: u64,
 }

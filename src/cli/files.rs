@@ -27,7 +27,7 @@ Examples:
   holdfast files list                 the largest files, and the missing ones
   holdfast files remove 3e976d6acf20  remove a file from all its messages
   holdfast files purge                free the space of deleted files now
-  holdfast files check --key key.txt  read all files, repair from the backups")]
+  holdfast files check --key key.txt  verify all files, repair from backups")]
 pub struct FilesArgs {
     #[command(subcommand)]
     command: FilesCommand,
@@ -39,18 +39,18 @@ enum FilesCommand {
     List,
     /// Remove files from all messages, then purge all deleted files
     Remove {
-        /// The ids, as `holdfast files list` shows them
+        /// The file IDs, as shown by `holdfast files list`
         #[arg(required = true, value_name = "ID")]
         ids: Vec<String>,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
     /// Free the space of deleted files now
     Purge,
-    /// Read all files now; repair them from the other node or from a backup
+    /// Verify all files now and repair them from the other node or a backup
     Check {
-        /// The private key of encrypted backups
+        /// The private key for encrypted backups
         #[arg(long, value_name = "FILE")]
         key: Option<PathBuf>,
     },

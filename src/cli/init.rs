@@ -16,15 +16,17 @@ use crate::server::addresses_file;
 /// `holdfast init`
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Whoever opens the link becomes the first owner. It works once.
-`holdfast serve` makes the directory by itself; init is for those who want to
-put a configuration into it before the first start.
+The link works once: the user who opens it becomes the first owner.
+`holdfast serve` creates the directory automatically; use init to add a
+configuration file before the first start.
 
 Examples:
-  holdfast init --data /srv/holdfast          make the directory, print the link
-  holdfast init --data /srv/holdfast --link   print it again, a locked one anew")]
+  holdfast init --data /srv/holdfast
+      create the directory and print the link
+  holdfast init --data /srv/holdfast --link
+      print the link again, or a new one if it is locked")]
 pub struct InitArgs {
-    /// Only print the set-up link of an existing data directory
+    /// Only print the setup link of an existing data directory
     #[arg(long)]
     pub link: bool,
     /// The configuration file, for the address in the link [default: DIR/holdfast.toml if it exists]

@@ -10,8 +10,8 @@ use super::{CliError, Global, Output, output};
 /// `holdfast jobs`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-Backups, restores, upkeep and the pair, on this node. `holdfast backup jobs`
-has the backups of both nodes.
+Lists this node's backup, restore, maintenance and pair jobs.
+`holdfast backup jobs` lists the backup jobs of both nodes.
 
 Examples:
   holdfast jobs --data /srv/holdfast

@@ -24,28 +24,28 @@ pub struct LogArgs {
 pub enum LogCommand {
     /// Check every record of every segment: checksums, order, the hash chain
     #[command(after_help = "\
-Exit code 0: the log is whole. 1: it is damaged; every damaged place is
-named. Works while the server runs.
+Exit code 0: the log is intact. 1: it is damaged; every damaged location is
+listed. Works while the server is running.
 
 Example:
   holdfast log verify --data /srv/holdfast")]
     Verify,
     /// Print the records of the log, one per line
     #[command(after_help = "\
-Message texts are in the records: treat the output like the data itself.
-Where the log is damaged, a line says which records are missing, and the
-others follow. The exit code is 1 then.
+Records contain message text: protect the output like the data itself.
+If the log is damaged, a line lists the missing records, the dump continues,
+and the exit code is 1.
 
 Examples:
   holdfast log dump --data /srv/holdfast --from 1000 | head
   holdfast log dump --data /srv/holdfast --json | jq .kind")]
     Dump(DumpArgs),
-    /// Give up records that are damaged, so that the server starts again
+    /// Repair the log by discarding damaged records, so that the server can start
     #[command(after_help = "\
-For when the server does not start because of a damaged log, and neither
-another node nor a newer backup has what is missing. The server must not run.
-Says first what is lost, and asks. All records behind the damage are kept: the
-next start puts them back, messages marked as late.
+Use this when a damaged log prevents the server from starting and neither
+another node nor a newer backup has the missing records. Stop the server first.
+Shows what will be lost and asks for confirmation. All records after the damage
+are kept: the next start reapplies them and marks their messages as late.
 
 Example:
   holdfast log mend --data /srv/holdfast")]
@@ -54,8 +54,8 @@ Example:
     /// Print the chain hash after a record, to compare it with a copy
     #[command(after_help = "\
 The syslog export sends an index and its chain hash every minute (log.chain).
-If the hash is the same here and `holdfast log verify` passes, no record up to
-that index was changed since.
+If the hash matches and `holdfast log verify` passes, no record up to that
+index has been modified since.
 
 Example:
   holdfast log chain 4720 --data /srv/holdfast")]
@@ -68,7 +68,7 @@ Example:
 /// `holdfast log mend`
 #[derive(Clone, Debug, Args)]
 pub struct MendArgs {
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     pub yes: bool,
 }
@@ -76,7 +76,7 @@ pub struct MendArgs {
 /// `holdfast log dump`
 #[derive(Clone, Debug, Args)]
 pub struct DumpArgs {
-    /// The first index to print [default: the first that is there]
+    /// The first index to print [default: the oldest available]
     #[arg(long, value_name = "N")]
     pub from: Option<u64>,
 }

@@ -16,20 +16,20 @@ use crate::ops::log_ring::LogLine;
 /// `holdfast logs`
 #[derive(Clone, Debug, Default, Args)]
 #[command(after_help = "\
-The server remembers its latest lines, some megabytes. All are in the files in
-DIR/logs. With --json each line is one JSON object.
+The server keeps the last few megabytes of its log in memory. The full log is in
+DIR/logs. With --json, each line is one JSON object.
 
 Examples:
   holdfast logs --data /srv/holdfast --level warn
   holdfast logs --follow --text backup")]
 pub struct LogsArgs {
-    /// Go on with each new line until you press Ctrl-C
+    /// Keep printing new lines until you press Ctrl-C
     #[arg(long, short)]
     pub follow: bool,
-    /// Only lines of this level or graver: error, warn, info, debug, trace
+    /// Only lines of this level or more severe: error, warn, info, debug, trace
     #[arg(long, value_name = "LEVEL")]
     pub level: Option<String>,
-    /// Only lines with this text in them
+    /// Only lines that contain this text
     #[arg(long, value_name = "TEXT")]
     pub text: Option<String>,
 }

@@ -13,9 +13,9 @@ use crate::media::child;
 /// `holdfast media`
 #[derive(Clone, Debug, Args)]
 pub struct MediaArgs {
-    /// Where previews and text are written
+    /// The output directory for previews and extracted text
     folder: PathBuf,
-    /// The media type of the file, which is standard input
+    /// The media type of the file on standard input
     media_type: String,
 }
 

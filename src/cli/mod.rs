@@ -41,7 +41,7 @@ pub use output::{CliError, Output};
 
 use crate::ops::owner::Owner;
 
-/// Private team chat that keeps running: one file, no internet, no database to care for.
+/// Private team chat that keeps running: one binary, no internet access, no database to maintain.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast", version = crate::version::shown(), arg_required_else_help = true, after_help = EXAMPLES)]
 pub struct Cli {
@@ -56,11 +56,11 @@ pub struct Cli {
 const EXAMPLES: &str = "\
 Examples:
   holdfast serve --data /srv/holdfast       run the server
-  holdfast status --data /srv/holdfast      how the running server is
-  holdfast doctor --data /srv/holdfast      look for what would go wrong later
+  holdfast status --data /srv/holdfast      show the server's status
+  holdfast doctor --data /srv/holdfast      check for potential problems
   holdfast config example > holdfast.toml   every setting with its default
 
-Each command explains itself: holdfast help COMMAND";
+For help on a command: holdfast help COMMAND";
 
 /// Where the data of a program is that was started by hand, in the folder where it was started.
 const DATA_HERE: &str = "./data";
@@ -70,7 +70,7 @@ const DATA_INSTALLED: &str = "/var/lib/holdfast/data";
 /// Settings of every command.
 #[derive(Clone, Debug, Args)]
 pub struct Global {
-    /// The data directory: everything the server keeps is in it
+    /// The data directory, where the server stores everything
     #[arg(long, global = true, value_name = "DIR", env = "HOLDFAST_DATA",
         default_value_os_t = data_found(Path::new(DATA_HERE), Path::new(DATA_INSTALLED)))]
     pub data: PathBuf,
@@ -84,54 +84,54 @@ pub struct Global {
 pub enum Command {
     /// Run the server
     Serve(serve::ServeArgs),
-    /// Make the data directory and print the link that sets up the first owner
+    /// Create the data directory and print the setup link for the first owner
     Init(init::InitArgs),
-    /// Show how the running server is
+    /// Show the status of the running server
     Status(status::StatusArgs),
-    /// Show how much was written, who was there and how full the disk was
+    /// Show statistics: write volume, users online and disk usage
     Figures(figures::FiguresArgs),
-    /// Make a pair: invite a second node or a witness, join, leave
+    /// Manage the pair: invite a standby or a witness, join, leave
     Pair(pair::PairArgs),
-    /// Hand over to the standby, as planned
+    /// Switch over to the standby (planned)
     Switchover(promote::SwitchoverArgs),
-    /// Make this node active although nobody votes for it
+    /// Force this node to become active without an election
     Promote(promote::PromoteArgs),
-    /// Run the witness of a pair: a third vote, no data
+    /// Run the witness of a pair: a third vote that stores no data
     Witness(witness::WitnessArgs),
-    /// Manage accounts from the server's own shell
+    /// Manage user accounts from the server's shell
     User(user::UserArgs),
-    /// Let people sign in with LDAP or OpenID Connect
+    /// Manage sign-in with LDAP or OpenID Connect
     Directory(directory::DirectoryArgs),
-    /// The audit log as a file
+    /// Export the audit log
     Audit(audit::AuditArgs),
     /// Verify or print the operation log
     Log(log::LogArgs),
-    /// Backups: targets, schedules, now, list, verify, prune, keys
+    /// Manage backups: targets, schedules, runs, verification, pruning, keys
     Backup(backup::BackupArgs),
-    /// Make a data directory from a backup
+    /// Restore a data directory from a backup
     Restore(restore::RestoreArgs),
-    /// Prove that a backup restores: restore it aside, compare, count, time
+    /// Run a restore drill: restore a backup to a scratch directory and verify it
     Drill(drill::DrillArgs),
-    /// Measure this machine: real clients, real connections, every message checked
+    /// Benchmark this machine with real clients and connections, verifying every message
     Bench(bench::BenchArgs),
-    /// Look for what would go wrong later: disk, clock, permissions, certificate, port
+    /// Check for potential problems: disk, clock, permissions, certificate, port
     Doctor(doctor::DoctorArgs),
-    /// Show what can be configured
+    /// Show the configuration or print an example file
     Config(config::ConfigArgs),
-    /// Show the latest lines that the running server wrote into its own log
+    /// Show the running server's recent log lines
     Logs(logs::LogsArgs),
     /// List, check and remove stored files
     Files(files::FilesArgs),
-    /// Show what works in the background of the running server
+    /// Show the running server's background jobs
     Jobs(jobs::JobsArgs),
-    /// Write a file for whoever helps: findings, status, settings, log; no secrets
+    /// Create a support bundle: findings, status, settings and logs, without secrets
     Support(support::SupportArgs),
-    /// Install a new version, and go back to the one before
+    /// Install a new version, or roll back to the previous one
     Update(update::UpdateArgs),
-    /// The screens of a machine that was started from the ISO
+    /// Run the installer or console of a machine booted from the ISO
     #[command(hide = true)]
     Appliance(appliance::ApplianceArgs),
-    /// Look into one file; started by the server
+    /// Process one media file; started by the server
     #[command(hide = true)]
     Media(media::MediaArgs),
 }

@@ -24,8 +24,8 @@ use crate::server::joined_file;
 /// `holdfast pair`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-A pair is two data nodes; a witness on any third machine gives the casting vote
-and holds no data.
+A pair is two data nodes. A witness on any third machine casts the deciding
+vote and stores no data.
 
   1. on the first machine:   holdfast pair invite --data /srv/holdfast
   2. on the second machine:  holdfast pair join --data /srv/holdfast BLOB
@@ -33,7 +33,7 @@ and holds no data.
   3. on a third machine:     holdfast witness --data /srv/witness --join BLOB
                              (BLOB from `holdfast pair invite --witness`)
 
-`holdfast status` then says whether the pair is protected.")]
+`holdfast status` then shows whether the pair is protected.")]
 pub struct PairArgs {
     #[command(subcommand)]
     command: PairCommand,
@@ -41,21 +41,21 @@ pub struct PairArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum PairCommand {
-    /// Make an invitation for a second node, or for a witness; good once, for 15 minutes
+    /// Create an invitation for a standby or a witness; single use, valid for 15 minutes
     Invite(InviteArgs),
-    /// Join a pair with an invitation: prepares the data directory; `serve` then fills it
+    /// Join a pair with an invitation: prepares the data directory; `serve` then copies the data
     Join(JoinArgs),
-    /// Remove the other node, or a member by its number; run it on the active node
+    /// Remove the other node, or a member by number; run this on the active node
     Leave(LeaveArgs),
-    /// Change what the members agree on: automatic promotion, reference address, timings
+    /// Change the pair's shared settings: automatic promotion, reference address, timings
     Set(SetArgs),
-    /// Give this data node a new certificate for the pair now; it does so by itself a year before the end
+    /// Renew this data node's pair certificate now; it renews automatically a year before expiry
     Renew,
 }
 
 #[derive(Clone, Debug, Args)]
 struct InviteArgs {
-    /// For a witness instead of a standby
+    /// Invite a witness instead of a standby
     #[arg(long)]
     witness: bool,
 }
@@ -63,10 +63,10 @@ struct InviteArgs {
 /// What a machine that joins says of itself.
 #[derive(Clone, Debug, Args)]
 pub(super) struct Applying {
-    /// Do not ask whether the fingerprint is right
+    /// Do not ask to confirm the fingerprint
     #[arg(long)]
     pub(super) yes: bool,
-    /// What people call this machine [default: the host name]
+    /// The display name of this machine [default: the host name]
     #[arg(long)]
     pub(super) name: Option<String>,
 }
@@ -78,47 +78,47 @@ struct JoinArgs {
     invitation: String,
     #[command(flatten)]
     applying: Applying,
-    /// The address people type for this node [default: server.public_url, else https, this machine's address and port]
+    /// The public URL of this node [default: server.public_url, else https with this machine's address and port]
     #[arg(long, value_name = "URL")]
     public_url: Option<String>,
 }
 
 #[derive(Clone, Debug, Args)]
 struct LeaveArgs {
-    /// The member's number, as `holdfast status` shows it [default: the other data node]
+    /// The member number, as shown by `holdfast status` [default: the other data node]
     member: Option<u16>,
-    /// Also when it holds the last copy of some files, which are then lost
+    /// Remove it even if it holds the only copy of some files, which are then lost
     #[arg(long)]
     force: bool,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
 }
 
 #[derive(Clone, Debug, Default, Args)]
 struct SetArgs {
-    /// Without a witness: let the standby promote itself (true) or wait for a person (false)
+    /// Without a witness: let the standby promote itself (true) or wait for an admin (false)
     #[arg(long, value_name = "true|false")]
     auto_promote: Option<bool>,
     /// HOST:PORT of an always-on host, such as the gateway; "" for none
     #[arg(long, value_name = "HOST:PORT")]
     reference: Option<String>,
-    /// Milliseconds between two heartbeats
+    /// Heartbeat interval in milliseconds
     #[arg(long, value_name = "MS")]
     heartbeat_ms: Option<u32>,
-    /// Silence of the active after which the standby stands for election
+    /// How long the active node may be silent before the standby starts an election
     #[arg(long, value_name = "MS")]
     fail_after_ms: Option<u32>,
-    /// How long a message waits for the standby before the active goes on alone
+    /// How long a message waits for the standby before the active node continues alone
     #[arg(long, value_name = "MS")]
     solo_after_ms: Option<u32>,
-    /// How long an active that hears nobody keeps its clients
+    /// How long an isolated active node keeps its clients
     #[arg(long, value_name = "MS")]
     lease_ms: Option<u32>,
-    /// Without a witness: silence after which the standby promotes itself
+    /// Without a witness: how long the active node may be silent before the standby promotes itself
     #[arg(long, value_name = "MS")]
     promote_after_ms: Option<u32>,
-    /// Use no command above this level; 0: use all
+    /// Use no command above this feature level; 0 for no limit
     #[arg(long, value_name = "LEVEL")]
     level_held: Option<u32>,
 }

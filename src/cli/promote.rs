@@ -11,9 +11,9 @@ use super::{CliError, Global, Output};
 /// `holdfast switchover`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-Run it on the active node. Nobody loses anything: writes wait for less than a
-second, then the other node takes them. Use it before maintenance. While files
-are still being copied to the standby, it waits and shows the progress.
+Run this on the active node, for example before maintenance. No data is lost:
+writes pause for less than a second, then the other node accepts them. If files
+are still being copied to the standby, the command waits and shows progress.
 
 Example:
   holdfast switchover --data /srv/holdfast")]
@@ -22,17 +22,17 @@ pub struct SwitchoverArgs {}
 /// `holdfast promote`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-For when the other node is lost and this one does not take over by itself;
-`holdfast status` says why it does not. Says first what may be lost.
+Use this when the other node is lost and this one does not take over
+automatically; `holdfast status` shows why. First shows what may be lost.
 
 Examples:
-  holdfast promote --data /srv/holdfast          only tell what may be lost
-  holdfast promote --force --data /srv/holdfast  tell it, ask, then do it")]
+  holdfast promote --data /srv/holdfast          only show what may be lost
+  holdfast promote --force --data /srv/holdfast  show it, confirm, then promote")]
 pub struct PromoteArgs {
-    /// Become active although nobody votes for it
+    /// Become active without an election
     #[arg(long)]
     force: bool,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long, requires = "force")]
     yes: bool,
 }

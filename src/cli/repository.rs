@@ -15,9 +15,9 @@ use crate::typed;
 
 /// How a target is described, for the help of every command that takes one.
 pub(super) const TARGET_FILE_HELP: &str = "\
-A target that is no directory is described in a file, with the names that the
-settings of the server have. `holdfast backup target describe NAME` on the
-server prints it; keep it beside the key of the backups.
+A target other than a directory is described in a target file, whose keys match
+the server's settings. Run `holdfast backup target describe NAME` on the server
+to print it, and keep it with the backup key.
 
   kind = \"s3\"                            kind = \"webdav\"
   endpoint = \"https://s3.lan\"            url = \"https://nas.lan/dav/holdfast\"
@@ -33,19 +33,19 @@ server prints it; keep it beside the key of the backups.
                                          private_key_file = \"id_ed25519\"
                                          host_key = \"SHA256:...\"
 
-Secrets are in files of their own (a relative path begins at the describing
-file), or in the environment, which counts first: HOLDFAST_TARGET_SECRET,
+Secrets are read from separate files (paths are relative to the target file) or
+from environment variables, which take precedence: HOLDFAST_TARGET_SECRET,
 HOLDFAST_TARGET_PASSWORD, HOLDFAST_TARGET_PRIVATE_KEY. `secret`, `password`,
-`private_key` and `ca_pem` may also stand in the file itself: keep it private.
-With a private key the password is its passphrase.";
+`private_key` and `ca_pem` can also be set in the target file; keep it private
+in that case. With a private key, the password is its passphrase.";
 
 /// Where a repository is.
 #[derive(Clone, Debug, Default, Args)]
 pub struct Place {
-    /// A directory that holds a repository: manifests/, log/, snapshots/ (a copy of one will do)
+    /// A directory with a backup repository or a copy of one: manifests/, log/, snapshots/
     #[arg(long, value_name = "DIR")]
     pub from: Option<PathBuf>,
-    /// A file that describes a target (S3, WebDAV, SFTP): needs no server
+    /// A target file (S3, WebDAV, SFTP); needs no server
     #[arg(long, value_name = "FILE", conflicts_with = "from")]
     pub target_file: Option<PathBuf>,
 }

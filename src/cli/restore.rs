@@ -51,74 +51,74 @@ impl From {
 }
 
 const EXAMPLES: &str = "\
-Makes a data directory from a backup, as it was at the end of the newest backup
-or at any earlier moment. Everything is checked first: a part that is missing,
-damaged or of another backup is named, and the destination stays as it was. The
-new directory takes its place in one step at the end.
+Restores a data directory from a backup, as of the newest backup or any earlier
+point in time. Everything is verified first: if a part is missing, damaged or
+from another backup, it is reported and the destination is left unchanged. The
+new directory is moved into place atomically at the end.
 
-After a restore nobody is signed in, and the server is alone: make the pair anew
-with `holdfast pair invite`.
+After a restore, all users are signed out and the server runs as a single node.
+Set up the pair again with `holdfast pair invite`.
 
 Examples:
   holdfast restore --from /mnt/usb/backups --list
-      which backups there are
+      list the backups
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --dry-run
-      what would come back, and how long it takes
+      show what would be restored and how long it would take
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --key key.txt
-      the newest backup
+      restore the newest backup
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast \\
       --to-time \"2026-11-21 14:05\"
-      as it was at that time
+      restore to that point in time
   holdfast restore --target-file store.toml --data /srv/holdfast --key key.txt
-      the same from S3, WebDAV or SFTP, on a machine that has nothing yet
+      restore from S3, WebDAV or SFTP on a new machine
   holdfast serve --data /srv/holdfast
-      then start it
+      then start the server
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --live \\
       --channel 7238461 --to-time 2026-11-21T14:05:00Z
-      deleted messages of one channel, back into the running server
+      restore one channel's deleted messages into the running server
 ";
 
 /// `holdfast restore`
 #[derive(Clone, Debug, Args)]
-#[command(after_help = format!("{EXAMPLES}\nHow the file for --target-file looks: holdfast restore --help"))]
+#[command(after_help = format!("{EXAMPLES}\nFor the --target-file format, see holdfast restore --help"))]
 #[command(after_long_help = format!("{EXAMPLES}\n{TARGET_FILE_HELP}"))]
 pub struct RestoreArgs {
     #[command(flatten)]
     from: From,
-    /// As it was at this time: "2026-11-21 14:05", by this machine's clock or with UTC or +08:00 behind it
+    /// Restore to this point in time: "2026-11-21 14:05", in this machine's time zone or followed by UTC or +08:00
     #[arg(long, value_name = "TIME", value_parser = moment, conflicts_with_all = ["to_index", "backup"])]
     to_time: Option<jiff::Timestamp>,
-    /// Up to this record of the log
+    /// Restore up to this log index
     #[arg(long, value_name = "N", conflicts_with = "backup")]
     to_index: Option<u64>,
-    /// The end of this backup
+    /// Restore to the end of this backup
     #[arg(long, value_name = "NAME")]
     backup: Option<String>,
-    /// Say what would come back, and change nothing
+    /// Show what would be restored, without changing anything
     #[arg(long)]
     dry_run: bool,
-    /// List the backups, and change nothing
+    /// List the backups, without changing anything
     #[arg(long, conflicts_with = "dry_run")]
     list: bool,
-    /// Move what is in the data directory aside (never deletes it)
+    /// Move the existing contents of the data directory aside (never deletes them)
     #[arg(long, conflicts_with = "live")]
     force: bool,
-    /// Leave out files that are missing or damaged in the backup, and name them
+    /// Skip and list files that are missing or damaged in the backup
     #[arg(long, conflicts_with = "live")]
     skip_damaged_files: bool,
-    /// Put deleted messages back into the running server instead (--channel, --to-time)
+    /// Restore deleted messages into the running server instead (--channel, --to-time)
     #[arg(long, requires_all = ["channel", "to_time"], conflicts_with = "list")]
     live: bool,
     /// With --live: a backup target of the server, instead of --from
     #[arg(long, value_name = "NAME", requires = "live")]
     target: Option<String>,
-    /// With --live: the channel's id
+    /// With --live: the channel ID
     #[arg(long, value_name = "ID", requires = "live")]
     channel: Option<u64>,
-    /// With --live: only this message, by its id; may be repeated
+    /// With --live: only the message with this ID; can be repeated
     #[arg(long, value_name = "ID", requires = "live")]
     message: Vec<u64>,
-    /// With --live: also where somebody wrote a newer text since
+    /// With --live: also overwrite messages that have newer text
     #[arg(long, requires = "live")]
     overwrite: bool,
 }

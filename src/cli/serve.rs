@@ -24,14 +24,14 @@ use crate::server::{Ended, PairSide, Service, ServiceOptions};
 /// `holdfast serve`
 #[derive(Clone, Debug, Default, Args)]
 #[command(after_help = "\
-Flags count over HOLDFAST_* variables, those over the configuration file, that
-over the defaults.
+Precedence, highest first: flags, HOLDFAST_* environment variables, the
+configuration file, defaults.
 
 Examples:
   holdfast serve --data /srv/holdfast
       HTTPS on every address, port 8443
   holdfast serve --listen 0.0.0.0:443 --public-url https://chat.lan
-      the address people type
+      with the URL that users open
   holdfast serve --listen 127.0.0.1:8080 --no-tls
       behind a reverse proxy on this machine
   holdfast serve --listen 10.0.0.5:8080 --no-tls --behind-proxy
@@ -43,10 +43,10 @@ pub struct ServeArgs {
     /// Serve plain HTTP: on a loopback address, or with --behind-proxy
     #[arg(long)]
     pub no_tls: bool,
-    /// A reverse proxy in front does TLS and sets X-Forwarded-For
+    /// Run behind a reverse proxy that terminates TLS and sets X-Forwarded-For
     #[arg(long)]
     pub behind_proxy: bool,
-    /// The address people type, used in links [default: as the organisation has set it, else this machine's own]
+    /// The public URL, used in links [default: the organisation's setting, else this machine's address]
     #[arg(long, value_name = "URL")]
     pub public_url: Option<String>,
     /// The configuration file [default: DIR/holdfast.toml if it exists]

@@ -17,9 +17,9 @@ use crate::ops::support::{Bundle, Item, end_of_files, system};
 /// `holdfast support`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-A zip archive of texts; README.txt in it lists them. Passwords, tokens, keys and
-invitation links are removed, and no message is in it. Works without a running
-server too: then it says why the server may not start.
+The bundle is a zip archive of text files, listed in its README.txt. It contains
+no messages; passwords, tokens, keys and invitation links are removed. If the
+server is not running, the bundle shows what may prevent it from starting.
 
 Example:
   holdfast support --data /srv/holdfast --out support.zip")]

@@ -27,14 +27,14 @@ const HELPER_PATIENCE: Duration = Duration::from_secs(4);
 /// `holdfast update`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-A new version is one signed file, holdfast-VERSION-linux-x86_64.tar.gz. On a
-pair the standby gets it first.
+A release is one signed file, holdfast-VERSION-linux-x86_64.tar.gz. In a pair,
+update the standby first.
 
 Examples:
-  holdfast update look                  what runs, what waits, what was checked
-  sudo holdfast update apply FILE       install it; back by itself when it fails
-  holdfast update accept                it works: close the way back
-  holdfast update back                  the version before again")]
+  holdfast update look              show versions and check results
+  sudo holdfast update apply FILE   install; rolls back automatically on failure
+  holdfast update accept            keep the new version; no rollback afterwards
+  holdfast update back              roll back to the previous version")]
 pub struct UpdateArgs {
     #[command(subcommand)]
     command: UpdateCommand,
@@ -42,18 +42,18 @@ pub struct UpdateArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum UpdateCommand {
-    /// Show what runs, what waits to be installed, and what was checked
+    /// Show the running version, any pending update and the check results
     Look(LookArgs),
-    /// Install a new version from a file: checks, backup, switch, and back by itself when it does not get ready
+    /// Install a release file: check, back up, switch, and roll back automatically if the server does not become ready
     Apply(ApplyArgs),
-    /// Be content with the version that runs: the way back closes, and everything new in it may be used
+    /// Accept the running version: enables all its new features and rules out a rollback
     Accept,
-    /// Go back to the version before
+    /// Roll back to the previous version
     Back(BackArgs),
-    /// Do as root what the server wants; started by holdfast-update.service
+    /// Run the update steps that need root; started by holdfast-update.service
     #[command(hide = true)]
     Switch,
-    /// Make a key that signs releases
+    /// Generate a release signing key
     #[command(hide = true)]
     Keygen(KeygenArgs),
     /// Sign a release in place
@@ -63,7 +63,7 @@ enum UpdateCommand {
 
 #[derive(Clone, Debug, Args)]
 struct LookArgs {
-    /// Look for a newer version where update.mirror of the configuration says
+    /// Check the configured update.mirror for a newer version
     #[arg(long)]
     mirror: bool,
 }
@@ -72,27 +72,27 @@ struct LookArgs {
 struct ApplyArgs {
     /// The new version: holdfast-VERSION-linux-x86_64.tar.gz
     file: PathBuf,
-    /// Also install a version that is older than the one that runs
+    /// Allow installing a version older than the running one
     #[arg(long)]
     allow_downgrade: bool,
-    /// Make no backup before
+    /// Skip the backup before the update
     #[arg(long)]
     without_backup: bool,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
 }
 
 #[derive(Clone, Debug, Args)]
 struct BackArgs {
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
 }
 
 #[derive(Clone, Debug, Args)]
 struct KeygenArgs {
-    /// What the key is called in lists of keys
+    /// The key's name in key lists
     #[arg(long)]
     name: String,
     /// The new file for the private key
@@ -102,9 +102,9 @@ struct KeygenArgs {
 
 #[derive(Clone, Debug, Args)]
 struct SignArgs {
-    /// The release
+    /// The release file
     file: PathBuf,
-    /// A private key; several while a new one takes the place of an old one
+    /// A private key; repeat it during a key rotation
     #[arg(long = "key", value_name = "FILE", required = true)]
     keys: Vec<PathBuf>,
 }

@@ -29,42 +29,42 @@ pub struct UserArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum UserCommand {
-    /// Add a user; without --password-stdin a password is made and printed once
+    /// Add a user; without --password-stdin, a password is generated and printed once
     #[command(after_help = "\
 Examples:
   holdfast user add lilei --role admin --display-name 李雷
   pass show chat/bot | holdfast user add builder --role bot --password-stdin")]
     Add(AddArgs),
-    /// Set a new password and end the user's sessions
+    /// Set a new password and revoke the user's sessions
     #[command(after_help = "\
 Examples:
-  holdfast user passwd lilei                    make one and print it once
+  holdfast user passwd lilei                    generate one and print it once
   holdfast user passwd lilei --password-stdin   read it from standard input")]
     Passwd(PasswdArgs),
-    /// Shut a user out and end the user's sessions; messages stay
+    /// Disable a user and revoke their sessions; their messages are kept
     Disable(DisableArgs),
     /// List the users
     List,
-    /// Add all people of a list: .csv, .xlsx, .xls or .ods
+    /// Import users from a .csv, .xlsx, .xls or .ods file
     #[command(after_help = "\
-The first rows name the columns: name, user name, role, password, or 姓名,
-用户名, 角色, 密码. Whoever has no password in the list gets one, which is
-printed once. When anything is wrong with one line, nobody is added.
+The header rows name the columns: name, user name, role, password, or 姓名,
+用户名, 角色, 密码. Users without a password get a generated one, which is
+printed once. If any row has an error, no users are added.
 
 Examples:
-  holdfast user import staff.xlsx --dry-run    say what would happen
+  holdfast user import staff.xlsx --dry-run    show what would happen
   holdfast user import staff.xlsx > passwords.txt")]
     Import(import::ImportArgs),
-    /// Help somebody who has lost phone and recovery codes
+    /// Reset two-factor authentication for a user who lost their phone and recovery codes
     #[command(subcommand)]
     SecondFactor(FactorCommand),
 }
 
 #[derive(Clone, Debug, Subcommand)]
 enum FactorCommand {
-    /// End a user's second factor and sessions
+    /// Turn off a user's two-factor authentication and revoke their sessions
     Reset {
-        /// The user's name
+        /// The username
         name: String,
     },
 }
@@ -72,17 +72,17 @@ enum FactorCommand {
 /// What a user may do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Role {
-    /// Everything, and there is always one
+    /// Has all permissions; there is always at least one owner
     Owner,
-    /// Runs the server and its users
+    /// Manages the server and its users
     Admin,
-    /// Reads the audit log, changes nothing
+    /// Reads the audit log but changes nothing
     Auditor,
-    /// Takes part
+    /// A regular user
     Member,
-    /// Takes part where invited
+    /// Has access only where invited
     Guest,
-    /// A program
+    /// An account for an integration
     Bot,
 }
 
@@ -101,12 +101,12 @@ impl Role {
 
 #[derive(Clone, Debug, Args)]
 struct AddArgs {
-    /// The name to sign in with
+    /// The username for signing in
     name: String,
-    /// What the user may do
+    /// The user's role
     #[arg(long, value_enum, default_value = "member")]
     role: Role,
-    /// The name that others see [default: the name to sign in with]
+    /// The display name [default: the username]
     #[arg(long, value_name = "NAME")]
     display_name: Option<String>,
     /// Read the password from the first line of standard input
@@ -116,7 +116,7 @@ struct AddArgs {
 
 #[derive(Clone, Debug, Args)]
 struct PasswdArgs {
-    /// The user's name
+    /// The username
     name: String,
     /// Read the password from the first line of standard input
     #[arg(long)]
@@ -125,9 +125,9 @@ struct PasswdArgs {
 
 #[derive(Clone, Debug, Args)]
 struct DisableArgs {
-    /// The user's name
+    /// The username
     name: String,
-    /// Let the user in again
+    /// Enable the user again
     #[arg(long)]
     undo: bool,
 }

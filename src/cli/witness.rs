@@ -21,23 +21,23 @@ use crate::server::serve_witness;
 /// `holdfast witness`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-A witness holds no messages: a few hundred bytes, on any third machine that
-both data nodes reach. With it a pair never acknowledges two histories, and the
-standby takes over in two seconds.
+A witness stores no messages, only a few hundred bytes. Run it on any third
+machine that both data nodes can reach. With a witness, a pair never
+acknowledges two diverging histories, and failover takes two seconds.
 
 Examples:
   holdfast witness --data /srv/witness --join BLOB   join, then run
-  holdfast witness --data /srv/witness               run again later, as the
-                                                     line above does, too
-  holdfast status --data /srv/witness                how it stands")]
+  holdfast witness --data /srv/witness               run again later (the line
+                                                     above also works)
+  holdfast status --data /srv/witness                show its status")]
 pub struct WitnessArgs {
     /// The invitation that `holdfast pair invite --witness` printed
     #[arg(long, value_name = "BLOB")]
     join: Option<String>,
-    /// Address and port for the data nodes
+    /// Address and port to listen on for the data nodes
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "0.0.0.0:8444")]
     listen: String,
-    /// HOST:PORT under which the data nodes reach it [default: this machine's address and the port]
+    /// HOST:PORT at which the data nodes reach the witness [default: this machine's address and the port]
     #[arg(long, value_name = "HOST:PORT")]
     address: Vec<String>,
     #[command(flatten)]

@@ -8,9 +8,9 @@ use super::sections;
 /// only what the administrator changed and follows the defaults of later versions otherwise.
 pub(crate) fn example_file() -> String {
     let mut text = String::from(
-        "# Configuration of holdfast. Put it into the data directory as holdfast.toml, or name it with --config.\n\
+        "# Configuration of holdfast. Save it as holdfast.toml in the data directory, or pass it with --config.\n\
          # Every line below shows a default: remove the `#` before a key to change it.\n\
-         # A variable HOLDFAST_<SECTION>_<KEY> (HOLDFAST_SERVER_LISTEN) counts over this file, a flag over both.\n",
+         # A variable HOLDFAST_<SECTION>_<KEY> (HOLDFAST_SERVER_LISTEN) overrides this file; a flag overrides both.\n",
     );
     for section in sections() {
         let _ = writeln!(text);

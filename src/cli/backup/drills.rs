@@ -19,12 +19,12 @@ use crate::ops::durable_file::write_private;
 /// `holdfast backup drill`
 #[derive(Clone, Debug, Args)]
 pub struct DrillArgs {
-    /// The target [default: all that are enabled]
+    /// The target [default: all enabled targets]
     pub target: Option<String>,
     /// The backup [default: the newest]
     #[arg(long, value_name = "NAME")]
     pub backup: Option<String>,
-    /// Do not wait for it
+    /// Do not wait for the drill to finish
     #[arg(long)]
     pub detach: bool,
 }
@@ -37,10 +37,10 @@ pub struct DrillsArgs {
     /// Where else than on a target of the server.
     #[command(flatten)]
     place: Place,
-    /// Write a report to this file, byte for byte as it lies on the target
+    /// Write a report to this file, exactly as it is stored on the target
     #[arg(long, value_name = "FILE")]
     export: Option<PathBuf>,
-    /// Which report, as the list names it [default: the newest]
+    /// The report to export, by its name in the list [default: the newest]
     #[arg(long, value_name = "NAME", requires = "export")]
     report: Option<String>,
 }

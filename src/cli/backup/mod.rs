@@ -27,16 +27,16 @@ use target::TargetArgs;
 /// `holdfast backup …`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-The first day:
+Getting started:
 
   1. on another machine:  holdfast backup keygen --out backup-key.txt
   2. on the server:       holdfast backup target add usb --directory /mnt/usb
                           holdfast backup set --recipient age1... \\
                             --full 'weekly sun 02:00' --incremental hourly
-  3. at once:             holdfast backup now
-  4. every now and then:  holdfast backup status
+  3. right away:          holdfast backup now
+  4. regularly:           holdfast backup status
 
-On a pair the standby makes the backups: mount directories on both machines.")]
+In a pair, the standby runs the backups: mount directories on both machines.")]
 pub struct BackupArgs {
     /// What to do.
     #[command(subcommand)]
@@ -46,100 +46,101 @@ pub struct BackupArgs {
 /// The commands on backups.
 #[derive(Clone, Debug, Subcommand)]
 pub enum BackupCommand {
-    /// Show who makes the backups, what each target holds, what comes next, what is wrong
+    /// Show which node runs backups, the contents of each target, the next runs and any problems
     Status,
-    /// List what is done and was done: backups, checks, clean-ups, drills, on both nodes of a pair
+    /// List current and past jobs on both nodes of a pair: backups, verifications, pruning, drills
     Jobs,
-    /// Make a backup now and wait for it
+    /// Run a backup now and wait for it to finish
     #[command(after_help = "\
 Examples:
-  holdfast backup now                 what came since the last, on all targets
-  holdfast backup now --full usb      a full one on the target usb")]
+  holdfast backup now                 incremental backup to all targets
+  holdfast backup now --full usb      full backup to the target usb")]
     Now(NowArgs),
-    /// List the backups on a target, or at any place without a server
+    /// List the backups on a target, or at any location without a server
     #[command(after_help = "\
 Examples:
   holdfast backup list usb
-  holdfast backup list --from /mnt/usb      needs no server and no data
+  holdfast backup list --from /mnt/usb      needs no server or data directory
   holdfast backup list --target-file store.toml
-      the same on S3, WebDAV or SFTP; `holdfast restore --help` shows the file")]
+      for S3, WebDAV or SFTP; see `holdfast restore --help` for the file format")]
     List(ListArgs),
-    /// Read every part of the backups back and compare it with what was stored
+    /// Verify backups by reading back every stored part
     #[command(after_help = "\
-Needs no key: what is compared are the stored files. Exit code 1 when
-anything is wrong; every wrong part is named, and who needs it.
+Checks the stored files, so no key is needed. Exits with code 1 on any error,
+and lists each bad part with the backups that depend on it.
 
 Examples:
   holdfast backup verify usb
   holdfast backup verify --from /mnt/usb --backup NAME
   holdfast backup verify --target-file store.toml")]
     Verify(VerifyArgs),
-    /// Have the server restore a backup aside, to prove that it would work
+    /// Run a restore drill on the server: a test restore to a scratch directory
     #[command(after_help = "\
-The signed report stays on the target: `holdfast backup drills` shows it.
-Encrypted backups need the key that backup.drill_key names. `holdfast drill`
-does the same on any other machine.
+The signed report is stored on the target; `holdfast backup drills` shows it.
+Encrypted backups need the key set in backup.drill_key. To run a drill on
+another machine, use `holdfast drill`.
 
 Examples:
   holdfast backup drill usb
   holdfast backup drill usb --backup NAME")]
     Drill(DrillArgs),
-    /// List the drills that were made of the backups on a target, and export their reports
+    /// List the restore drills of a target and export their reports
     #[command(after_help = "\
-Reports that were changed, or signed by another key than the backups, are
-shown as what they are and count for nothing.
+Reports that were modified, or signed with a different key than the backups,
+are flagged and do not count.
 
 Examples:
   holdfast backup drills usb
   holdfast backup drills usb --export drill.json       the newest report
   holdfast backup drills --from /mnt/usb --export drill.json --report NAME")]
     Drills(DrillsArgs),
-    /// Take away the backups that the retention does not keep
+    /// Delete the backups that the retention policy does not keep
     #[command(after_help = "\
-Pinned backups stay, and the newest one that a drill has proven. On an
-append-only target nothing is taken away: what may go is listed, when the
-target was given --keep-days. Whoever runs the storage takes it away, on the
-storage's own machine or with a key of their own:
+Pinned backups and the newest backup that passed a drill are always kept.
+Nothing is deleted from an append-only target. If it was added with --keep-days,
+the expired backups are listed, and the storage administrator deletes them on
+the storage host or with separate credentials:
 
   holdfast backup prune --from /srv/chat --keep-days 90
 
 Examples:
-  holdfast backup prune --dry-run           say what would go
+  holdfast backup prune --dry-run           show what would be deleted
   holdfast backup prune usb
   holdfast backup prune --from /mnt/usb --keep-last 3 --keep-monthly 12")]
     Prune(PruneArgs),
-    /// Pin a backup: the retention leaves it alone
+    /// Pin a backup so that it is never pruned
     Pin(PinArgs),
-    /// Take the pin of a backup away
+    /// Unpin a backup
     Unpin(PinArgs),
-    /// Stop a job of this node that waits or runs
+    /// Cancel a queued or running job on this node
     Cancel(CancelArgs),
-    /// Where backups go: add, list, test, remove
+    /// Manage backup targets: add, list, test, remove
     Target(TargetArgs),
-    /// Change when backups are made, for whom they are encrypted, which are kept
+    /// Change the backup schedule, encryption and retention policy
     #[command(after_help = "\
-A calendar: hourly, hourly :15, daily 02:00, weekly sun 02:00, monthly 1 02:00,
-or five fields of cron, in the organisation's time zone. \"\" takes it away.
+CALENDAR is hourly, hourly :15, daily 02:00, weekly sun 02:00, monthly 1 02:00,
+or a five-field cron expression, in the organisation's time zone. \"\" removes
+the schedule.
 
 Examples:
   holdfast backup set --full 'weekly sun 02:00' --incremental hourly
   holdfast backup set --recipient age1... --encrypted true
   holdfast backup set --keep-last 3 --keep-daily 7 --keep-monthly 12")]
     Set(Box<SetArgs>),
-    /// Look when a schedule would run before it is set
+    /// Preview a schedule before setting it
     Schedule(ScheduleArgs),
-    /// Look which backups would stay before the retention is set
+    /// Preview a retention policy before setting it
     Retention(RetentionArgs),
-    /// Make nothing by itself until further notice, or for some hours
+    /// Pause automatic backups, indefinitely or for a number of hours
     Pause(PauseArgs),
-    /// Go on; what was missed is made up once
+    /// Resume automatic backups; missed runs are caught up once
     Resume,
-    /// Make a key pair for encrypted backups: the public key is for the settings, the private one to restore
+    /// Generate a key pair for encrypted backups: the public key for the settings, the private key for restores
     #[command(after_help = "\
-Do this on a machine that is not the server, and keep the file in two
-places that are not the server either: without it nobody can read the
-backups, and who has it can read all of them. The file is in the format
-of age-keygen; the tools age and rage read it as well.
+Run this on a machine other than the server, and keep the file in two places,
+both off the server. Without it the backups cannot be read; anyone who has it
+can read all of them. The file uses the age-keygen format, so age and rage can
+read it too.
 
 Examples:
   holdfast backup keygen --out backup-key.txt
@@ -150,12 +151,12 @@ Examples:
 /// `holdfast backup now`
 #[derive(Clone, Debug, Args)]
 pub struct NowArgs {
-    /// The target [default: all that are enabled]
+    /// The target [default: all enabled targets]
     pub target: Option<String>,
-    /// A backup that rests on no other
+    /// Run a full backup instead of an incremental one
     #[arg(long)]
     pub full: bool,
-    /// Do not wait for it
+    /// Do not wait for the backup to finish
     #[arg(long)]
     pub detach: bool,
 }
@@ -173,12 +174,12 @@ pub struct ListArgs {
 /// `holdfast backup verify`
 #[derive(Clone, Debug, Args)]
 pub struct VerifyArgs {
-    /// The target [default: all that are enabled]
+    /// The target [default: all enabled targets]
     pub target: Option<String>,
     /// Where else than on a target of the server.
     #[command(flatten)]
     pub place: Place,
-    /// Only this backup and what it rests on
+    /// Only this backup and the backups it depends on
     #[arg(long, value_name = "NAME")]
     pub backup: Option<String>,
 }
@@ -186,15 +187,15 @@ pub struct VerifyArgs {
 /// `holdfast backup prune`
 #[derive(Clone, Debug, Args)]
 pub struct PruneArgs {
-    /// The target [default: all that are enabled]
+    /// The target [default: all enabled targets]
     pub target: Option<String>,
     /// Where else than on a target of the server.
     #[command(flatten)]
     pub place: Place,
-    /// Only say what would go
+    /// Only show what would be deleted
     #[arg(long)]
     pub dry_run: bool,
-    /// Keep all of so many days, and what they rest on, instead of counts; only with --from or --target-file
+    /// Keep all backups of this many days and those they depend on, instead of counts; only with --from or --target-file
     #[arg(long, value_name = "DAYS", conflicts_with_all = ["keep_last", "keep_hourly", "keep_daily", "keep_weekly", "keep_monthly"])]
     pub keep_days: Option<u32>,
     /// What stays; only with --from or --target-file: a server has its own settings.
@@ -207,21 +208,21 @@ pub struct PruneArgs {
 pub struct PinArgs {
     /// The target
     pub target: String,
-    /// The backup, as `holdfast backup list` names it
+    /// The backup name, as shown by `holdfast backup list`
     pub backup: String,
 }
 
 /// `holdfast backup cancel`
 #[derive(Clone, Debug, Args)]
 pub struct CancelArgs {
-    /// The job's number on this node, as `holdfast backup jobs` shows it
+    /// The job number on this node, as shown by `holdfast backup jobs`
     pub job: u64,
 }
 
 /// `holdfast backup pause`
 #[derive(Clone, Debug, Args)]
 pub struct PauseArgs {
-    /// For so many hours [default: until `holdfast backup resume`]
+    /// Pause for this many hours [default: until `holdfast backup resume`]
     #[arg(long, value_name = "HOURS")]
     pub hours: Option<u64>,
 }

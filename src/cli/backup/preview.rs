@@ -21,7 +21,7 @@ pub struct ScheduleArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum ScheduleCommand {
-    /// Say when a calendar would run, and change nothing
+    /// Show when a schedule would run, without changing anything
     #[command(after_help = "\
 Examples:
   holdfast backup schedule preview 'weekly sun 02:00'
@@ -31,9 +31,9 @@ Examples:
 
 #[derive(Clone, Debug, Args)]
 struct CalendarArgs {
-    /// The calendar, as `holdfast backup set` takes it
+    /// The schedule, in the format of `holdfast backup set`
     calendar: String,
-    /// So many runs, 1 to 50 [default: 5]
+    /// Number of runs to show, 1 to 50 [default: 5]
     #[arg(long, value_name = "N")]
     count: Option<u64>,
 }
@@ -47,9 +47,9 @@ pub struct RetentionArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum RetentionCommand {
-    /// Say which backups on a target would stay, and why; change nothing
+    /// Show which backups on a target would be kept and why, without changing anything
     #[command(after_help = "\
-What is not given is as the settings have it, as with `holdfast backup set`.
+Omitted options keep their current values, as with `holdfast backup set`.
 
 Examples:
   holdfast backup retention preview usb

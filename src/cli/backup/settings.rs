@@ -11,19 +11,19 @@ use crate::cli::{CliError, Global, Output};
 /// Which backups stay. A backup that any of them keeps stays.
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub struct KeepArgs {
-    /// Keep so many of the newest
+    /// Keep the newest N backups
     #[arg(long, value_name = "N")]
     keep_last: Option<u32>,
-    /// Keep the newest of each of so many hours
+    /// Keep the newest backup of each of N hours
     #[arg(long, value_name = "N")]
     keep_hourly: Option<u32>,
-    /// Keep the newest of each of so many days
+    /// Keep the newest backup of each of N days
     #[arg(long, value_name = "N")]
     keep_daily: Option<u32>,
-    /// Keep the newest of each of so many weeks
+    /// Keep the newest backup of each of N weeks
     #[arg(long, value_name = "N")]
     keep_weekly: Option<u32>,
-    /// Keep the newest of each of so many months
+    /// Keep the newest backup of each of N months
     #[arg(long, value_name = "N")]
     keep_monthly: Option<u32>,
 }
@@ -53,28 +53,28 @@ impl KeepArgs {
 /// `holdfast backup set`
 #[derive(Clone, Debug, Default, Args)]
 pub struct SetArgs {
-    /// When full backups are made; "" for never
+    /// Schedule for full backups; "" disables it
     #[arg(long, value_name = "CALENDAR")]
     full: Option<String>,
-    /// When incremental backups are made; "" for never
+    /// Schedule for incremental backups; "" disables it
     #[arg(long, value_name = "CALENDAR")]
     incremental: Option<String>,
-    /// Ship the log every minute as well
+    /// Also back up the operation log every minute
     #[arg(long, value_name = "true|false")]
     continuous: Option<bool>,
-    /// When the newest backup is restored for a test; "" for never by itself
+    /// Schedule for restore drills of the newest backup; "" disables it
     #[arg(long, value_name = "CALENDAR")]
     drill: Option<String>,
-    /// A public key (age1...) that backups are encrypted for; may be given several times, replaces those before
+    /// A public key (age1...) to encrypt backups to; can be repeated, replaces the current keys
     #[arg(long, value_name = "KEY")]
     recipient: Vec<String>,
-    /// Make no backup without a public key
+    /// Require encryption: run no backup without a public key
     #[arg(long, value_name = "true|false")]
     encrypted: Option<bool>,
-    /// Alarm when a target has had no backup for so many hours; 0 for never
+    /// Raise an alarm when a target has had no backup for this many hours; 0 disables it
     #[arg(long, value_name = "HOURS")]
     alarm_hours: Option<u32>,
-    /// Alarm when no drill has succeeded for so many days; 0 for never
+    /// Raise an alarm when no drill has passed for this many days; 0 disables it
     #[arg(long, value_name = "DAYS")]
     alarm_drill_days: Option<u32>,
     #[command(flatten)]

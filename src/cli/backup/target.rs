@@ -21,10 +21,10 @@ pub struct TargetArgs {
 
 #[derive(Clone, Debug, Subcommand)]
 enum TargetCommand {
-    /// Add a target, or change the one of this name
+    /// Add a target, or update the target with this name
     #[command(after_help = "\
-Secrets come from files, never from the command line. A secret that is left
-out stays, as long as the place is the same.
+Secrets are read from files, never from the command line. An omitted secret is
+kept as long as the location does not change.
 
 Examples:
   holdfast backup target add usb --directory /mnt/usb/holdfast
@@ -39,18 +39,18 @@ Examples:
     Add(Box<AddArgs>),
     /// List the targets
     List,
-    /// Print a target as a file from which any machine restores without this server
+    /// Print a target file, which lets any machine restore without this server
     #[command(after_help = "\
-The file holds no secrets: it names files where you put them. Keep all of it
-beside the key of the backups, away from this server.
+The file contains no secrets; it names files that you put them in. Keep all of
+these files with the backup key, away from this server.
 
 Example:
   holdfast backup target describe store > store.toml
   holdfast restore --target-file store.toml --list    (on any machine)")]
     Describe(NameArgs),
-    /// Store, read and remove a small file: whether backups could be made there
+    /// Test a target by writing, reading and deleting a small file
     Test(NameArgs),
-    /// Remove a target from the settings; what lies there stays
+    /// Remove a target from the settings; its backups are not deleted
     Remove(NameArgs),
 }
 
@@ -63,9 +63,9 @@ struct NameArgs {
 #[derive(Clone, Debug, Args)]
 #[command(group(clap::ArgGroup::new("place").required(true).args(["directory", "s3", "webdav", "sftp"])))]
 struct AddArgs {
-    /// What to call it: small letters, digits, - and _
+    /// The target name: lowercase letters, digits, - and _
     name: String,
-    /// A folder of the machine that makes the backup: a disk, a mounted share, a USB stick
+    /// A directory on the machine that runs the backup: a disk, mounted share or USB drive
     #[arg(long, value_name = "PATH")]
     directory: Option<String>,
     /// The URL of an S3-compatible store
@@ -83,13 +83,13 @@ struct AddArgs {
     /// S3: the region
     #[arg(long)]
     region: Option<String>,
-    /// S3: a folder within the bucket
+    /// S3: a path prefix within the bucket
     #[arg(long)]
     prefix: Option<String>,
-    /// S3: the access key's id
+    /// S3: the access key ID
     #[arg(long, value_name = "ID")]
     access_key: Option<String>,
-    /// S3: a file with the access key's secret
+    /// S3: a file with the secret access key
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
     /// WebDAV, SFTP: the user
@@ -98,25 +98,25 @@ struct AddArgs {
     /// WebDAV, SFTP: a file with the password
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
-    /// S3, WebDAV: a file with the certificate (PEM) of the authority that signed the server's, if it is your own
+    /// S3, WebDAV: a file with the CA certificate (PEM), if the server uses a private CA
     #[arg(long, value_name = "FILE", conflicts_with_all = ["directory", "sftp"])]
     ca_file: Option<PathBuf>,
-    /// SFTP: a file with the private key in OpenSSH form
+    /// SFTP: a file with the private key in OpenSSH format
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
-    /// SFTP: the folder
+    /// SFTP: the remote directory
     #[arg(long)]
     path: Option<String>,
-    /// SFTP: the fingerprint of the host's key, as `ssh-keygen -lf` shows it
+    /// SFTP: the host key fingerprint, as shown by `ssh-keygen -lf`
     #[arg(long, value_name = "SHA256:...")]
     host_key: Option<String>,
-    /// Nothing on it is ever deleted by the server
+    /// Never let the server delete anything on this target
     #[arg(long)]
     append_only: bool,
-    /// With --append-only: say of each backup that it has to stay there for so many days
+    /// With --append-only: mark each backup to be kept for this many days
     #[arg(long, value_name = "DAYS", requires = "append_only", default_value_t = 0)]
     keep_days: u32,
-    /// Make no backups there for now
+    /// Disable backups to this target
     #[arg(long)]
     disabled: bool,
 }

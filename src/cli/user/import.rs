@@ -15,12 +15,12 @@ use crate::limits::IMPORT_FILE_BYTES_MAX;
 /// `holdfast user import`
 #[derive(Clone, Debug, Args)]
 pub(super) struct ImportArgs {
-    /// The list
+    /// The file to import
     file: PathBuf,
-    /// Only say what would happen
+    /// Only show what would happen
     #[arg(long)]
     pub(super) dry_run: bool,
-    /// What those may do whose role is not in the list
+    /// The role for users who have none in the file
     #[arg(long, value_enum, default_value = "member")]
     role: Role,
 }
