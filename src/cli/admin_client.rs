@@ -65,9 +65,10 @@ pub struct Problem {
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let title = if self.title.is_empty() { "the server refused" } else { &self.title };
-        f.write_str(title)?;
         if !self.detail.is_empty() && self.detail != self.title {
-            write!(f, ": {}", self.detail)?;
+            write!(f, "{}: {}", title.trim_end_matches('.'), self.detail)?;
+        } else {
+            f.write_str(title)?;
         }
         let code = if self.code.is_empty() { "no code" } else { &self.code };
         write!(f, " [{code}, status {}", self.status)?;
@@ -272,7 +273,7 @@ mod tests {
         std::fs::create_dir_all(data.join("run")).unwrap();
         let refuse = || async {
             let body = json!({
-                "type": "about:blank", "title": "Name taken", "detail": "there is a user lilei", "code": "name_taken",
+                "type": "about:blank", "title": "Name taken.", "detail": "there is a user lilei", "code": "name_taken",
                 "hint": "choose another name", "request_id": "abc", "new_member": 1
             });
             (StatusCode::CONFLICT, [(header::CONTENT_TYPE, "application/problem+json")], body.to_string())

@@ -73,16 +73,16 @@ fn text(report: &DrillReport) -> String {
         _ => "",
     };
     format!(
-        "Backup {} restores: as of {} (record {}), signed by {}\n  {} users, {} channels, {} messages, {} files of {:.1} MB\n  \
+        "Backup {} restores: as of {} (record {}), signed by {}\n  {}, {}, {}, {} of {:.1} MB\n  \
          state hash {}{live}\n  {:.1} MB in {:.1} s\n",
         report.backup,
         time(report.at_ms),
         report.index,
         report.backup_signer,
-        counts.users,
-        counts.channels,
-        counts.messages,
-        counts.blobs,
+        super::output::counted(counts.users, "user"),
+        super::output::counted(counts.channels, "channel"),
+        super::output::counted(counts.messages, "message"),
+        super::output::counted(counts.blobs, "file"),
         counts.blob_bytes as f64 / 1e6,
         report.state_hash,
         report.bytes as f64 / 1e6,

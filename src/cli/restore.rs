@@ -338,13 +338,13 @@ fn preview_text(preview: &RestorePreview) -> String {
         preview.signer
     );
     text.push_str(&format!(
-        "  {} users, {} channels, {} messages in the snapshot; {} records of the log are applied to it\n  {} files of \
+        "  {}, {}, {} in the snapshot; {} records of the log are applied to it\n  {} of \
          {:.1} MB\n  {:.1} MB to read{}\n",
-        counts.users,
-        counts.channels,
-        counts.messages,
+        super::output::counted(counts.users, "user"),
+        super::output::counted(counts.channels, "channel"),
+        super::output::counted(counts.messages, "message"),
         preview.records,
-        counts.blobs,
+        super::output::counted(counts.blobs, "file"),
         counts.blob_bytes as f64 / 1e6,
         preview.bytes as f64 / 1e6,
         if preview.encrypted { ", encrypted" } else { "" }
@@ -362,17 +362,17 @@ fn preview_text(preview: &RestorePreview) -> String {
 fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
     let counts = &report.counts;
     let mut text = format!(
-        "Restored {:?} as of {} (record {}) from backup {}, signed by {}\n  {} users, {} channels, {} messages, {} files\n  \
+        "Restored {:?} as of {} (record {}) from backup {}, signed by {}\n  {}, {}, {}, {}\n  \
          {:.1} MB in {:.1} s; log and state are as recorded\n",
         report.organisation,
         time(report.at_ms),
         report.index,
         report.backup,
         report.signer,
-        counts.users,
-        counts.channels,
-        counts.messages,
-        counts.blobs,
+        super::output::counted(counts.users, "user"),
+        super::output::counted(counts.channels, "channel"),
+        super::output::counted(counts.messages, "message"),
+        super::output::counted(counts.blobs, "file"),
         report.bytes_read as f64 / 1e6,
         report.took_ms as f64 / 1e3
     );
@@ -380,7 +380,8 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
         text.push_str(&format!("What was there before is now {}\n", aside.display()));
     }
     if report.files_missing > 0 {
-        text.push_str(&format!("\nThe backup lacks {} files that messages refer to:\n", report.files_missing));
+        let files = super::output::counted(report.files_missing, "file");
+        text.push_str(&format!("\nThe backup lacks {files} that messages refer to:\n"));
         report.missing_names.iter().for_each(|name| text.push_str(&format!("  {name}\n")));
     }
     text.push_str(&format!(

@@ -110,13 +110,13 @@ fn row(drill: &Value) -> Vec<String> {
         let blank = String::new;
         return vec![name, blank(), blank(), blank(), signer, format!("NOT TO BE BELIEVED: {doubt}")];
     }
-    let count = |what: &str| number(drill, &format!("/counts/{what}"));
+    let count = |what: &str, noun: &str| crate::cli::output::counted(number(drill, &format!("/counts/{what}")), noun);
     let good = drill.get("good").and_then(Value::as_bool).unwrap_or(false);
     vec![
         name,
         text(drill, "/backup").to_owned(),
         format!("{:.1} s", number(drill, "/took_ms") as f64 / 1e3),
-        format!("{} users, {} messages, {} files", count("users"), count("messages"), count("blobs")),
+        format!("{}, {}, {}", count("users", "user"), count("messages", "message"), count("blobs", "file")),
         signer,
         if good { "restores".to_owned() } else { format!("DOES NOT RESTORE: {}", text(drill, "/failure/text")) },
     ]
