@@ -135,15 +135,13 @@ impl ApiError {
     /// A body that does not have the expected form.
     #[must_use]
     pub(crate) fn invalid_body(detail: String) -> Self {
-        Self::new(StatusCode::BAD_REQUEST, "invalid_body", "The request does not have the expected form.")
-            .with_detail(detail)
+        Self::new(StatusCode::BAD_REQUEST, "invalid_body", "The request body is invalid.").with_detail(detail)
     }
 
     /// A query that does not have the expected form.
     #[must_use]
     pub(crate) fn invalid_query(detail: String) -> Self {
-        Self::new(StatusCode::BAD_REQUEST, "invalid_query", "The query does not have the expected form.")
-            .with_detail(detail)
+        Self::new(StatusCode::BAD_REQUEST, "invalid_query", "The query string is invalid.").with_detail(detail)
     }
 
     /// No token, or none that is valid.
@@ -155,13 +153,13 @@ impl ApiError {
     /// Not for this role.
     #[must_use]
     pub(crate) fn forbidden() -> Self {
-        Self::new(StatusCode::FORBIDDEN, "forbidden", "You may not do this.")
+        Self::new(StatusCode::FORBIDDEN, "forbidden", "You do not have permission to do this.")
     }
 
     /// The password was set by somebody else.
     #[must_use]
     pub(crate) fn password_change_required() -> Self {
-        Self::new(StatusCode::FORBIDDEN, "password_change_required", "Choose a password of your own first.")
+        Self::new(StatusCode::FORBIDDEN, "password_change_required", "Change your password first.")
     }
 
     /// Refuses somebody who is signed in, but has to do something else first.
@@ -173,7 +171,9 @@ impl ApiError {
     pub(crate) fn unless_account_is_ready(must_change_password: bool, needs_factor: bool) -> Result<(), Self> {
         match (must_change_password, needs_factor) {
             (true, _) => Err(Self::password_change_required()),
-            (_, true) => Err(Self::new(StatusCode::FORBIDDEN, "second_factor_needed", "Set up a second factor first.")),
+            (_, true) => {
+                Err(Self::new(StatusCode::FORBIDDEN, "second_factor_needed", "Set up two-factor authentication first."))
+            }
             _ => Ok(()),
         }
     }
@@ -181,27 +181,27 @@ impl ApiError {
     /// A wrong name or password: which, nobody is told.
     #[must_use]
     pub(crate) fn login_failed() -> Self {
-        Self::new(StatusCode::UNAUTHORIZED, "login_failed", "Name or password is wrong.")
+        Self::new(StatusCode::UNAUTHORIZED, "login_failed", "Incorrect username or password.")
     }
 
     /// One user has more written than the settings allow.
     #[must_use]
     pub(crate) fn too_many_changes(retry_after_seconds: u64) -> Self {
-        Self::new(StatusCode::TOO_MANY_REQUESTS, "rate_limited", "Too much at once. Wait a little.")
+        Self::new(StatusCode::TOO_MANY_REQUESTS, "rate_limited", "Too many requests. Try again shortly.")
             .with_retry(retry_after_seconds)
     }
 
     /// No such thing.
     #[must_use]
     pub(crate) fn not_found() -> Self {
-        Self::new(StatusCode::NOT_FOUND, "not_found", "There is nothing here.")
+        Self::new(StatusCode::NOT_FOUND, "not_found", "Not found.")
     }
 
     /// Something is wrong with the server. The cause is in its log, under the request id.
     #[must_use]
     pub(crate) fn internal(cause: impl std::fmt::Display) -> Self {
         tracing::error!(%cause, "internal error");
-        Self::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Something went wrong on the server.")
+        Self::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal server error.")
             .with_hint("look for the request id in the server's log")
     }
 
@@ -299,13 +299,11 @@ impl From<&ProposeError> for ApiError {
         let unavailable = |code, title| Self::new(StatusCode::SERVICE_UNAVAILABLE, code, title);
         match error {
             ProposeError::Refused(refusal) => refusal.clone().into(),
-            ProposeError::Busy => unavailable("busy", "The server has too much to do right now.").with_retry(1),
-            ProposeError::NotActive => unavailable("not_active", "This node does not take writes.").with_retry(1),
-            ProposeError::DiskFull => {
-                unavailable("disk_full", "The server's disk is nearly full: nothing is accepted.")
-                    .with_hint("free space on the data disk; the server goes on by itself")
-                    .with_retry(30)
-            }
+            ProposeError::Busy => unavailable("busy", "The server is busy.").with_retry(1),
+            ProposeError::NotActive => unavailable("not_active", "This node does not accept writes.").with_retry(1),
+            ProposeError::DiskFull => unavailable("disk_full", "The server's disk is nearly full: writes are refused.")
+                .with_hint("free space on the data disk; the server goes on by itself")
+                .with_retry(30),
             ProposeError::Stopping => unavailable("shutting_down", "The server is shutting down.").with_retry(2),
             ProposeError::State(cause) => Self::internal(cause),
         }
@@ -379,11 +377,11 @@ impl From<SetupError> for ApiError {
                 crate::core::refusal::Refusal::from(crate::core::refusal::RefusalCode::AlreadySetUp).into()
             }
             SetupError::Wrong { .. } => {
-                Self::new(StatusCode::FORBIDDEN, "setup_token_invalid", "This set-up link is not valid.")
+                Self::new(StatusCode::FORBIDDEN, "setup_token_invalid", "This setup link is not valid.")
                     .with_detail(error.to_string())
                     .with_hint(hint)
             }
-            SetupError::Locked => Self::new(StatusCode::LOCKED, "setup_locked", "The set-up is locked.")
+            SetupError::Locked => Self::new(StatusCode::LOCKED, "setup_locked", "Setup is locked.")
                 .with_detail(error.to_string())
                 .with_hint(hint),
             other => Self::internal(other),

@@ -125,7 +125,7 @@ pub(super) async fn pass_on(app: &App, post: Post<'_>) -> Option<Response> {
 }
 
 fn is_there(app: &App, member: Member) -> Result<(), ApiError> {
-    let title = "There is no data node of this number.";
+    let title = "Data node not found.";
     let unknown = || ApiError::new(StatusCode::NOT_FOUND, "pair_member_not_found", title);
     (app.pair.other_data() == Some(member)).then_some(()).ok_or_else(unknown)
 }
@@ -161,10 +161,10 @@ fn is_unknown(answer: &Answer) -> bool {
 fn no_answer(member: Member, why: NoAnswer) -> ApiError {
     let unavailable = |code, title| ApiError::new(StatusCode::SERVICE_UNAVAILABLE, code, title);
     match why {
-        NoAnswer::Unreachable(why) => unavailable(UNREACHABLE, "The other node does not answer.").with_detail(format!(
+        NoAnswer::Unreachable(why) => unavailable(UNREACHABLE, "The other node is not responding.").with_detail(format!(
             "Node {member} does not answer: {why}. See whether that machine runs, and whether the network between the two works."
         )),
-        NoAnswer::Older => unavailable(OLDER, "The other node has an older version.").with_detail(format!(
+        NoAnswer::Older => unavailable(OLDER, "The other node runs an older version.").with_detail(format!(
             "Node {member} has an older version, which cannot tell this from here. Upgrade it, or open its own address."
         )),
     }
@@ -195,7 +195,7 @@ async fn answer_one(router: Router, question: Question) -> Answer {
     match told(response).await {
         Some(answer) => answer,
         None => {
-            let title = "This is too long to be told through the other node.";
+            let title = "The response is too large to forward between nodes.";
             let error = ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "answer_too_long", title);
             let error = error.with_detail("Ask for less at once, or open the address of this node itself.");
             let empty = Answer { status: 503, headers: Vec::new(), body: bytes::Bytes::new() };

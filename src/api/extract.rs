@@ -95,7 +95,7 @@ fn body_error(cause: &axum::Error, bytes_max: usize) -> ApiError {
     while let Some(error) = source {
         if error.is::<http_body_util::LengthLimitError>() {
             let detail = format!("at most {bytes_max} bytes");
-            let title = "The body is too large.";
+            let title = "The request body is too large.";
             return ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, "body_too_large", title).with_detail(detail);
         }
         source = error.source();
@@ -284,7 +284,7 @@ impl FromRequestParts<App> for IfMatch {
 
     async fn from_request_parts(parts: &mut Parts, _app: &App) -> Result<Self, ApiError> {
         let Some(value) = parts.headers.get(header::IF_MATCH) else {
-            let title = "Name the version you are changing in If-Match.";
+            let title = "If-Match must specify the version you are changing.";
             return Err(ApiError::new(StatusCode::PRECONDITION_REQUIRED, "precondition_required", title));
         };
         let number = value.to_str().ok().and_then(|text| text.trim().trim_matches('"').parse().ok());

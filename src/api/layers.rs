@@ -80,7 +80,7 @@ async fn observed(app: &App, id: String, (request, next): (Request, Next)) -> Re
 
 async fn answer(app: &App, request: Request, next: Next) -> Response {
     if uri_bytes(request.uri()) > limits::HTTP_URI_BYTES_MAX {
-        let title = "The address of the request is too long.";
+        let title = "The request URL is too long.";
         return ApiError::new(axum::http::StatusCode::URI_TOO_LONG, "uri_too_long", title).into_response();
     }
     if let Some(early) = before_routing(app, &request) {
@@ -94,7 +94,7 @@ async fn answer(app: &App, request: Request, next: Next) -> Response {
     match tokio::time::timeout(patience, answering).await {
         Ok(Ok(response)) => response,
         Err(_) => {
-            let title = "The request took too long.";
+            let title = "The request timed out.";
             ApiError::new(axum::http::StatusCode::REQUEST_TIMEOUT, "request_timeout", title).into_response()
         }
         Ok(Err(_)) => ApiError::internal("the handler panicked; the message is above").into_response(),

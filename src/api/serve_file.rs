@@ -43,7 +43,7 @@ pub(super) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &Head
         None | Some(Part::Whole) => (StatusCode::OK, 0, length),
         Some(Part::Of(first, last)) => (StatusCode::PARTIAL_CONTENT, first, last - first + 1),
         Some(Part::Beyond) => {
-            let title = "The file is shorter than that.";
+            let title = "The requested range is outside the file.";
             let mut response =
                 ApiError::new(StatusCode::RANGE_NOT_SATISFIABLE, "range_not_satisfiable", title).into_response();
             put(&mut response, header::CONTENT_RANGE, &format!("bytes */{length}"));
@@ -61,7 +61,7 @@ pub(super) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &Head
 fn failed(error: BlobError) -> ApiError {
     match error {
         BlobError::NotFound(_) | BlobError::Damaged { .. } => {
-            let title = "The content of this file is not on this server at the moment.";
+            let title = "This file's content is currently unavailable on this server.";
             ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "file_not_here", title).with_retry(10)
         }
         other => ApiError::internal(other),

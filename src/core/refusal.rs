@@ -41,17 +41,17 @@ macro_rules! refusal_codes {
 
 refusal_codes! {
     /// The actor may not do this.
-    Forbidden = "forbidden", 403, "You may not do this.";
+    Forbidden = "forbidden", 403, "You do not have permission to do this.";
     /// No such user.
-    UserNotFound = "user_not_found", 404, "There is no such user.";
+    UserNotFound = "user_not_found", 404, "User not found.";
     /// No such channel, or not for the actor's eyes.
-    ChannelNotFound = "channel_not_found", 404, "There is no such channel.";
+    ChannelNotFound = "channel_not_found", 404, "Channel not found.";
     /// No such message.
-    MessageNotFound = "message_not_found", 404, "There is no such message.";
+    MessageNotFound = "message_not_found", 404, "Message not found.";
     /// No such invitation.
-    InviteNotFound = "invite_not_found", 404, "There is no such invitation.";
+    InviteNotFound = "invite_not_found", 404, "Invitation not found.";
     /// No such session.
-    SessionNotFound = "session_not_found", 404, "There is no such session.";
+    SessionNotFound = "session_not_found", 404, "Session not found.";
     /// A new token would open a private conversation to the actor.
     BotInPrivateChannel = "bot_in_private_channel", 403, "This bot is in a private conversation that you are not in. Ask an admin who is in it.";
     /// A user has as many drafts as one may have.
@@ -61,21 +61,21 @@ refusal_codes! {
     /// The actor is not a member of the channel.
     NotAMember = "not_a_member", 403, "You are not a member of this channel.";
     /// Only somebody who is in the channel can get a role there.
-    NotInChannel = "user_not_in_channel", 409, "This person is not in the channel.";
+    NotInChannel = "user_not_in_channel", 409, "This user is not in the channel.";
     /// The account is disabled.
     UserDisabled = "user_disabled", 403, "This account is disabled.";
     /// Another user has this sign-in name.
-    UsernameTaken = "username_taken", 409, "Somebody has this name already.";
+    UsernameTaken = "username_taken", 409, "This username is already taken.";
     /// Another public channel has this name.
-    ChannelNameTaken = "channel_name_taken", 409, "A channel has this name already.";
+    ChannelNameTaken = "channel_name_taken", 409, "A channel with this name already exists.";
     /// The record was changed since the editor read it.
-    StaleVersion = "stale_version", 412, "It was changed in the meantime.";
+    StaleVersion = "stale_version", 412, "The record has changed since you read it.";
     /// The channel is archived.
     ChannelArchived = "channel_archived", 409, "This channel is archived.";
     /// Only managers post here.
-    ChannelReadOnly = "channel_read_only", 403, "Only managers post in this channel.";
+    ChannelReadOnly = "channel_read_only", 403, "Only channel managers can post in this channel.";
     /// The organisation is set up already.
-    AlreadySetUp = "already_set_up", 409, "This server is set up already.";
+    AlreadySetUp = "already_set_up", 409, "This server is already set up.";
     /// The organisation is not set up yet.
     SetupRequired = "setup_required", 409, "This server is not set up yet.";
     /// No such invitation token.
@@ -83,119 +83,119 @@ refusal_codes! {
     /// The invitation is too old.
     InviteExpired = "invite_expired", 410, "This invitation has expired.";
     /// The invitation was accepted as often as it may be.
-    InviteUsedUp = "invite_used_up", 410, "This invitation was used already.";
+    InviteUsedUp = "invite_used_up", 410, "This invitation has already been used.";
     /// The invitation was taken back.
-    InviteRevoked = "invite_revoked", 410, "This invitation was taken back.";
+    InviteRevoked = "invite_revoked", 410, "This invitation has been revoked.";
     /// A message without text.
-    MessageEmpty = "message_empty", 422, "A message needs some text.";
+    MessageEmpty = "message_empty", 422, "A message cannot be empty.";
     /// A message beyond the limit.
     MessageTooLong = "message_too_long", 422, "This message is too long.";
     /// A file beyond the limit.
     FileTooLarge = "file_too_large", 413, "This file is larger than the organisation allows.";
     /// A person has as much as one may have.
-    FileQuotaReached = "file_quota_reached", 409, "There is no room left for files of this person.";
+    FileQuotaReached = "file_quota_reached", 409, "This user's storage quota is full.";
     /// All files together have what they may have.
-    FileStoreFull = "file_store_full", 409, "There is no room left for files.";
+    FileStoreFull = "file_store_full", 409, "File storage is full.";
     /// No such file in that message.
-    FileNotFound = "file_not_found", 404, "There is no such file.";
+    FileNotFound = "file_not_found", 404, "File not found.";
     /// A file that cannot be shown as a picture.
-    NotAPicture = "not_a_picture", 422, "This file is no picture that can be shown: it has to be JPEG, PNG, WebP or GIF.";
+    NotAPicture = "not_a_picture", 422, "Unsupported image: use JPEG, PNG, WebP or GIF.";
     /// A reaction that is no single emoji.
-    NotAnEmoji = "not_an_emoji", 422, "A reaction is a single emoji.";
+    NotAnEmoji = "not_an_emoji", 422, "A reaction must be a single emoji.";
     /// A message has as many different reactions as it may have.
-    TooManyReactions = "too_many_reactions", 409, "This message has too many different reactions already.";
+    TooManyReactions = "too_many_reactions", 409, "This message has too many different reactions.";
     /// A channel has as many pinned messages as it may have.
     TooManyPins = "too_many_pins", 409, "Too many messages are pinned in this channel: unpin one first.";
     /// Somebody has saved as many messages as one may.
     TooManySaved = "too_many_saved", 409, "You have saved too many messages: remove one first.";
     /// Nobody asked for it.
-    NoReceiptWanted = "no_receipt_wanted", 409, "This message does not ask to be confirmed.";
+    NoReceiptWanted = "no_receipt_wanted", 409, "This message does not request a confirmation.";
     /// A plan whose time is past, or too far ahead.
-    PlanTimeInvalid = "plan_time_invalid", 422, "Choose a time from now on, at most a year ahead.";
+    PlanTimeInvalid = "plan_time_invalid", 422, "Choose a time in the future, at most a year ahead.";
     /// Somebody has put off as much as one may.
-    TooManyPlans = "too_many_plans", 409, "You have planned too much: remove something first.";
+    TooManyPlans = "too_many_plans", 409, "You have too many scheduled messages and reminders: remove one first.";
     /// No such plan.
-    PlanNotFound = "plan_not_found", 404, "There is nothing planned like this any more.";
+    PlanNotFound = "plan_not_found", 404, "Scheduled message or reminder not found.";
     /// No such webhook, or not for the actor's eyes.
-    WebhookNotFound = "webhook_not_found", 404, "There is no such webhook.";
+    WebhookNotFound = "webhook_not_found", 404, "Webhook not found.";
     /// A channel has as many webhooks as it may have.
-    TooManyWebhooks = "too_many_webhooks", 409, "This channel has too many webhooks: end one first.";
+    TooManyWebhooks = "too_many_webhooks", 409, "This channel has too many webhooks: delete one first.";
     /// There are as many outgoing webhooks or slash commands as there may be.
-    TooManyPrograms = "too_many_programs", 409, "There are too many of these: end one first.";
+    TooManyPrograms = "too_many_programs", 409, "There are too many outgoing webhooks or slash commands: delete one first.";
     /// No such slash command.
-    CommandNotFound = "command_not_found", 404, "There is no such command.";
+    CommandNotFound = "command_not_found", 404, "Slash command not found.";
     /// Another slash command has this name.
-    CommandNameTaken = "command_name_taken", 409, "There is a command of this name already.";
+    CommandNameTaken = "command_name_taken", 409, "A slash command with this name already exists.";
     /// Too late to edit.
     EditWindowClosed = "edit_window_closed", 403, "It is too late to edit this message.";
     /// It would leave the organisation without an owner.
     LastOwner = "last_owner", 409, "There must be at least one owner.";
     /// The operation does not fit the kind of channel.
-    WrongChannelKind = "wrong_channel_kind", 409, "This cannot be done in a channel of this kind.";
+    WrongChannelKind = "wrong_channel_kind", 409, "This channel type does not support this action.";
     /// A member of the pair does not understand it yet.
-    UpgradePending = "upgrade_pending", 409, "Not all servers of the pair have been upgraded yet.";
+    UpgradePending = "upgrade_pending", 409, "Not all nodes of the pair have been upgraded yet.";
     /// The members of the pair cannot be these.
-    PairMembersInvalid = "pair_members_invalid", 422, "A pair has two data nodes and at most one witness, each complete.";
+    PairMembersInvalid = "pair_members_invalid", 422, "A pair must have two data nodes and at most one witness, each fully specified.";
     /// An address of the pair is none.
-    PairAddressInvalid = "pair_address_invalid", 422, "An address of the pair has the form host:port.";
+    PairAddressInvalid = "pair_address_invalid", 422, "A pair address must have the form host:port.";
     /// A member's number was used before, or is not the next.
-    PairNumberUsed = "pair_number_used", 409, "A member of the pair never gets a number that was used before.";
+    PairNumberUsed = "pair_number_used", 409, "A pair member number cannot be reused.";
     /// The timings of the pair contradict each other.
-    PairTimingsInvalid = "pair_timings_invalid", 422, "These timings of the pair do not fit together.";
+    PairTimingsInvalid = "pair_timings_invalid", 422, "These pair timings are inconsistent.";
     /// The pair has agreed on a level that the change would take back.
-    PairLevelFalls = "pair_level_falls", 409, "The pair cannot go back to an older version.";
+    PairLevelFalls = "pair_level_falls", 409, "The pair cannot roll back to an older version.";
     /// No such conflict.
-    ConflictNotFound = "conflict_not_found", 404, "There is no such conflict.";
+    ConflictNotFound = "conflict_not_found", 404, "Conflict not found.";
     /// Somebody has decided it already.
-    ConflictResolved = "conflict_resolved", 409, "This conflict has been decided already.";
+    ConflictResolved = "conflict_resolved", 409, "This conflict is already resolved.";
     /// This conflict cannot be decided so.
-    ConflictDecisionInvalid = "conflict_decision_invalid", 422, "This conflict cannot be decided in this way.";
+    ConflictDecisionInvalid = "conflict_decision_invalid", 422, "This conflict cannot be resolved this way.";
     /// A record of a diverged tail before this one is missing.
     SalvageGap = "salvage_gap", 409, "An earlier record of the same diverged tail is missing.";
     /// A target of the backups is not complete, or there are too many.
-    BackupTargetInvalid = "backup_target_invalid", 422, "A backup target is not complete, or its name is used twice.";
+    BackupTargetInvalid = "backup_target_invalid", 422, "A backup target is incomplete or has a duplicate name.";
     /// The authority's certificates of a target are none, or too many.
-    BackupCaInvalid = "backup_ca_invalid", 422, "The authority's certificate is not usable: it has to be PEM.";
+    BackupCaInvalid = "backup_ca_invalid", 422, "Invalid CA certificate: it must be in PEM format.";
     /// A public key of the backups is none.
-    BackupRecipientInvalid = "backup_recipient_invalid", 422, "This is no public key of age: it begins with age1.";
+    BackupRecipientInvalid = "backup_recipient_invalid", 422, "Invalid age public key: it must start with age1.";
     /// A schedule of the backups is not complete, or names a target that is not there.
-    BackupScheduleInvalid = "backup_schedule_invalid", 422, "A backup schedule is not complete, or names an unknown target.";
+    BackupScheduleInvalid = "backup_schedule_invalid", 422, "A backup schedule is incomplete or names an unknown target.";
     /// More backups are to be kept than can be.
     BackupRetentionInvalid = "backup_retention_invalid", 422, "The number of backups to keep is too large.";
     /// The target was moved: its password or key must be entered again.
-    BackupSecretNeeded = "backup_secret_needed", 422, "The target is another one: enter its password or key again.";
+    BackupSecretNeeded = "backup_secret_needed", 422, "The target's location changed: enter its password or key again.";
     /// More people than a conversation without a manager may have.
-    TooManyInGroup = "too_many_in_group", 422, "This is a conversation for up to 20 people: make a channel for more.";
+    TooManyInGroup = "too_many_in_group", 422, "A group message can have up to 20 people: create a channel for more.";
     /// No such report, or not for the actor's eyes.
-    ReportNotFound = "report_not_found", 404, "There is no such report.";
+    ReportNotFound = "report_not_found", 404, "Report not found.";
     /// Somebody has decided it already.
-    ReportDecided = "report_decided", 409, "This report has been decided already.";
+    ReportDecided = "report_decided", 409, "This report is already resolved.";
     /// Somebody has reported as much as one may.
-    TooManyReports = "too_many_reports", 409, "You have reported too many messages: wait until somebody has looked at them.";
+    TooManyReports = "too_many_reports", 409, "You have too many open reports: wait until they are reviewed.";
     /// The person is kept out of the channel for a time.
-    Suspended = "suspended", 403, "This person may not come back to the channel yet.";
+    Suspended = "suspended", 403, "This user is suspended from the channel.";
     /// The channel has slow mode, and the person wrote just now.
-    SlowMode = "slow_mode", 429, "This channel has slow mode: wait before you write again.";
+    SlowMode = "slow_mode", 429, "Slow mode is on in this channel: wait before sending again.";
     /// No such directory.
-    DirectoryNotFound = "directory_not_found", 404, "There is no such directory.";
+    DirectoryNotFound = "directory_not_found", 404, "Directory not found.";
     /// There are as many directories as there may be.
     TooManyDirectories = "too_many_directories", 409, "There are too many directories: remove one first.";
     /// The address of a directory or of the mail server is new, or its authority is.
-    DirectorySecretNeeded = "directory_secret_needed", 422, "Address or authority are new: enter the service account's password.";
+    DirectorySecretNeeded = "directory_secret_needed", 422, "The address or CA certificate changed: enter the service account's password.";
     /// Somebody of a directory has another account.
-    PersonLinked = "person_linked", 409, "This person has an account already.";
+    PersonLinked = "person_linked", 409, "This directory user already has an account.";
     /// The account has no password here.
-    PasswordInDirectory = "password_in_directory", 409, "The password of this account is that of the company's directory.";
+    PasswordInDirectory = "password_in_directory", 409, "This account's password is managed in the company directory.";
     /// No second factor.
-    FactorNotFound = "second_factor_not_found", 404, "There is no second factor.";
+    FactorNotFound = "second_factor_not_found", 404, "Two-factor authentication is not set up.";
     /// Another second factor.
-    FactorExists = "second_factor_exists", 409, "There is a second factor already: end it first.";
+    FactorExists = "second_factor_exists", 409, "Two-factor authentication is already set up: turn it off first.";
     /// A code that is wrong, or was used.
-    FactorWrong = "second_factor_wrong", 403, "This code is wrong or used. Try the next one.";
+    FactorWrong = "second_factor_wrong", 403, "This code is incorrect or already used. Try the next one.";
     /// No admin has turned them on.
-    PhonesOff = "phones_off", 409, "Notifications on phones are not turned on.";
+    PhonesOff = "phones_off", 409, "Mobile notifications are turned off.";
     /// The command's form is wrong in a way that only a faulty client produces.
-    InvalidCommand = "invalid_command", 422, "The request does not make sense.";
+    InvalidCommand = "invalid_command", 422, "The request is invalid.";
 }
 
 /// The record as it is now, for an editor whose version was stale.

@@ -218,7 +218,7 @@ impl Directories {
             }
             let one = |pair: &LinkPair| {
                 let Some([person]) = named.get(&pair.person.trim().to_lowercase()).map(Vec::as_slice) else {
-                    let title = "The directory has nobody of this name, or several.";
+                    let title = "No directory user has this name, or several do.";
                     return Err(ApiError::new(StatusCode::NOT_FOUND, "person_not_found", title));
                 };
                 let user = this.names.find(this.node.projection(), &pair.account)?;

@@ -209,7 +209,7 @@ fn person(directory: &Directory, claims: &Value) -> Person {
 
 fn refused(why: &str) -> ApiError {
     tracing::info!(why, "a sign-in by an OpenID provider is refused");
-    ApiError::new(StatusCode::FORBIDDEN, "provider_refused", "The sign-in was not confirmed. Begin again.")
+    ApiError::new(StatusCode::FORBIDDEN, "provider_refused", "The sign-in was not confirmed. Try again.")
         .with_detail(why)
 }
 

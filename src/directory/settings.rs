@@ -46,8 +46,7 @@ pub(crate) fn preset(kind: Kind) -> DirectorySettings {
 }
 
 fn require(holds: bool, field: &'static str, expected: &str) -> Result<(), ApiError> {
-    let error =
-        ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "invalid_directory", "A setting of the directory cannot work.");
+    let error = ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "invalid_directory", "A directory setting is invalid.");
     if holds { Ok(()) } else { Err(error.with_field(field).with_detail(format!("{field}: expected {expected}"))) }
 }
 

@@ -89,7 +89,7 @@ impl Trouble {
 impl From<Trouble> for ApiError {
     fn from(trouble: Trouble) -> Self {
         tracing::warn!(why = trouble.detail, "a directory cannot be asked");
-        let title = "The company's directory does not answer. Try again later.";
+        let title = "The company directory is not responding. Try again later.";
         Self::new(StatusCode::SERVICE_UNAVAILABLE, "directory_unavailable", title)
             .with_hint("`holdfast directory list` says why")
     }
@@ -116,23 +116,23 @@ impl From<Denial> for ApiError {
             Denial::Expired => (
                 StatusCode::FORBIDDEN,
                 "password_expired",
-                "Your password has expired. Change it in the company's directory.",
+                "Your password has expired. Change it in the company directory.",
             ),
             Denial::Locked(_) => (
                 StatusCode::TOO_MANY_REQUESTS,
                 "directory_locked",
-                "Too many wrong passwords: this account is locked for now.",
+                "Too many incorrect passwords: this account is temporarily locked.",
             ),
             Denial::NotAllowed => {
-                (StatusCode::FORBIDDEN, "directory_not_allowed", "You are not among those who may sign in here.")
+                (StatusCode::FORBIDDEN, "directory_not_allowed", "You are not allowed to sign in to this server.")
             }
             Denial::NameTaken => (
                 StatusCode::CONFLICT,
                 "directory_name_taken",
-                "Another account has your name. Ask an admin to link yours.",
+                "Another account has your username. Ask an admin to link yours.",
             ),
             Denial::Ambiguous => {
-                (StatusCode::CONFLICT, "directory_ambiguous", "Several people have this name: type DOMAIN\\name.")
+                (StatusCode::CONFLICT, "directory_ambiguous", "Several users have this name: enter DOMAIN\\name.")
             }
         };
         let error = Self::new(status, code, title);

@@ -90,32 +90,32 @@ impl From<FileError> for ApiError {
         let detail = error.to_string();
         let new = |status, code, title| Self::new(status, code, title).with_detail(detail.clone());
         match error {
-            FileError::NotFound => new(StatusCode::NOT_FOUND, "upload_not_found", "There is no such upload."),
+            FileError::NotFound => new(StatusCode::NOT_FOUND, "upload_not_found", "Upload not found."),
             FileError::Busy => {
-                new(StatusCode::LOCKED, "upload_busy", "This upload is being received already.").with_retry(1)
+                new(StatusCode::LOCKED, "upload_busy", "This upload is already in progress.").with_retry(1)
             }
             FileError::WrongPlace(_) => {
-                new(StatusCode::CONFLICT, "upload_offset_wrong", "The upload goes on at another place.")
+                new(StatusCode::CONFLICT, "upload_offset_wrong", "The upload offset does not match.")
             }
             FileError::TooLarge(_) => Self::from(Refusal::from(RefusalCode::FileTooLarge)).with_detail(detail),
             FileError::QuotaReached => Refusal::from(RefusalCode::FileQuotaReached).into(),
             FileError::StoreFull => Refusal::from(RefusalCode::FileStoreFull).into(),
             FileError::TooMany | FileError::TooManyUploads => {
-                new(StatusCode::UNPROCESSABLE_ENTITY, "too_many_files", "These are too many files.")
+                new(StatusCode::UNPROCESSABLE_ENTITY, "too_many_files", "Too many files.")
             }
             FileError::DiskFull => (&crate::node::ProposeError::DiskFull).into(),
             FileError::NotComplete(_) => {
-                new(StatusCode::CONFLICT, "upload_not_complete", "A file has not arrived completely yet.")
+                new(StatusCode::CONFLICT, "upload_not_complete", "A file has not finished uploading.")
             }
             FileError::NotOnBoth(_) => {
-                let title = "The other server of the pair does not take the file.";
+                let title = "The file could not be copied to the other node.";
                 new(StatusCode::SERVICE_UNAVAILABLE, "file_not_protected", title).with_retry(5)
             }
             FileError::Infected { .. } => {
-                new(StatusCode::UNPROCESSABLE_ENTITY, "file_infected", "There is a virus in the file. It was not sent.")
+                new(StatusCode::UNPROCESSABLE_ENTITY, "file_infected", "The file contains a virus and was not sent.")
             }
             FileError::NotScanned(_) => {
-                let title = "Files cannot be looked at for viruses at the moment, so none are taken.";
+                let title = "Virus scanning is unavailable, so uploads are refused.";
                 new(StatusCode::SERVICE_UNAVAILABLE, "file_not_scanned", title).with_retry(30)
             }
             FileError::Internal(cause) => Self::internal(cause),

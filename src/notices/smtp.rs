@@ -80,7 +80,7 @@ pub(crate) fn address(typed: &str) -> Option<Address> {
 
 /// The refusal of a setting.
 pub(crate) fn invalid(field: &'static str, expected: &str) -> ApiError {
-    let error = ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "invalid_mail", "A setting of the mail cannot work.");
+    let error = ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "invalid_mail", "An email setting is invalid.");
     error.with_field(field).with_detail(format!("{field}: expected {expected}"))
 }
 

@@ -44,6 +44,6 @@ async fn status(State(witness): State<WitnessHandle>) -> Response {
 
 /// What only a data node can do.
 async fn only_status() -> ApiError {
-    let title = "This is a witness: ask a data node.";
+    let title = "This node is a witness: send the request to a data node.";
     ApiError::new(StatusCode::NOT_FOUND, "not_a_data_node", title)
 }

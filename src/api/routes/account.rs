@@ -124,10 +124,11 @@ pub(super) async fn change_password(
     };
     // 403, because 401 would tell the client that its session has ended.
     audited(&app, (&row.username, user.address), proofs.await).map_err(|error| match error.code() {
-        "login_failed" => ApiError::new(StatusCode::FORBIDDEN, "login_failed", "The password is wrong.")
-            .with_field("current_password"),
+        "login_failed" => {
+            ApiError::new(StatusCode::FORBIDDEN, "login_failed", "Incorrect password.").with_field("current_password")
+        }
         "second_factor_required" => {
-            let title = "Enter the code that your app shows, or a recovery code.";
+            let title = "Enter the code from your authenticator app, or a recovery code.";
             ApiError::new(StatusCode::FORBIDDEN, "second_factor_required", title).with_field("code")
         }
         _ => error,

@@ -88,7 +88,7 @@ pub(super) async fn update_settings(
 }
 
 fn no_tls() -> ApiError {
-    ApiError::new(StatusCode::NOT_FOUND, "no_tls", "This server does not do TLS itself.")
+    ApiError::new(StatusCode::NOT_FOUND, "no_tls", "TLS is turned off on this server.")
 }
 
 /// A certificate, and whether people get here with it.

@@ -254,7 +254,7 @@ impl SettingsPatch {
 /// A public key in the form in which it is kept.
 fn recipient(text: &str) -> Result<String, ApiError> {
     let key = text.parse::<Recipient>().map_err(|error| {
-        let title = "This is no public key of age: it begins with age1.";
+        let title = "Invalid age public key: it must start with age1.";
         ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "backup_recipient_invalid", title)
             .with_detail(error.to_string())
     })?;
@@ -263,7 +263,7 @@ fn recipient(text: &str) -> Result<String, ApiError> {
 
 /// A calendar that can be followed.
 fn followed(text: &str, zone: &str) -> Result<Schedule, ApiError> {
-    let title = "This is no calendar.";
+    let title = "The schedule is invalid.";
     Schedule::that_comes(text, zone).map_err(|error| {
         ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, error.code(), title).with_detail(error.to_string())
     })

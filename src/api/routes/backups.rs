@@ -83,15 +83,15 @@ pub(super) struct Pause {
 impl From<ServiceError> for ApiError {
     fn from(error: ServiceError) -> Self {
         let (status, title) = match &error {
-            ServiceError::NoTarget(_) => (StatusCode::NOT_FOUND, "There is no such backup target."),
-            ServiceError::NoJob => (StatusCode::NOT_FOUND, "There is no such job, or it has ended."),
-            ServiceError::NoDrill(_) => (StatusCode::NOT_FOUND, "There is no such drill."),
-            ServiceError::Busy => (StatusCode::SERVICE_UNAVAILABLE, "Too many backup jobs wait already."),
+            ServiceError::NoTarget(_) => (StatusCode::NOT_FOUND, "Backup target not found."),
+            ServiceError::NoJob => (StatusCode::NOT_FOUND, "The job does not exist or has finished."),
+            ServiceError::NoDrill(_) => (StatusCode::NOT_FOUND, "Drill not found."),
+            ServiceError::Busy => (StatusCode::SERVICE_UNAVAILABLE, "Too many backup jobs are queued."),
             ServiceError::Backup(cause) if cause.code() == "backup_not_found" => {
-                (StatusCode::NOT_FOUND, "There is no such backup.")
+                (StatusCode::NOT_FOUND, "Backup not found.")
             }
             ServiceError::Backup(_) | ServiceError::Unfit(_) => {
-                (StatusCode::CONFLICT, "The backup target did not do this.")
+                (StatusCode::CONFLICT, "The operation failed on the backup target.")
             }
             ServiceError::State(cause) => return Self::internal(cause),
             ServiceError::Broken(cause) => return Self::internal(cause),

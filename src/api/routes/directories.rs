@@ -135,7 +135,7 @@ pub(super) async fn remove(
         return Err(ApiError::new(
             StatusCode::CONFLICT,
             "directory_in_use",
-            "Accounts would be left without a way in.",
+            "Some accounts would be unable to sign in.",
         ));
     }
     app.act(

@@ -24,7 +24,7 @@ use crate::ops::metrics;
 fn judge(app: &App, user: UserId, code: Option<&str>) -> Result<Option<UseFactor>, ApiError> {
     let Some(factor) = factors::of(app.node.projection(), user)? else { return Ok(None) };
     let Some(code) = code.filter(|code| !code.trim().is_empty()) else {
-        let title = "Enter the code that your app shows, or a recovery code.";
+        let title = "Enter the code from your authenticator app, or a recovery code.";
         return Err(ApiError::new(StatusCode::UNAUTHORIZED, "second_factor_required", title));
     };
     let used = app.codes.judge((user.0, &factor), code, now_ms()).map_err(too_many_tries)?;

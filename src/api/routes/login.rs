@@ -92,7 +92,7 @@ pub(super) async fn login(
 /// The answer to whoever has tried too often.
 pub(super) fn too_many_tries(retry_after_seconds: u64) -> ApiError {
     metrics::login_failure("rate_limited");
-    ApiError::new(StatusCode::TOO_MANY_REQUESTS, "rate_limited", "Too many tries. Wait a little.")
+    ApiError::new(StatusCode::TOO_MANY_REQUESTS, "rate_limited", "Too many attempts. Try again shortly.")
         .with_retry(retry_after_seconds)
 }
 

@@ -447,7 +447,7 @@ pub(super) async fn no_such_path() -> ApiError {
 
 /// The path is there, the method is not.
 pub(super) async fn method_not_allowed() -> ApiError {
-    ApiError::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", "This cannot be done with this method.")
+    ApiError::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", "Method not allowed.")
 }
 
 #[cfg(test)]

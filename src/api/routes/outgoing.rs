@@ -185,7 +185,7 @@ pub(super) fn address(text: &str) -> Result<String, ApiError> {
     if is_address(text) {
         return Ok(text.to_owned());
     }
-    let title = "An address begins with https:// or http://, and has no password in it.";
+    let title = "The URL must start with https:// or http:// and contain no password.";
     Err(ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "invalid_address", title).with_field("url"))
 }
 
@@ -365,7 +365,7 @@ pub(super) async fn update_rules(
     let ca_pem = body.ca_pem.unwrap_or_else(|| now.ca_pem.clone());
     let unprocessable = |code, title| ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, title);
     if let Some(wrong) = allowed.iter().find(|text| !is_entry(text)) {
-        let title = "This is no host, address or network, with or without a port.";
+        let title = "Enter a host, IP address or network, with an optional port.";
         return Err(unprocessable("invalid_allowed_address", title).with_field("allowed").with_detail(wrong.clone()));
     }
     if allowed.len() > limits::ALLOWED_ADDRESSES_MAX || ca_pem.len() > limits::ADDRESS_CA_BYTES_MAX {
@@ -375,7 +375,7 @@ pub(super) async fn update_rules(
         )));
     }
     crate::backup::target::check_ca_pem(&ca_pem).map_err(|error| {
-        let title = "The authority's certificate is not usable: it has to be PEM.";
+        let title = "Invalid CA certificate: it must be in PEM format.";
         unprocessable("backup_ca_invalid", title).with_field("ca_pem").with_detail(error.to_string())
     })?;
     let command = UpdateAddressRules { rules: Some(rows::AddressRules { version, allowed, ca_pem }) };

@@ -116,7 +116,7 @@ pub(super) fn refused(error: &DeskError) -> ApiError {
         "pair_failed" | "pair_port" => StatusCode::INTERNAL_SERVER_ERROR,
         _ => StatusCode::CONFLICT,
     };
-    ApiError::new(status, error.code, "The pair cannot do this now.").with_detail(error.text.clone())
+    ApiError::new(status, error.code, "The pair cannot perform this operation now.").with_detail(error.text.clone())
 }
 
 /// The pair as this node sees it.

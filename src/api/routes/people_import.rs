@@ -204,7 +204,7 @@ async fn hash(app: &App, passwords: Vec<String>) -> Result<Vec<String>, ApiError
     match tokio::time::timeout(patience, app.passwords.hash_all(passwords)).await {
         Ok(hashes) => Ok(hashes?),
         Err(_) => {
-            let title = "The server is too busy for so many people at once. Nobody was added.";
+            let title = "The server is too busy to import this many users. No users were added.";
             Err(ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "import_too_slow", title)
                 .with_hint("split the list, or import it when fewer people sign in")
                 .with_retry(60))

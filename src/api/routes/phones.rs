@@ -251,7 +251,7 @@ pub(super) async fn update(
         return Err(ApiError::new(
             StatusCode::UNPROCESSABLE_ENTITY,
             "not_an_app",
-            "The name of an app for Android ends with .apk.",
+            "An Android app's file name must end with .apk.",
         ));
     }
     let rules = PhoneRules { version, on: body.on, shows: body.shows.into(), app: file };

@@ -38,7 +38,7 @@ pub(super) async fn list(
     let view = app.node.projection();
     let hidden = habits::rules(view)?.read_marks_hidden;
     if hidden || channel != id || head(view, channel)?.members > limits::READ_MARKS_MEMBERS_MAX {
-        let title = "It is not told here who has read how far.";
+        let title = "Read receipts are not available here.";
         return Err(ApiError::new(StatusCode::CONFLICT, "read_marks_hidden", title));
     }
     let work = move |app: &App| {

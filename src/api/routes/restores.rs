@@ -76,7 +76,7 @@ pub(super) struct MessagesAsked {
 #[utoipa::path(get, path = "/admin/restore/messages", tag = "backups", security(("bearer" = [])),
     responses((status = 200, body = RestoreJob<LiveReport>), (status = "4XX", body = Problem)))]
 pub(super) async fn look(State(app): State<App>, _admin: Admin) -> Result<axum::Json<TextsJob>, ApiError> {
-    let none = || ApiError::new(StatusCode::NOT_FOUND, "restore_job_not_found", "No such job was begun.");
+    let none = || ApiError::new(StatusCode::NOT_FOUND, "restore_job_not_found", "No restore job has been started.");
     app.restores.look().map(axum::Json).ok_or_else(none)
 }
 
@@ -125,7 +125,7 @@ fn start(app: &App, caller: Caller, asked: MessagesAsked) -> Result<(StatusCode,
         let mut put = |command| if dry_run { Ok(would(&command)) } else { propose((&node, &pair), caller, command) };
         put_back(&options, (&node, &mut put), tell, cancel)
     });
-    let busy = || ApiError::new(StatusCode::CONFLICT, "restore_job_running", "Texts are being put back already.");
+    let busy = || ApiError::new(StatusCode::CONFLICT, "restore_job_running", "A message restore is already running.");
     job.map(|job| (StatusCode::ACCEPTED, axum::Json(job))).ok_or_else(busy)
 }
 

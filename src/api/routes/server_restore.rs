@@ -111,7 +111,7 @@ fn confirm(app: &App, typed: &str) -> Result<(), ApiError> {
     if is_right(typed.trim()) || forms::organisation(typed).is_ok_and(|name| is_right(&name)) {
         return Ok(());
     }
-    let title = "This is not the name of the organisation.";
+    let title = "The organisation name does not match.";
     let detail =
         "type the organisation's name as the settings have it: everything that came after the chosen moment goes";
     Err(ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "organisation_name_wrong", title)

@@ -162,7 +162,7 @@ pub(super) async fn job(State(app): State<App>, Json(body): Json<TokenBody>) -> 
 
 /// The newest restore of the whole server.
 pub(super) fn newest(app: &App) -> Result<axum::Json<Job>, ApiError> {
-    let none = || ApiError::new(StatusCode::NOT_FOUND, "restore_job_not_found", "No such job was begun.");
+    let none = || ApiError::new(StatusCode::NOT_FOUND, "restore_job_not_found", "No restore job has been started.");
     app.first_run.look().map(axum::Json).ok_or_else(none)
 }
 

@@ -119,7 +119,7 @@ impl SlashForm {
         let name = self.name.trim().trim_start_matches('/').to_lowercase();
         let plain = |c: char| c.is_alphanumeric() || matches!(c, '-' | '_');
         if !(1..=limits::SLASH_NAME_CHARS_MAX).contains(&name.chars().count()) || !name.chars().all(plain) {
-            let title = "The name of a command has 1 to 32 letters, digits, hyphens or underscores.";
+            let title = "A command name must have 1 to 32 letters, digits, hyphens or underscores.";
             let error = ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "invalid_command_name", title);
             return Err(error.with_field("name"));
         }
@@ -257,7 +257,7 @@ fn place_of(stream: &Stream, id: ChannelId) -> (ChannelId, Option<ChannelId>) {
 
 /// The program is away, or answers nothing that is an answer.
 fn silent(why: &str) -> ApiError {
-    let title = "The program that answers this command does not answer.";
+    let title = "The integration for this command is not responding.";
     ApiError::new(StatusCode::BAD_GATEWAY, "command_unanswered", title).with_detail(why)
 }
 

@@ -64,14 +64,14 @@ fn told(status: StatusCode, upload: Upload) -> Response {
 }
 
 fn wrong_header(detail: &str) -> ApiError {
-    ApiError::new(StatusCode::BAD_REQUEST, "invalid_header", "A header does not make sense.").with_detail(detail)
+    ApiError::new(StatusCode::BAD_REQUEST, "invalid_header", "A request header is invalid.").with_detail(detail)
 }
 
 /// A client of another version of the protocol must not go on. One that names none speaks this one.
 fn speaks_tus(headers: &HeaderMap) -> Result<(), ApiError> {
     match headers.get(TUS_RESUMABLE) {
         Some(version) if version != VERSION => {
-            let title = "This version of the tus protocol is not known here.";
+            let title = "This tus protocol version is not supported.";
             Err(ApiError::new(StatusCode::PRECONDITION_FAILED, "tus_version_unknown", title).with_detail(VERSION))
         }
         _ => Ok(()),

@@ -39,11 +39,11 @@ pub(super) fn handshake(headers: &HeaderMap) -> Result<Response, ApiError> {
     let asked = has_token(headers, header::CONNECTION, "upgrade") && has_token(headers, header::UPGRADE, "websocket");
     let key = headers.get(header::SEC_WEBSOCKET_KEY).filter(|key| key.len() == 24);
     let (Some(key), true) = (key, asked) else {
-        let title = "This is a WebSocket: connect with an upgrade.";
+        let title = "This endpoint requires a WebSocket upgrade.";
         return Err(ApiError::new(StatusCode::UPGRADE_REQUIRED, "upgrade_required", title));
     };
     if headers.get(header::SEC_WEBSOCKET_VERSION).is_none_or(|version| version != "13") {
-        let title = "Only version 13 of the WebSocket protocol is spoken here.";
+        let title = "Only WebSocket protocol version 13 is supported.";
         return Err(ApiError::new(StatusCode::UPGRADE_REQUIRED, "upgrade_required", title));
     }
     let accept = handshake_accept(key.as_bytes());
