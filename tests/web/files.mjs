@@ -111,7 +111,7 @@ test("files are chosen, dropped, pasted and removed, and go with one message", a
   assert.equal(message.body, "the **plan**");
   const names = message.files.map(({ name }) => name);
   assert.deepEqual(names.slice(0, 2), ["磐信 报告 2026.docx", "plan.pdf"]);
-  assert.match(names[2], /^Picture \d{4}-\d\d-\d\d \d{6}\.png$/);
+  assert.match(names[2], /^Image \d{4}-\d\d-\d\d \d{6}\.png$/);
   assert.deepEqual(await content(message), report.buffer);
   assert.deepEqual(await content(message, 2), photo);
   await rows(page).getByText("plan.pdf").waitFor();
