@@ -29,6 +29,7 @@ import { byteLength, enterSends, isInCode, TOUCH, trimmed, useGrowing } from "./
 interface Props {
   channelId: string;
   title: string;
+  placeholder: string;
   onSend: (body: string) => void;
   /** ArrowUp in an empty field; true when there was something to edit. */
   onEditLast: () => boolean;
@@ -41,7 +42,7 @@ const CALLS_MANY = 20;
 
 const NO_FILES: readonly Attachment[] = [];
 
-export function Composer({ channelId, title, onSend, onEditLast }: Props) {
+export function Composer({ channelId, title, placeholder, onSend, onEditLast }: Props) {
   const { t } = useTranslation();
   const store = useStore();
   const { narrow } = useNav();
@@ -120,7 +121,7 @@ export function Composer({ channelId, title, onSend, onEditLast }: Props) {
         aria-label={t("composer.label", { name: title })}
         aria-describedby="composer-hint"
         aria-invalid={tooLong}
-        placeholder={t("composer.placeholder", { name: title })}
+        placeholder={placeholder}
         onChange={(event) => change(event.currentTarget.value)}
         onKeyDown={onKeyDown}
         onCompositionStart={ime.onCompositionStart}

@@ -81,6 +81,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
   const [editing, setEditing] = useState<number | null>(null);
   const timeline = useRef<TimelineHandle>(null);
   const id = entry.channel.id;
+  const isChannel = entry.channel.kind !== "direct" && entry.channel.group == null;
   const files = useFiles();
   const { picture } = useView();
 
@@ -102,6 +103,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
             <Composer
               channelId={id}
               title={title}
+              placeholder={t(isChannel ? "composer.placeholder_channel" : "composer.placeholder", { name: title })}
               onSend={(body) => {
                 store.send(id, body);
                 timeline.current?.toNewest();

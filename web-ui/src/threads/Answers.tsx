@@ -126,6 +126,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
           <Composer
             channelId={id}
             title={name}
+            placeholder={t("threads.placeholder")}
             onSend={(body) => {
               store.send(id, body);
               // There it quotes the message that it answers.
