@@ -21,7 +21,7 @@ async fn the_manual_is_there_in_the_browsers_language() {
         ("/manual/en/", "<html lang=\"en\">"),
         ("/manual/zh-CN/", "<html lang=\"zh-CN\">"),
         ("/manual/zh-CN/alarms.html", "id=\"disk_full\""),
-        ("/manual/zh-CN/operations.html", "id=\"somebody-forgot-the-password\""),
+        ("/manual/zh-CN/operations.html", "id=\"reset-a-password\""),
     ] {
         let page = ask(path, "").await;
         assert_eq!((page.status, page.header("content-type")), (200, "text/html; charset=utf-8"), "{path}");
