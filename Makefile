@@ -1,4 +1,4 @@
-# The project's own commands. `make run` and `make test` do all the set-up they need.
+# The project's own commands. `make run` and `make test` need no root and install no system package.
 
 .DEFAULT_GOAL := help
 SHELL := /bin/bash
@@ -7,6 +7,7 @@ SHELL := /bin/bash
 TRIPLE := x86_64-unknown-linux-gnu
 TARGET_DIR := $(or $(CARGO_TARGET_DIR),target)
 BINARY := $(TARGET_DIR)/$(TRIPLE)/release/holdfast
+DEV_BINARY := $(TARGET_DIR)/$(TRIPLE)/debug/holdfast
 UI_STAMP := web-ui/node_modules/.holdfast-installed
 UI_DIST := web-ui/dist/index.html
 UI_SOURCES := $(wildcard $(shell git ls-files web-ui docs 2>/dev/null))
@@ -17,16 +18,16 @@ SEED ?=
 ROUNDS ?= 5000
 SEEDS ?= 5000
 
-.PHONY: help build run dist dist-twice packers test verify fix screens bench fuzz crash sim ui tools chromium network archivers backup-servers clean
+.PHONY: help build dev run dist dist-twice packers test test-full test-release verify fix screens bench fuzz crash sim ui tools nextest chromium network archivers backup-servers clean
 
 help: ## Show this list
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F':.*## ' '{printf "  make %-8s %s\n", $$1, $$2}'
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
 
 tools: ## Check that the tools to build with are there
 	@command -v cargo >/dev/null || { echo "cargo is missing: install Rust 1.95 or later (package rustup or rustc, or rustup.rs), then try again"; exit 1; }
 	@command -v cc >/dev/null || { echo "a C compiler is missing: apt-get install gcc libc6-dev"; exit 1; }
-	@command -v node >/dev/null || { echo "node is missing: install Node.js 20 or later with npm"; exit 1; }
-	@command -v npm >/dev/null || { echo "npm is missing: install it beside Node.js 20 or later"; exit 1; }
+	@command -v node >/dev/null || { echo "node is missing: install Node.js 20.19 or later with npm"; exit 1; }
+	@command -v npm >/dev/null || { echo "npm is missing: install it beside Node.js 20.19 or later"; exit 1; }
 
 $(UI_STAMP): web-ui/package.json web-ui/package-lock.json
 	cd web-ui && npm ci --no-audit --no-fund
@@ -41,8 +42,15 @@ build: ui ## Build the static release binary with the web client in it
 	cargo build --release --locked
 	@ls -l $(BINARY)
 
-run: build ## Set everything up and start a server on https://127.0.0.1:8443 with its data in ./data
-	$(BINARY) serve --data $(DATA) --listen $(LISTEN)
+# Naming a test makes Cargo choose the same features as for `make test`, so that the two share every compiled crate.
+dev: ui ## Build the development binary: quick to build, slow to run
+	cargo build --locked --workspace --bin holdfast --test tidy
+
+run: dev ## Start a development server on https://127.0.0.1:8443 with its data in ./data
+	$(DEV_BINARY) serve --data $(DATA) --listen $(LISTEN)
+
+nextest:
+	@cargo nextest --version >/dev/null 2>&1 || { echo "cargo-nextest is missing: trying cargo install"; cargo install --locked cargo-nextest; }
 
 BROWSERS := chromium chromium-headless-shell
 FONTS := fonts-wqy-microhei fonts-noto-color-emoji
@@ -55,11 +63,9 @@ chromium:
 	@[ -n "$$(fc-list :lang=zh-cn)" ] && [ -n "$$(fc-list :color=true)" ] || { \
 	  echo "a font for Chinese or for emoji is missing: trying apt-get"; \
 	  apt-get update -qq && apt-get install -y -qq $(FONTS) || { echo "install them: apt-get install $(FONTS)"; exit 1; }; }
-	@command -v cargo-nextest >/dev/null || cargo nextest --version >/dev/null 2>&1 || { \
-	  echo "cargo-nextest is missing: trying cargo install"; cargo install --locked cargo-nextest; }
 
 network:
-	@[ "$$(id -u)" != 0 ] || { command -v ip && command -v arping; } >/dev/null || { \
+	@{ command -v ip && command -v arping; } >/dev/null || { \
 	  echo "ip or arping is missing: trying apt-get"; \
 	  apt-get update -qq && apt-get install -y -qq iproute2 iputils-arping || { echo "install them: apt-get install iproute2 iputils-arping"; exit 1; }; }
 
@@ -102,44 +108,47 @@ IN_EACH_ROOT := systemd,systemd-sysv,dbus,dbus-user-session,libpam-systemd,procp
 
 .PHONY: install-roots
 install-roots:
-	@[ "$$(id -u)" != 0 ] || { command -v mmdebstrap && command -v systemd-nspawn && command -v ip; } >/dev/null || { \
+	@{ command -v mmdebstrap && command -v systemd-nspawn && command -v ip; } >/dev/null || { \
 	  echo "mmdebstrap, systemd-nspawn or ip is missing: trying apt-get"; \
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends mmdebstrap systemd-container iproute2 \
 	  || { echo "install them: apt-get install mmdebstrap systemd-container iproute2"; exit 1; }; }
-	@[ "$$(id -u)" != 0 ] || for suite in bookworm trixie; do \
+	@for suite in bookworm trixie; do \
 	  [ ! -d $(INSTALL_ROOTS)/$$suite ] || continue; \
 	  echo "making a root of Debian $$suite to install into"; \
 	  rm -rf $(INSTALL_ROOTS)/.new; mkdir -p $(INSTALL_ROOTS); \
 	  mmdebstrap --quiet --variant=minbase --include=$(IN_EACH_ROOT) $$suite $(INSTALL_ROOTS)/.new; \
 	  mv $(INSTALL_ROOTS)/.new $(INSTALL_ROOTS)/$$suite; done
 
-# What is tested is the program of the tests' own profile: it differs from the release in how hard the compiler tries.
-TESTED := $(TARGET_DIR)/$(TRIPLE)/debug/holdfast
+NEXTEST := cargo nextest run --locked --workspace --no-fail-fast
+# These need the binary of a released version: see `test-release`.
+ROLLING := test(/^upgrade::rolling::/)
 
-.PHONY: test-programs
-# Without make's count of jobs, which cargo would take for its own.
-test-programs:
-	env -u MAKEFLAGS -u MFLAGS cargo nextest run --locked --no-run
-	@ldd $(TESTED) 2>&1 | grep -q 'statically linked' || { echo "$(TESTED) is not statically linked"; exit 1; }
+test: ui nextest ## Run the quick tests: no root, no system packages
+	@command -v python3 >/dev/null || { echo "python3 is missing: some tests run it"; exit 1; }
+	cd web-ui && npm test && npm run size
+	$(NEXTEST) --profile quick
+	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked"; exit 1; }
 
-# Packages first: they may replace the compiler's libraries. Making the roots keeps only one processor busy, so it goes on beside the compiler.
-test: ui chromium network archivers backup-servers packers ## Set everything up and run all tests
-	cd web-ui && npm run check && npm test && npm run size
-	@$(MAKE) --no-print-directory -j2 test-programs install-roots
+test-full: root test ## Run all tests: also browsers, namespaces, the installer and real servers. Needs root; installs Debian packages
+	@$(MAKE) --no-print-directory chromium network archivers backup-servers packers install-roots
 	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
-	  cargo nextest run --locked --no-fail-fast
+	  $(NEXTEST) --profile full --ignore-default-filter -E 'not default() and not $(ROLLING)'
 
-verify: tools $(UI_DIST) ## Check format, lints, documentation, tidiness, and the client's lint and types; edits nothing
-	cargo fmt --check
-	cargo clippy --locked --all-targets -- -D warnings
-	RUSTDOCFLAGS="-D warnings" cargo doc --locked --no-deps --document-private-items --quiet
-	cargo test --locked --quiet --test tidy
+.PHONY: root
+root:
+	@[ "$$(id -u)" = 0 ] || { echo "this needs root: it mounts disks, makes network namespaces and installs packages"; exit 1; }
+
+verify: ui ## Check format, lints, documentation, and the client's lints and types; edits nothing
+	cargo fmt --all --check
+	cargo clippy --locked --workspace --all-targets -- -D warnings
+	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
+	cargo test --locked --workspace --quiet --test tidy dependencies::
 	cd web-ui && npm run check
 
-fix: tools $(UI_STAMP) ## Put right what can be put right by a program: format, lints, the OpenAPI contract
-	cargo fmt
-	cargo clippy --fix --allow-dirty --allow-staged --all-targets
-	UPDATE_OPENAPI=1 INSTA_UPDATE=always cargo test --quiet --test api openapi -- --skip hands_out
+fix: tools $(UI_STAMP) ## Apply automatic fixes: format, lints, the OpenAPI contract
+	cargo fmt --all
+	cargo clippy --fix --allow-dirty --allow-staged --workspace --all-targets
+	UPDATE_OPENAPI=1 cargo test --quiet --workspace --test server the_contract_changes
 	cd web-ui && npm run generate && npm run fix
 
 screens: build chromium ## Take a picture of every page, in both languages and themes, into target/screens
@@ -169,10 +178,10 @@ fuzz: ## Fuzz the parsers of outside input for ten minutes each, under a memory 
 	tests/fuzz/run.sh
 
 crash: ## Kill the server ROUNDS times under load and check every acknowledged message (long)
-	HOLDFAST_CRASH_ROUNDS=$(ROUNDS) HOLDFAST_CRASH_SEED=$(SEED) cargo nextest run --locked --test crash --no-capture
+	HOLDFAST_CRASH_ROUNDS=$(ROUNDS) HOLDFAST_CRASH_SEED=$(SEED) $(NEXTEST) --test server -E 'test(/^crash::/)' --no-capture
 
 sim: ## Run SEEDS seeds of the pair on a simulated network and clock; SEED=n runs one and prints what happened (long)
-	HOLDFAST_SIM_SEEDS=$(SEEDS) HOLDFAST_SIM_SEED=$(SEED) cargo nextest run --locked --cargo-profile test-release --test sim --no-fail-fast --no-capture
+	HOLDFAST_SIM_SEEDS=$(SEEDS) HOLDFAST_SIM_SEED=$(SEED) $(NEXTEST) --cargo-profile test-release --test server -E 'test(/^sim::/)' --no-capture
 
 # The released version that pairs are upgraded from, and where it is built.
 RELEASED ?= 2293e47
@@ -186,7 +195,10 @@ $(RELEASED_TREE)/target/$(TRIPLE)/release/holdfast:
 
 .PHONY: upgrade-test
 upgrade-test: tools $(UI_DIST) $(HOLDFAST_OLD_BINARY) ## Upgrade pairs of the released program: HOLDFAST_OLD_BINARY, or else commit or tag RELEASED, built in a worktree of its own
-	HOLDFAST_OLD_BINARY=$(abspath $(HOLDFAST_OLD_BINARY)) cargo nextest run --locked --test upgrade --no-fail-fast
+	HOLDFAST_OLD_BINARY=$(abspath $(HOLDFAST_OLD_BINARY)) $(NEXTEST) --test server -E 'test(/^upgrade::/)'
+
+test-release: build ## Before a release: build the release binary, and upgrade pairs of the last release to it
+	HOLDFAST_PROGRAM=$(abspath $(BINARY)) $(MAKE) --no-print-directory upgrade-test
 
 packers:
 	@{ command -v rpmbuild && command -v dpkg-deb && command -v lintian && command -v mmdebstrap; } >/dev/null || { \
@@ -207,7 +219,7 @@ ISO := $(TARGET_DIR)/appliance/holdfast.iso
 .PHONY: iso test-appliance
 iso: $(if $(HOLDFAST),,build) ## Build the ISO that installs a whole machine: target/appliance/holdfast.iso
 	@mkdir -p $(dir $(ISO))
-	packaging/iso/build.sh $(or $(HOLDFAST),$(BINARY)) $(ISO)
+	installer/iso/build.sh $(or $(HOLDFAST),$(BINARY)) $(ISO)
 
 test-appliance: iso ## Boot the ISO in virtual machines: install by BIOS, UEFI and Secure Boot, update, make a pair (long)
 	@{ command -v qemu-system-x86_64 && command -v swtpm && command -v mcopy && command -v mkfs.vfat && command -v ip && command -v openssl \
@@ -215,7 +227,7 @@ test-appliance: iso ## Boot the ISO in virtual machines: install by BIOS, UEFI a
 	  echo "qemu, ovmf, swtpm, mtools, dosfstools, iproute2 or openssl is missing: trying apt-get"; \
 	  apt-get update -qq && apt-get install -y -qq --no-install-recommends qemu-system-x86 ovmf swtpm mtools dosfstools iproute2 openssl \
 	  || { echo "install them: apt-get install qemu-system-x86 ovmf swtpm mtools dosfstools iproute2 openssl"; exit 1; }; }
-	python3 packaging/iso/test/appliance.py $(ISO) $(PARTS)
+	python3 installer/iso/test/appliance.py $(ISO) $(PARTS)
 
 clean: ## Remove what was built; never touches data
 	cargo clean

@@ -29,7 +29,7 @@ trap 'rm -rf "$work"' EXIT
 dir=$work/holdfast-$version
 mkdir -p "$dir/bin" "$dir/manual" "$dir/licences"
 cp "$binary" "$dir/bin/holdfast"
-cp "$source/packaging/install.sh" "$source"/packaging/systemd/holdfast.service "$source"/packaging/systemd/holdfast-update.* "$dir/"
+cp "$source/installer/install.sh" "$source"/installer/systemd/holdfast.service "$source"/installer/systemd/holdfast-update.* "$dir/"
 printf 'version=%s\nbuild=%s\nreleased=%s\n' "$version" "$build" "$(date -d "@$time" +%Y-%m-%d)" >"$dir/VERSION"
 cat "${HOLDFAST_UPDATE_KEYS:-/dev/null}" >"$dir/update-keys"
 cp "$source"/docs/*.md "$dir/manual/"

@@ -1,38 +1,23 @@
-//! Holdfast: private team chat that keeps running. The module map; `ARCHITECTURE.md` says how the parts meet.
+//! Holdfast: private team chat that keeps running. This crate has the server's start-up, the command line and the web client, and
+//! re-exports the public paths of the workspace's other crates. `ARCHITECTURE.md` has the crate map.
 
-mod acts;
-mod address;
-pub mod api;
-mod appliance;
-mod auth;
-pub mod backup;
-pub mod bench;
-pub mod blobs;
 pub mod cli;
-mod config;
-pub mod core;
-mod directory;
-mod figures;
-mod files;
+// The folder `limits` is the crate of the shared limits.
+#[path = "all_limits.rs"]
 pub mod limits;
-pub mod media;
-pub mod node;
-mod notices;
-pub mod oplog;
-pub mod ops;
-mod outgoing;
-mod posted;
-pub mod projection;
-mod realtime;
-pub mod replication;
-mod search;
 mod server;
-mod syslog;
-mod tls;
-mod typed;
-mod update;
-mod upkeep;
-pub mod version;
 mod web;
 
-pub use version::BUILD;
+/// The HTTP API.
+pub mod api {
+    pub use holdfast_admin::openapi;
+}
+
+pub use holdfast_backup as backup;
+pub use holdfast_base::version::BUILD;
+pub use holdfast_base::{blobs, ops, version};
+pub use holdfast_bench as bench;
+pub use holdfast_core as core;
+pub use holdfast_media as media;
+pub use holdfast_replication as replication;
+pub use holdfast_store::{node, oplog, projection};

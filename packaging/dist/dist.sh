@@ -57,9 +57,9 @@ echo "Packages"
 if [ "$(id -u)" = 0 ]; then
   echo "ISO"
   iso=$out/holdfast-$version.iso
-  "$tree/packaging/iso/build.sh" "$bundle" "$iso"
+  "$tree/installer/iso/build.sh" "$bundle" "$iso"
   if [ "${SOURCES:-yes}" = yes ]; then
-    "$tree/packaging/iso/sources.sh" "$out/holdfast-$version-iso-sources.iso" || lacks_sources=1
+    "$tree/installer/iso/sources.sh" "$out/holdfast-$version-iso-sources.iso" || lacks_sources=1
   fi
   if [ -n "${KEY:-}" ]; then
     HOLDFAST_SYSTEM=$iso "$tree/packaging/tarball.sh" "$binary" "$out/holdfast-$version-appliance.tar.gz"

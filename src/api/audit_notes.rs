@@ -8,19 +8,20 @@ use std::time::{Duration, Instant};
 use axum::extract::State;
 use axum::http::StatusCode;
 use bytes::Bytes;
+use holdfast_base::clock::now_ms;
+use holdfast_core::command::{Actor, AuditEvent, Command, Envelope, FailedSignIns, NoteAudit};
+use holdfast_core::refusal::RefusalCode;
+use holdfast_services::actions::Caller;
+use holdfast_store::node::{ProposeError, Role};
 use parking_lot::Mutex;
 use prost::Message as _;
 
-use super::elsewhere::{self, Post};
+use super::peer_forwarding::{self, Post};
 use super::{ApiError, App};
-use crate::acts::Caller;
-use crate::core::command::{Actor, AuditEvent, Command, Envelope, FailedSignIns, NoteAudit};
-use crate::core::refusal::RefusalCode;
 use crate::limits;
-use crate::node::{ProposeError, Role, now_ms};
 
 /// Where the active node takes the records of its standby. Only the pair's links lead there.
-pub(super) const PEER_PATH: &str = "/pair/audit";
+pub const PEER_PATH: &str = "/pair/audit";
 
 /// Refused sign-ins since the last record.
 #[derive(Default)]
@@ -33,7 +34,7 @@ struct Sum {
 
 /// The records that are not in the log yet.
 #[derive(Default)]
-pub(crate) struct AuditNotes {
+pub struct AuditNotes {
     failed: Mutex<Sum>,
     locked_out: Mutex<Sum>,
     waiting: Mutex<VecDeque<Envelope>>,
@@ -41,7 +42,7 @@ pub(crate) struct AuditNotes {
 
 impl AuditNotes {
     /// Counts a refused sign-in to an account (0: there is none of that name).
-    pub(super) fn sign_in_failed(&self, who: (u64, IpAddr), is_locked_out: bool) {
+    pub(crate) fn sign_in_failed(&self, who: (u64, IpAddr), is_locked_out: bool) {
         let mut sum = if is_locked_out { self.locked_out.lock() } else { self.failed.lock() };
         if sum.count == 0 {
             sum.since_ms = now_ms();
@@ -53,7 +54,7 @@ impl AuditNotes {
     }
 
     /// Has a command logged as soon as a node is active.
-    pub(super) fn queue(&self, envelope: Envelope) {
+    pub(crate) fn queue(&self, envelope: Envelope) {
         let mut waiting = self.waiting.lock();
         if waiting.len() < limits::AUDIT_NOTES_WAITING_MAX {
             waiting.push_back(envelope);
@@ -97,7 +98,7 @@ impl AuditNotes {
 }
 
 /// Records that a caller did something on this node.
-pub(super) async fn record(app: &App, caller: Caller, event: AuditEvent, detail: &str) {
+pub async fn record(app: &App, caller: Caller, event: AuditEvent, detail: &str) {
     let detail = detail[..detail.floor_char_boundary(limits::AUDIT_DETAIL_BYTES_MAX)].to_owned();
     let note = NoteAudit {
         event: event.into(),
@@ -124,7 +125,7 @@ async fn write(app: &App, envelope: &Envelope) -> bool {
             body: envelope.encode_to_vec().into(),
             address: None,
         };
-        elsewhere::pass_on(app, post).await.is_some_and(|answer| answer.status() == StatusCode::NO_CONTENT)
+        peer_forwarding::pass_on(app, post).await.is_some_and(|answer| answer.status() == StatusCode::NO_CONTENT)
     };
     tokio::time::timeout(Duration::from_millis(limits::AUDIT_NOTE_MS_MAX), writing).await.unwrap_or(false)
 }
@@ -139,7 +140,7 @@ async fn propose(app: &App, envelope: &Envelope) -> bool {
 }
 
 /// Takes a record of the other node, which has proven by its certificate that it is one.
-pub(super) async fn take_from_peer(State(app): State<App>, body: Bytes) -> Result<StatusCode, ApiError> {
+pub async fn take_from_peer(State(app): State<App>, body: Bytes) -> Result<StatusCode, ApiError> {
     let envelope = Envelope::read(&body).map_err(|error| ApiError::invalid_body(error.to_string()))?;
     if !matches!(envelope.command, Some(Command::NoteAudit(_) | Command::UseFactor(_))) {
         return Err(ApiError::forbidden());
@@ -160,7 +161,7 @@ async fn flush(app: &App, is_last: bool) {
 }
 
 /// Writes what waits, every second, until it is dropped.
-pub(crate) async fn keep(app: &App) {
+pub async fn keep(app: &App) {
     loop {
         tokio::time::sleep(Duration::from_secs(1)).await;
         flush(app, false).await;
@@ -168,6 +169,6 @@ pub(crate) async fn keep(app: &App) {
 }
 
 /// Writes the sums of the minute that has begun.
-pub(crate) async fn flush_before_stop(app: &App) {
+pub async fn flush_before_stop(app: &App) {
     flush(app, true).await;
 }

@@ -5,31 +5,31 @@ use std::net::IpAddr;
 use axum::extract::{FromRequest, FromRequestParts, Path, Query, Request};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
+use holdfast_base::address::WebAddress;
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::bots::NEVER_MS;
+use holdfast_core::ids::{SessionId, UserId};
+use holdfast_core::rows::Role;
+use holdfast_services::actions::Caller;
+use holdfast_services::auth::{Identity, authenticate};
 use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, Visitor};
 
 use super::{ApiError, App};
-use crate::acts::Caller;
-use crate::address::WebAddress;
-use crate::auth::{Identity, authenticate};
-use crate::core::chat::bots::NEVER_MS;
-use crate::core::ids::{SessionId, UserId};
-use crate::core::rows::Role;
 use crate::limits;
-use crate::node::now_ms;
 
 /// A JSON body. Unknown fields are refused by the shapes themselves.
-pub(super) struct Json<T>(pub(super) T);
+pub struct Json<T>(pub T);
 
-impl<T: DeserializeOwned> FromRequest<App> for Json<T> {
+impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for Json<T> {
     type Rejection = ApiError;
 
-    async fn from_request(request: Request, _app: &App) -> Result<Self, ApiError> {
+    async fn from_request(request: Request, _state: &S) -> Result<Self, ApiError> {
         json(request, limits::HTTP_BODY_BYTES_MAX).await.map(Self)
     }
 }
 
 /// Reads a shape all of whose fields may be left out. By itself it would take an empty list for an empty object.
-pub(super) fn object<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<T, D::Error> {
+pub fn object<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<T, D::Error> {
     struct Fields<T>(std::marker::PhantomData<T>);
     impl<'de, T: Deserialize<'de>> Visitor<'de> for Fields<T> {
         type Value = T;
@@ -46,12 +46,12 @@ pub(super) fn object<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) ->
 }
 
 /// A JSON body with a list of people in it, which may be a whole spreadsheet.
-pub(super) struct ListUpload<T>(pub(super) T);
+pub struct ListUpload<T>(pub T);
 
-impl<T: DeserializeOwned> FromRequest<App> for ListUpload<T> {
+impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for ListUpload<T> {
     type Rejection = ApiError;
 
-    async fn from_request(request: Request, _app: &App) -> Result<Self, ApiError> {
+    async fn from_request(request: Request, _state: &S) -> Result<Self, ApiError> {
         json(request, limits::IMPORT_BODY_BYTES_MAX).await.map(Self)
     }
 }
@@ -104,26 +104,26 @@ fn body_error(cause: &axum::Error, bytes_max: usize) -> ApiError {
 }
 
 /// A query string. Unknown parameters are refused by the shapes themselves.
-pub(super) struct Params<T>(pub(super) T);
+pub struct Params<T>(pub T);
 
-impl<T: DeserializeOwned> FromRequestParts<App> for Params<T> {
+impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Params<T> {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        let query = Query::<T>::from_request_parts(parts, app).await;
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let query = Query::<T>::from_request_parts(parts, state).await;
         query.map(|Query(params)| Params(params)).map_err(|e| ApiError::invalid_query(e.body_text()))
     }
 }
 
 /// The variable parts of the path.
-pub(super) struct Place<T>(pub(super) T);
+pub struct Place<T>(pub T);
 
-impl<T: DeserializeOwned + Send> FromRequestParts<App> for Place<T> {
+impl<T: DeserializeOwned + Send, S: Send + Sync> FromRequestParts<S> for Place<T> {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
         // An id that is no number names nothing.
-        Path::<T>::from_request_parts(parts, app)
+        Path::<T>::from_request_parts(parts, state)
             .await
             .map(|Path(place)| Place(place))
             .map_err(|_| ApiError::not_found())
@@ -132,12 +132,12 @@ impl<T: DeserializeOwned + Send> FromRequestParts<App> for Place<T> {
 
 /// Where the request came from; set by the listener.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct ClientAddress(pub IpAddr);
+pub struct ClientAddress(pub IpAddr);
 
-impl FromRequestParts<App> for ClientAddress {
+impl<S: Send + Sync> FromRequestParts<S> for ClientAddress {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, ApiError> {
         let known = parts.extensions.get::<Self>().copied();
         known.ok_or_else(|| ApiError::internal("the listener did not name the client's address"))
     }
@@ -145,15 +145,15 @@ impl FromRequestParts<App> for ClientAddress {
 
 /// Marks a request that a reverse proxy passed on whose headers are believed; set by the listener.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct ThroughProxy;
+pub struct ThroughProxy;
 
 /// The address by which a request came here, as the browser shows it. None for the operator at the machine, who came by a file.
-pub(super) struct CameBy(pub(super) Option<WebAddress>);
+pub struct CameBy(pub Option<WebAddress>);
 
-impl FromRequestParts<App> for CameBy {
+impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for CameBy {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
         if parts.extensions.get::<AtMachine>().is_some() {
             return Ok(Self(None));
         }
@@ -166,7 +166,7 @@ impl FromRequestParts<App> for CameBy {
         let forwarded = |name| header(name).filter(|_| proxied);
         let https = match forwarded("x-forwarded-proto") {
             Some(scheme) => scheme.eq_ignore_ascii_case("https"),
-            None => proxied || app.reach.does_tls(),
+            None => proxied || state.as_ref().reach.does_tls(),
         };
         let host = forwarded("x-forwarded-host").or_else(|| header("host"));
         Ok(Self(host.and_then(|host| WebAddress::of_header(https, host))))
@@ -174,60 +174,60 @@ impl FromRequestParts<App> for CameBy {
 }
 
 /// The bearer token of a request.
-pub(super) fn bearer(headers: &HeaderMap) -> Option<&str> {
+pub(crate) fn bearer(headers: &HeaderMap) -> Option<&str> {
     let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.split_once(' ')?;
     scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
 }
 
 /// A signed-in user, also one who must still choose a password or set up a second factor.
-pub(super) struct AnyUser {
-    pub(super) identity: Identity,
-    pub(super) address: IpAddr,
+pub struct AnyUser {
+    pub(crate) identity: Identity,
+    pub(crate) address: IpAddr,
 }
 
-impl FromRequestParts<App> for AnyUser {
+impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for AnyUser {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        let ClientAddress(address) = ClientAddress::from_request_parts(parts, app).await?;
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
         let token = bearer(&parts.headers).ok_or_else(ApiError::unauthenticated)?;
-        let identity = authenticate(app.node.projection(), token, now_ms())?;
+        let identity = authenticate(state.as_ref().node.projection(), token, now_ms())?;
         let user = Self { identity, address };
         if user.identity.session.expires_ms == NEVER_MS {
-            app.note_bot(user.caller());
+            state.as_ref().note_bot(user.caller());
         }
         Ok(user)
     }
 }
 
 impl AnyUser {
-    pub(super) fn id(&self) -> UserId {
+    pub(crate) fn id(&self) -> UserId {
         UserId(self.identity.user.id)
     }
 
-    pub(super) fn session(&self) -> SessionId {
+    pub(crate) fn session(&self) -> SessionId {
         SessionId(self.identity.session.id)
     }
 
-    pub(super) fn role(&self) -> Role {
+    pub(crate) fn role(&self) -> Role {
         self.identity.user.role()
     }
 
     /// Who asks, for the commands it makes.
-    pub(super) fn caller(&self) -> Caller {
+    pub(crate) fn caller(&self) -> Caller {
         Caller::signed_in(self.id(), self.session(), self.address)
     }
 }
 
 /// A signed-in user who may work.
-pub(super) struct Authed(pub(super) AnyUser);
+pub struct Authed(pub AnyUser);
 
-impl FromRequestParts<App> for Authed {
+impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Authed {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        let user = AnyUser::from_request_parts(parts, app).await?;
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let user = AnyUser::from_request_parts(parts, state).await?;
         ApiError::unless_ready(&user.identity)?;
         Ok(Self(user))
     }
@@ -243,27 +243,27 @@ impl std::ops::Deref for Authed {
 /// Marks a request that came through the admin socket: whoever can open that owns the data directory. Only the socket's
 /// listener sets it, beside the request; nothing that a client sends becomes one.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct AtMachine;
+pub struct AtMachine;
 
 /// An admin, an owner, or the operator at the machine.
-pub(super) struct Admin(pub(super) Caller);
+pub struct Admin(pub Caller);
 
-impl FromRequestParts<App> for Admin {
+impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Admin {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        at_least(Role::Admin, parts, app).await.map(Self)
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        at_least(Role::Admin, parts, state.as_ref()).await.map(Self)
     }
 }
 
 /// An auditor, or whoever is an [`Admin`].
-pub(super) struct Auditor(pub(super) Caller);
+pub struct Auditor(pub Caller);
 
-impl FromRequestParts<App> for Auditor {
+impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Auditor {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        at_least(Role::Auditor, parts, app).await.map(Self)
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        at_least(Role::Auditor, parts, state.as_ref()).await.map(Self)
     }
 }
 
@@ -277,12 +277,12 @@ async fn at_least(role: Role, parts: &mut Parts, app: &App) -> Result<Caller, Ap
 }
 
 /// The version that an edit is based on.
-pub(super) struct IfMatch(pub(super) u64);
+pub struct IfMatch(pub u64);
 
-impl FromRequestParts<App> for IfMatch {
+impl<S: Send + Sync> FromRequestParts<S> for IfMatch {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, ApiError> {
         let Some(value) = parts.headers.get(header::IF_MATCH) else {
             let title = "If-Match must specify the version you are changing.";
             return Err(ApiError::new(StatusCode::PRECONDITION_REQUIRED, "precondition_required", title));
@@ -294,17 +294,17 @@ impl FromRequestParts<App> for IfMatch {
 }
 
 /// The same where the operator at the machine may leave it out, who then changes the record as it is: `None`.
-pub(super) struct IfMatchUnlessOperator(pub(super) Option<u64>);
+pub struct IfMatchUnlessOperator(pub Option<u64>);
 
-impl FromRequestParts<App> for IfMatchUnlessOperator {
+impl<S: Send + Sync> FromRequestParts<S> for IfMatchUnlessOperator {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
         let named = parts.headers.contains_key(header::IF_MATCH);
         if !named && parts.extensions.get::<AtMachine>().is_some() {
             return Ok(Self(None));
         }
-        IfMatch::from_request_parts(parts, app).await.map(|IfMatch(version)| Self(Some(version)))
+        IfMatch::from_request_parts(parts, state).await.map(|IfMatch(version)| Self(Some(version)))
     }
 }
 

@@ -10,41 +10,49 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, he
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use futures_util::FutureExt as _;
+use holdfast_base::address::WebAddress;
+use holdfast_base::ops::{metrics, request_id};
+use holdfast_store::node::{ProposeError, Role};
 use tracing::Instrument as _;
 
-use super::{ApiError, App, AtMachine, elsewhere, routes};
-use crate::address::WebAddress;
+use super::{ApiError, App, AtMachine, peer_forwarding, routes};
 use crate::limits;
-use crate::node::{ProposeError, Role};
-use crate::ops::{metrics, request_id};
-use crate::update::limits as update;
 
-pub(super) const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
+pub(crate) const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 /// The addresses of the data nodes, separated by commas; only where there is more than one.
 const NODES: HeaderName = HeaderName::from_static("holdfast-nodes");
 
 /// Marks an answer with a status of a failure that is none.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Usual;
+pub struct Usual;
+
+/// What the layers must know of routes that other crates add.
+#[derive(Clone, Copy)]
+pub struct RouteRules {
+    /// Whether a standby serves the matched path also where it changes something.
+    pub is_of_every_node: fn(&str) -> bool,
+    /// The time limit of a request that needs more than the usual one.
+    pub seconds_max: fn(&Method, &str) -> Option<u64>,
+}
 
 /// Puts the layers around a router.
-pub(super) fn around(router: Router<App>, app: &App) -> Router<App> {
-    router.layer(from_fn_with_state(app.clone(), observe))
+pub fn around(router: Router, app: &App, rules: RouteRules) -> Router {
+    router.layer(from_fn_with_state((app.clone(), rules), observe))
 }
 
-async fn observe(State(app): State<App>, request: Request, next: Next) -> Response {
+async fn observe(State((app, rules)): State<(App, RouteRules)>, request: Request, next: Next) -> Response {
     let id = app.request_ids.next_id();
-    request_id::carry(id.clone(), observed(&app, id, (request, next))).await
+    request_id::carry(id.clone(), observed(&app, rules, id, request, next)).await
 }
 
-async fn observed(app: &App, id: String, (request, next): (Request, Next)) -> Response {
+async fn observed(app: &App, rules: RouteRules, id: String, request: Request, next: Next) -> Response {
     let method = request.method().clone();
     let route = request.extensions().get::<MatchedPath>().map_or("other", MatchedPath::as_str).to_owned();
     // At debug only: formatting a span costs as much as a small answer. What fails names its request itself.
     let span = tracing::debug_span!("request", id, %method, route);
     let started = Instant::now();
     let allowed = origin_allowed(app, request.headers());
-    let answered = answer(app, request, next).instrument(span).await;
+    let answered = answer(app, rules, request, next).instrument(span).await;
     let mut response = match answered.extensions().get::<ApiError>() {
         Some(error) => error.clone().with_request_id(id.clone()).with_nodes(&app.face).into_response(),
         None => answered,
@@ -58,7 +66,7 @@ async fn observed(app: &App, id: String, (request, next): (Request, Next)) -> Re
     }
     // A client that has to go to the other node is no failure of this one, nor is a standby that says that it is one, nor what
     // the other node answers or does not.
-    let usual = matches!(code, Some("not_active" | elsewhere::UNREACHABLE | elsewhere::OLDER))
+    let usual = matches!(code, Some("not_active" | peer_forwarding::UNREACHABLE | peer_forwarding::OLDER))
         || response.extensions().get::<Usual>().is_some();
     if status >= 500 && !usual {
         tracing::warn!(id, %method, route, status, seconds, "request failed");
@@ -78,19 +86,20 @@ async fn observed(app: &App, id: String, (request, next): (Request, Next)) -> Re
     response
 }
 
-async fn answer(app: &App, request: Request, next: Next) -> Response {
+async fn answer(app: &App, rules: RouteRules, request: Request, next: Next) -> Response {
     if uri_bytes(request.uri()) > limits::HTTP_URI_BYTES_MAX {
         let title = "The request URL is too long.";
         return ApiError::new(axum::http::StatusCode::URI_TOO_LONG, "uri_too_long", title).into_response();
     }
-    if let Some(early) = before_routing(app, &request) {
+    if let Some(early) = before_routing(app, rules, &request) {
         return early;
     }
     // What a request shares is behind locks that do not poison, and a command is either logged whole or not at all, so
     // the others may go on.
-    let patience = Duration::from_secs(seconds_for(&request));
+    let patience = Duration::from_secs(seconds_for(rules, &request));
     let share = super::turns::share_of(app, &request);
-    let answering = AssertUnwindSafe(super::turns::take(share, elsewhere::answer(app, request, next))).catch_unwind();
+    let answering =
+        AssertUnwindSafe(super::turns::take(share, peer_forwarding::answer(app, request, next))).catch_unwind();
     match tokio::time::timeout(patience, answering).await {
         Ok(Ok(response)) => response,
         Err(_) => {
@@ -102,17 +111,16 @@ async fn answer(app: &App, request: Request, next: Next) -> Response {
 }
 
 /// How long a request may take: those that bring whole files last as long as the way here needs.
-fn seconds_for(request: &Request) -> u64 {
+fn seconds_for(rules: RouteRules, request: &Request) -> u64 {
     match (request.method(), request.uri().path()) {
-        (&Method::PUT, update::UPLOAD_PATH) => update::UPLOAD_SECONDS_MAX,
         (&Method::PATCH, path) if path.starts_with(routes::UPLOADS) => limits::UPLOAD_SECONDS_MAX,
-        _ => limits::HTTP_REQUEST_SECONDS_MAX,
+        (method, path) => (rules.seconds_max)(method, path).unwrap_or(limits::HTTP_REQUEST_SECONDS_MAX),
     }
 }
 
 /// What is answered without asking a route: a browser's question whether the page of the other node may talk to this
 /// one, and writes while this node is not the active one.
-fn before_routing(app: &App, request: &Request) -> Option<Response> {
+fn before_routing(app: &App, rules: RouteRules, request: &Request) -> Option<Response> {
     if !request.uri().path().starts_with("/api/") {
         return None;
     }
@@ -126,7 +134,7 @@ fn before_routing(app: &App, request: &Request) -> Option<Response> {
     }
     let route = request.extensions().get::<MatchedPath>();
     // What the operator of a standby may change there, the handlers know.
-    let answered = route.is_some_and(|route| routes::is_of_every_node(route.as_str()))
+    let answered = route.is_some_and(|route| (rules.is_of_every_node)(route.as_str()))
         || request.extensions().get::<AtMachine>().is_some()
         || request.uri().path().starts_with(routes::HOOKS);
     (!answered).then(|| ApiError::from(&ProposeError::NotActive).into_response())

@@ -2,20 +2,20 @@
 
 use std::ops::{ControlFlow, RangeInclusive};
 
+use holdfast_core::keys::Key;
+use holdfast_core::rows::TypedRow;
+use holdfast_core::view::{Direction, ViewError, ViewExt};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::ApiError;
-use crate::core::keys::Key;
-use crate::core::rows::TypedRow;
-use crate::core::view::{Direction, ViewError, ViewExt};
 use crate::limits;
 
 /// Which page of a list.
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
-pub(super) struct PageParams {
+pub struct PageParams {
     /// How many items, 1 to 200; 50 if absent.
     pub limit: Option<usize>,
     /// Where the page before ended: its `next_cursor`.
@@ -24,7 +24,7 @@ pub(super) struct PageParams {
 
 /// One page of a list.
 #[derive(Debug, Serialize, ToSchema)]
-pub(super) struct Page<T> {
+pub struct Page<T> {
     /// The items.
     pub items: Vec<T>,
     /// Where the next page begins; null at the end.
@@ -33,7 +33,7 @@ pub(super) struct Page<T> {
 
 /// A whole list.
 #[derive(Debug, Serialize, ToSchema)]
-pub(super) struct List<T> {
+pub struct List<T> {
     /// The items.
     pub items: Vec<T>,
 }
@@ -42,7 +42,7 @@ pub(super) struct List<T> {
 ///
 /// # Errors
 /// `invalid_query` outside 1 to [`limits::PAGE_ITEMS_MAX`].
-pub(super) fn limit(asked: Option<usize>) -> Result<usize, ApiError> {
+pub fn limit(asked: Option<usize>) -> Result<usize, ApiError> {
     match asked {
         None => Ok(limits::PAGE_ITEMS_DEFAULT),
         Some(count) if (1..=limits::PAGE_ITEMS_MAX).contains(&count) => Ok(count),
@@ -54,7 +54,7 @@ pub(super) fn limit(asked: Option<usize>) -> Result<usize, ApiError> {
 ///
 /// # Errors
 /// `invalid_query` when the cursor is not one of ours.
-pub(super) fn cursor(text: Option<&str>) -> Result<u64, ApiError> {
+pub fn cursor(text: Option<&str>) -> Result<u64, ApiError> {
     text.map_or(Ok(0), |text| {
         text.parse().map_err(|_| ApiError::invalid_query("cursor is not one that this server gave".to_owned()))
     })
@@ -64,40 +64,41 @@ pub(super) fn cursor(text: Option<&str>) -> Result<u64, ApiError> {
 ///
 /// # Errors
 /// `invalid_query` when the cursor is not one of ours.
-pub(super) fn cursor_down(text: Option<&str>) -> Result<u64, ApiError> {
+pub(crate) fn cursor_down(text: Option<&str>) -> Result<u64, ApiError> {
     if text.is_none() { Ok(u64::MAX) } else { cursor(text) }
 }
 
 /// Collects a page from chunks of rows, filtering, and stops after a bounded number of rows even when few match.
-pub(super) struct Collector<T> {
+pub struct Collector<T> {
     items: Vec<T>,
     limit: usize,
     seen: usize,
 }
 
 impl<T> Collector<T> {
-    pub(super) const fn new(limit: usize) -> Self {
+    /// An empty page of at most `limit` items.
+    pub const fn new(limit: usize) -> Self {
         Self { items: Vec::new(), limit, seen: 0 }
     }
 
     /// Looks at one row. Returns false when the page is full or enough was looked at.
-    pub(super) fn offer(&mut self, item: Option<T>) -> bool {
+    pub fn offer(&mut self, item: Option<T>) -> bool {
         self.seen += 1;
         self.items.extend(item);
         self.items.len() < self.limit && self.seen < limits::PAGE_ROWS_SCANNED_MAX
     }
 
     /// The page; `last` is the key where looking stopped, `None` when the list ended.
-    pub(super) fn page(self, last: Option<u64>) -> Page<T> {
+    pub fn page(self, last: Option<u64>) -> Page<T> {
         Page { items: self.items, next_cursor: last.map(|id| id.to_string()) }
     }
 }
 
 /// What a look at a row gives: an item or none, and whether looking goes on.
-pub(super) type Looked<T> = Result<ControlFlow<Option<T>, Option<T>>, ViewError>;
+pub(crate) type Looked<T> = Result<ControlFlow<Option<T>, Option<T>>, ViewError>;
 
 /// A page of what `look` makes of rows that are numbered by id, in their order. `keys` gives the range of those from an id on.
-pub(super) fn walk<R: TypedRow, T>(
+pub fn walk<R: TypedRow, T>(
     view: &impl ViewExt,
     keys: impl Fn(u64) -> RangeInclusive<Key>,
     (mut after, mut collector): (u64, Collector<T>),

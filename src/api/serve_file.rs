@@ -10,24 +10,24 @@ use axum::body::{Body, Bytes};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use futures_util::{StreamExt as _, stream};
+use holdfast_base::blobs::{BlobError, BlobHash, BlobStore};
+use holdfast_media::derived::Preview;
+use holdfast_media::may_show_inline;
 
 use super::ApiError;
-use crate::blobs::{BlobError, BlobHash, BlobStore};
-use crate::files::Preview;
 use crate::limits;
-use crate::media::may_show_inline;
 
 /// A content that somebody wants.
-pub(super) struct Served<'a> {
-    pub(super) hash: BlobHash,
-    pub(super) name: &'a str,
-    pub(super) media_type: &'a str,
+pub(crate) struct Served<'a> {
+    pub(crate) hash: BlobHash,
+    pub(crate) name: &'a str,
+    pub(crate) media_type: &'a str,
     /// To be saved, not shown.
-    pub(super) download: bool,
+    pub(crate) download: bool,
 }
 
 /// Answers with it.
-pub(super) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &HeaderMap) -> Result<Response, ApiError> {
+pub(crate) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &HeaderMap) -> Result<Response, ApiError> {
     let tag = format!("\"{}\"", served.hash);
     let known = headers.get(header::IF_NONE_MATCH).is_some_and(|value| value.as_bytes() == tag.as_bytes());
     if known {
@@ -101,7 +101,7 @@ fn part_of(range: &str, length: u64) -> Part {
 }
 
 /// Answers with a preview: small, so it is read at once.
-pub(super) async fn serve_preview((path, media_type): &Preview, hash: &BlobHash) -> Result<Response, ApiError> {
+pub(crate) async fn serve_preview((path, media_type): &Preview, hash: &BlobHash) -> Result<Response, ApiError> {
     let content = tokio::fs::read(path).await.map_err(ApiError::internal)?;
     let served = Served { hash: *hash, name: "preview", media_type, download: false };
     let tag = path.file_name().map(|name| format!("\"{}\"", name.to_string_lossy())).unwrap_or_default();
@@ -149,7 +149,7 @@ fn with_headers(mut response: Response, served: &Served<'_>, tag: &str) -> Respo
 }
 
 /// How a browser treats an answer, and under which name it saves it: as it is (RFC 8187), and in ASCII for old programs (RFC 6266).
-pub(super) fn disposition(way: &str, ascii: &str, name: &str) -> String {
+pub fn disposition(way: &str, ascii: &str, name: &str) -> String {
     let mut escaped = String::with_capacity(name.len() * 3);
     for byte in name.bytes() {
         match byte {

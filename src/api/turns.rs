@@ -1,4 +1,4 @@
-//! Makes each request wait for its party's turn. See [`crate::auth::shares`].
+//! Makes each request wait for its party's turn. See [`holdfast_services::auth::shares`].
 
 use std::sync::Arc;
 
@@ -7,13 +7,13 @@ use axum::extract::Request;
 use axum::http::Method;
 use axum::response::Response;
 use bytes::Bytes;
+use holdfast_base::clock::now_ms;
+use holdfast_services::auth::authenticate;
+use holdfast_services::auth::shares::{Party, Pool, Share, Turn};
 
 use super::App;
 use super::extract::{ClientAddress, bearer};
-use crate::auth::authenticate;
-use crate::auth::shares::{Party, Pool, Share, Turn};
 use crate::limits;
-use crate::node::now_ms;
 
 tokio::task_local! {
     /// The share of the party whose request is being answered.
@@ -21,17 +21,17 @@ tokio::task_local! {
 }
 
 /// Waits until the party of the current request may use a thread. `None`: the server itself or the operator asks.
-pub(super) async fn for_thread() -> Option<Turn> {
+pub(crate) async fn for_thread() -> Option<Turn> {
     Some(SHARE.try_with(Arc::clone).ok()?.enter(Pool::Threads).await)
 }
 
 /// As [`for_thread`], for a long read of the state.
-pub(super) async fn for_long_read() -> Option<Turn> {
+pub(crate) async fn for_long_read() -> Option<Turn> {
     Some(SHARE.try_with(Arc::clone).ok()?.enter_long_read().await)
 }
 
 /// What a request takes of its party's share.
-pub(super) struct Claim {
+pub(crate) struct Claim {
     share: Arc<Share>,
     /// The pool that it waits for.
     pool: Option<Pool>,
@@ -40,7 +40,7 @@ pub(super) struct Claim {
 }
 
 /// The claim of a request; `None`: it counts against no share.
-pub(super) fn share_of(app: &App, request: &Request) -> Option<Claim> {
+pub(crate) fn share_of(app: &App, request: &Request) -> Option<Claim> {
     let path = request.uri().path();
     if !path.starts_with("/api/") || request.extensions().get::<super::AtMachine>().is_some() {
         return None;
@@ -67,7 +67,7 @@ pub(super) fn share_of(app: &App, request: &Request) -> Option<Claim> {
 }
 
 /// Answers a request when it is its party's turn.
-pub(super) async fn take(claim: Option<Claim>, answering: impl Future<Output = Response>) -> Response {
+pub(crate) async fn take(claim: Option<Claim>, answering: impl Future<Output = Response>) -> Response {
     let Some(Claim { share, pool, bytes }) = claim else { return answering.await };
     let turn = match pool {
         Some(pool) => Some(share.clone().enter(pool).await),

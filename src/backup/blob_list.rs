@@ -2,8 +2,9 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 
+use holdfast_base::blobs::BlobHash;
+
 use super::manifest::BlobLine;
-use crate::blobs::BlobHash;
 use crate::limits::{BACKUP_BLOB_LINE_BYTES_MAX, BACKUP_BLOB_LIST_BYTES_MAX, BACKUP_ZSTD_LEVEL};
 
 /// A line of a list, read.

@@ -10,11 +10,11 @@ use std::sync::Arc;
 use age::secrecy::ExposeSecret;
 use age::stream::StreamWriter;
 use age::{DecryptError, Decryptor, Encryptor, x25519};
+use holdfast_base::input::{text_of, without_marks};
+use holdfast_base::ops::durable_file::{create_private_file, sync_dir};
 use parking_lot::Mutex;
 
 use crate::limits::BACKUP_KEY_FILE_BYTES_MAX;
-use crate::ops::durable_file::{create_private_file, sync_dir};
-use crate::typed::{text_of, without_marks};
 
 /// Bytes encrypted at once: the piece that `age` encrypts as a whole.
 const PIECE_BYTES: usize = 64 << 10;
@@ -116,7 +116,7 @@ impl FromStr for Recipient {
 
 /// A private key: `AGE-SECRET-KEY-1…`. Never printed.
 #[derive(Clone)]
-pub(crate) struct Identity(x25519::Identity);
+pub struct Identity(x25519::Identity);
 
 impl fmt::Debug for Identity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -127,19 +127,19 @@ impl fmt::Debug for Identity {
 impl Identity {
     /// Makes a new key.
     #[must_use]
-    pub(crate) fn generate() -> Self {
+    pub fn generate() -> Self {
         Self(x25519::Identity::generate())
     }
 
     /// Its public key.
     #[must_use]
-    pub(crate) fn recipient(&self) -> Recipient {
+    pub fn recipient(&self) -> Recipient {
         Recipient(self.0.to_public())
     }
 
     /// The content of a key file, as `age-keygen` writes it. Secret. `created` is an RFC 3339 time.
     #[must_use]
-    pub(crate) fn to_file_text(&self, created: &str) -> String {
+    pub fn to_file_text(&self, created: &str) -> String {
         let secret = self.0.to_string();
         format!("# created: {created}\n# public key: {}\n{}\n", self.recipient(), secret.expose_secret())
     }
@@ -148,7 +148,7 @@ impl Identity {
     ///
     /// # Errors
     /// [`CryptError::Exists`]; [`CryptError::Io`].
-    pub(crate) fn write_new(&self, path: &Path, created: &str) -> Result<(), CryptError> {
+    pub fn write_new(&self, path: &Path, created: &str) -> Result<(), CryptError> {
         let failed = |op| move |source| CryptError::Io { op, path: path.to_owned(), source };
         let mut file = create_private_file(path).map_err(|e| match e.kind() {
             io::ErrorKind::AlreadyExists => CryptError::Exists(path.to_owned()),
@@ -165,7 +165,7 @@ impl Identity {
 ///
 /// # Errors
 /// [`CryptError::Invalid`] naming the line, or when there is no key at all.
-pub(crate) fn parse_identities(text: &str, which: &str) -> Result<Vec<Identity>, CryptError> {
+pub fn parse_identities(text: &str, which: &str) -> Result<Vec<Identity>, CryptError> {
     let mut found = Vec::new();
     for (number, line) in without_marks(text).lines().enumerate() {
         // Behind the key there may be a comment as well.
@@ -189,7 +189,7 @@ pub(crate) fn parse_identities(text: &str, which: &str) -> Result<Vec<Identity>,
 ///
 /// # Errors
 /// As [`parse_identities`]; [`CryptError::Io`].
-pub(crate) fn read_identities(path: &Path) -> Result<Vec<Identity>, CryptError> {
+pub fn read_identities(path: &Path) -> Result<Vec<Identity>, CryptError> {
     let failed = |source| CryptError::Io { op: "read", path: path.to_owned(), source };
     let mut bytes = Vec::new();
     let file = std::fs::File::open(path).map_err(failed)?;
@@ -341,7 +341,7 @@ mod tests {
         let path = dir.path().join("key.txt");
         let identity = Identity::generate();
         identity.write_new(&path, "2026-11-21T12:00:00Z").unwrap();
-        assert_eq!(crate::ops::durable_file::mode_of(&path).unwrap(), 0o600);
+        assert_eq!(holdfast_base::ops::durable_file::mode_of(&path).unwrap(), 0o600);
         let read = read_identities(&path).unwrap();
         assert_eq!(read[0].recipient().to_string(), identity.recipient().to_string());
         assert_eq!(identity.write_new(&path, "").unwrap_err().code(), "key_file_exists");

@@ -7,6 +7,9 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use data_encoding::HEXLOWER;
+use holdfast_base::clock::now_ms;
+use holdfast_core::entry::Digest;
+use holdfast_store::node::Node;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
@@ -18,16 +21,14 @@ use super::restore::open::{self, Opened};
 use super::restore::stage::Staging;
 use super::restore::{self, Counts, Moment, RestoreError, Tell};
 use super::target::TargetError;
-use crate::core::entry::Digest;
 use crate::limits;
-use crate::node::{Node, now_ms};
 
 /// The format of reports that this build writes.
 pub(crate) const DRILL_FORMAT: u32 = 1;
 
 /// What to drill.
 #[derive(Clone)]
-pub(crate) struct DrillOptions {
+pub struct DrillOptions {
     /// The repository.
     pub repository: Repository,
     /// Private keys that its parts may be encrypted for.
@@ -41,7 +42,7 @@ pub(crate) struct DrillOptions {
 }
 
 /// What a running node knows of its own history.
-pub(crate) trait LiveHashes: Sync {
+pub trait LiveHashes: Sync {
     /// The chain hash after this record; `None` when the node does not have it (any more).
     fn chain_at(&self, index: u64) -> Option<Digest>;
     /// The hash of the state after this record; `None` when the node does not know it (any more).
@@ -291,7 +292,7 @@ pub(crate) fn newest_good(place: &dyn Place, signer: &str) -> Result<Option<Dril
 ///
 /// # Errors
 /// [`RestoreError::Io`].
-pub(crate) fn sweep(scratch: &Path) -> Result<(), RestoreError> {
+pub fn sweep(scratch: &Path) -> Result<(), RestoreError> {
     Staging::sweep(&place(scratch))
 }
 
@@ -305,7 +306,7 @@ fn place(scratch: &Path) -> PathBuf {
 /// # Errors
 /// [`RestoreError`] when nothing can be said of the backup: the target does not answer, this disk has no room, somebody
 /// cancelled it.
-pub(crate) fn run(
+pub fn run(
     options: &DrillOptions,
     live: Option<&dyn LiveHashes>,
     tell: Tell<'_>,

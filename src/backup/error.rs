@@ -4,13 +4,14 @@ use std::fmt;
 use std::io;
 use std::path::PathBuf;
 
+use holdfast_base::blobs::BlobError;
+use holdfast_store::oplog::LogError;
+use holdfast_store::projection::ProjectionError;
+
 use super::crypt::CryptError;
 use super::manifest::ManifestError;
 use super::repository::ChainError;
 use super::target::TargetError;
-use crate::blobs::BlobError;
-use crate::oplog::LogError;
-use crate::projection::ProjectionError;
 
 /// What went wrong.
 #[derive(Debug)]

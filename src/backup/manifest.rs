@@ -9,6 +9,7 @@ use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
 use serde::{Deserialize, Serialize};
 
 use crate::limits::BACKUP_MANIFEST_BYTES_MAX;
+pub use crate::target::is_safe_path;
 
 /// The format of manifests that this build writes, and the newest that it reads.
 pub const MANIFEST_FORMAT: u32 = 1;
@@ -184,7 +185,7 @@ pub struct Manifest {
     pub until: LogPoint,
     /// The state hash at `until`, when the node knew it there.
     pub state_hash: Option<String>,
-    /// The [`FORMAT_SAME_BYTES`](crate::core::records::FORMAT_SAME_BYTES) of whoever computed it: a program that writes rows in other
+    /// The [`FORMAT_SAME_BYTES`](holdfast_core::records::FORMAT_SAME_BYTES) of whoever computed it: a program that writes rows in other
     /// bytes has another hash for the same state. 1 is not written.
     #[serde(default = "first_bytes", skip_serializing_if = "is_first_bytes")]
     pub same_bytes: u32,
@@ -313,7 +314,7 @@ impl Manifest {
 
     /// The path of a blob of this backup's blob list.
     #[must_use]
-    pub fn blob_path(&self, hash: &crate::blobs::BlobHash) -> String {
+    pub fn blob_path(&self, hash: &holdfast_base::blobs::BlobHash) -> String {
         encrypted_blob_path(hash, recipients_tag(&self.recipients).as_deref())
     }
 
@@ -397,7 +398,7 @@ pub fn log_range(path: &str) -> Option<(u64, u64)> {
 
 /// The path of a blob, without `.age`.
 #[must_use]
-pub fn blob_path(hash: &crate::blobs::BlobHash) -> String {
+pub fn blob_path(hash: &holdfast_base::blobs::BlobHash) -> String {
     let hex = hash.to_string();
     format!("blobs/{}/{}/{hex}", &hex[..2], &hex[2..4])
 }
@@ -412,20 +413,9 @@ pub fn recipients_tag(recipients: &[String]) -> Option<String> {
 
 /// The path of a blob: as [`blob_path`], and `-<tag>.age` behind it when it is encrypted.
 #[must_use]
-pub fn encrypted_blob_path(hash: &crate::blobs::BlobHash, tag: Option<&str>) -> String {
+pub fn encrypted_blob_path(hash: &holdfast_base::blobs::BlobHash, tag: Option<&str>) -> String {
     let path = blob_path(hash);
     tag.map_or_else(|| path.clone(), |tag| format!("{path}-{tag}.age"))
-}
-
-/// Whether this is a path as we build them: relative, of plain names, nothing that leads out.
-#[must_use]
-pub fn is_safe_path(path: &str) -> bool {
-    let plain = |name: &str| {
-        !name.is_empty()
-            && !name.starts_with('.')
-            && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._".contains(&byte))
-    };
-    path.len() <= 256 && path.split('/').all(plain)
 }
 
 #[cfg(test)]
@@ -514,7 +504,7 @@ mod tests {
 
     #[test]
     fn blobs_of_other_keys_are_other_parts() {
-        let hash = crate::blobs::BlobHash::of(b"x");
+        let hash = holdfast_base::blobs::BlobHash::of(b"x");
         let path = |keys: &[&str]| {
             let keys: Vec<String> = keys.iter().map(|key| (*key).to_owned()).collect();
             encrypted_blob_path(&hash, recipients_tag(&keys).as_deref())

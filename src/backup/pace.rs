@@ -3,13 +3,13 @@
 
 use std::time::{Duration, Instant};
 
+use holdfast_store::oplog::{LogReader, SyncWatch};
 use parking_lot::Mutex;
 
 use crate::limits::{
     BACKUP_LONG_SYNCS_PER_MILLE, BACKUP_PACE_BEGIN, BACKUP_PACE_FREE, BACKUP_PACE_LOOK_MS, BACKUP_PACE_MIN,
     BACKUP_PACE_PATIENCE_MS_MIN, BACKUP_PACE_SETTLE_MS,
 };
-use crate::oplog::{LogReader, SyncWatch};
 
 const LOOK: Duration = Duration::from_millis(BACKUP_PACE_LOOK_MS);
 
@@ -40,7 +40,7 @@ impl Pace {
 
     /// The same for work that has all the time of the world: never more than `most` bytes a second.
     #[must_use]
-    pub(crate) fn no_faster(log: &LogReader, most: u64) -> Self {
+    pub fn no_faster(log: &LogReader, most: u64) -> Self {
         let (syncs, now) = (log.watch_syncs(), Instant::now());
         let rule = Rule::new(syncs.limit()).no_faster(most as f64);
         let state = State { rule, due: now, looked: now, bytes: 0, long: syncs.long() };
@@ -48,7 +48,7 @@ impl Pace {
     }
 
     /// `bytes` were copied. Returns when more may be.
-    pub(crate) fn passed(&self, bytes: u64) {
+    pub fn passed(&self, bytes: u64) {
         let now = Instant::now();
         let wait = {
             let mut state = self.state.lock();
@@ -211,8 +211,8 @@ mod tests {
     #[test]
     fn who_copies_waits_for_its_turn() {
         let dir = tempfile::tempdir().unwrap();
-        let options = crate::oplog::LogOptions::new(dir.path().join("log"), [1; 16]);
-        let (writer, _) = crate::oplog::LogWriter::open(options).unwrap();
+        let options = holdfast_store::oplog::LogOptions::new(dir.path().join("log"), [1; 16]);
+        let (writer, _) = holdfast_store::oplog::LogWriter::open(options).unwrap();
         let (pace, begun) = (Pace::beside(&writer.reader()), Instant::now());
         for _ in 0..40 {
             pace.passed(BACKUP_PACE_BEGIN / 100);

@@ -6,12 +6,12 @@
 use std::io::{self, Read};
 use std::path::Path;
 
+use holdfast_base::ops::page_cache;
 use serde::Serialize;
 use serde_json::Value;
 
 use super::text::Picker;
 use crate::limits::{BENCH_FILE_SIZES, BENCH_MESSAGE_COPIES, BENCH_MESSAGE_OVERHEAD_BYTES};
-use crate::ops::page_cache;
 
 /// What only `backup` finds; all `null` in other scenarios. MB are 10^6 bytes.
 #[derive(Clone, Debug, Default, Serialize, PartialEq)]

@@ -11,7 +11,8 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full, Limited};
+use holdfast_base::http::{RequestBody, full_body, handshake};
+use http_body_util::{BodyExt, Limited};
 use hyper::client::conn::http1::SendRequest;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST, RETRY_AFTER};
 use hyper::{Method, Request, StatusCode};
@@ -221,7 +222,7 @@ impl rustls::client::danger::ServerCertVerifier for BelieveAnyone {
 /// One keep-alive HTTP connection. Must be used inside a tokio runtime, which drives it.
 #[derive(Debug)]
 pub struct Http {
-    sender: SendRequest<Full<Bytes>>,
+    sender: SendRequest<RequestBody>,
     authority: String,
 }
 
@@ -231,14 +232,9 @@ impl Http {
     /// # Errors
     /// The connection failed.
     pub async fn connect(endpoint: &Endpoint) -> Result<Self, BenchError> {
-        let io = hyper_util::rt::TokioIo::new(endpoint.connect(None).await?);
-        let (sender, connection) = hyper::client::conn::http1::handshake(io)
+        let sender = handshake(endpoint.connect(None).await?)
             .await
             .map_err(|error| BenchError::Protocol { op: "HTTP connection".to_owned(), detail: error.to_string() })?;
-        tokio::spawn(async move {
-            // A failure shows as the failure of the request that needed the connection.
-            let _ = connection.await;
-        });
         Ok(Self { sender, authority: endpoint.authority.clone() })
     }
 
@@ -266,7 +262,7 @@ impl Http {
         if !body.is_empty() {
             builder = builder.header(CONTENT_TYPE, "application/json");
         }
-        let message = builder.body(Full::new(body)).map_err(|error| failed(error.to_string()))?;
+        let message = builder.body(full_body(body)).map_err(|error| failed(error.to_string()))?;
         self.sender.ready().await.map_err(|error| failed(error.to_string()))?;
         let answer = self.sender.send_request(message).await.map_err(|error| failed(error.to_string()))?;
         let status = answer.status();

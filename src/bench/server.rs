@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use holdfast_base::tokens::TokenKind;
 use serde_json::{Value, json};
 
 use super::client::{Call, Endpoint, Http, Trust, text};
@@ -18,7 +19,6 @@ use super::pair::Pair;
 use super::process::{Launch, Process};
 use super::progress::Progress;
 use super::{BenchOptions, machine};
-use crate::auth::tokens::TokenKind;
 use crate::limits::{BENCH_INVITE_USES, BENCH_POLL_MS, BENCH_SETUP_CONNECTIONS, BENCH_START_SECONDS_MAX};
 
 /// A directory that is removed with all that is in it when this is dropped.

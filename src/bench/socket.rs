@@ -14,6 +14,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use bytes::{Buf, BytesMut};
+use holdfast_base::websocket_frame::{self, Opcode};
 use serde_json::{Value, json};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadBuf};
 
@@ -21,7 +22,6 @@ use super::client::{Endpoint, Stream};
 use super::error::BenchError;
 use super::text::Picker;
 use crate::limits::{BENCH_CONNECT_SECONDS_MAX, BENCH_FRAME_BYTES_MAX, BENCH_READ_BYTES};
-use crate::realtime::frame::{self, Opcode};
 
 /// The buffer that all sockets of a thread read into.
 pub type SharedBuffer = Rc<RefCell<Vec<u8>>>;
@@ -43,7 +43,7 @@ impl Outbox {
     /// Queues a text frame.
     pub fn text(&mut self, payload: &[u8]) {
         let key = self.key();
-        frame::encode_text_masked(&mut self.bytes, payload, key);
+        websocket_frame::encode_text_masked(&mut self.bytes, payload, key);
     }
 
     fn key(&mut self) -> [u8; 4] {
@@ -140,7 +140,7 @@ impl Socket {
     /// The first text frame, leaving what follows it in `tail`.
     async fn read_one(&mut self) -> Result<Option<Vec<u8>>, BenchError> {
         let op = || "say hello on a WebSocket".to_owned();
-        if let Some(header) = frame::parse_header(&self.tail).map_err(|error| broken(error.code()))? {
+        if let Some(header) = websocket_frame::parse_header(&self.tail).map_err(|error| broken(error.code()))? {
             let end = header.header_bytes + frame_bytes(&header)?;
             if self.tail.len() >= end {
                 let rest = self.tail.split_off(end);
@@ -200,7 +200,7 @@ impl Socket {
 
     /// Only after hello: frames that came together with its answer.
     fn tail_has_frame(&self) -> bool {
-        frame::parse_header(&self.tail).is_ok_and(|header| {
+        websocket_frame::parse_header(&self.tail).is_ok_and(|header| {
             header.is_some_and(|header| (self.tail.len() - header.header_bytes) as u64 >= header.payload_bytes)
         })
     }
@@ -237,14 +237,14 @@ impl Socket {
         on_text: &mut impl FnMut(&mut Outbox, &[u8]) -> Result<(), BenchError>,
     ) -> Result<Turn, BenchError> {
         let mut rest = bytes;
-        while let Some(header) = frame::parse_header(rest).map_err(|error| broken(error.code()))? {
+        while let Some(header) = websocket_frame::parse_header(rest).map_err(|error| broken(error.code()))? {
             let payload_bytes = frame_bytes(&header)?;
             let Some(payload) = rest.get(header.header_bytes..header.header_bytes + payload_bytes) else { break };
             match header.opcode {
                 Opcode::Text if header.fin => on_text(&mut self.out, payload)?,
                 Opcode::Ping => {
                     let key = self.out.key();
-                    frame::encode_pong_masked(&mut self.out.bytes, payload, key);
+                    websocket_frame::encode_pong_masked(&mut self.out.bytes, payload, key);
                 }
                 Opcode::Pong => {}
                 Opcode::Close => return Ok(Turn::Closed(close_code(payload))),
@@ -281,8 +281,8 @@ fn refusal(error: &Value, payload: &[u8]) -> BenchError {
 }
 
 /// The payload's length, checked to fit the shared buffer and to come from a server.
-fn frame_bytes(header: &frame::Header) -> Result<usize, BenchError> {
-    let fits = header.payload_bytes < (BENCH_FRAME_BYTES_MAX - frame::HEADER_BYTES_MAX) as u64;
+fn frame_bytes(header: &websocket_frame::Header) -> Result<usize, BenchError> {
+    let fits = header.payload_bytes < (BENCH_FRAME_BYTES_MAX - websocket_frame::HEADER_BYTES_MAX) as u64;
     if header.mask.is_none() && fits {
         Ok(header.payload_bytes as usize)
     } else {

@@ -8,9 +8,9 @@ use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 
 use super::*;
-use crate::bench::client::Trust;
-use crate::bench::socket::shared_buffer;
-use crate::bench::stats::{Latency, Phase};
+use crate::client::Trust;
+use crate::socket::shared_buffer;
+use crate::stats::{Latency, Phase};
 
 const CHANNEL: u64 = 77;
 const SENDS: u64 = 4;

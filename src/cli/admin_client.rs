@@ -7,18 +7,18 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full, Limited};
+use holdfast_base::http::{full_body, handshake};
+use holdfast_base::ops::datadir::{admin_socket, with_short_path};
+use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;
 use hyper::header::{CONTENT_TYPE, HOST};
 use hyper::{Method, Request, Response, StatusCode};
-use hyper_util::rt::TokioIo;
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::net::UnixStream;
 
 use super::CliError;
 use crate::limits::{ADMIN_ANSWER_BYTES_MAX, ADMIN_REQUEST_TIMEOUT_SECONDS};
-use crate::ops::datadir::{admin_socket, with_short_path};
 
 /// Why a request to the running server failed.
 #[derive(Debug)]
@@ -206,17 +206,14 @@ impl AdminClient {
                 UnixStream::from_std(stream)
             })
             .map_err(|error| self.connect_error(&error))?;
-        let (mut sender, connection) =
-            hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.map_err(|error| self.broken(error))?;
-        // Ends by itself when the sender is dropped; its error reaches us through the answer.
-        tokio::spawn(connection);
+        let mut sender = handshake(stream).await.map_err(|error| self.broken(error))?;
         let body = json.map(Value::to_string).unwrap_or_default();
         let request = Request::builder()
             .method(method)
             .uri(path)
             .header(HOST, "localhost")
             .header(CONTENT_TYPE, "application/json")
-            .body(Full::new(Bytes::from(body)))
+            .body(full_body(body))
             .map_err(|error| self.broken(error))?;
         sender.send_request(request).await.map_err(|error| self.broken(error))
     }

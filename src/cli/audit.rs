@@ -1,11 +1,11 @@
 //! `holdfast audit`: the audit trail as a file, through the running server.
 
 use clap::{Args, Subcommand};
+use holdfast_base::input::time::moment;
 use url::form_urlencoded::Serializer;
 
 use super::admin_client::AdminClient;
 use super::{CliError, Global, Output};
-use crate::typed::time::moment;
 
 /// `holdfast audit …`
 #[derive(Clone, Debug, Args)]

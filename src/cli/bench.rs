@@ -1,9 +1,9 @@
 //! `holdfast bench`: the arguments of the load generator, and its report.
 
 use clap::{Args, ValueEnum};
+use holdfast_bench::BenchOptions;
 
 use super::{CliError, Output};
-use crate::bench::{self, BenchOptions};
 
 /// What to measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -137,30 +137,30 @@ pub struct BenchArgs {
 }
 
 impl Scenario {
-    const fn measured(self) -> bench::Scenario {
+    const fn measured(self) -> holdfast_bench::Scenario {
         match self {
             // It makes three of the others.
-            Self::People | Self::Send => bench::Scenario::Send,
-            Self::Fanout => bench::Scenario::Fanout,
-            Self::Idle => bench::Scenario::Idle,
-            Self::History => bench::Scenario::History,
-            Self::Restart => bench::Scenario::Restart,
-            Self::Failover => bench::Scenario::Failover,
-            Self::Backup => bench::Scenario::Backup,
-            Self::Search => bench::Scenario::Search,
-            Self::Abuse => bench::Scenario::Abuse,
+            Self::People | Self::Send => holdfast_bench::Scenario::Send,
+            Self::Fanout => holdfast_bench::Scenario::Fanout,
+            Self::Idle => holdfast_bench::Scenario::Idle,
+            Self::History => holdfast_bench::Scenario::History,
+            Self::Restart => holdfast_bench::Scenario::Restart,
+            Self::Failover => holdfast_bench::Scenario::Failover,
+            Self::Backup => holdfast_bench::Scenario::Backup,
+            Self::Search => holdfast_bench::Scenario::Search,
+            Self::Abuse => holdfast_bench::Scenario::Abuse,
         }
     }
 }
 
 impl Fault {
-    const fn done(self) -> bench::Fault {
+    const fn done(self) -> holdfast_bench::Fault {
         match self {
-            Self::Kill => bench::Fault::Kill,
-            Self::Pause => bench::Fault::Pause,
-            Self::Partition => bench::Fault::Partition,
-            Self::DiskFull => bench::Fault::DiskFull,
-            Self::Switchover => bench::Fault::Switchover,
+            Self::Kill => holdfast_bench::Fault::Kill,
+            Self::Pause => holdfast_bench::Fault::Pause,
+            Self::Partition => holdfast_bench::Fault::Partition,
+            Self::DiskFull => holdfast_bench::Fault::DiskFull,
+            Self::Switchover => holdfast_bench::Fault::Switchover,
         }
     }
 }
@@ -182,16 +182,16 @@ pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
         connections: args.connections.map(|count| count as usize),
         channels: args.channels.map(usize::from),
         rounds: args.rounds,
-        fault: args.fault.map_or(bench::Fault::Kill, Fault::done),
+        fault: args.fault.map_or(holdfast_bench::Fault::Kill, Fault::done),
         witness: args.witness != Some(Choice::No),
         pair: args.pair == Some(Choice::Yes),
         ..BenchOptions::new(args.scenario.measured())
     };
     if args.scenario == Scenario::People {
-        let report = bench::people::run(&options).map_err(CliError::failed)?;
+        let report = holdfast_bench::people::run(&options).map_err(CliError::failed)?;
         return output.show(&serde_json::to_value(&report).unwrap_or_default(), &report.to_string());
     }
-    let report = bench::run(options).map_err(CliError::failed)?;
+    let report = holdfast_bench::run(options).map_err(CliError::failed)?;
     output.show(&report.to_json(), &report.to_string())?;
     if report.passed() { Ok(()) } else { Err(CliError::Reported) }
 }
@@ -266,13 +266,13 @@ mod tests {
         let args = parse("bench failover --rounds 3 --fault disk-full --witness no --clients 10").unwrap();
         assert_eq!((args.rounds, args.fault, args.witness), (Some(3), Some(Fault::DiskFull), Some(Choice::No)));
         let args = parse("bench backup --messages 10000000 --file-bytes 0 --rate 500").unwrap();
-        assert_eq!((args.scenario.measured(), args.file_bytes), (bench::Scenario::Backup, Some(0)));
+        assert_eq!((args.scenario.measured(), args.file_bytes), (holdfast_bench::Scenario::Backup, Some(0)));
         for (name, fault) in [
-            ("kill", bench::Fault::Kill),
-            ("pause", bench::Fault::Pause),
-            ("partition", bench::Fault::Partition),
-            ("disk-full", bench::Fault::DiskFull),
-            ("switchover", bench::Fault::Switchover),
+            ("kill", holdfast_bench::Fault::Kill),
+            ("pause", holdfast_bench::Fault::Pause),
+            ("partition", holdfast_bench::Fault::Partition),
+            ("disk-full", holdfast_bench::Fault::DiskFull),
+            ("switchover", holdfast_bench::Fault::Switchover),
         ] {
             let args = parse(&format!("bench failover --fault {name}")).unwrap();
             assert_eq!((args.fault.unwrap().done(), fault.name()), (fault, name));

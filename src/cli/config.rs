@@ -48,7 +48,7 @@ struct ShowArgs {
 /// Runs it.
 pub(crate) fn run(global: &Global, args: &ConfigArgs, output: &Output) -> Result<(), CliError> {
     match &args.command {
-        ConfigCommand::Example => output.raw(&crate::config::example_file()),
+        ConfigCommand::Example => output.raw(&holdfast_base::config::example_file()),
         ConfigCommand::Show(args) => show(global, args, output),
     }
 }

@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use holdfast_base::input::text_of;
+use holdfast_core::rows::{DirectoryKind as Kind, DirectorySettings};
+use holdfast_services::directory::settings::preset;
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::{CliError, Global, Output, output, user};
-use crate::core::rows::{DirectoryKind as Kind, DirectorySettings};
-use crate::directory::settings::preset;
-use crate::typed::text_of;
 
 const PATH: &str = "/api/v1/admin/directories";
 

@@ -3,13 +3,14 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use holdfast_admin::doctor::{Patient, Report, examine_all};
+use holdfast_base::config::Config;
+use holdfast_base::ops::check::Verdict;
 use hyper::Method;
 
 use super::admin_client::AdminClient;
 use super::serve::{load_config, no_flags};
 use super::{CliError, Global, Output, output};
-use crate::config::Config;
-use crate::ops::doctor::{Patient, Report, Verdict, examine_all};
 
 /// `holdfast doctor`
 #[derive(Debug, Args)]

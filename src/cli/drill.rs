@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use holdfast_backup::drill::{self, DrillOptions, DrillReport, LiveComparison};
+use holdfast_backup::restore::Progress;
+use holdfast_base::ops::durable_file::write_private;
 
 use super::restore::{From, Said, blocking, refused, time};
 use super::{CliError, Global, Output};
-use crate::backup::drill::{self, DrillOptions, DrillReport, LiveComparison};
-use crate::backup::restore::Progress;
-use crate::ops::durable_file::write_private;
 
 /// `holdfast drill`
 #[derive(Clone, Debug, Args)]

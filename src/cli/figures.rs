@@ -1,13 +1,13 @@
 //! `holdfast figures`: the history that the running server keeps of itself and of the other data node.
 
 use clap::Args;
+use holdfast_admin::statistics::{FigurePoint, Figures};
+use holdfast_base::input::time::{machine_zone, shown};
 use hyper::Method;
 use jiff::Timestamp;
 
 use super::admin_client::AdminClient;
 use super::{CliError, Global, Output, now_ms, output};
-use crate::figures::{FigurePoint, Figures};
-use crate::typed::time::{machine_zone, shown};
 
 /// Rows that are printed for each node: a screen shows both.
 const ROWS_MAX: u64 = 24;
@@ -98,7 +98,7 @@ fn size(bytes: Option<u64>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::figures::FigureSeries;
+    use holdfast_admin::statistics::FigureSeries;
 
     #[test]
     fn a_day_of_minutes_fits_a_screen() {

@@ -4,6 +4,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
+use holdfast_base::ops::disk::size_text;
+use holdfast_core::chat::contents::{FileUse, StoredFile};
 use hyper::Method;
 use serde_json::{Value, json};
 
@@ -13,8 +15,6 @@ use super::output::{CliError, Output, Progress, table};
 use super::pair::confirmed;
 use super::repository::text_of;
 use super::restore::time;
-use crate::core::chat::contents::{FileUse, StoredFile};
-use crate::ops::disk::size_text;
 
 const FILES: &str = "/api/v1/admin/files";
 

@@ -3,14 +3,14 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use holdfast_base::config::Config;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::lockfile;
+use holdfast_services::auth::setup_link::{SetupError, SetupLink};
 use serde_json::{Value, json};
 
 use super::serve::{load_config, no_flags, other_ways};
 use super::{CliError, Global, Output, as_owner};
-use crate::auth::setup_link::{SetupError, SetupLink};
-use crate::config::Config;
-use crate::ops::datadir::DataDir;
-use crate::ops::lockfile;
 use crate::server::addresses_file;
 
 /// `holdfast init`

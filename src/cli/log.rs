@@ -1,15 +1,15 @@
 //! `holdfast log`: reads the operation log without a server, or beside one; mends it for a server that does not start.
 
 use clap::{Args, Subcommand};
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_core::entry::{Entry, Origin};
+use holdfast_replication::{Loss, Place};
+use holdfast_store::node::Execution;
+use holdfast_store::oplog::{self, Gap, Met, describe};
 use serde_json::{Value, json};
 
 use super::pair::confirmed;
 use super::{CliError, Global, Output};
-use crate::core::entry::{Entry, Origin};
-use crate::node::Execution;
-use crate::oplog::{self, Gap, Met, describe};
-use crate::ops::datadir::DataDir;
-use crate::replication::{Loss, Place};
 
 /// `holdfast log …`
 #[derive(Clone, Debug, Args)]

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
+use holdfast_base::ops::log_ring::LogLine;
 use hyper::Method;
 use serde::Deserialize;
 use serde_json::Value;
@@ -11,7 +12,6 @@ use url::form_urlencoded::Serializer;
 use super::admin_client::{AdminClient, AdminError};
 use super::{CliError, Global, Output};
 use crate::limits::{LOGS_FOLLOW_MS, PAGE_ITEMS_MAX};
-use crate::ops::log_ring::LogLine;
 
 /// `holdfast logs`
 #[derive(Clone, Debug, Default, Args)]

@@ -6,9 +6,9 @@ use std::os::fd::AsFd as _;
 use std::path::PathBuf;
 
 use clap::Args;
+use holdfast_media::child;
 
 use super::{CliError, Output};
-use crate::media::child;
 
 /// `holdfast media`
 #[derive(Clone, Debug, Args)]

@@ -36,14 +36,13 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Args, Parser, Subcommand};
+use holdfast_base::ops::owner::Owner;
 
 pub use output::{CliError, Output};
 
-use crate::ops::owner::Owner;
-
 /// Private team chat that keeps running: one binary, no internet access, no database to maintain.
 #[derive(Debug, Parser)]
-#[command(name = "holdfast", version = crate::version::shown(), arg_required_else_help = true, after_help = EXAMPLES)]
+#[command(name = "holdfast", version = holdfast_base::version::shown(), arg_required_else_help = true, after_help = EXAMPLES)]
 pub struct Cli {
     /// Settings of every command.
     #[command(flatten)]

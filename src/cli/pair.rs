@@ -3,22 +3,22 @@
 use std::io::{self, IsTerminal, Write as _};
 
 use clap::{Args, Subcommand};
+use holdfast_base::address::WebAddress;
+use holdfast_base::clock::now_ms;
+use holdfast_base::config::Config;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::durable_file::write_private;
+use holdfast_core::rows::PairMemberKind;
+use holdfast_replication::invite::{Applicant, Invitation, join};
+use holdfast_replication::net::TcpNet;
+use holdfast_replication::pki::PairPki;
+use holdfast_replication::{begin_membership, host_name, level_held};
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::serve::{load_config, no_flags};
 use super::{CliError, Global, Output};
-use crate::address::WebAddress;
-use crate::config::Config;
-use crate::core::rows::PairMemberKind;
-use crate::node::now_ms;
-use crate::ops::datadir::DataDir;
-use crate::ops::durable_file::write_private;
-use crate::replication::invite::{Applicant, Invitation, join};
-use crate::replication::net::TcpNet;
-use crate::replication::pki::PairPki;
-use crate::replication::{begin_membership, host_name, level_held};
 use crate::server::joined_file;
 
 /// `holdfast pair`

@@ -5,13 +5,13 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use holdfast_backup::target::{self, Target, TargetError, TargetSettings};
+use holdfast_base::input;
+use holdfast_core::rows::{DirectoryPlace, S3Place, Secret, SftpPlace, WebdavPlace};
 use serde::Deserialize;
 
 use super::CliError;
-use crate::backup::target::{self, Target, TargetError, TargetSettings};
-use crate::core::rows::{DirectoryPlace, S3Place, Secret, SftpPlace, WebdavPlace};
 use crate::limits::BACKUP_TARGET_FILE_BYTES_MAX;
-use crate::typed;
 
 /// How a target is described, for the help of every command that takes one.
 pub(super) const TARGET_FILE_HELP: &str = "\
@@ -214,13 +214,13 @@ pub(super) fn text_of(path: &Path) -> Result<String, CliError> {
     if bytes.len() as u64 > BACKUP_TARGET_FILE_BYTES_MAX {
         return Err(cannot(&format!("it has more than {BACKUP_TARGET_FILE_BYTES_MAX} bytes")));
     }
-    typed::text_of(&bytes).ok_or_else(|| cannot(&"it is no text"))
+    input::text_of(&bytes).ok_or_else(|| cannot(&"it is no text"))
 }
 
 /// The one secret in a file.
 pub(super) fn secret_in(path: &Path) -> Result<String, CliError> {
     let text = text_of(path)?;
-    let secret = typed::secret_of(&text).map(str::to_owned);
+    let secret = input::secret_of(&text).map(str::to_owned);
     secret.map_err(|why| CliError::failed(format!("{} cannot be used: {why}", path.display())))
 }
 

@@ -4,6 +4,14 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use clap::Args;
+use holdfast_backup::crypt::{Identity, read_identities};
+use holdfast_backup::manifest::{BackupKind, Manifest};
+use holdfast_backup::repository::Repository;
+use holdfast_backup::restore::{
+    self, Catalogue, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport, Stage,
+};
+use holdfast_base::input::time::{machine_zone, moment, shown};
+use holdfast_base::ops::owner::Owner;
 use hyper::Method;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -13,15 +21,7 @@ use super::admin_client::AdminClient;
 use super::output::Progress;
 use super::repository::{Place, TARGET_FILE_HELP, text_of};
 use super::{CliError, Global, Output};
-use crate::backup::crypt::{Identity, read_identities};
-use crate::backup::manifest::{BackupKind, Manifest};
-use crate::backup::repository::Repository;
-use crate::backup::restore::{
-    self, Catalogue, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport, Stage,
-};
 use crate::limits;
-use crate::ops::owner::Owner;
-use crate::typed::time::{machine_zone, moment, shown};
 
 /// Where the backups are, and what reads them.
 #[derive(Clone, Debug, Args)]

@@ -3,22 +3,25 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use holdfast_admin::insight::Insight;
+use holdfast_backup::restore::first_run;
+use holdfast_base::clock::now_ms;
+use holdfast_base::config::{FlagSettings, Loaded, Sources, load};
+use holdfast_base::ops::ballast;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::disk::DiskReserve;
+use holdfast_base::ops::limits::raise_open_files;
+use holdfast_base::ops::lockfile::DataLock;
+use holdfast_base::ops::log_ring::LogRing;
+use holdfast_base::ops::logging::{self, LogOptions};
+use holdfast_base::rate_limit::LoginLimits;
+use holdfast_replication::Hooks;
+use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
+use holdfast_services::auth::setup_link::SetupLink;
 
 use tokio_util::sync::CancellationToken;
 
 use super::{CliError, Global, Output, as_owner};
-use crate::auth::passwords::{PasswordLoad, PasswordPolicy};
-use crate::auth::rate_limit::LoginLimits;
-use crate::auth::setup_link::SetupLink;
-use crate::backup::restore::first_run;
-use crate::config::{FlagSettings, Loaded, Sources, load};
-use crate::node::now_ms;
-use crate::ops::disk::DiskReserve;
-use crate::ops::insight::Insight;
-use crate::ops::log_ring::LogRing;
-use crate::ops::logging::{self, LogOptions};
-use crate::ops::{ballast, datadir::DataDir, limits::raise_open_files, lockfile::DataLock};
-use crate::replication::Hooks;
 use crate::server::{Ended, PairSide, Service, ServiceOptions};
 
 /// `holdfast serve`
@@ -71,7 +74,7 @@ impl ServeArgs {
 pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<(), CliError> {
     let loaded = args.load_config(&global.data)?;
     as_owner(&global.data)?;
-    let encryption = crate::ops::encryption::of_path(&global.data);
+    let encryption = holdfast_base::ops::encryption::of_path(&global.data);
     if loaded.config.storage.require_encrypted && !encryption.is_on() {
         let (data, found) = (global.data.display(), encryption.text());
         return Err(CliError::failed(format!(
@@ -236,7 +239,7 @@ fn service_options(data: (DataDir, DataLock), insight: Insight) -> Result<Servic
                 on_standby: config.pair.on_standby.clone(),
                 timeout: std::time::Duration::from_secs(config.pair.hook_timeout_seconds),
             },
-            level_max: crate::update::level_max(config.pair.level_max),
+            level_max: holdfast_admin::update::level_max(config.pair.level_max),
         },
         drill_key: config.backup.drill_key.clone().map(PathBuf::from),
         virus_scanner: config.files.virus_scanner.clone().map(PathBuf::from),

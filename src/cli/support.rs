@@ -4,15 +4,15 @@ use std::io::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
+use holdfast_admin::doctor::{Patient, examine_all};
+use holdfast_base::ops::datadir::read_identity;
+use holdfast_base::ops::durable_file::create_private_file;
+use holdfast_base::ops::support::{Bundle, Item, end_of_files, system};
 use serde_json::json;
 
 use super::admin_client::{AdminClient, AdminError};
 use super::serve::{load_config, no_flags};
 use super::{CliError, Global, Output, now_ms};
-use crate::ops::datadir::read_identity;
-use crate::ops::doctor::{Patient, examine_all};
-use crate::ops::durable_file::create_private_file;
-use crate::ops::support::{Bundle, Item, end_of_files, system};
 
 /// `holdfast support`
 #[derive(Clone, Debug, Args)]

@@ -9,14 +9,14 @@ use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand};
+use holdfast_admin::update::switch::{Hands, Helper};
+use holdfast_admin::update::{Installed, Places, Run, make_key, sign};
+use holdfast_base::ops::logging::{self, LogOptions};
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::{CliError, Global, Output, as_owner};
-use crate::ops::logging::{self, LogOptions};
-use crate::update::switch::{Hands, Helper};
-use crate::update::{Installed, Places, Run, make_key, sign};
 
 const ROUTE: &str = "/api/v1/admin/update";
 /// How often it is looked how far an update is.

@@ -5,13 +5,13 @@ mod import;
 use std::io::{self, BufRead, IsTerminal};
 
 use clap::{Args, Subcommand, ValueEnum};
+use holdfast_base::input::text_of;
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::{CliError, Global, Output, output};
 use crate::limits::PASSWORD_BYTES_MAX;
-use crate::typed::text_of;
 
 /// Where the server answers for accounts on its admin socket.
 ///
@@ -176,7 +176,7 @@ pub(crate) fn run(global: &Global, args: &UserArgs, output: &Output) -> Result<(
 pub(super) fn take_away(client: &AdminClient, name: &str, part: &str) -> Result<(), CliError> {
     let all = client.request_blocking(Method::GET, USERS_PATH, None)?;
     let called = |name: &str| all["users"].as_array()?.iter().find(|user| user["name"] == name)?["id"].as_str();
-    let id = called(name).or_else(|| called(&crate::core::text::sign_in_name(name)));
+    let id = called(name).or_else(|| called(&holdfast_core::text::sign_in_name(name)));
     let id =
         id.ok_or_else(|| CliError::failed(format!("no user is called {name}: `holdfast user list` shows them")))?;
     Ok(client.request_blocking(Method::DELETE, &format!("/api/v1/users/{id}/{part}"), None).map(drop)?)

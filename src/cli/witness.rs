@@ -3,19 +3,19 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use holdfast_base::ops::durable_file::{create_private_dir, write_private};
+use holdfast_base::ops::lockfile::DataLock;
+use holdfast_base::ops::logging::{self, LogOptions};
+use holdfast_core::command::LEVEL;
+use holdfast_core::rows::PairMemberKind;
+use holdfast_replication::invite::{Applicant, Invitation, join};
+use holdfast_replication::net::TcpNet;
+use holdfast_replication::pki::PairPki;
+use holdfast_replication::{Identity, WitnessOptions, WitnessService, host_name};
 use tokio_util::sync::CancellationToken;
 
 use super::pair::{Applying, accepted, peer_addresses};
 use super::{CliError, Global, Output};
-use crate::core::command::LEVEL;
-use crate::core::rows::PairMemberKind;
-use crate::ops::durable_file::{create_private_dir, write_private};
-use crate::ops::lockfile::DataLock;
-use crate::ops::logging::{self, LogOptions};
-use crate::replication::invite::{Applicant, Invitation, join};
-use crate::replication::net::TcpNet;
-use crate::replication::pki::PairPki;
-use crate::replication::{Identity, WitnessOptions, WitnessService, host_name};
 use crate::server::serve_witness;
 
 /// `holdfast witness`
@@ -146,7 +146,7 @@ async fn join_pair(data: &Path, args: &WitnessArgs, text: &str) -> Result<PairPk
     };
     let joined = Box::pin(join(&TcpNet, &invitation, &applicant, &pair_dir)).await.map_err(CliError::failed)?;
     // Under a new number it has no memory of votes: what an earlier member remembered is not its own.
-    crate::ops::durable_file::remove_durably(&pair_dir.join("durable.bin")).map_err(CliError::failed)?;
+    holdfast_base::ops::durable_file::remove_durably(&pair_dir.join("durable.bin")).map_err(CliError::failed)?;
     write_private(&pair_dir.join(JOINED_BY), fingerprint(text).as_bytes()).map_err(CliError::failed)?;
     tracing::info!(member = joined.membership().member, "this witness has joined the pair");
     Ok(joined)

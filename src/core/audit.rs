@@ -299,12 +299,12 @@ pub(crate) fn backups(row: &rows::Backups) -> Json {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::keys::Key;
-    use crate::core::rows::Value;
-    use crate::core::samples::every_row;
+    use crate::keys::Key;
+    use crate::rows::Value;
+    use crate::samples::every_row;
 
     /// What is written for the samples. A line is never changed; `UPDATE_GOLDEN=1` only adds lines for new samples.
-    const KEPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/audit-v1.txt");
+    const KEPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/audit-v1.txt");
 
     fn places() -> Vec<BackupPlace> {
         let text = |text: &str| text.to_owned();

@@ -4,61 +4,47 @@
 
 #![allow(clippy::too_many_arguments, reason = "the derived decoder of an enum takes five")]
 
-mod accounts;
-mod audit;
-mod backups;
-mod bots;
-mod cards;
 mod dated;
-mod directories;
-mod entrance;
-mod extras;
-mod factors;
-mod facts;
-mod files;
-mod groups;
-mod marks;
-mod messages;
-mod moderation;
-mod notices;
-mod outgoing;
-mod people;
-mod planned;
-mod restores;
-mod sidebar;
-mod threads;
-mod updates;
-mod webhooks;
+pub mod facts;
 
 use bytes::Bytes;
 
-pub use accounts::{CreateSession, NewUser, RevokeSession, SetPassword, SetUp, UpdateUser};
-pub use audit::{AuditEvent, FailedSignIns, NoteAudit, NoteSyslog, UpdateSyslog};
-pub use backups::{BackupAct, NoteBackup, NoteRestore, RestoreMessages, RestoredBy, RestoredMessage, UpdateBackups};
-pub use bots::{NoteBotUse, SetBotToken};
-pub use cards::{FieldText, SetStatus, UpdateCard, UpdateCardRules};
-pub use dated::Dated;
-pub use directories::{EnterByDirectory, LinkAccounts, Linking, Retold, SetDirectory, SyncDirectory};
-pub use entrance::{AcceptInvite, CreateInvite, RevokeInvite};
-pub use extras::{ConfirmMessage, UpdateChatRules};
-pub use factors::{SetFactor, UpdateFactorRules, UseFactor};
-pub use facts::{Facts, Late};
-pub use files::{FilePlace, RemoveFiles, SetPicture, UpdateFileRules};
-pub use groups::OpenGroup;
-pub use marks::{PinMessage, React, SaveMessage};
-pub use messages::{DeleteMessage, EditMessage, MarkRead, ReadMark, SendMessage};
-pub use moderation::{CloseReport, DecideReport, ReportMessage, SetSlowMode, SuspendMember};
-pub use notices::{NoteMail, UpdateMailRules, UpdatePhoneRules};
-pub use outgoing::{DeliveryNote, NoteDeliveries, SetOutgoing, SetSlash, UpdateAddressRules};
-pub use people::{CreateUsers, NoteCertificate, SetManager, UpdateWelcome};
-pub use planned::{EndPlan, Plan, SaveDraft};
-pub use restores::{
+pub use crate::backups::commands::{
+    BackupAct, NoteBackup, NoteRestore, RestoreMessages, RestoredBy, RestoredMessage, UpdateBackups,
+};
+pub use crate::chat::audit_log::commands::{AuditEvent, FailedSignIns, NoteAudit, NoteSyslog, UpdateSyslog};
+pub use crate::chat::bots::commands::{NoteBotUse, SetBotToken};
+pub use crate::chat::cards::commands::{FieldText, SetStatus, UpdateCard, UpdateCardRules};
+pub use crate::chat::channels::commands::SetManager;
+pub use crate::chat::directories::commands::{
+    EnterByDirectory, LinkAccounts, Linking, Retold, SetDirectory, SyncDirectory,
+};
+pub use crate::chat::extras::commands::{ConfirmMessage, UpdateChatRules};
+pub use crate::chat::factors::commands::{SetFactor, UpdateFactorRules, UseFactor};
+pub use crate::chat::files::commands::{FilePlace, RemoveFiles, SetPicture, UpdateFileRules};
+pub use crate::chat::groups::commands::OpenGroup;
+pub use crate::chat::imports::commands::CreateUsers;
+pub use crate::chat::invites::commands::{AcceptInvite, CreateInvite, RevokeInvite};
+pub use crate::chat::marks::commands::{PinMessage, React, SaveMessage};
+pub use crate::chat::messages::commands::{DeleteMessage, EditMessage, MarkRead, ReadMark, SendMessage};
+pub use crate::chat::notices::commands::{NoteMail, UpdateMailRules, UpdatePhoneRules};
+pub use crate::chat::outgoing::commands::{DeliveryNote, NoteDeliveries, SetOutgoing, SetSlash, UpdateAddressRules};
+pub use crate::chat::planned::commands::{EndPlan, Plan, SaveDraft};
+pub use crate::chat::reports::commands::{CloseReport, DecideReport, ReportMessage};
+pub use crate::chat::restores::commands::{
     DismissRestoreTask, RestoreTask, RestoredContent, RestoredReaction, RestoredReceipt, RestoredVersion,
 };
-pub use sidebar::{ArrangeSidebar, MarkUnread};
-pub use threads::{FollowThread, OpenThread};
-pub use updates::{NoteUpdate, UpdateAct};
-pub use webhooks::{CreateWebhook, UpdateWebhook};
+pub use crate::chat::settings::commands::NoteCertificate;
+pub use crate::chat::sidebar::commands::{ArrangeSidebar, MarkUnread};
+pub use crate::chat::slow_mode::commands::SetSlowMode;
+pub use crate::chat::suspensions::commands::SuspendMember;
+pub use crate::chat::threads::commands::{FollowThread, OpenThread};
+pub use crate::chat::users::commands::{CreateSession, NewUser, RevokeSession, SetPassword, SetUp, UpdateUser};
+pub use crate::chat::webhooks::commands::{CreateWebhook, UpdateWebhook};
+pub use crate::chat::welcome::commands::UpdateWelcome;
+pub use crate::updates::commands::{NoteUpdate, UpdateAct};
+pub use dated::Dated;
+pub use facts::{Facts, Late};
 
 use super::ids::UserId;
 

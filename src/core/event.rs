@@ -1,38 +1,26 @@
 //! What happened, as clients see it: the shapes of the API and the events of the WebSocket. Secrets have no field here.
 
-mod backups;
-mod conflicts;
-mod entrance;
-mod extras;
-mod files;
-mod groups;
-mod marks;
-mod outgoing;
-mod pair;
-mod people;
-mod planned;
-mod sidebar;
-mod webhooks;
-
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::ids::{ChannelId, MessageId, SessionId, UserId};
 use super::rows::{self, ChannelKind, Everybody, MemberRole, NotifyLevel, Role};
 
-pub use backups::{BackupPlaceView, BackupRetention, BackupSchedule, BackupTarget, Backups};
-pub use conflicts::{Conflict, ConflictField};
-pub use entrance::{Invite, Session, Welcome};
-pub use extras::{ChatRules, Mention, Quote, Receipt, Source};
-pub use files::{File, FileRules};
-pub use groups::Group;
-pub use marks::Reaction;
-pub use outgoing::AddressRules;
-pub use pair::{Pair, PairMember, PairTimings};
-pub use people::{Card, CardMore, CardRules, NamedField, Status};
-pub use planned::{Draft, Planned};
-pub use sidebar::{Section, Sidebar, UnreadFrom};
-pub use webhooks::Webhook;
+pub use crate::backups::events::{BackupPlaceView, BackupRetention, BackupSchedule, BackupTarget, Backups};
+pub use crate::chat::cards::events::{Card, CardMore, CardRules, NamedField, Status};
+pub use crate::chat::extras::events::{ChatRules, Mention, Quote, Receipt, Source};
+pub use crate::chat::files::events::{File, FileRules};
+pub use crate::chat::groups::events::Group;
+pub use crate::chat::invites::events::Invite;
+pub use crate::chat::marks::events::Reaction;
+pub use crate::chat::outgoing::events::AddressRules;
+pub use crate::chat::planned::events::{Draft, Planned};
+pub use crate::chat::sessions::events::Session;
+pub use crate::chat::sidebar::events::{Section, Sidebar, UnreadFrom};
+pub use crate::chat::webhooks::events::Webhook;
+pub use crate::chat::welcome::events::Welcome;
+pub use crate::pair::conflict_events::{Conflict, ConflictField};
+pub use crate::pair::events::{Pair, PairMember, PairTimings};
 
 /// A person or a bot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -148,7 +136,7 @@ pub struct Channel {
     #[schema(required = false)]
     pub group: Option<Group>,
     /// Slow mode: each person may write once in so many seconds; who manages the channel as often as needed. Absent: all may.
-    #[serde(skip_serializing_if = "groups::is_zero")]
+    #[serde(skip_serializing_if = "crate::chat::groups::events::is_zero")]
     #[schema(required = false)]
     pub slow_seconds: u32,
 }

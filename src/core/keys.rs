@@ -121,7 +121,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::core::records::Layout;
+    use crate::records::Layout;
 
     /// A key of any kind: the kind's number with fields that are often small, so that keys share them.
     fn any_key() -> impl Strategy<Value = Key> {

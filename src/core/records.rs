@@ -22,7 +22,7 @@ use super::rows::{
 use super::rows::{Card, CardRules, Sidebar, Status, UnreadFrom};
 use super::rows::{Directory, Factor, FactorRules, Link, MailRules, Mailed, NoticeWishes, PhoneRules};
 use super::rows::{LastSent, Report, RestoreChecklist, Suspension, Syslog};
-#[cfg(test)]
+#[cfg(any(test, feature = "test-support"))]
 use super::rows::{Probe, ProbeV1};
 
 /// The format of rows: what a state or a snapshot may hold. It grows with every new kind of record and every row that can be
@@ -443,7 +443,7 @@ records! {
     /// What a private channel was called when a user was suspended from it.
     124 NameAtSuspension(user: UserId, channel: ChannelId) => Earlier, Long, "names_at_suspension", since 4;
     /// Only in tests: a row that has got a second version.
-    #[cfg(test)]
+    #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 4;
 }
 

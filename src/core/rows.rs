@@ -3,48 +3,35 @@
 //! A row whose shape changes in a way protobuf cannot express gets a new struct, which comes `from` the old one in the table of
 //! [`super::records`]; the old bytes stay in the tests for ever.
 
-mod backups;
-mod bots;
-mod directories;
-mod extras;
-mod factors;
-mod files;
-mod marks;
-mod moderation;
-mod notices;
-mod outgoing;
-mod pair;
-mod people;
-mod planned;
-mod restores;
-mod sidebar;
-mod syslog;
-mod threads;
-mod webhooks;
-
 use std::sync::Arc;
 
-pub use backups::{
+pub use crate::backups::row::{
     BackupPlace, BackupRetention, BackupSchedule, BackupTarget, Backups, DirectoryPlace, S3Place, ScheduledKind,
     Secret, SftpPlace, WebdavPlace,
 };
-pub use bots::Bot;
-pub use directories::{Directory, DirectoryKind, DirectorySettings, GroupRule, Link, Told};
-pub use extras::{Called, Calls, ChatRules, Confirmed, Earlier, Everybody, Extras, Forwarded, Place};
-pub use factors::{Factor, FactorRules};
-pub use files::{Blob, File, FileRules, FileUsage, Files, Picture};
-pub use marks::{ChannelMarks, Pin, Reaction, Reactions, Reactor, Saved, SavedCount};
-pub use moderation::{LastSent, Report, ReportReason, Suspension};
-pub use notices::{MailRules, MailSettings, Mailed, NoticeWishes, PhoneRules, Shows};
-pub use outgoing::{AddressRules, Delivery, Happened, Heard, Hearing, Hears, Outgoing, OutgoingSpec, Slash, SlashSpec};
-pub use pair::{Conflict, ConflictKind, ConflictState, Pair, PairMember, PairMemberKind, PairTimings, TailMark};
-pub use people::{CARD_FIELDS_OWN_AFTER, Card, CardField, CardRules, CardText, NamedField, Status};
-pub use planned::{Draft, Planned};
-pub use restores::RestoreChecklist;
-pub use sidebar::{Section, SectionKind, Sidebar, UnreadFrom};
-pub use syslog::Syslog;
-pub use threads::{Following, Thread};
-pub use webhooks::Webhook;
+pub use crate::chat::audit_log::row::Syslog;
+pub use crate::chat::bots::row::Bot;
+pub use crate::chat::cards::row::{CARD_FIELDS_OWN_AFTER, Card, CardField, CardRules, CardText, NamedField, Status};
+pub use crate::chat::checklist::row::RestoreChecklist;
+pub use crate::chat::directories::row::{Directory, DirectoryKind, DirectorySettings, GroupRule, Link, Told};
+pub use crate::chat::extras::row::{Called, Calls, ChatRules, Confirmed, Earlier, Everybody, Extras, Forwarded, Place};
+pub use crate::chat::factors::row::{Factor, FactorRules};
+pub use crate::chat::files::row::{Blob, File, FileRules, FileUsage, Files, Picture};
+pub use crate::chat::marks::row::{ChannelMarks, Pin, Reaction, Reactions, Reactor, Saved, SavedCount};
+pub use crate::chat::notices::row::{MailRules, MailSettings, Mailed, NoticeWishes, PhoneRules, Shows};
+pub use crate::chat::outgoing::row::{
+    AddressRules, Delivery, Happened, Heard, Hearing, Hears, Outgoing, OutgoingSpec, Slash, SlashSpec,
+};
+pub use crate::chat::planned::row::{Draft, Planned};
+pub use crate::chat::reports::row::{Report, ReportReason};
+pub use crate::chat::sidebar::row::{Section, SectionKind, Sidebar, UnreadFrom};
+pub use crate::chat::slow_mode::row::LastSent;
+pub use crate::chat::suspensions::row::Suspension;
+pub use crate::chat::threads::row::{Following, Thread};
+pub use crate::chat::webhooks::row::Webhook;
+pub use crate::pair::row::{
+    Conflict, ConflictKind, ConflictState, Pair, PairMember, PairMemberKind, PairTimings, TailMark,
+};
 
 pub use super::records::Value;
 
@@ -538,7 +525,7 @@ pub struct Welcome {
 }
 
 /// A row of tests in its first version.
-#[cfg(test)]
+#[cfg(any(test, feature = "test-support"))]
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ProbeV1 {
     /// A number in seconds.
@@ -546,7 +533,7 @@ pub struct ProbeV1 {
     pub seconds: u64,
 }
 
-#[cfg(test)]
+#[cfg(any(test, feature = "test-support"))]
 impl Row for ProbeV1 {
     const VERSION: u8 = 1;
     type Previous = Self;
@@ -556,7 +543,7 @@ impl Row for ProbeV1 {
 }
 
 /// The same in its second version.
-#[cfg(test)]
+#[cfg(any(test, feature = "test-support"))]
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Probe {
     /// The same number in milliseconds.
@@ -564,7 +551,7 @@ pub struct Probe {
     pub ms: u64,
 }
 
-#[cfg(test)]
+#[cfg(any(test, feature = "test-support"))]
 impl From<ProbeV1> for Probe {
     fn from(before: ProbeV1) -> Self {
         Self { ms: before.seconds * 1_000 }
@@ -576,8 +563,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::core::ids::{ChannelId, UserId};
-    use crate::core::keys::Key;
+    use crate::ids::{ChannelId, UserId};
+    use crate::keys::Key;
 
     #[test]
     fn an_earlier_version_is_read_as_the_present_one() {

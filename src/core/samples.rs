@@ -8,7 +8,7 @@ use super::rows::{self, Value};
 pub(crate) type Sample = (&'static str, Key, Value);
 
 /// All of them.
-pub(crate) fn every_row() -> Vec<Sample> {
+pub fn every_row() -> Vec<Sample> {
     [
         samples(),
         samples_of_format_2(),
@@ -172,7 +172,7 @@ fn samples_of_format_2() -> Vec<Sample> {
         ..rows::Message::default()
     };
     let audit = rows::Audit { at_ms: 20, action: "user.update".to_owned(), late_ms: 21, ..rows::Audit::default() };
-    let tail = crate::core::command::TailId { node: 2, epoch: 196_610, fork: 300 };
+    let tail = crate::command::TailId { node: 2, epoch: 196_610, fork: 300 };
     let mark = rows::TailMark { tail: Some(tail), ordinal: 7, first_ms: 21, last_ms: 22 };
     let reference = rows::Reference { id: 77 };
     vec![

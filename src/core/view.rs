@@ -291,8 +291,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::core::ids::{ChannelId, UserId};
-    use crate::core::rows::{ChannelHead, Membership};
+    use crate::ids::{ChannelId, UserId};
+    use crate::rows::{ChannelHead, Membership};
 
     /// One row: what is there before the entry.
     struct One(Key, Value);

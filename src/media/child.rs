@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{self, BufReader, Write as _};
 use std::path::Path;
 
+use holdfast_base::ops::durable_file::create_private_file;
 use rustix::process::{Resource, Rlimit, Signal, getrlimit, nice, set_parent_process_death_signal, setrlimit};
 use serde::{Deserialize, Serialize};
 
@@ -12,14 +13,13 @@ use super::kind::{Kind, kind_named};
 use super::picture::{self, Picture, PreviewSize};
 use super::text;
 use crate::limits;
-use crate::ops::durable_file::create_private_file;
 
 /// The file with the text, beside those of the previews.
 pub(super) const TEXT_FILE: &str = "text";
 
 /// What was found, as one line of JSON. The files are in the folder that was named.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Answer {
+pub struct Answer {
     /// Width and height of the picture as it is shown.
     pub(super) size: Option<(u32, u32)>,
     pub(super) placeholder: Option<Vec<u8>>,
@@ -52,7 +52,7 @@ impl PreviewSize {
 ///
 /// # Errors
 /// When the process cannot be held in bounds, or a file cannot be read or written. A file that is damaged gives an empty answer.
-pub(crate) fn look(mut file: File, folder: &Path, media_type: &str) -> io::Result<Answer> {
+pub fn look(mut file: File, folder: &Path, media_type: &str) -> io::Result<Answer> {
     confine()?;
     let kind = kind_named(media_type);
     if kind != Kind::Picture {

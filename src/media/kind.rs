@@ -1,9 +1,8 @@
 //! What a file is, from its first bytes. Its name only tells kinds of text and of office files apart, and never makes a file something
 //! that a browser would run or show.
 
+use holdfast_base::input::encodings::named_text_of;
 use serde::{Deserialize, Serialize};
-
-use crate::typed::encodings::named_text_of;
 
 /// What people call a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

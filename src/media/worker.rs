@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use holdfast_base::ops::durable_file::create_private_dir;
 use tokio::io::AsyncReadExt as _;
 use tokio::process::Command;
 use tokio::sync::Semaphore;
@@ -17,7 +18,6 @@ use super::child::{Answer, TEXT_FILE};
 use super::kind::{FileType, Kind, kind_of};
 use super::picture::PreviewSize;
 use crate::limits;
-use crate::ops::durable_file::create_private_dir;
 
 /// What the folders of single files are called.
 const FOLDER: &str = "look-";

@@ -8,21 +8,22 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::disk::free_bytes;
+use holdfast_base::ops::durable_file::{create_private_dir, sync_dir, write_private};
+use holdfast_base::ops::work::{AtWork, WorkName, WorkProgress};
+use holdfast_core::failover::{Epoch, Member};
+use holdfast_core::ids::Hlc;
+use holdfast_store::node::{Node, Role};
+use holdfast_store::oplog::{LogOptions, LogPosition, LogWriter};
+use holdfast_store::projection::snapshot::{self, Chunk, Manifest, SnapshotInfo};
 
 use super::context::{Context, Restart};
 use super::files;
 use super::link::{Link, LinkError};
 use super::rejoin::{self, BootstrapReady};
 use super::wire::{Class, SnapshotMessage};
-use crate::core::failover::{Epoch, Member};
-use crate::core::ids::Hlc;
 use crate::limits;
-use crate::node::{Node, Role, now_ms};
-use crate::oplog::{LogOptions, LogPosition, LogWriter};
-use crate::ops::disk::free_bytes;
-use crate::ops::durable_file::{create_private_dir, sync_dir, write_private};
-use crate::ops::work::{AtWork, WorkName, WorkProgress};
-use crate::projection::snapshot::{self, Chunk, Manifest, SnapshotInfo};
 
 /// Why a bootstrap did not come to its end this time.
 #[derive(Debug)]

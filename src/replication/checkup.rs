@@ -6,17 +6,18 @@ use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use holdfast_base::clock::{now_ms, now_seconds};
+use holdfast_base::ops::check::Check;
+use holdfast_core::failover::{Epoch, Member};
+use holdfast_core::rows::{PairMember, PairMemberKind};
+
 use super::context::{Identity, allowed};
 use super::link::{self, LinkError, Target};
 use super::net::{Net as _, TcpNet};
 use super::pki::{PairPki, PeerTls};
 use super::settings::{PairSettings, SettingsCache};
 use super::wire::Class;
-use crate::core::failover::{Epoch, Member};
-use crate::core::rows::{PairMember, PairMemberKind};
 use crate::limits;
-use crate::node::{now_ms, now_seconds};
-use crate::ops::doctor::Check;
 
 /// What to look at.
 #[derive(Clone, Debug)]
@@ -237,7 +238,7 @@ fn check_certificates(pki: &PairPki, now_unix_seconds: i64) -> Check {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ops::doctor::Verdict;
+    use holdfast_base::ops::check::Verdict;
 
     #[test]
     fn a_hook_must_be_there_runnable_and_closed_to_others() {

@@ -1,12 +1,13 @@
 //! How the own log relates to the active's: the chain hash at an index covers everything before it, so a binary search
 //! finds the last record that both have. That one log ends earlier is no fork.
 
+use holdfast_core::entry::Digest;
+use holdfast_store::node::Node;
+use holdfast_store::oplog::LogError;
+
 use super::link::{Link, LinkError};
 use super::wire::LogMessage;
-use crate::core::entry::Digest;
 use crate::limits;
-use crate::node::Node;
-use crate::oplog::LogError;
 
 /// What the comparison found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

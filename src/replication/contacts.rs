@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use holdfast_core::failover::Member;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::link::LinkError;
 use super::settings::PairSettings;
 use super::wire::Hello;
-use crate::core::failover::Member;
 
 /// How one link to another member is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -178,10 +178,10 @@ impl Contacts {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::failover::Epoch;
-    use crate::core::rows::{Pair, PairMember};
-    use crate::replication::context::Identity;
-    use crate::replication::wire::Class;
+    use crate::context::Identity;
+    use crate::wire::Class;
+    use holdfast_core::failover::Epoch;
+    use holdfast_core::rows::{Pair, PairMember};
 
     #[test]
     fn a_member_that_has_moved_is_looked_for_where_it_says_that_it_is() {

@@ -8,6 +8,9 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
+use holdfast_base::blobs::BlobStore;
+use holdfast_base::ops::work::WorkBoard;
+use holdfast_core::failover::{Epoch, Member};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -32,10 +35,7 @@ use super::settings::{PairSettings, SettingsCache};
 use super::watched::Watched;
 use super::watcher::Watcher;
 use super::wire::{Class, Hello, Welcome};
-use crate::blobs::BlobStore;
-use crate::core::failover::{Epoch, Member};
 use crate::limits;
-use crate::ops::work::WorkBoard;
 
 /// Why the process has to start again. What it has to do then is durable already.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

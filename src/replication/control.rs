@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_core::failover::{Member, Message};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
@@ -17,7 +18,6 @@ use super::link::{Link, LinkError};
 use super::net::BoxFuture;
 use super::settings::PairSettings;
 use super::wire::{Heard, Welcome};
-use crate::core::failover::{Member, Message};
 use crate::limits;
 
 /// A link that is being made.

@@ -10,6 +10,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use holdfast_base::blobs::BlobHash;
+use holdfast_base::ops::disk::size_text;
+use holdfast_base::ops::work::WorkName;
+use holdfast_core::chat::contents::{self, Content};
+use holdfast_core::chat::files::{ALL, usage};
+use holdfast_core::failover::{Member, Role, Status};
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use serde::Serialize;
 use tokio::time::Instant;
@@ -21,14 +28,7 @@ use super::files;
 use super::link::Link;
 use super::service::PairHandle;
 use super::wire::{BlobMessage, Class, ListedBlob};
-use crate::blobs::BlobHash;
-use crate::core::chat::contents::{self, Content};
-use crate::core::chat::files::{ALL, usage};
-use crate::core::failover::{Member, Role, Status};
 use crate::limits;
-use crate::node::Node;
-use crate::ops::disk::size_text;
-use crate::ops::work::WorkName;
 
 /// How often open contents are looked at, at most.
 const TICK: Duration = Duration::from_millis(200);
@@ -183,7 +183,7 @@ impl PairHandle {
 
     /// Has contents compared again, because they were found missing here or were repaired. Returns those that the other node cannot supply
     /// now: it lacks them too, does not answer, or does not exist.
-    pub(crate) fn fetch_from_peer(&self, missing: &[Content]) -> Vec<Content> {
+    pub fn fetch_from_peer(&self, missing: &[Content]) -> Vec<Content> {
         let mut state = self.context.copies.refresh(&self.context, &self.node);
         if state.peer.is_none() {
             return missing.to_vec();
@@ -197,7 +197,7 @@ impl PairHandle {
     }
 
     /// Notes that a content was removed from this node.
-    pub(crate) fn forget_copy(&self, hash: &BlobHash) {
+    pub fn forget_copy(&self, hash: &BlobHash) {
         self.context.copies.state.lock().shared.remove(hash);
     }
 

@@ -4,6 +4,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_base::clock::{now_ms, now_seconds};
+use holdfast_base::ops::disk::size_text;
+use holdfast_core::chat::Reply;
+use holdfast_core::command::{Actor, Command, Envelope, LEVEL, NotePair, PairEvent, UpdatePair};
+use holdfast_core::failover::{Epoch, Member, Order, Role};
+use holdfast_core::pair;
+use holdfast_core::refusal::Refusal;
+use holdfast_core::rows::{PairMember, PairMemberKind};
+use holdfast_store::node::{Node, ProposeError};
 use prost::Message as _;
 
 use super::context::{Context, Said};
@@ -14,15 +23,7 @@ use super::pki::{self, PairPki};
 use super::service::PairHandle;
 use super::settings::PairSettings;
 use super::wire::{JoinRequest, Refused};
-use crate::core::chat::Reply;
-use crate::core::command::{Actor, Command, Envelope, LEVEL, NotePair, PairEvent, UpdatePair};
-use crate::core::failover::{Epoch, Member, Order, Role};
-use crate::core::pair;
-use crate::core::refusal::Refusal;
-use crate::core::rows::{PairMember, PairMemberKind};
 use crate::limits;
-use crate::node::{Node, ProposeError, now_ms, now_seconds};
-use crate::ops::disk::size_text;
 
 /// Why an operator's wish was not fulfilled.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -140,7 +141,7 @@ impl Desk {
         loop {
             look.tick().await;
             let settings = self.context.settings.latest();
-            if self.node.role() != crate::node::Role::Active || settings.version() == 0 {
+            if self.node.role() != holdfast_store::node::Role::Active || settings.version() == 0 {
                 continue;
             }
             let Some(update) = self.true_settings(&settings) else { continue };
@@ -237,7 +238,7 @@ impl Desk {
 /// The CA of the HTTPS certificates; made now when a reverse proxy has done without one so far.
 fn web_ca(tls_dir: &std::path::Path) -> Result<pki::WebCa, DeskError> {
     if !tls_dir.join("ca.pem").exists() {
-        crate::tls::ensure_ca(tls_dir, now_seconds()).map_err(DeskError::failed)?;
+        holdfast_base::tls::ensure_ca(tls_dir, now_seconds()).map_err(DeskError::failed)?;
     }
     pki::read_web_ca(tls_dir).map_err(DeskError::failed)
 }
@@ -272,7 +273,7 @@ fn told(error: &DeskError) -> Refused {
 /// What people call this machine.
 #[must_use]
 pub fn host_name() -> String {
-    let name = crate::address::host_name();
+    let name = holdfast_base::address::host_name();
     if name.is_empty() { "node".to_owned() } else { name }
 }
 
@@ -320,7 +321,7 @@ impl PairHandle {
     /// [`DeskError`] with what to do.
     pub async fn invite(&self, kind: PairMemberKind, actor: Actor) -> Result<Invitation, DeskError> {
         let desk = &self.desk;
-        if self.node.role() != crate::node::Role::Active {
+        if self.node.role() != holdfast_store::node::Role::Active {
             return Err(ProposeError::NotActive.into());
         }
         let (dir, cluster, member) = (desk.pair_dir(), self.context.identity.cluster, self.context.member);
@@ -361,7 +362,7 @@ impl PairHandle {
 
     /// Refuses while the other data node may hold the only copy of a file.
     async fn refuse_to_drop_files(&self, other: Member) -> Result<(), DeskError> {
-        if self.node.role() != crate::node::Role::Active {
+        if self.node.role() != holdfast_store::node::Role::Active {
             return Err(ProposeError::NotActive.into());
         }
         let missing = self.last_copies_there().await.map_err(DeskError::failed)?;
@@ -506,7 +507,7 @@ impl PairHandle {
     pub async fn promote_by_force(&self) -> Result<(), DeskError> {
         self.driver().order(Order::ForcePromote).await;
         let mut role = self.node.watch_role();
-        let active = role.wait_for(|role| *role == crate::node::Role::Active);
+        let active = role.wait_for(|role| *role == holdfast_store::node::Role::Active);
         let patience = Duration::from_millis(limits::SWITCHOVER_WAIT_MS_MAX);
         match tokio::time::timeout(patience, active).await {
             Ok(Ok(_)) => Ok(()),

@@ -6,6 +6,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use holdfast_core::failover::{
+    DataMember, Effect, Epoch, Input, LogEnd, Member, Message, Notice, Order, Relation, Status, Timer,
+};
+use holdfast_store::node::Node;
+use holdfast_store::oplog::LogPosition;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::time::Instant;
@@ -17,12 +22,7 @@ use super::follower::{self, Following};
 use super::probe;
 use super::settings::PairSettings;
 use super::watched::Watch;
-use crate::core::failover::{
-    DataMember, Effect, Epoch, Input, LogEnd, Member, Message, Notice, Order, Relation, Status, Timer,
-};
 use crate::limits;
-use crate::node::Node;
-use crate::oplog::LogPosition;
 
 /// What reaches the driver.
 pub(super) enum Event {

@@ -3,9 +3,10 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::core::failover::{Durable, Unreadable, WitnessDurable};
+use holdfast_base::ops::durable_file::{create_private_dir, write_private};
+use holdfast_core::failover::{Durable, Unreadable, WitnessDurable};
+
 use crate::limits;
-use crate::ops::durable_file::{create_private_dir, write_private};
 
 /// Where the state is.
 pub(super) struct DurableFile {
@@ -78,7 +79,7 @@ impl DurableFile {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::failover::Epoch;
+    use holdfast_core::failover::Epoch;
 
     #[test]
     fn a_state_comes_back_as_it_was_and_damage_is_no_empty_state() {

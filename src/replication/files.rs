@@ -8,6 +8,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use holdfast_base::blobs::{BlobError, BlobHash, BlobStore};
+use holdfast_base::ops::work::{AtWork, WorkProgress};
+use holdfast_core::chat::files::content_key;
+use holdfast_core::entry::Digest;
+use holdfast_core::failover::Member;
+use holdfast_core::view::View as _;
+use holdfast_store::node::{Node, Role};
+
 use super::bootstrap::{Failed, blocking, here, in_parallel};
 use super::context::Context;
 use super::link::{Link, LinkError};
@@ -15,14 +23,7 @@ use super::quarantine;
 use super::service::PairHandle;
 use super::uploads;
 use super::wire::{BlobMessage, Class, ListedBlob};
-use crate::blobs::{BlobError, BlobHash, BlobStore};
-use crate::core::chat::files::content_key;
-use crate::core::entry::Digest;
-use crate::core::failover::Member;
-use crate::core::view::View as _;
 use crate::limits;
-use crate::node::{Node, Role};
-use crate::ops::work::{AtWork, WorkProgress};
 
 /// How many standbys follow this node's log: none or one. Whoever follows is asked to take files.
 #[derive(Debug, Default)]
@@ -72,7 +73,7 @@ impl PairHandle {
     }
 
     /// Waits until the other data node has a finished upload, record and content, as long as it follows this one.
-    pub(crate) async fn share_upload(&self, name: &str) -> Result<(), String> {
+    pub async fn share_upload(&self, name: &str) -> Result<(), String> {
         if !self.while_followed(|member| uploads::share_finished(&self.context, member, name)).await? {
             self.context.copies.uploads_alone.fetch_add(1, Ordering::AcqRel);
         }
@@ -102,7 +103,7 @@ impl PairHandle {
 
     /// Which of these blobs the active no longer refers to. For a standby whose disk is full: it takes no records, so its own state never
     /// learns of the deletions that would make room. Empty unless this node's log is a prefix of the active's.
-    pub(crate) async fn deleted_at_active(&self, blobs: Vec<ListedBlob>) -> Result<Vec<ListedBlob>, LinkError> {
+    pub async fn deleted_at_active(&self, blobs: Vec<ListedBlob>) -> Result<Vec<ListedBlob>, LinkError> {
         let Some(member) = self.other_data() else { return Ok(Vec::new()) };
         let end = self.node.log().last_position();
         let (_, mut link) = self.context.dial(member, Class::Blob).await?;
@@ -114,19 +115,19 @@ impl PairHandle {
     }
 
     /// Grows whenever the folder of uploads has changed by what the active told.
-    pub(crate) fn uploads_taken(&self) -> u64 {
+    pub fn uploads_taken(&self) -> u64 {
         self.context.uploads_taken.load(Ordering::Acquire)
     }
 
     /// Whether the state here refers to every content that is needed: a standby that is behind has messages still to come.
-    pub(crate) fn knows_what_is_needed(&self) -> bool {
+    pub fn knows_what_is_needed(&self) -> bool {
         let (lag, have) = (&self.context.lag, self.node.applied_index());
         let is_behind = || lag.latest().last == 0 || lag.seconds_behind(have, self.context.now_ms()) > 0;
         self.other_data().is_none() || self.node.role() == Role::Active || !is_behind()
     }
 
     /// Whether a diverged tail waits to be proposed again: what it refers to is in no row yet.
-    pub(crate) fn has_unsalvaged(&self) -> bool {
+    pub fn has_unsalvaged(&self) -> bool {
         let data = &self.context.place.data;
         let waits = |tails: std::io::Result<Vec<quarantine::Tail>>| tails.map_or(true, |tails| !tails.is_empty());
         waits(quarantine::unsalvaged(data)) || waits(quarantine::without_items(data))
@@ -293,7 +294,7 @@ fn deleted_of(node: &Node, (index, chain): (u64, Digest), mut blobs: Vec<ListedB
     let is_prefix = index <= node.applied_index() && node.log().chain_hash_at(index).is_ok_and(|own| own == chain);
     let may_answer = node.role() == Role::Active
         && is_prefix
-        && crate::core::merge::has_open_conflicts(state).is_ok_and(|open| !open);
+        && holdfast_core::merge::has_open_conflicts(state).is_ok_and(|open| !open);
     blobs.retain(|blob| may_answer && state.get(&content_key(&blob.hash.0)).is_ok_and(|row| row.is_none()));
     blobs
 }

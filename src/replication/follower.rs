@@ -5,6 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
+use holdfast_core::failover::{Epoch, Input, Member, Message, Relation};
+use holdfast_store::node::{Node, Received};
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::task::JoinHandle;
 
@@ -13,9 +15,7 @@ use super::compare;
 use super::context::{Context, Lag};
 use super::link::{LinkError, LinkReceiver, LinkSender};
 use super::wire::{Class, LogMessage, Ship};
-use crate::core::failover::{Epoch, Input, Member, Message, Relation};
 use crate::limits;
-use crate::node::{Node, Received};
 
 /// This node follows an active; dropping it ends that.
 pub(super) struct Following {

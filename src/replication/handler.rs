@@ -2,6 +2,9 @@
 
 use std::sync::Arc;
 
+use holdfast_core::rows::PairMemberKind;
+use holdfast_store::node::Node;
+
 use super::bootstrap;
 use super::context::Context;
 use super::control;
@@ -14,8 +17,6 @@ use super::salvage;
 use super::service::PairHandle;
 use super::shipper;
 use super::wire::{Class, Hello, Welcome};
-use crate::core::rows::PairMemberKind;
-use crate::node::Node;
 
 /// Takes the links of the peer port.
 pub(super) struct Handler {

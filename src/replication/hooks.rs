@@ -4,12 +4,12 @@
 use std::process::Stdio;
 use std::time::Duration;
 
+use holdfast_store::node::Role;
 use tokio::io::AsyncReadExt as _;
 use tokio::process::Command;
 use tokio::sync::watch;
 
 use crate::limits;
-use crate::node::Role;
 
 /// The programs, as configured: a path and its arguments, separated by blanks.
 #[derive(Clone, Debug, Default)]

@@ -6,12 +6,12 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_core::failover::Member;
 
 use super::context::Context;
 use super::link::{Link, LinkError};
 use super::service::PairHandle;
 use super::wire::{Class, Jobs};
-use crate::core::failover::Member;
 use crate::limits;
 
 /// Gives the jobs of this node, the newest first, each in a form of its own.

@@ -1,11 +1,12 @@
 //! For a node that does not start any more, because its log is damaged where its state needs it: what cannot be read is given up, all
 //! that stands behind it is kept and proposed again. Must never happen without a person's word. Here it is only ordered: the next start does it.
 
+use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_store::node::applied_on_disk;
+use holdfast_store::oplog::{self, Gap, LogError};
+
 use super::rejoin::{Place, RejoinError, failed, order_rewind};
 use super::settings::SettingsCache;
-use crate::node::applied_on_disk;
-use crate::oplog::{self, Gap, LogError};
-use crate::ops::durable_file::create_private_dir;
 
 /// What mending a log costs.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,12 +3,12 @@
 
 use std::collections::VecDeque;
 
+use holdfast_core::command::{Actor, Command, Envelope, NotePair, PairEvent};
+use holdfast_core::failover::{Member, Notice, Refused, Trouble, WaitingFor};
+use holdfast_store::node::{Node, ReplyTo, Role};
 use parking_lot::Mutex;
 
-use crate::core::command::{Actor, Command, Envelope, NotePair, PairEvent};
-use crate::core::failover::{Member, Notice, Refused, Trouble, WaitingFor};
 use crate::limits;
-use crate::node::{Node, ReplyTo, Role};
 
 /// One of the latest happenings.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, utoipa::ToSchema)]

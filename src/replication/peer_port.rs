@@ -30,7 +30,7 @@ impl PeerPort {
             return self.configured.to_vec();
         }
         let given = Some(self.listen.ip()).filter(|ip| !ip.is_unspecified());
-        let ip = given.or_else(crate::address::outward);
+        let ip = given.or_else(holdfast_base::address::outward);
         ip.map(|ip| SocketAddr::new(ip, self.listen.port()).to_string()).into_iter().collect()
     }
 

@@ -4,11 +4,12 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_core::failover::Member;
+
 use super::context::Context;
 use super::link::LinkError;
 use super::net::Net;
 use super::wire::Class;
-use crate::core::failover::Member;
 use crate::limits;
 
 const PATIENCE: Duration = Duration::from_millis(limits::PROBE_MS);

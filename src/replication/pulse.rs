@@ -10,15 +10,15 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use holdfast_core::failover::Input;
+use holdfast_store::node::Node;
 use tokio::time::Instant;
 
 use super::context::Context;
-use crate::core::failover::Input;
 use crate::limits;
-use crate::node::Node;
 
 /// The code of a disk that does not answer.
-pub(crate) const DISK_HANGS: &str = "disk_hangs";
+pub const DISK_HANGS: &str = "disk_hangs";
 
 const LOOK: Duration = Duration::from_millis(limits::PULSE_LOOK_MS);
 

@@ -6,13 +6,13 @@ use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
+use holdfast_base::ops::durable_file::write_private;
+use holdfast_core::command::Salvage;
+use holdfast_core::entry::Entry;
+use holdfast_store::oplog::{self, LogError, LogPosition};
 use prost::Message as _;
 
-use crate::core::command::Salvage;
-use crate::core::entry::Entry;
 use crate::limits;
-use crate::oplog::{self, LogError, LogPosition};
-use crate::ops::durable_file::write_private;
 
 /// One diverged tail.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,6 +6,7 @@
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use holdfast_core::failover::Member;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::context::Context;
@@ -13,7 +14,6 @@ use super::jobs::OLDER;
 use super::link::{Link, LinkError};
 use super::service::PairHandle;
 use super::wire::{Answer, Class, Question, QuestionMessage};
-use crate::core::failover::Member;
 use crate::limits;
 
 /// A question of the other data node that waits for its answer. Who asked has gone when `answer` is closed.

@@ -10,15 +10,17 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_base::ops::durable_file::{
+    create_private_dir, create_private_file, remove_durably, sync_dir, write_private,
+};
+use holdfast_core::entry::{Entry, Origin};
+use holdfast_core::merge;
+use holdfast_store::node::{EventSink, Execution, Node, NodeOptions, Published};
+use holdfast_store::oplog::{self, ArchiveHeader, LogError, LogOptions, LogWriter};
+use holdfast_store::projection::{Options, Projection, snapshot};
 use serde::{Deserialize, Serialize};
 
 use super::quarantine::{self, Tail};
-use crate::core::entry::{Entry, Origin};
-use crate::core::merge;
-use crate::node::{EventSink, Execution, Node, NodeOptions, Published};
-use crate::oplog::{self, ArchiveHeader, LogError, LogOptions, LogWriter};
-use crate::ops::durable_file::{create_private_dir, create_private_file, remove_durably, sync_dir, write_private};
-use crate::projection::{Options, Projection, snapshot};
 
 /// Why the log could not be brought into order. Nothing is lost: the next start tries again.
 #[derive(Debug, thiserror::Error)]

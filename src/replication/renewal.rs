@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use holdfast_base::ops::work::WorkName;
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -16,8 +18,6 @@ use super::service::PairHandle;
 use super::wire::Class;
 use super::{DeskError, PairSettings};
 use crate::limits;
-use crate::node::Node;
-use crate::ops::work::WorkName;
 
 /// What of a renewal the parts of a node share.
 #[derive(Debug, Default)]

@@ -1,5 +1,8 @@
 //! What an operator sees of the pair: `holdfast status`, the API and the console show this.
 
+use holdfast_base::clock::now_ms;
+use holdfast_core::failover::{Contact, Member, NotAutomatic, PairingState, Role, Status, Trouble};
+use holdfast_core::rows::PairMemberKind;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -10,10 +13,7 @@ use super::pulse::DISK_HANGS;
 use super::quarantine;
 use super::service::PairHandle;
 use super::settings::PairSettings;
-use crate::core::failover::{Contact, Member, NotAutomatic, PairingState, Role, Status, Trouble};
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::node::now_ms;
 
 /// How the pair stands, in one word: what [`PairStatus::summary`] says in a sentence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -308,7 +308,7 @@ impl PairHandle {
             found.and_then(|contact| contact.heard_ms_ago)
         };
         let said = |number: u32| self.context.hello_of(Member::try_from(number).ok()?);
-        let report = |member: &crate::core::rows::PairMember| MemberReport {
+        let report = |member: &holdfast_core::rows::PairMember| MemberReport {
             number: member.number,
             kind: match member.kind() {
                 PairMemberKind::Data => "data",
@@ -479,8 +479,8 @@ impl From<&LinkState> for LinkReport {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::failover::WaitingFor;
-    use crate::replication::notices::wait;
+    use crate::notices::wait;
+    use holdfast_core::failover::WaitingFor;
 
     const MANUALS: [&str; 2] = [include_str!("../../docs/PAIR.md"), include_str!("../../docs/PAIR.zh-CN.md")];
 

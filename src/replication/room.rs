@@ -3,11 +3,11 @@
 
 use std::time::Duration;
 
+use holdfast_core::failover::{Input, Role, Status, Trouble};
 use tokio::time::{Instant, MissedTickBehavior, interval};
 
 use super::desk::SwitchoverReason;
 use super::service::PairHandle;
-use crate::core::failover::{Input, Role, Status, Trouble};
 use crate::limits;
 
 /// Looks again and again whether the disk takes records.
@@ -43,7 +43,7 @@ fn can_hand_over(pair: &PairHandle, status: &Status) -> bool {
     let heard = status.peer.as_ref().and_then(|peer| peer.heard_ms_ago);
     let lives = heard.is_some_and(|ms| ms <= fail_after_ms);
     let able = status.peer_trouble.is_none_or(Trouble::may_be_active);
-    let active = pair.node.role() == crate::node::Role::Active && status.role == Role::Active;
+    let active = pair.node.role() == holdfast_store::node::Role::Active && status.role == Role::Active;
     active && status.protected && lives && able && !status.switchover
 }
 

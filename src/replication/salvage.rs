@@ -11,6 +11,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_core::command::{self, Actor, Command, Envelope, NotePair, PairEvent};
+use holdfast_core::failover::Member;
+use holdfast_core::merge;
+use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_store::node::{Answer, Node, ProposeError, ReplyTo};
 use parking_lot::Mutex;
 use prost::Message as _;
 use tokio::sync::oneshot;
@@ -20,12 +25,7 @@ use super::context::Context;
 use super::link::{Link, LinkError};
 use super::quarantine::{self, Items, Tail};
 use super::wire::{Class, Salvage, SalvageRefusal};
-use crate::core::command::{self, Actor, Command, Envelope, NotePair, PairEvent};
-use crate::core::failover::Member;
-use crate::core::merge;
-use crate::core::refusal::{Refusal, RefusalCode};
 use crate::limits;
-use crate::node::{Answer, Node, ProposeError, ReplyTo};
 
 /// How far the tail is that is being proposed now, for the status.
 #[derive(Debug, Default)]

@@ -8,6 +8,10 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
+use holdfast_base::blobs::BlobStore;
+use holdfast_base::ops::work::WorkBoard;
+use holdfast_core::failover::{DataMember, Durable, Epoch, LogEnd, Member};
+use holdfast_store::node::{Node, NodeEvents};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -37,11 +41,7 @@ use super::settings::SettingsCache;
 use super::uploads;
 use super::watched::Watched;
 use super::watcher::Watcher;
-use crate::blobs::BlobStore;
-use crate::core::failover::{DataMember, Durable, Epoch, LogEnd, Member};
 use crate::limits;
-use crate::node::{Node, NodeEvents};
-use crate::ops::work::WorkBoard;
 
 /// What the pair's part is started with.
 pub struct PairOptions {
@@ -114,7 +114,7 @@ impl PairService {
     }
 
     /// The node's files.
-    pub(crate) const fn blobs(&self) -> &BlobStore {
+    pub const fn blobs(&self) -> &BlobStore {
         &self.blobs
     }
 
@@ -374,7 +374,7 @@ impl PairHandle {
 
     /// Where it is said what works in the background of this node. The pair's part is the first to have something to say.
     #[must_use]
-    pub(crate) fn work(&self) -> &WorkBoard {
+    pub fn work(&self) -> &WorkBoard {
         &self.context.work
     }
 

@@ -6,22 +6,21 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
+use holdfast_base::ops::durable_file::write_private;
+use holdfast_core::command::{Command, Envelope, UpdatePair};
+use holdfast_core::entry::{Entry, EntryKind};
+use holdfast_core::failover::{Member, Settings};
+use holdfast_core::keys::Key;
+use holdfast_core::pair;
+use holdfast_core::rows::{PairMember, PairMemberKind, PairTimings};
+use holdfast_core::view::ViewExt as _;
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use prost::Message as _;
 
-use crate::core::command::{Command, Envelope, UpdatePair};
-use crate::core::entry::{Entry, EntryKind};
-use crate::core::failover::{Member, Settings};
-use crate::core::keys::Key;
-use crate::core::pair;
-use crate::core::rows::{PairMember, PairMemberKind, PairTimings};
-use crate::core::view::ViewExt as _;
-use crate::node::Node;
-use crate::ops::durable_file::write_private;
-
 /// The settings of one version.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct PairSettings(pub crate::core::rows::Pair);
+pub struct PairSettings(pub holdfast_core::rows::Pair);
 
 impl PairSettings {
     /// Reads them as they travel between members.
@@ -168,7 +167,7 @@ impl SettingsCache {
     /// # Errors
     /// When the state or the file fails.
     pub(super) fn refresh(&self, node: &Node) -> std::io::Result<Arc<PairSettings>> {
-        let row = node.projection().row::<crate::core::rows::Pair>(Key::Pair).map_err(std::io::Error::other)?;
+        let row = node.projection().row::<holdfast_core::rows::Pair>(Key::Pair).map_err(std::io::Error::other)?;
         if let Some(row) = row.filter(|row| row.version > self.latest.load().version()) {
             let _writing = self.writing.lock();
             if row.version > self.latest.load().version() {
@@ -214,8 +213,8 @@ impl SettingsCache {
     }
 }
 
-fn decode(bytes: &[u8]) -> std::io::Result<crate::core::rows::Pair> {
-    crate::core::rows::Pair::decode(bytes)
+fn decode(bytes: &[u8]) -> std::io::Result<holdfast_core::rows::Pair> {
+    holdfast_core::rows::Pair::decode(bytes)
         .map_err(|e| std::io::Error::new(std::io::ErrorKind::InvalidData, e.to_string()))
 }
 
@@ -236,7 +235,7 @@ fn may_be_update(payload: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::command::{Actor, SendMessage};
+    use holdfast_core::command::{Actor, SendMessage};
 
     #[test]
     fn an_update_is_told_from_a_message_by_its_first_bytes() {

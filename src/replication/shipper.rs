@@ -4,13 +4,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_core::failover::{Epoch, Member, Message};
+use holdfast_store::node::Node;
+use holdfast_store::oplog::LogError;
+
 use super::context::Context;
 use super::link::{Link, LinkError, LinkReceiver, LinkSender};
 use super::wire::{LogMessage, Ship};
-use crate::core::failover::{Epoch, Member, Message};
 use crate::limits;
-use crate::node::Node;
-use crate::oplog::LogError;
 
 /// Serves one log link of `peer` to its end.
 pub(super) async fn serve(

@@ -1,7 +1,8 @@
 //! What people are told of damage to this node's log, and what helps. Must never call something lost that the state still has.
 
+use holdfast_store::node::Role;
+
 use super::service::PairHandle;
-use crate::node::Role;
 
 impl PairHandle {
     /// Damage to this node's log and what to do about it, in one sentence; `None` when none is known.

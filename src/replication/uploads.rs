@@ -11,16 +11,16 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_base::blobs::{BlobHash, UPLOAD_ABOUT, UPLOAD_PART};
+use holdfast_base::ops::durable_file::{FILE_MODE, create_private_dir, remove_durably, write_private};
+use holdfast_core::failover::Member;
 
 use super::bootstrap::blocking;
 use super::context::Context;
 use super::files::{hand_over, send_parts};
 use super::link::{Link, LinkError};
 use super::wire::{BlobMessage, Class, ListedBlob, SharedUpload};
-use crate::blobs::{BlobHash, UPLOAD_ABOUT, UPLOAD_PART};
-use crate::core::failover::Member;
 use crate::limits;
-use crate::ops::durable_file::{FILE_MODE, create_private_dir, remove_durably, write_private};
 
 /// How often it is looked what has changed. Smaller files have arrived before anybody shares a part of them.
 const LOOK: Duration = Duration::from_secs(2);

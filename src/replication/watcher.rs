@@ -3,15 +3,15 @@
 
 use std::sync::Arc;
 
+use holdfast_core::entry::Entry;
+use holdfast_core::failover::{Epoch, Input};
+use holdfast_store::node::NodeEvents;
+use holdfast_store::oplog::{LogError, LogPosition};
 use tokio::sync::watch;
 
 use super::driver::DriverHandle;
 use super::settings::SettingsCache;
 use super::watched::{Watch, Watched};
-use crate::core::entry::Entry;
-use crate::core::failover::{Epoch, Input};
-use crate::node::NodeEvents;
-use crate::oplog::{LogError, LogPosition};
 
 /// Takes what the log thread tells.
 pub(super) struct Watcher {

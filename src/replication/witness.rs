@@ -9,6 +9,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_base::clock::{now_ms, now_seconds};
+use holdfast_core::failover::{
+    Contact, Effect, Epoch, Input, Member, Message, NOBODY, PairingState, Timer, Witness, WitnessStatus,
+};
+use holdfast_core::rows::PairMemberKind;
 use serde::Serialize;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
@@ -24,12 +29,7 @@ use super::peer_port::PeerPort;
 use super::pki::{PeerTls, Validity};
 use super::settings::{PairSettings, SettingsCache};
 use super::wire::{Class, Hello, Welcome};
-use crate::core::failover::{
-    Contact, Effect, Epoch, Input, Member, Message, NOBODY, PairingState, Timer, Witness, WitnessStatus,
-};
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::node::{now_ms, now_seconds};
 
 /// What a witness is started with.
 pub struct WitnessOptions {

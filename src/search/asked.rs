@@ -5,6 +5,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
+use holdfast_base::input::day::days;
+use holdfast_core::access::Circle;
+use holdfast_core::chat::{calls, groups, saved, webhooks};
+use holdfast_core::ids::{ChannelId, Hlc, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, ChannelKind};
+use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -15,42 +22,35 @@ use super::language::FilterKey;
 use super::names::NameSearch;
 use super::query::{Filter, Query};
 use super::units::Part;
-use crate::core::access::Circle;
-use crate::core::chat::{calls, groups, saved, webhooks};
-use crate::core::ids::{ChannelId, Hlc, UserId};
-use crate::core::keys::Key;
-use crate::core::rows::{self, ChannelKind};
-use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits::SEARCH_MEANT_MAX;
-use crate::typed::day::days;
 
 /// Who searches, and when.
-pub(crate) struct Asker<'a, V> {
+pub struct Asker<'a, V> {
     /// The state.
-    pub(crate) view: &'a V,
+    pub view: &'a V,
     /// Who it is.
-    pub(crate) user: &'a rows::User,
+    pub user: &'a rows::User,
     /// The time zone of the days that are typed.
-    pub(crate) zone: TimeZone,
+    pub zone: TimeZone,
     /// The time, in Unix milliseconds.
-    pub(crate) now_ms: u64,
+    pub now_ms: u64,
     /// The names of people and channels.
-    pub(crate) names: &'a NameBook,
+    pub names: &'a NameBook,
 }
 
 /// A part of a search that means nothing here.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct NotUnderstood {
+pub struct NotUnderstood {
     /// As it was typed.
-    pub(crate) typed: String,
+    pub typed: String,
     /// Why: a stable code.
-    pub(crate) code: &'static str,
+    pub code: &'static str,
     /// Why, for people.
-    pub(crate) detail: String,
+    pub detail: String,
 }
 
 /// What is looked for.
-pub(crate) struct Asked {
+pub struct Asked {
     /// What the texts must have.
     pub(super) parts: Vec<Part>,
     /// Where to look: never where one may not read.
@@ -65,14 +65,14 @@ pub(crate) struct Asked {
     /// Somebody else must have written it.
     pub(super) by_others: bool,
     /// The words, when there is nothing else: they may be a name.
-    pub(crate) name: Option<NameSearch>,
+    pub name: Option<NameSearch>,
     /// What means nothing; then nothing is to be found.
-    pub(crate) not_understood: Vec<NotUnderstood>,
+    pub not_understood: Vec<NotUnderstood>,
 }
 
 impl Asked {
     /// Only messages before the one with this id: the next page.
-    pub(crate) fn before(&mut self, id: u64) {
+    pub fn before(&mut self, id: u64) {
         self.ids.end = self.ids.end.min(id);
     }
 
@@ -92,7 +92,7 @@ impl<V: View> Asker<'_, V> {
     ///
     /// # Errors
     /// A failing state.
-    pub(crate) fn understand(&self, typed: &str) -> Result<Asked, ViewError> {
+    pub fn understand(&self, typed: &str) -> Result<Asked, ViewError> {
         let Query { parts, filters, name } = Query::new(typed);
         let mut asked = Asked {
             parts,
@@ -225,7 +225,7 @@ impl<V: View> Asker<'_, V> {
     ///
     /// # Errors
     /// A failing state.
-    pub(crate) fn people(&self, search: &NameSearch, most: usize) -> Result<Vec<Arc<rows::User>>, ViewError> {
+    pub fn people(&self, search: &NameSearch, most: usize) -> Result<Vec<Arc<rows::User>>, ViewError> {
         let named = self.names.people(search);
         if named.is_empty() {
             return Ok(Vec::new());

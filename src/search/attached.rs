@@ -3,15 +3,15 @@
 
 use std::collections::{HashSet, VecDeque};
 
+use holdfast_base::blobs::BlobHash;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{View, ViewError, ViewExt as _};
+use holdfast_media::derived::Derived;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::blobs::BlobHash;
-use crate::core::ids::ChannelId;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{View, ViewError, ViewExt as _};
-use crate::files::Derived;
 use crate::limits::{SEARCH_FILE_TRIES_MAX, SEARCH_FILES_WAITING_MAX};
 
 /// Where a message is.

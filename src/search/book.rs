@@ -2,24 +2,24 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_core::chat::groups;
+use holdfast_core::event::Event;
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_store::node::Published;
 use parking_lot::RwLock;
 
 use super::names::{NameSearch, form};
-use crate::core::chat::groups;
-use crate::core::event::Event;
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits::PAGE_CHUNK_ROWS;
-use crate::node::Published;
 
 /// Names by the id of who or what has them.
 type Names = RwLock<BTreeMap<u64, Box<[String]>>>;
 
 /// The names of all people and channels.
 #[derive(Default)]
-pub(crate) struct NameBook {
+pub struct NameBook {
     people: Names,
     channels: Names,
 }
@@ -87,7 +87,7 @@ impl NameBook {
     }
 
     /// The channels with such a name, the nearest first.
-    pub(crate) fn channels(&self, search: &NameSearch) -> Vec<ChannelId> {
+    pub fn channels(&self, search: &NameSearch) -> Vec<ChannelId> {
         nearest(&self.channels, search).into_iter().map(ChannelId).collect()
     }
 }

@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use holdfast_core::ids::ChannelId;
 use parking_lot::Mutex;
 use tantivy::columnar::ColumnValues;
 use tantivy::index::SegmentId;
@@ -11,7 +12,6 @@ use tantivy::{DocId, Searcher, SegmentReader, TantivyError};
 
 use super::attached::Place;
 use super::numbers::Numbers;
-use crate::core::ids::ChannelId;
 
 type Column = Arc<dyn ColumnValues<u64>>;
 

@@ -1,7 +1,8 @@
 //! What a message has that people look for. The one place where texts and files of messages come into the search.
 
+use holdfast_core::rows;
+
 use super::attached::Attached;
-use crate::core::rows;
 
 /// What a message has beside its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,14 +3,13 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use holdfast_core::view::ViewError;
+use holdfast_store::oplog::LogError;
 use tantivy::TantivyError;
-
-use crate::core::view::ViewError;
-use crate::oplog::LogError;
 
 /// Why the index cannot be written or read now.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum SearchError {
+pub enum SearchError {
     /// The data disk is nearly full: what room there is belongs to the messages.
     #[error("the data disk is nearly full: new messages are found again when there is room")]
     DiskFull,

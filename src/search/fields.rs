@@ -1,6 +1,8 @@
 //! What the index keeps of a message, and how a text becomes terms. A change here makes the indexes of earlier builds useless: see
 //! [`FORMAT`].
 
+use holdfast_core::ids::ChannelId;
+use holdfast_core::rows;
 use tantivy::schema::{FAST, Field, INDEXED, IndexRecordOption, Schema, TextFieldIndexing, TextOptions};
 use tantivy::tokenizer::{Token, TokenStream, Tokenizer, TokenizerManager};
 use tantivy::{Index, IndexSettings, IndexSortByField, Order, TantivyDocument, Term};
@@ -9,8 +11,6 @@ use super::attached::Attached;
 use super::contents::contents;
 use super::numbers::Numbers;
 use super::units::Units;
-use crate::core::ids::ChannelId;
-use crate::core::rows;
 
 /// Grows with every change of the fields, of the units of texts and of what messages have: an index of another one is made anew.
 pub(super) const FORMAT: u32 = 2;

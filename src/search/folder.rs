@@ -11,6 +11,7 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
+use holdfast_base::ops::durable_file::{create_private_dir, sync_dir};
 use tantivy::{Index, IndexReader, ReloadPolicy, TantivyError};
 
 use super::columns::OpenColumns;
@@ -19,7 +20,6 @@ use super::fields::{FORMAT, Fields, teach};
 use super::numbers::Numbers;
 use super::position::Position;
 use super::trouble::Trouble;
-use crate::ops::durable_file::{create_private_dir, sync_dir};
 
 /// An index that can be searched.
 pub(super) struct Opened {
@@ -170,12 +170,12 @@ fn read_through(dir: &Path) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::ids::ChannelId;
+    use holdfast_core::ids::ChannelId;
 
     fn with_commit(folder: &Folder, cluster: &str) {
         let opened = folder.create().unwrap();
         let mut writer = opened.index.writer_with_num_threads::<tantivy::TantivyDocument>(1, 15_000_000).unwrap();
-        let message = crate::core::rows::Message { id: 7, body: "hello".to_owned(), ..Default::default() };
+        let message = holdfast_core::rows::Message { id: 7, body: "hello".to_owned(), ..Default::default() };
         let document =
             opened.fields.document((ChannelId(3), (ChannelId(3), 1)), (&message, &[]), &opened.numbers).unwrap();
         writer.add_document(document).unwrap();

@@ -1,12 +1,12 @@
 //! Which messages have changed: told by the apply thread, taken by the index. Bounded: who is too far behind reads the log instead.
 
+use holdfast_core::event::Event;
+use holdfast_core::ids::ChannelId;
+use holdfast_store::node::Published;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::core::event::Event;
-use crate::core::ids::ChannelId;
 use crate::limits::SEARCH_WAITING_MAX;
-use crate::node::Published;
 
 /// A message that is new or has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,8 +90,8 @@ impl Heard {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::event::Message;
-    use crate::core::rows;
+    use holdfast_core::event::Message;
+    use holdfast_core::rows;
 
     fn sent(pos: u64) -> Published {
         let message = Message::of(ChannelId(1), pos, &rows::Message::default());

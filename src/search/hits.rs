@@ -3,6 +3,12 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use holdfast_core::access::Readable;
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{View, ViewError, ViewExt};
+
 use super::asked::{Asked, Asker};
 use super::attached::{Attached, Attachments};
 use super::contents::contents;
@@ -11,34 +17,29 @@ use super::matcher::Matcher;
 use super::units::Units;
 use super::walk::{Proposed, Walk};
 use super::{SearchIndex, folder::Opened};
-use crate::core::access::Readable;
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{View, ViewError, ViewExt};
 use crate::limits::{SEARCH_HIGHLIGHTS_MAX, SEARCH_LOADED_BYTES_PER_BYTE, SEARCH_ROWS_READ_MAX, SEARCH_TEXT_BYTES_MAX};
 
 /// A message that was found.
-pub(crate) struct Hit {
+pub struct Hit {
     /// The channel whose members read it.
-    pub(crate) channel: Arc<rows::Channel>,
+    pub channel: Arc<rows::Channel>,
     /// The channel or the thread where it stands.
-    pub(crate) stream: ChannelId,
+    pub stream: ChannelId,
     /// Its place there.
-    pub(crate) seq: u64,
+    pub seq: u64,
     /// The message.
-    pub(crate) message: Arc<rows::Message>,
+    pub message: Arc<rows::Message>,
     /// Where its text has what was looked for, in code units of UTF-16: in order, none within another.
-    pub(crate) highlights: Vec<Range<u32>>,
+    pub highlights: Vec<Range<u32>>,
 }
 
 /// Some of the messages that were found, the newest first.
 #[derive(Default)]
-pub(crate) struct Hits {
+pub struct Hits {
     /// The messages.
-    pub(crate) items: Vec<Hit>,
+    pub items: Vec<Hit>,
     /// The id before which the next ones are; `None`: there are no more.
-    pub(crate) next: Option<u64>,
+    pub next: Option<u64>,
 }
 
 impl SearchIndex {
@@ -46,7 +47,7 @@ impl SearchIndex {
     ///
     /// # Errors
     /// A failing state; a damaged index, which is then made anew.
-    pub(crate) fn find<V: View>(&self, asker: &Asker<'_, V>, asked: &Asked, limit: usize) -> Result<Hits, SearchError> {
+    pub fn find<V: View>(&self, asker: &Asker<'_, V>, asked: &Asked, limit: usize) -> Result<Hits, SearchError> {
         let Some(opened) = self.0.opened().filter(|_| asked.not_understood.is_empty()) else {
             return Ok(Hits::default());
         };

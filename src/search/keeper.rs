@@ -5,6 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::work::{AtWork, WorkBoard, WorkName, WorkProgress, WorkUnit};
+use holdfast_store::node::Node;
 use jiff::civil::time;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
@@ -18,8 +21,6 @@ use super::{Shared, Standing, replay, walk};
 use crate::limits::{
     SEARCH_COMMIT_EVERY_MS, SEARCH_FAILURES_MAX, SEARCH_FILL_MS, SEARCH_LOG_RECORDS, SEARCH_RETRY_MS, SEARCH_SWEEP_HOUR,
 };
-use crate::node::{Node, now_ms};
-use crate::ops::work::{AtWork, WorkBoard, WorkName, WorkProgress, WorkUnit};
 
 /// What the keeper works with.
 pub(super) struct Keeper {
@@ -248,7 +249,7 @@ impl Keeper {
     /// Says how far the index is.
     fn tell(&mut self, writing: &Writing, is_behind: bool) -> Result<(), SearchError> {
         let applied = self.node.applied_index();
-        metrics::gauge!(crate::ops::metrics::SEARCH_BEHIND_RECORDS)
+        metrics::gauge!(holdfast_base::ops::metrics::SEARCH_BEHIND_RECORDS)
             .set(applied.saturating_sub(writing.at.log_index) as f64);
         let (done, total) = match (writing.at.filled, &self.filling) {
             (Some(filled), Some((at_work, total))) => {

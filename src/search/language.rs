@@ -83,7 +83,7 @@ pub(super) fn pieces(typed: &str) -> Vec<Piece> {
 
 /// Letters of full width as plain ones.
 fn text_form(word: &str) -> String {
-    crate::typed::half_width(word)
+    holdfast_base::input::half_width(word)
 }
 
 fn is_quote(c: char) -> bool {

@@ -6,12 +6,13 @@
 
 use std::collections::BTreeSet;
 
+use holdfast_core::text;
+
 use super::pinyin;
 use super::simplified::simplified;
-use crate::core::text;
 
 /// What is looked for.
-pub(crate) struct NameSearch {
+pub struct NameSearch {
     words: Vec<String>,
     /// The words without repetitions.
     distinct: BTreeSet<String>,
@@ -25,13 +26,13 @@ pub(super) fn form(text: &str) -> String {
 }
 
 /// What names are sorted by: Latin ones by their letters, Chinese ones among them by their pinyin.
-pub(crate) fn name_order(name: &str) -> String {
+pub fn name_order(name: &str) -> String {
     pinyin::spelled(&form(name))
 }
 
 impl NameSearch {
     /// A search for what somebody typed. Nothing typed finds everything.
-    pub(crate) fn new(typed: Option<&str>) -> Self {
+    pub fn new(typed: Option<&str>) -> Self {
         let words: Vec<String> = form(typed.unwrap_or_default()).split_whitespace().map(str::to_owned).collect();
         Self { together: words.concat(), distinct: words.iter().cloned().collect(), words }
     }
@@ -42,7 +43,7 @@ impl NameSearch {
     }
 
     /// Whether it finds whoever has these names.
-    pub(crate) fn finds(&self, names: &[&str]) -> bool {
+    pub fn finds(&self, names: &[&str]) -> bool {
         self.words.is_empty() || self.finds_forms(&names.iter().map(|name| form(name)).collect::<Vec<_>>())
     }
 

@@ -7,9 +7,8 @@ use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
+use holdfast_base::ops::durable_file::{create_private_file, sync_dir};
 use parking_lot::{Mutex, RwLock};
-
-use crate::ops::durable_file::{create_private_file, sync_dir};
 
 /// An id, and the checksum of number and id.
 const RECORD_BYTES: usize = 12;

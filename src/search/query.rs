@@ -58,7 +58,7 @@ impl Query {
 ///
 /// # Errors
 /// A sentence that names the limit.
-pub(crate) fn check_limits(typed: &str) -> Result<(), String> {
+pub fn check_limits(typed: &str) -> Result<(), String> {
     let query = Query::new(typed);
     if query.parts.len() > SEARCH_PARTS_MAX {
         return Err(format!("q has more than {SEARCH_PARTS_MAX} different words; text in quotes counts as one"));

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_core::command::{Command, Envelope};
+use holdfast_core::entry::{Entry, EntryKind};
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_store::oplog::LogReader;
 use prost::Message as _;
 
 use super::error::SearchError;
 use super::heard::Change;
-use crate::core::command::{Command, Envelope};
-use crate::core::entry::{Entry, EntryKind};
-use crate::core::ids::ChannelId;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewError, ViewExt};
 use crate::limits::PAGE_CHUNK_ROWS;
-use crate::oplog::LogReader;
 
 /// What a record of the log has changed.
 enum Touched {

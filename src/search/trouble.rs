@@ -2,26 +2,26 @@
 
 use std::path::Path;
 
+use holdfast_base::ops::durable_file::{remove_durably, write_private};
 use serde::{Deserialize, Serialize};
 
 use crate::limits::SEARCH_BEHIND_SECONDS_MAX;
-use crate::ops::durable_file::{remove_durably, write_private};
 
 /// The file in the folder of the index.
 const FILE: &str = "trouble";
 
 /// Why the index stands still.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Trouble {
+pub struct Trouble {
     /// Since when, in Unix milliseconds.
-    pub(crate) since_ms: u64,
+    pub since_ms: u64,
     /// Why, for people.
-    pub(crate) why: String,
+    pub why: String,
 }
 
 impl Trouble {
     /// What stands in the way of the index in this data directory, if it has done so for long.
-    pub(crate) fn read(data: &Path, now_ms: u64) -> Option<Self> {
+    pub fn read(data: &Path, now_ms: u64) -> Option<Self> {
         let text = std::fs::read(data.join("search").join(FILE)).ok()?;
         let trouble: Self = serde_json::from_slice(&text).ok()?;
         (trouble.since_ms + SEARCH_BEHIND_SECONDS_MAX * 1_000 <= now_ms).then_some(trouble)

@@ -3,11 +3,11 @@
 
 use std::ops::Range;
 
+use holdfast_core::text;
 use icu_properties::CodePointMapData;
 use icu_properties::props::{GeneralCategory, GeneralCategoryGroup};
 
 use super::simplified::simplified;
-use crate::core::text;
 use crate::limits::SEARCH_WORD_CHARS_MAX;
 
 /// What a unit is.

@@ -6,6 +6,8 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use holdfast_base::ops::metrics::SEARCH_INDEX_SECONDS;
+use holdfast_core::ids::ChannelId;
 use tantivy::fastfield::AliveBitSet;
 use tantivy::query::{AllQuery, BooleanQuery, EnableScoring, Occur, Query, Scorer, TermQuery, Weight};
 use tantivy::schema::{Field, IndexRecordOption};
@@ -18,9 +20,7 @@ use super::columns::Columns;
 use super::contents::Mark;
 use super::folder::Opened;
 use super::units::{Part, Term};
-use crate::core::ids::ChannelId;
 use crate::limits::{SEARCH_PREFIXES_MAX, SEARCH_STRIDE_MESSAGES, SEARCH_TERMS_MAX};
-use crate::ops::metrics::SEARCH_INDEX_SECONDS;
 
 /// A message that the index proposes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -266,7 +266,7 @@ mod tests {
 
     use super::super::folder::Folder;
     use super::*;
-    use crate::core::rows;
+    use holdfast_core::rows;
 
     #[test]
     fn the_few_messages_that_one_may_read_come_in_order_out_of_parts_that_overlap() {

@@ -5,6 +5,13 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use data_encoding::HEXLOWER;
+use holdfast_base::workers::step_back;
+use holdfast_core::chat::threads;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, View, ViewExt};
+use holdfast_store::oplog::{LogPosition, LogReader};
 use tantivy::indexer::IndexWriterOptions;
 use tantivy::merge_policy::LogMergePolicy;
 use tantivy::{IndexWriter, TantivyDocument};
@@ -15,16 +22,9 @@ use super::fields::FORMAT;
 use super::folder::Opened;
 use super::heard::Change;
 use super::position::{Filled, Position};
-use crate::backup::step_back;
-use crate::core::chat::threads;
-use crate::core::ids::ChannelId;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewExt};
 use crate::limits::{
     PAGE_CHUNK_ROWS, SEARCH_BUFFER_BYTES, SEARCH_MERGE_MESSAGES_MAX, SEARCH_NICE, SEARCH_POSITION_RECORDS,
 };
-use crate::oplog::{LogPosition, LogReader};
 
 /// An index that is written.
 pub(super) struct Writing {

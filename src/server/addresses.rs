@@ -4,11 +4,13 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::address::{Home, WebAddress, home_of, same_home};
-use crate::api::App;
+use holdfast_admin::AdminState;
+use holdfast_api::App;
+use holdfast_base::address::{Home, WebAddress, home_of, same_home};
+use holdfast_base::clock::now_seconds;
+use holdfast_base::ops::durable_file::write_private;
+
 use crate::limits::ADDRESSES_LOOK_SECONDS;
-use crate::node::now_seconds;
-use crate::ops::durable_file::write_private;
 
 /// Where a running server writes the addresses that people use, one a line, for commands on the same machine.
 pub(crate) fn file(data: &Path) -> PathBuf {
@@ -27,7 +29,7 @@ pub(super) fn joined(data: &Path) -> Option<WebAddress> {
 }
 
 /// Writes them down. Only commands of the operator read it, and they do without.
-pub(super) fn write(app: &App) {
+pub(super) fn write(app: &AdminState) {
     let text: String = app.reach.urls().iter().map(|url| format!("{url}\n")).collect();
     if let Err(error) = write_private(&file(&app.data), text.as_bytes()) {
         tracing::warn!(%error, "the addresses that people use could not be written to run/urls");
@@ -35,7 +37,7 @@ pub(super) fn write(app: &App) {
 }
 
 /// Looks every second whether the organisation says another address, and now and then whether the machine has others.
-pub(super) async fn keep_true(app: App) {
+pub(super) async fn keep_true(app: AdminState) {
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let (mut known, mut ticks) = (String::new(), 0_u64);
@@ -50,7 +52,7 @@ pub(super) async fn keep_true(app: App) {
     }
 }
 
-async fn refresh(app: &App, said: &str) {
+async fn refresh(app: &AdminState, said: &str) {
     let before = app.reach.urls();
     let said = match said.parse::<WebAddress>() {
         Ok(said) if !is_of_other(app, &said).await => Some(said),

@@ -2,13 +2,16 @@
 
 use std::time::{Duration, Instant};
 
+use holdfast_admin::AdminState;
+use holdfast_api::App;
+use holdfast_base::clock::{now_ms, now_seconds};
+use holdfast_base::ops::work::WorkName;
+use holdfast_core::command::{Actor, Command, Envelope, RaiseRules, rules_at};
+use holdfast_core::machine::rules_in_force;
+use holdfast_store::node::{Node, Role};
+
 use super::{outgoing, planned};
-use crate::api::App;
-use crate::core::command::{Actor, Command, Envelope, RaiseRules, rules_at};
-use crate::core::machine::rules_in_force;
 use crate::limits;
-use crate::node::{Node, Role, now_ms, now_seconds};
-use crate::ops::work::WorkName;
 
 /// How often histogram samples are folded into their buckets.
 const METRICS_UPKEEP_SECONDS: u64 = 5;
@@ -16,15 +19,15 @@ const METRICS_UPKEEP_SECONDS: u64 = 5;
 const CERTIFICATE_CHECK_SECONDS: u64 = 6 * 3_600;
 
 /// What is done again and again while the server runs. Sending what is due, and what programs hear, may have to wait; the rest does not.
-pub(super) async fn chores(app: App) {
+pub(super) async fn chores(app: AdminState) {
     tokio::join!(
         every_second(app.clone()),
-        outgoing::keep(app.clone()),
-        planned::keep(app.clone()),
+        outgoing::keep(app.app.clone()),
+        planned::keep(app.app.clone()),
         app.directories.keep(&app.pair),
         app.mailer.keep(&app.node, || app.notifier(None)),
         wake_phones(&app),
-        crate::api::audit_notes::keep(&app),
+        holdfast_api::audit_notes::keep(&app),
         app.syslog.keep(&app.node),
         demand_factors(&app),
         raise_rules(&app.node)
@@ -62,7 +65,7 @@ async fn wake_phones(app: &App) {
     }
 }
 
-async fn every_second(app: App) {
+async fn every_second(app: AdminState) {
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let mut ticks: u64 = 0;
@@ -86,7 +89,7 @@ async fn every_second(app: App) {
 }
 
 /// Looks at the disk and tells the node.
-pub(super) fn watch_disk(app: &App) {
+pub(super) fn watch_disk(app: &AdminState) {
     match app.disk.check() {
         Ok(disk) => {
             if disk.accepting != app.node.accepting() {
@@ -102,9 +105,9 @@ pub(super) fn watch_disk(app: &App) {
             }
             app.node.set_accepting(disk.accepting);
             if disk.accepting {
-                crate::ops::ballast::keep(app.disk.path());
+                holdfast_base::ops::ballast::keep(app.disk.path());
             }
-            metrics::gauge!(crate::ops::metrics::DISK_FREE_BYTES).set(disk.free_bytes as f64);
+            metrics::gauge!(holdfast_base::ops::metrics::DISK_FREE_BYTES).set(disk.free_bytes as f64);
         }
         Err(error) => tracing::warn!(%error, "cannot ask how full the data disk is"),
     }

@@ -11,6 +11,11 @@ use axum::extract::Request;
 use axum::http::uri::{Authority, PathAndQuery};
 use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
+use holdfast_api::{AtMachine, ClientAddress, ThroughProxy};
+use holdfast_base::ops::datadir::with_short_path;
+use holdfast_base::tls::ServerTls;
+use holdfast_services::auth::shares::{Party, Pool, Shares};
+use holdfast_services::realtime::takeover::Takeover;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -22,12 +27,7 @@ use tokio_util::task::TaskTracker;
 use tower::ServiceExt as _;
 
 use super::{ServiceError, failed};
-use crate::api::{AtMachine, ClientAddress, ThroughProxy};
-use crate::auth::shares::{Party, Pool, Shares};
 use crate::limits;
-use crate::ops::datadir::with_short_path;
-use crate::realtime::takeover::Takeover;
-use crate::tls::ServerTls;
 
 /// Who is let in, and as whom.
 #[derive(Clone)]

@@ -1,5 +1,5 @@
 //! The running server: opens the data directory, starts the node, listens, looks after itself, and ends in order. It ties
-//! the other rooms together; only `cli` may know it.
+//! the other crates together; only `cli` may know it.
 
 mod addresses;
 mod chores;
@@ -16,15 +16,15 @@ mod witness;
 
 use std::path::PathBuf;
 
+use holdfast_admin::AdminState;
+use holdfast_base::ops::lockfile::DataLock;
+use holdfast_base::tls::ServerTls;
 use tokio::net::{TcpListener, UnixListener};
 
 pub(crate) use addresses::{file as addresses_file, joined_file};
 pub(crate) use options::{PairSide, ServiceOptions};
 pub(crate) use witness::serve_witness;
 
-use crate::api::App;
-use crate::ops::lockfile::DataLock;
-use crate::tls::ServerTls;
 use listener::Admission;
 
 /// How a server ended.
@@ -47,7 +47,7 @@ fn failed(error: impl std::fmt::Display) -> ServiceError {
 
 /// A server that is open but does not listen yet.
 pub(crate) struct Service {
-    app: App,
+    app: AdminState,
     listen: TcpListener,
     local: UnixListener,
     data: PathBuf,

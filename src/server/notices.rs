@@ -1,8 +1,8 @@
 //! What starting found that an operator should know, in sentences.
 
-use crate::api::{FindingCode, StartNotice};
-use crate::node::StartReport;
-use crate::projection::OpenOutcome;
+use holdfast_admin::overview::{FindingCode, StartNotice};
+use holdfast_store::node::StartReport;
+use holdfast_store::projection::OpenOutcome;
 
 /// The sentences; `rejoined` are those of a node that has returned to its pair.
 pub(super) fn notices(report: &StartReport, rejoined: Vec<String>) -> Vec<StartNotice> {

@@ -6,6 +6,44 @@ use std::sync::Arc;
 use std::task::Waker;
 use std::time::Instant;
 
+use holdfast_admin::maintenance::file_check::FileCheck;
+use holdfast_admin::overview::StartNotice;
+use holdfast_admin::statistics::FigureKeeper;
+use holdfast_admin::update::{UpdateParts, Updates};
+use holdfast_admin::{AdminParts, AdminState};
+use holdfast_api::{App, AppParts};
+use holdfast_backup::restore::desk::RestoreDesk;
+use holdfast_backup::restore::first_run::FirstRun;
+use holdfast_backup::service::{BackupOptions, BackupService};
+use holdfast_base::address::{Reach, ReachOptions};
+use holdfast_base::blobs::BlobStore;
+use holdfast_base::clock::now_seconds;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::disk::DiskWatch;
+use holdfast_base::ops::metrics::Metrics;
+use holdfast_base::ops::request_id::RequestIds;
+use holdfast_base::rate_limit::LoginLimiter;
+use holdfast_base::tls::{ServerTls, TlsOptions};
+use holdfast_core::chat::habits;
+use holdfast_core::entry::Origin;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::ViewExt;
+use holdfast_media::derived::Derived;
+use holdfast_replication::pki::install_web_ca;
+use holdfast_replication::{Face, PairHandle, PairService};
+use holdfast_search::SearchIndex;
+use holdfast_services::auth::codes::Codes;
+use holdfast_services::auth::names::SignInNames;
+use holdfast_services::auth::passwords::Passwords;
+use holdfast_services::auth::send_limit::SendLimiter;
+use holdfast_services::auth::setup_link::SetupLink;
+use holdfast_services::directory::Directories;
+use holdfast_services::files::Files;
+use holdfast_services::notifications::Phones;
+use holdfast_services::notifications::mail::Mailer;
+use holdfast_services::realtime::{Hub, ReadMarks};
+use holdfast_store::node::{EventSink, Execution, Node, NodeOptions, Published, Role, StartReport};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
@@ -16,39 +54,6 @@ use super::listener::{Admission, bind_socket};
 use super::notices::notices;
 use super::pair::{pair_options, place_of, settle_log};
 use super::{Service, ServiceError, ServiceOptions, failed};
-use crate::address::{Reach, ReachOptions};
-use crate::api::{App, AppParts, StartNotice};
-use crate::auth::codes::Codes;
-use crate::auth::names::SignInNames;
-use crate::auth::passwords::Passwords;
-use crate::auth::rate_limit::{LoginLimiter, SendLimiter};
-use crate::auth::setup_link::SetupLink;
-use crate::backup::restore::desk::RestoreDesk;
-use crate::backup::restore::first_run::FirstRun;
-use crate::backup::service::{BackupOptions, BackupService};
-use crate::blobs::BlobStore;
-use crate::core::chat::habits;
-use crate::core::entry::Origin;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::ViewExt;
-use crate::directory::Directories;
-use crate::figures::FigureKeeper;
-use crate::files::{Derived, Files};
-use crate::node::{EventSink, Execution, Node, NodeOptions, Published, Role, StartReport, now_seconds};
-use crate::notices::Phones;
-use crate::notices::mail::Mailer;
-use crate::ops::datadir::DataDir;
-use crate::ops::disk::DiskWatch;
-use crate::ops::metrics::Metrics;
-use crate::ops::request_id::RequestIds;
-use crate::realtime::{Hub, ReadMarks};
-use crate::replication::pki::install_web_ca;
-use crate::replication::{Face, PairHandle, PairService};
-use crate::search::SearchIndex;
-use crate::tls::{ServerTls, TlsOptions};
-use crate::update::{UpdateParts, Updates};
-use crate::upkeep::file_check::FileCheck;
 
 impl Service {
     /// Opens everything. When this returns the state is up to date and the sockets are bound.
@@ -80,16 +85,13 @@ impl Service {
         }
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined));
         let (site, admission) = (options.dir.identity().site, admission(&options));
+        let updates = updates(&options, (&node, &pair, &backups));
         let app = App::new(AppParts {
-            updates: updates(&options, (&node, &pair, &backups)),
             phones: told.phones,
-            mailer: Mailer::default(),
             directories: Directories::new(node.clone(), told.names.clone()),
             codes: Codes::default(),
-            file_check: FileCheck::default(),
-            shares: crate::auth::shares::Shares::default(),
-            audit_notes: crate::api::audit_notes::AuditNotes::default(),
-            syslog: crate::syslog::Sender::default(),
+            shares: holdfast_services::auth::shares::Shares::default(),
+            audit_notes: holdfast_api::audit_notes::AuditNotes::default(),
             files: Files::open((&node, &pair), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
             node,
             hub: told.hub,
@@ -103,23 +105,30 @@ impl Service {
             tls,
             face,
             pair,
-            backups,
             reach,
+            request_ids: RequestIds::new(),
+            search: told.search,
+            stopping: CancellationToken::new(),
+        });
+        let app = AdminState::new(AdminParts {
+            updates,
+            mailer: Mailer::default(),
+            file_check: FileCheck::default(),
+            syslog: holdfast_services::syslog::Sender::default(),
+            backups,
             disk: Arc::new(DiskWatch::new(&data, options.disk_reserve)),
             metrics,
             started: Instant::now(),
-            request_ids: RequestIds::new(),
             notices: Arc::new(parking_lot::Mutex::new(texts(&started_with))),
             started_with,
             figures: told.figures,
-            search: told.search,
             restores: RestoreDesk::default(),
             first_run: FirstRun::at(&data),
             data: data.clone(),
             cluster,
             scratch: swept_scratch(&data),
             insight: options.insight,
-            stopping: CancellationToken::new(),
+            app,
         });
         watch_disk(&app);
         let local = bind_socket(&options.dir.admin_socket())?;
@@ -245,7 +254,7 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
 /// Where backups are opened to put texts back; what an interrupted job has left there is removed.
 fn swept_scratch(data: &Path) -> PathBuf {
     let scratch = data.join("scratch");
-    if let Err(error) = crate::backup::restore::live::sweep(&scratch) {
+    if let Err(error) = holdfast_backup::restore::live::sweep(&scratch) {
         tracing::warn!(%error, "what an interrupted job has left could not be removed");
     }
     scratch

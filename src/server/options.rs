@@ -3,14 +3,14 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use crate::address::WebAddress;
-use crate::auth::passwords::{PasswordLoad, PasswordPolicy};
-use crate::auth::rate_limit::LoginLimits;
-use crate::ops::datadir::DataDir;
-use crate::ops::disk::DiskReserve;
-use crate::ops::insight::Insight;
-use crate::ops::lockfile::DataLock;
-use crate::replication::Hooks;
+use holdfast_admin::insight::Insight;
+use holdfast_base::address::WebAddress;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::disk::DiskReserve;
+use holdfast_base::ops::lockfile::DataLock;
+use holdfast_base::rate_limit::LoginLimits;
+use holdfast_replication::Hooks;
+use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
 
 /// What a server is started with.
 pub(crate) struct ServiceOptions {

@@ -8,24 +8,25 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_api::App;
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::hearing::{self, At};
+use holdfast_core::chat::outgoing;
+use holdfast_core::chat::sponsors;
+use holdfast_core::command::{Actor, Command, DeliveryNote, Envelope, NoteDeliveries};
+use holdfast_core::ids::ChannelId;
+use holdfast_core::ids::WebhookId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, AddressRules};
+use holdfast_core::view::{ViewError, ViewExt as _};
+use holdfast_services::outgoing_webhooks::{Line, Post, Signed, Trouble, event};
+use holdfast_store::node::Role;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
-use crate::api::App;
-use crate::core::chat::hearing::{self, At};
-use crate::core::chat::outgoing;
-use crate::core::chat::sponsors;
-use crate::core::command::{Actor, Command, DeliveryNote, Envelope, NoteDeliveries};
-use crate::core::ids::ChannelId;
-use crate::core::ids::WebhookId;
-use crate::core::keys::Key;
-use crate::core::rows::{self, AddressRules};
-use crate::core::view::{ViewError, ViewExt as _};
 use crate::limits;
-use crate::node::{Role, now_ms};
-use crate::outgoing::{Line, Post, Signed, Trouble, event};
 
 /// Looks for events in each of them, and once a second at the webhooks themselves.
 const LOOKS_A_SECOND: u64 = 1_000 / limits::OUTGOING_LOOK_MS;
@@ -191,7 +192,7 @@ struct Worker {
 impl Worker {
     async fn run(mut self) {
         let spec = self.row.spec.clone().unwrap_or_default();
-        let mut line = Line::new(&spec.url, &self.rules);
+        let line = Line::new(&spec.url, &self.rules);
         loop {
             self.news.mark_unchanged();
             let view = self.app.node.projection();
@@ -201,7 +202,7 @@ impl Worker {
                 return;
             }
             for (at, heard) in found {
-                if !self.deliver(&mut line, &spec, (at, &heard)).await {
+                if !self.deliver(&line, &spec, (at, &heard)).await {
                     return;
                 }
                 self.progress.lock().pass(at);
@@ -221,7 +222,7 @@ impl Worker {
     /// Posts an event until it is taken. False: nobody takes anything there any more.
     async fn deliver(
         &self,
-        line: &mut Result<Line, Trouble>,
+        line: &Result<Line, Trouble>,
         spec: &rows::OutgoingSpec,
         heard: (At, &rows::Heard),
     ) -> bool {

@@ -3,16 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_api::App;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_core::entry::Origin;
+use holdfast_replication::net::TcpNet;
+use holdfast_replication::{Face, Identity, PairOptions, Place, SwitchoverReason, level_held, settle};
+use holdfast_services::realtime::{CloseReason, Hub};
+use holdfast_store::node::Execution;
+
 use super::fatal::stop_loudly;
 use super::{ServiceError, ServiceOptions, failed};
-use crate::api::App;
-use crate::core::entry::Origin;
 use crate::limits;
-use crate::node::Execution;
-use crate::ops::datadir::DataDir;
-use crate::realtime::{CloseReason, Hub};
-use crate::replication::net::TcpNet;
-use crate::replication::{Face, Identity, PairOptions, Place, SwitchoverReason, level_held, settle};
 
 /// Where the pair's part of the node works.
 pub(super) fn place_of(dir: &DataDir) -> Result<Place, ServiceError> {

@@ -3,16 +3,17 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_api::App;
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::planned::due;
+use holdfast_core::command::{Actor, Command, EndPlan, Envelope};
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::refusal::Refusal;
+use holdfast_core::rows;
+use holdfast_services::actions::messages::{calling, calls, send};
+use holdfast_store::node::{ProposeError, Role};
 
-use crate::acts::messages::{calling, calls, send};
-use crate::api::App;
-use crate::core::chat::planned::due;
-use crate::core::command::{Actor, Command, EndPlan, Envelope};
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::refusal::Refusal;
-use crate::core::rows;
 use crate::limits;
-use crate::node::{ProposeError, Role, now_ms};
 
 /// Looks every second for what is due.
 pub(super) async fn keep(app: App) {

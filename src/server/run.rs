@@ -4,6 +4,14 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_admin::maintenance::Upkeep;
+use holdfast_admin::maintenance::file_check::FileCheckParts;
+use holdfast_admin::statistics::Sources;
+use holdfast_admin::{AdminState, Routers, routers};
+use holdfast_api::{App, answer_questions, audit_notes};
+use holdfast_base::ops::durable_file::write_private;
+use holdfast_services::realtime::CloseReason;
+use holdfast_store::node::Role;
 use tokio_util::sync::CancellationToken;
 
 use super::addresses;
@@ -11,14 +19,7 @@ use super::chores::chores;
 use super::listener::Listener;
 use super::pair::hand_over;
 use super::{Ended, Service, ServiceError, failed};
-use crate::api::{App, Routers, answer_questions, audit_notes, routers};
-use crate::figures::Sources;
 use crate::limits;
-use crate::node::Role;
-use crate::ops::durable_file::write_private;
-use crate::realtime::CloseReason;
-use crate::upkeep::Upkeep;
-use crate::upkeep::file_check::FileCheckParts;
 
 impl Service {
     /// Serves until `shutdown`, then ends in order: no new connections, sessions told to reconnect, everything logged
@@ -31,7 +32,7 @@ impl Service {
         write_private(&address, format!("{}\n", self.app.reach.local()).as_bytes()).map_err(failed)?;
         addresses::write(&self.app);
         let stop_listening = CancellationToken::new();
-        let Routers { public, socket, peer } = routers(&self.app);
+        let Routers { public, socket, peer } = routers(&self.app, &crate::web::client());
         let answering = tokio::spawn(answer_questions(peer, self.app.pair.questions()));
         let listener = Listener::new(public, stop_listening.clone(), &self.admission).with_tls(self.app.tls.clone());
         let operator = Listener::new(socket, stop_listening.clone(), &self.admission);
@@ -93,7 +94,7 @@ impl Service {
 }
 
 /// Waits until the server is to end, and says how.
-async fn end_wanted(app: &App, shutdown: &CancellationToken) -> Ended {
+async fn end_wanted(app: &AdminState, shutdown: &CancellationToken) -> Ended {
     tokio::select! {
         () = shutdown.cancelled() => Ended::Stopped,
         restart = app.pair.restart_wanted() => {
@@ -108,14 +109,14 @@ async fn end_wanted(app: &App, shutdown: &CancellationToken) -> Ended {
 }
 
 /// Reads the history of figures, and goes on with it until the server stops.
-fn keep_figures(app: &App) -> impl Future<Output = ()> + use<> {
+fn keep_figures(app: &AdminState) -> impl Future<Output = ()> + use<> {
     app.figures.load();
     let (node, pair, hub) = (app.node.clone(), app.pair.clone(), app.hub.clone());
     app.figures.clone().keep(Sources { node, pair, hub, disk: app.disk.clone() }, app.stopping.clone())
 }
 
 /// Starts the file check, which ends when the server stops.
-fn check_files(app: &App) -> std::io::Result<()> {
+fn check_files(app: &AdminState) -> std::io::Result<()> {
     let (node, pair, backups) = (app.node.clone(), app.pair.clone(), app.backups.clone());
     app.file_check.clone().spawn(FileCheckParts {
         node,
@@ -131,7 +132,7 @@ fn keep_search(app: &App) -> impl Future<Output = ()> + use<> {
     app.search.clone().run((app.node.clone(), app.pair.work().clone()), app.stopping.clone())
 }
 
-fn upkeep(app: &App, data: &Path, site: u16) -> Upkeep {
+fn upkeep(app: &AdminState, data: &Path, site: u16) -> Upkeep {
     Upkeep {
         node: app.node.clone(),
         pair: app.pair.clone(),

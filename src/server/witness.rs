@@ -8,13 +8,13 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use holdfast_base::ops::datadir::admin_socket;
+use holdfast_replication::WitnessHandle;
+use holdfast_services::actions::ApiError;
 use tokio_util::sync::CancellationToken;
 
 use super::ServiceError;
 use super::listener::{Admission, Listener, bind_socket};
-use crate::acts::ApiError;
-use crate::ops::datadir::admin_socket;
-use crate::replication::WitnessHandle;
 
 /// Connections at once: one operator, a few scripts.
 const CONNECTIONS_MAX: usize = 16;

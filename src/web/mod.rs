@@ -10,10 +10,11 @@ use std::io::Read;
 
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
 use flate2::read::GzDecoder;
+use holdfast_admin::WebClient;
+use holdfast_services::actions::ApiError;
 use rust_embed::RustEmbed;
-
-use crate::acts::ApiError;
 
 pub(crate) use api_docs::api_docs;
 
@@ -33,6 +34,15 @@ struct Assets;
 
 /// What stands in the pages where the nonce of the answer goes.
 const NONCE_MARK: &str = "__CSP_NONCE__";
+
+/// The client, as the routers take it.
+pub(crate) fn client() -> WebClient {
+    WebClient {
+        openapi: Bytes::from_static(include_bytes!(concat!(env!("OUT_DIR"), "/openapi.json"))),
+        api_docs: |document| api_docs(document),
+        serve: |request, nodes| serve(request.method(), request.uri().path(), (request.headers(), nodes)),
+    }
+}
 
 /// Serves an asset, or the page of the client, whose own router knows what to show.
 /// `nodes` are the addresses of the pair's data nodes: the page may talk to them, and to nobody else.

@@ -6,7 +6,7 @@ use holdfast::bench::client::{Endpoint, Trust};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
-use crate::socket::ask;
+use crate::api::socket::ask;
 use crate::support::{Api, Call, Options, Server, until, within};
 
 /// A server on every address of the machine, as by default, whose own certificate also names 127.0.0.2: that stands for its

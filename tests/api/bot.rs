@@ -40,11 +40,7 @@ async fn the_bot_of_the_documentation_survives_a_restart() {
     let mut command = std::process::Command::new("python3");
     command.args(["bot.py", &server.url(), &channel]).current_dir(place.path()).stdin(Stdio::null());
     command.stderr(std::fs::File::create(place.path().join("errors")).unwrap());
-    let Ok(child) = command.spawn() else {
-        eprintln!("skipped: this machine has no python3");
-        return;
-    };
-    let mut running = Bot(child);
+    let mut running = Bot(command.spawn().expect("python3 is installed"));
     let errors = || std::fs::read_to_string(place.path().join("errors")).unwrap();
     // It answers what comes after its start, which it does not tell: so it is asked until it answers.
     let pongs = async |owner: &crate::support::Person| {

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::routes::{Places, Route, all};
+use crate::api::routes::{Places, Route, all};
 use crate::support::people::client_id;
 use crate::support::{Call, Options, Person, Server, unique, until};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
 
-use crate::routes::{Places, Route, Who, all, operations, placeholders};
+use crate::api::routes::{Places, Route, Who, all, operations, placeholders};
 use crate::support::{Answer, Api, Call, Options, Owner, PASSWORD, Server};
 
 /// A version that no record has.

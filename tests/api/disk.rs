@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
+use crate::api::websocket::send_op;
 use crate::support::backup::back_up_on;
 use crate::support::people::client_id;
 use crate::support::{Options, Person, Server, SmallDisk, Ws, until};
-use crate::websocket::send_op;
 
 /// Whether the search finds a message with this word.
 async fn finds(person: &Person, word: &str) -> Option<()> {
@@ -15,7 +15,7 @@ async fn finds(person: &Person, word: &str) -> Option<()> {
 
 #[tokio::test]
 async fn a_full_disk_refuses_writes_keeps_reads_and_recovers_by_itself() {
-    let Some(disk) = SmallDisk::mount(300) else { return };
+    let disk = SmallDisk::mount(300);
     let config = "[storage]\ndisk_reserve_mib = 64\n";
     let options = Options::plain().config(config).data(&disk.path().join("data"));
     let (mut server, owner) = Server::start_set_up(options).await;
@@ -75,7 +75,7 @@ async fn a_full_disk_refuses_writes_keeps_reads_and_recovers_by_itself() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_disk_that_fills_up_trims_what_a_lost_backup_target_lacks() {
-    let Some(disk) = SmallDisk::mount(300) else { return };
+    let disk = SmallDisk::mount(300);
     let place = tempfile::tempdir().unwrap();
     let (usb, elsewhere) = (place.path().join("usb"), place.path().join("elsewhere"));
     std::fs::create_dir(&usb).unwrap();

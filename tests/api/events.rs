@@ -109,7 +109,7 @@ async fn the_examples_are_what_the_server_sends() {
     let hook = format!("/api/v1/webhooks/{}", hook["webhook"]["id"].as_str().unwrap());
     owner.api.send(Call::new("PATCH", &hook).json(&json!({"name": "Tide gauge"}))).await.expect(200);
     frames.push(ws.event("webhook.updated").await);
-    frames.push(crate::outgoing::answered_later(&owner, &member, (&channel, &mut ws)).await);
+    frames.push(crate::api::outgoing::answered_later(&owner, &member, (&channel, &mut ws)).await);
     owner.api.patch("/me", 1, json!({"display_name": "Olga"})).await.expect(200);
     frames.push(ws.event("user.updated").await);
     let meeting = json!({"emoji": "📅", "text": "In a meeting", "until_ms": 1_900_000_000_000_u64});

@@ -18,20 +18,21 @@ fn pretty() -> String {
 
 #[test]
 fn the_contract_changes_only_on_purpose() {
-    let mut settings = insta::Settings::clone_current();
-    settings.set_snapshot_path("snapshots");
-    settings.set_prepend_module_to_snapshot(false);
-    settings.set_omit_expression(true);
-    settings.bind(|| insta::assert_snapshot!("openapi", pretty()));
-}
-
-#[test]
-fn the_web_client_has_the_same_contract() {
     if std::env::var_os("UPDATE_OPENAPI").is_some_and(|value| value == "1") {
         std::fs::write(copy_path(), pretty()).unwrap();
     }
     let copy = std::fs::read_to_string(copy_path()).unwrap();
-    assert!(copy == pretty(), "web-ui/openapi.json is not what the server does; `make fix` writes it anew");
+    assert!(copy == pretty(), "web-ui/openapi.json is not what the server does; `make fix` regenerates it");
+}
+
+#[test]
+fn the_web_client_has_the_same_contract() {
+    let types = std::fs::read_to_string(copy_path().with_file_name("src/api/schema.d.ts")).unwrap();
+    let api = holdfast::api::openapi();
+    let paths = api.paths.paths.into_keys().map(|path| format!("\"{path}\": "));
+    let schemas = api.components.unwrap().schemas.into_keys().map(|name| format!(" {name}: "));
+    let missing: Vec<String> = paths.chain(schemas).filter(|name| !types.contains(name)).collect();
+    assert!(missing.is_empty(), "the client's types lack {missing:?}; `make fix` regenerates them");
 }
 
 #[tokio::test]

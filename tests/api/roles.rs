@@ -1,6 +1,6 @@
 //! Who may do what: every route with every role below the one it needs.
 
-use crate::routes::{Places, Who, all};
+use crate::api::routes::{Places, Who, all};
 use crate::support::{Options, Server};
 
 #[tokio::test]

@@ -9,8 +9,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
 
+use crate::api::websocket::send_op;
 use crate::support::{Frame, Options, Person, Server, Ws, until, within};
-use crate::websocket::send_op;
 
 /// A connection. The server stands behind it: it runs, and a machine that is busy or out of free ports or files for a
 /// moment (other tests run beside this one) has them again soon.

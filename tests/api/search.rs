@@ -294,7 +294,7 @@ async fn what_is_in_files_is_found() {
     let letter = include_bytes!("../fixtures/media/letter.docx");
     let photo = include_bytes!("../fixtures/media/held-1.jpg");
     for (name, content, body) in [("信.docx", &letter[..], "a letter"), ("海边.jpg", &photo[..], "")] {
-        let id = crate::files::upload(&owner.api, name, content).await;
+        let id = crate::api::files::upload(&owner.api, name, content).await;
         let message = json!({"client_id": client_id(), "body": body, "files": [id]});
         owner.api.post(&format!("/channels/{channel}/messages"), message).await.expect(201);
     }

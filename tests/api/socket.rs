@@ -4,7 +4,7 @@
 use http_body_util::{BodyExt as _, Full};
 use serde_json::{Value, json};
 
-use crate::routes::{Places, Who, all};
+use crate::api::routes::{Places, Who, all};
 use crate::support::{Answer, Call, Options, Server, within};
 
 /// Makes a request through the admin socket.

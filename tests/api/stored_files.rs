@@ -144,7 +144,7 @@ async fn a_removal_takes_a_file_off_every_message_and_keeps_the_rest() {
 
 #[tokio::test]
 async fn signing_in_and_deleting_cure_a_full_disk() {
-    let Some(disk) = SmallDisk::mount(300) else { return };
+    let disk = SmallDisk::mount(300);
     let options = Options::plain().config("[storage]\ndisk_reserve_mib = 64\n").data(&disk.path().join("data"));
     let (mut server, owner) = Server::start_set_up(options).await;
     let channel = owner.channel("private", &[]).await;

@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::Machine;
-use super::support::people::log_in;
-use super::support::{Options, Server};
+use crate::support::people::log_in;
+use crate::support::{Options, Server};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_screen_shows_what_the_server_says() {

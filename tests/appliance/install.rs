@@ -2,7 +2,7 @@
 
 use super::Machine;
 use super::screen::Screen;
-use super::support::{Options, Server};
+use crate::support::{Options, Server};
 
 /// From the beginning to the choice between DHCP and a fixed address. A machine with one network card is not asked for it.
 fn to_network(screen: &mut Screen, (card, kind): (&str, &str)) {

@@ -8,8 +8,8 @@ use std::process::{Child, ChildStdin, Stdio};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use super::support::PATIENCE;
-use super::support::server::program;
+use crate::support::PATIENCE;
+use crate::support::server::program;
 
 /// `script` of util-linux gives a program a terminal whose other side are pipes.
 const TERMINAL: &str =

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::failover::{load_on, settle};
+use crate::cluster::failover::{load_on, settle};
 use crate::support::{Pair, PairOptions, Server, until};
 
 /// The certificate that a node shows to the pair.

@@ -5,7 +5,7 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
-use crate::failover::{load_on, settle};
+use crate::cluster::failover::{load_on, settle};
 use crate::support::load::flood;
 use crate::support::pair::admin_status;
 use crate::support::{Pair, PairOptions, until};

@@ -95,7 +95,7 @@ async fn a_finished_upload_survives_a_failover() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deletion_cures_the_full_disks_of_both_nodes() {
-    let (Some(one), Some(two)) = (SmallDisk::mount(300), SmallDisk::mount(300)) else { return };
+    let (one, two) = (SmallDisk::mount(300), SmallDisk::mount(300));
     let options = |node: usize, disk: &SmallDisk| {
         PairOptions::alone().server(node).config("[storage]\ndisk_reserve_mib = 64\n").data(&disk.path().join("data"))
     };

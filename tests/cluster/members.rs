@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::failover::{load_on, settle};
+use crate::cluster::failover::{load_on, settle};
 use crate::support::pair::{invite, join, join_with, pair_status};
 use crate::support::people::log_in;
 use crate::support::{PASSWORD, Pair, PairOptions, Server, Witness, until};

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use crate::failover::{load_on, settle};
+use crate::cluster::failover::{load_on, settle};
 use crate::support::load::Sent;
 use crate::support::people::client_id;
 use crate::support::{Book, Frame, Pair, PairOptions, Ws};

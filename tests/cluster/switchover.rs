@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::failover::{load_on, settle};
+use crate::cluster::failover::{load_on, settle};
 use crate::support::pair::other;
 use crate::support::{Book, Pair, PairOptions};
 

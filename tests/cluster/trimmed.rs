@@ -4,7 +4,7 @@
 use holdfast::limits::LOG_KEPT_RECORDS;
 use serde_json::json;
 
-use crate::failover::settle;
+use crate::cluster::failover::settle;
 use crate::support::backup::back_up_on;
 use crate::support::load::flood;
 use crate::support::pair::{invite, join, join_with};

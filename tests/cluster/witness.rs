@@ -1,6 +1,6 @@
 //! The witness is lost; then the standby too; then they come back.
 
-use crate::failover::{load_on, settle};
+use crate::cluster::failover::{load_on, settle};
 use crate::support::{Api, Call, Pair, PairOptions};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -5,9 +5,9 @@ use holdfast::bench::error::BenchError;
 use holdfast::oplog;
 use serde_json::Value;
 
-use crate::oracle::number;
-use crate::process::{holdfast, said};
-use crate::world::World;
+use crate::crash::oracle::number;
+use crate::crash::process::{holdfast, said};
+use crate::crash::world::World;
 
 /// Messages on a page.
 const PAGE: usize = 200;

@@ -12,7 +12,7 @@ use holdfast::bench::text::Picker;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use crate::oracle::{Oracle, number, word};
+use crate::crash::oracle::{Oracle, number, word};
 
 /// Unanswered requests of one connection.
 const WINDOW: usize = 8;

@@ -5,9 +5,9 @@ use std::time::Duration;
 use holdfast::bench::client::{Call, Http, text};
 use holdfast::bench::text::Picker;
 
-use crate::check::check_output;
-use crate::process::Server;
-use crate::world::{on_one_thread, set_up};
+use crate::crash::check::check_output;
+use crate::crash::process::Server;
+use crate::crash::world::{on_one_thread, set_up};
 
 /// Directories that are made anew.
 const DIRECTORIES: u64 = 12;

@@ -11,10 +11,10 @@ use holdfast::oplog::{LogOptions, LogWriter};
 use holdfast::ops::datadir;
 use serde_json::Value;
 
-use crate::check::Extent;
-use crate::havoc::SEGMENT_HEADER_BYTES;
-use crate::process::{Server, holdfast, said};
-use crate::world::{Load, World, on_one_thread};
+use crate::crash::check::Extent;
+use crate::crash::havoc::SEGMENT_HEADER_BYTES;
+use crate::crash::process::{Server, holdfast, said};
+use crate::crash::world::{Load, World, on_one_thread};
 
 /// Segments of this size instead of 64 MiB: some of them are sealed after a few hundred messages.
 const SEGMENT_BYTES: u64 = 14 << 10;

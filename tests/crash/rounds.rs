@@ -7,12 +7,12 @@ use holdfast::bench::client::Endpoint;
 use holdfast::bench::text::Picker;
 use rustix::process::Signal;
 
-use crate::check::{Extent, check_output};
-use crate::havoc::wreak;
-use crate::oracle::Oracle;
-use crate::process::Server;
-use crate::rebuild;
-use crate::world::{Load, World, on_one_thread};
+use crate::crash::check::{Extent, check_output};
+use crate::crash::havoc::wreak;
+use crate::crash::oracle::Oracle;
+use crate::crash::process::Server;
+use crate::crash::rebuild;
+use crate::crash::world::{Load, World, on_one_thread};
 
 /// Rounds unless `HOLDFAST_CRASH_ROUNDS` says otherwise.
 const ROUNDS: usize = 200;

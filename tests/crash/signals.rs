@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use holdfast::bench::client::{Call, Endpoint, Http};
 use rustix::process::Signal;
 
-use crate::check::{Extent, check_output};
-use crate::oracle::number;
-use crate::process::{Server, holdfast, said};
-use crate::world::{Load, World, on_one_thread};
+use crate::crash::check::{Extent, check_output};
+use crate::crash::oracle::number;
+use crate::crash::process::{Server, holdfast, said};
+use crate::crash::world::{Load, World, on_one_thread};
 
 /// The promise to operators: an orderly end takes at most this long.
 const STOP_SECONDS_MAX: u64 = 10;

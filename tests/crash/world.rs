@@ -12,9 +12,9 @@ use holdfast::bench::text::Picker;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use crate::client::{Common, Ended, Feed, Work, work};
-use crate::oracle::{Channel, Oracle};
-use crate::process::{Server, holdfast};
+use crate::crash::client::{Common, Ended, Feed, Work, work};
+use crate::crash::oracle::{Channel, Oracle};
+use crate::crash::process::{Server, holdfast};
 
 const PASSWORD: &str = "crash: nine llamas over the harbour";
 const USERS: usize = 8;

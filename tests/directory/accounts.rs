@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use serde_json::json;
 
-use crate::company::{Corp, Directory, ROOT, SECRET, column, enter, group, is_in, me};
+use crate::directory::company::{Corp, Directory, ROOT, SECRET, column, enter, group, is_in, me};
 use crate::support::people::log_in;
 use crate::support::{Options, PASSWORD, Server, Ws};
 

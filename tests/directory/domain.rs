@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::company::{Corp, ROOT, SECRET, enter, is_in, me};
+use crate::directory::company::{Corp, ROOT, SECRET, enter, is_in, me};
 use crate::support::Api;
 use crate::support::people::log_in;
 
@@ -17,13 +17,13 @@ fn is_in_own_network(test: &str) -> bool {
         again.args(["-n", "sh", "-c", "ip link set lo up && OWN_NETWORK=1 exec \"$0\" --exact --nocapture \"$1\""]);
         let done = again
             .arg(std::env::current_exe().unwrap())
-            .arg(test)
+            .arg(format!("directory::{test}"))
             .stderr(std::process::Stdio::inherit())
             .output()
             .unwrap();
         assert!(String::from_utf8_lossy(&done.stdout).contains("ok. 1 passed"));
     } else {
-        eprintln!("not tested: only root makes a network namespace");
+        panic!("only root makes a network namespace");
     }
     false
 }
@@ -65,7 +65,7 @@ async fn people_of_a_domain_come_and_go() {
         assert_eq!(json!([user["display_name"], user["role"]]), json!(["张, 伟", "auditor"]));
         assert_eq!(directory.sync().await["trouble"], json!(null));
     }
-    crate::accounts::time_sign_ins(api, "zhang.wei@mail.test").await;
+    crate::directory::accounts::time_sign_ins(api, "zhang.wei@mail.test").await;
     for (attribute, bad, good, code) in [
         ("userAccountControl", "514", "512", "user_disabled"),
         ("accountExpires", "132000000000000000", "0", "user_disabled"),

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::company::is_in;
+use crate::directory::company::is_in;
 use crate::support::{Answer, Api, Call, Options, PASSWORD, Person, Server, Ws};
 
 /// An app whose clock is five minutes ahead.

@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use futures_util::StreamExt as _;
 use serde_json::json;
 
-use crate::company::{Corp, Directory, SECRET, enter, is_in};
-use crate::factor::{Phone, with_code};
-use crate::provider::{BACK, finish, visit};
+use crate::directory::company::{Corp, Directory, SECRET, enter, is_in};
+use crate::directory::factor::{Phone, with_code};
+use crate::directory::provider::{BACK, finish, visit};
 use crate::support::backup::back_up;
 use crate::support::pair::{other, state_of};
 use crate::support::{Call, Command, Options, Pair, PairOptions, Server, until};
@@ -20,8 +20,11 @@ async fn the_other_node_has_looked_beforehand_and_goes_on() {
     let active = pair.protected().await;
     let [first, second] = [active, other(active)].map(|node| pair.api(node, &pair.owner));
     let passed = Arc::new(AtomicU64::new(0));
-    let mut directory =
-        Directory::add(&first, corp.body(json!({"urls": [crate::sick::relay(corp.port, passed.clone()).await]}))).await;
+    let mut directory = Directory::add(
+        &first,
+        corp.body(json!({"urls": [crate::directory::sick::relay(corp.port, passed.clone()).await]})),
+    )
+    .await;
     until("the standby has tried", async || directory.now().await["state"]["standby_trouble"].as_object().map(drop))
         .await;
     passed.store(u64::MAX, Ordering::SeqCst);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::company::{Corp, Directory, me};
+use crate::directory::company::{Corp, Directory, me};
 use crate::support::{Answer, Api, Call, Person, unique};
 
 pub(crate) const BACK: &str = "https://chat.example.lan/login/oidc";

@@ -11,7 +11,7 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::company::{Corp, ROOT, SECRET, enter, group, is_in};
+use crate::directory::company::{Corp, ROOT, SECRET, enter, group, is_in};
 use crate::support::people::log_in;
 use crate::support::until;
 

@@ -1,7 +1,7 @@
 //! The life of an installation: made, made again, upgraded, brought back from a bad upgrade, removed; and what the service may do.
 
-use crate::machine::Machine;
-use crate::{FOLDER, machine};
+use crate::install::machine::Machine;
+use crate::install::{FOLDER, machine};
 
 /// The server's process; another one means that it was started anew.
 fn process(machine: &Machine) -> String {
@@ -16,7 +16,7 @@ const DATA_ARE_THERE: &str =
     "/usr/local/bin/holdfast backup target list --data /var/lib/holdfast/data | grep /mnt/usb/holdfast";
 
 fn from_installing_to_removing(suite: &str) {
-    let Some(machine) = machine(suite) else { return };
+    let machine = machine(suite);
     machine.ok("ip link add lan type veth peer name other && ip link set other up &&
         ip address add 10.8.0.7/24 dev lan && ip link set lan up");
     let install = format!("sh {FOLDER}/install.sh");

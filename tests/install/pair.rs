@@ -1,7 +1,7 @@
 //! Three machines: the second joins as the standby, the third as the witness.
 
-use crate::machine::Machine;
-use crate::{FOLDER, machine};
+use crate::install::machine::Machine;
+use crate::install::{FOLDER, machine};
 
 fn invitation(machine: &Machine, kind: &str) -> String {
     let told = machine.ok(&format!("/usr/local/bin/holdfast pair invite {kind} --data /var/lib/holdfast/data"));
@@ -11,8 +11,8 @@ fn invitation(machine: &Machine, kind: &str) -> String {
 
 #[test]
 fn a_standby_and_a_witness_join_as_they_are_installed() {
-    let Some(first) = machine("bookworm") else { return };
-    let (Some(second), Some(third)) = (machine("trixie"), machine("bookworm")) else { return };
+    let first = machine("bookworm");
+    let (second, third) = (machine("trixie"), machine("bookworm"));
     for (machine, number) in [(&first, 1), (&second, 2), (&third, 3)] {
         machine.plug_into(&first, number);
     }

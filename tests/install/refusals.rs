@@ -1,12 +1,12 @@
 //! What an installation refuses, and that it changes nothing then; and the ways for those without root or systemd.
 
-use crate::{FOLDER, machine};
+use crate::install::{FOLDER, machine};
 
 const STATE: &str = "find /opt/holdfast /etc/holdfast /etc/systemd /usr/local /var/lib/holdfast 2>/dev/null; id holdfast 2>/dev/null; true";
 
 #[test]
 fn each_refusal_names_the_cause_and_changes_nothing() {
-    let Some(machine) = machine("trixie") else { return };
+    let machine = machine("trixie");
     let before = machine.ok(STATE);
     let install = format!("sh {FOLDER}/install.sh");
     let refused = |code, arguments: &str, says: &str| machine.refused(code, &format!("{install} {arguments}"), says);
@@ -49,7 +49,7 @@ fn each_refusal_names_the_cause_and_changes_nothing() {
 
 #[test]
 fn somebody_without_root_or_without_systemd() {
-    let Some(machine) = machine("bookworm") else { return };
+    let machine = machine("bookworm");
     let told = machine.ok(&format!(
         "useradd --create-home tester && loginctl enable-linger tester && id=$(id -u tester)
         until [ -S /run/user/$id/systemd/private ]; do sleep 0.1; done

@@ -1,6 +1,6 @@
 //! Installations by hand, as the manual shows them, are taken over with their data and with what somebody has changed.
 
-use crate::{FOLDER, machine};
+use crate::install::{FOLDER, machine};
 
 /// Installs by hand with the data in a folder, and gives them something to be known by.
 fn by_hand(data: &str, unit: &str) -> String {
@@ -40,7 +40,7 @@ END
 
 #[test]
 fn an_installation_by_hand_is_taken_over() {
-    let Some(machine) = machine("trixie") else { return };
+    let machine = machine("trixie");
     machine.ok(&by_hand("/var/lib/holdfast/data", ""));
     // It fails first: the old way goes on.
     machine.ok(&format!("sh /mnt/stick/other-version.sh {FOLDER} /opt/bad 7.2.0 'exit 1'"));
@@ -56,7 +56,7 @@ fn an_installation_by_hand_is_taken_over() {
 
 #[test]
 fn so_is_one_with_its_data_and_permissions_elsewhere() {
-    let Some(machine) = machine("bookworm") else { return };
+    let machine = machine("bookworm");
     // As version 0.1.0 documented it, with what a hook needs.
     machine.ok(&by_hand("/var/lib/holdfast", "AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW\n"));
     let told = machine.ok(&format!("sh {FOLDER}/install.sh --yes"));

@@ -1,8 +1,8 @@
 //! What can happen next, and what of a state is dead and dropped.
 
-use crate::check::Check;
-use crate::log::name;
-use crate::world::{FIRST_WITNESS, World};
+use crate::model::check::Check;
+use crate::model::log::name;
+use crate::model::world::{FIRST_WITNESS, World};
 use holdfast::core::failover::{Epoch, Input, Member, Message, Mutation, Order, Role, Timer, Trouble};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -208,7 +208,7 @@ impl Check {
         let membership = self.config.memberships.get(number)?;
         membership.peer_of(me)?;
         self.write(world, me, number)?;
-        if self.config.executor == Some(crate::config::Executor::TellsMembersEarly) {
+        if self.config.executor == Some(crate::model::config::Executor::TellsMembersEarly) {
             self.tell_members(world, me, number);
         }
         Some(())
@@ -219,7 +219,7 @@ impl Check {
         node.synced = node.log.len();
         let log = node.log.end(node.synced);
         self.step(world, me, Input::Synced { log });
-        if self.config.executor == Some(crate::config::Executor::TellsMembersLate) {
+        if self.config.executor == Some(crate::model::config::Executor::TellsMembersLate) {
             let number = world.nodes[usize::from(me) - 1].log.membership(log.index);
             if number > 0 && world.nodes[usize::from(me) - 1].active.is_none() {
                 // Only what is known to be committed.
@@ -349,7 +349,7 @@ impl Check {
             Message::Vote { epoch, .. } => epoch >= own && (self.config.late_votes || Self::stands(world, epoch)),
             Message::VoteAnswer { epoch, .. } => Self::stands(world, epoch) && own == epoch,
             Message::PreVote { epoch, .. } => {
-                let asks = |node: &crate::world::Node| node.member.asks();
+                let asks = |node: &crate::model::world::Node| node.member.asks();
                 world.epoch_of(from).next(from) == epoch && world.node(from).is_some_and(asks)
             }
             Message::PreVoteAnswer { epoch, .. } => {
@@ -400,7 +400,7 @@ impl Check {
         world.reigns.retain(|reign| reign.log.len() > 0);
     }
 
-    fn paired_of(&self, reign: &crate::world::Reign) -> u64 {
+    fn paired_of(&self, reign: &crate::model::world::Reign) -> u64 {
         if self.config.unvoted { reign.paired } else { 0 }
     }
 }

@@ -1,10 +1,10 @@
 //! The model for stateright: where it starts, what must hold in every state, what must have been reached.
 
-use crate::acts::Act;
-use crate::config::Config;
-use crate::log::Log;
-use crate::timed::{Missing, Verdict};
-use crate::world::{A, B, FIRST_WITNESS, Node, Reign, World};
+use crate::model::acts::Act;
+use crate::model::config::Config;
+use crate::model::log::Log;
+use crate::model::timed::{Missing, Verdict};
+use crate::model::world::{A, B, FIRST_WITNESS, Node, Reign, World};
 use holdfast::core::failover::{
     Durable, Epoch, Input, Member, Message, Pairing, PairingState, Settings, Witness, WitnessDurable,
 };
@@ -125,7 +125,7 @@ impl Check {
             witnesses: witnesses.iter().map(witness).collect(),
             net: Vec::new(),
             reigns: Vec::new(),
-            left: crate::world::Budget::default(),
+            left: crate::model::world::Budget::default(),
             quarantine: Vec::new(),
             bad: None,
         };
@@ -197,7 +197,7 @@ impl Check {
         let alone = |me: &Member| world.node(*me).is_some_and(|node| node.up && node.member.acknowledges_alone());
         let hanging = [Missing::Hangs(A), Missing::Hangs(B)].into_iter().filter(|_| has_witness);
         let left = [A, B].into_iter().filter(alone).map(Missing::AllBut).filter(|_| has_witness);
-        data.chain(witness).chain(hanging).chain(left).all(|missing| match crate::timed::heals(world, missing) {
+        data.chain(witness).chain(hanging).chain(left).all(|missing| match crate::model::timed::heals(world, missing) {
             Verdict::Acknowledges => true,
             Verdict::WaitsForTheMissing => {
                 self.excepted.fetch_add(1, Ordering::Relaxed);

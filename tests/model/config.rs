@@ -1,6 +1,6 @@
 //! What is checked in one run: who is there, what may happen, how much of it, which rule is broken.
 
-use crate::world::Budget;
+use crate::model::world::Budget;
 use holdfast::core::failover::{Member, Mutation};
 
 /// A fault that the checker puts into the executor, not into the protocol.
@@ -83,8 +83,8 @@ impl Config {
     /// Two data nodes and perhaps a witness.
     pub(crate) fn pair(name: &'static str, with_witness: bool, bounds: [u64; 4]) -> Self {
         let [records, epochs, crashes, versions] = bounds;
-        let witness = with_witness.then_some(crate::world::FIRST_WITNESS);
-        let membership = Membership { data: [Some(crate::world::A), Some(crate::world::B)], witness };
+        let witness = with_witness.then_some(crate::model::world::FIRST_WITNESS);
+        let membership = Membership { data: [Some(crate::model::world::A), Some(crate::model::world::B)], witness };
         Self {
             name,
             memberships: vec![membership],

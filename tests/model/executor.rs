@@ -1,9 +1,9 @@
 //! Does what the members' `step` asks for, strictly in order, and flags what no step may do.
 
-use crate::check::Check;
-use crate::config::Executor;
-use crate::log::Log;
-use crate::world::{FIRST_WITNESS, Node, Reign, World};
+use crate::model::check::Check;
+use crate::model::config::Executor;
+use crate::model::log::Log;
+use crate::model::world::{FIRST_WITNESS, Node, Reign, World};
 use holdfast::core::failover::{
     DataMember, Durable, Effect, Epoch, Input, LogEnd, Member, Message, Notice, Relation, Role, Settings,
 };
@@ -248,7 +248,7 @@ impl Check {
     }
 
     fn send(&self, world: &mut World, (from, to): (Member, Member), message: Message) {
-        let has_witness = self.config.memberships.iter().any(crate::config::Membership::has_witness);
+        let has_witness = self.config.memberships.iter().any(crate::model::config::Membership::has_witness);
         let message = match message {
             // Who has which epoch may be learned at any time: `Act::Learn`.
             Message::Stale { .. } => return,

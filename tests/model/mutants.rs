@@ -3,9 +3,9 @@
 //! Where no promise is named, any may be the one: mostly the invariant that the witness's blind vote rests on, which
 //! breaks a few steps before a record is lost. The readings (A1 to A6, B, D) are those of `src/core/failover/DESIGN.md`.
 
-use crate::check::{notices, notices_backwards};
-use crate::config::{Config, Executor};
-use crate::memberships;
+use crate::model::check::{notices, notices_backwards};
+use crate::model::config::{Config, Executor};
+use crate::model::memberships;
 use holdfast::core::failover::Mutation;
 
 fn broken(mutation: Mutation, bounds: [u64; 4]) -> Config {

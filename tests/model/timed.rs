@@ -2,8 +2,8 @@
 //! the real timers, every message takes a millisecond, a follower is fed every few. Somebody must come to acknowledge a
 //! new record.
 
-use crate::log::Log;
-use crate::world::{A, B, FIRST_WITNESS, World};
+use crate::model::log::Log;
+use crate::model::world::{A, B, FIRST_WITNESS, World};
 use holdfast::core::failover::{
     DataMember, Effect, Epoch, Input, Member, Message, Notice, PairingState, Relation, Role, Settings, Timer,
     WaitingFor, Witness,

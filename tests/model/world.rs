@@ -1,6 +1,6 @@
 //! The state that is checked: the real members, their logs, the network, and what was acknowledged.
 
-use crate::log::{Log, name};
+use crate::model::log::{Log, name};
 use holdfast::core::failover::{DataMember, Epoch, Member, Message, PairingState, Witness};
 
 /// Data nodes have these numbers, and witnesses the ones from `FIRST_WITNESS` on.

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::cuts::{notices, summary};
-use crate::lan::{Place, on_a_lan};
-use crate::load::Load;
-use crate::pair::{Pair, Plan};
+use crate::netns::cuts::{notices, summary};
+use crate::netns::lan::{Place, on_a_lan};
+use crate::netns::load::Load;
+use crate::netns::pair::{Pair, Plan};
 use crate::support::Person;
 
 /// Gives a channel another name.

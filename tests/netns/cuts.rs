@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::lan::{Lan, Net, Place, on_a_lan};
-use crate::load::Load;
-use crate::pair::{Pair, Plan};
+use crate::netns::lan::{Lan, Net, Place, on_a_lan};
+use crate::netns::load::Load;
+use crate::netns::pair::{Pair, Plan};
 use crate::support::Ws;
 
 /// How long a cut lasts that must not lead to anything: several times as long as anybody waits for anybody.

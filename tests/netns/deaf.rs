@@ -3,10 +3,10 @@
 
 use std::time::{Duration, Instant};
 
-use crate::cuts::{CUT, at_work, notices, summary, well_at_the_end};
-use crate::lan::{Lan, Place, on_a_lan};
-use crate::load::Load;
-use crate::pair::Pair;
+use crate::netns::cuts::{CUT, at_work, notices, summary, well_at_the_end};
+use crate::netns::lan::{Lan, Place, on_a_lan};
+use crate::netns::load::Load;
+use crate::netns::pair::Pair;
 
 /// The port of the other members.
 const PEER_PORT: u16 = 8_444;

@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use crate::cuts::{notices, summary};
-use crate::lan::{Place, on_a_lan};
-use crate::load::Load;
-use crate::pair::{Pair, Plan};
+use crate::netns::cuts::{notices, summary};
+use crate::netns::lan::{Place, on_a_lan};
+use crate::netns::load::Load;
+use crate::netns::pair::{Pair, Plan};
 use crate::support::SmallDisk;
 use crate::support::people::client_id;
 
@@ -19,7 +19,7 @@ const RESERVE_MIB: u32 = 64;
 const LEFT_MIB: u64 = RESERVE_MIB as u64 - 10;
 
 fn small_disk() -> SmallDisk {
-    SmallDisk::mount(DISK_MIB).expect("root mounts disks in memory")
+    SmallDisk::mount(DISK_MIB)
 }
 
 fn plan(disks: &[(Place, &SmallDisk)]) -> Plan {
@@ -147,18 +147,14 @@ pub(crate) struct Freezable {
 }
 
 impl Freezable {
-    /// `None`, said loudly, where the system mounts no image.
-    pub(crate) fn mount(mib: u32) -> Option<Self> {
+    pub(crate) fn mount(mib: u32) -> Self {
         let (dir, image) = (tempfile::tempdir().unwrap(), tempfile::NamedTempFile::new().unwrap());
         image.as_file().set_len(u64::from(mib) << 20).unwrap();
         let image_path = image.path().display().to_string();
         let made = Command::new("mkfs.ext4").args(["-q", &image_path]).status();
         let mounted = Command::new("mount").args(["-o", "loop", &image_path]).arg(dir.path()).status();
-        if !(made.is_ok_and(|done| done.success()) && mounted.is_ok_and(|done| done.success())) {
-            eprintln!("\n*** SKIPPED: no ext4 image can be mounted here. Nothing of this test was run. ***\n");
-            return None;
-        }
-        Some(Self { dir, _image: image })
+        assert!(made.unwrap().success() && mounted.unwrap().success(), "an ext4 image cannot be mounted here");
+        Self { dir, _image: image }
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -190,7 +186,7 @@ impl Drop for Thawed<'_> {
 #[test]
 fn an_active_whose_disk_does_not_answer_is_replaced_and_comes_back_as_standby() {
     on_a_lan(async |lan| {
-        let Some(disk) = Freezable::mount(DISK_MIB) else { return };
+        let disk = Freezable::mount(DISK_MIB);
         let config = format!("[storage]\ndisk_reserve_mib = {RESERVE_MIB}\n");
         let disks = vec![(Place::A, disk.dir.path().to_owned())];
         let pair = Pair::start(&lan, Plan { config, disks, ..Plan::default() }).await;

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use holdfast::bench::client::{Endpoint, Trust};
 
-use crate::lan::{Lan, Place, on_a_lan};
-use crate::pair::{Pair, Plan};
+use crate::netns::lan::{Lan, Place, on_a_lan};
+use crate::netns::pair::{Pair, Plan};
 use crate::support::{Api, until};
 
 /// The address that people use.
@@ -17,7 +17,7 @@ const VIRTUAL: &str = "10.77.0.100";
 /// Puts the hook where its path has no blanks, as an installation does.
 fn installed_hook(dir: &Path) -> String {
     let hook = dir.join("virtual-ip");
-    std::fs::copy(Path::new(env!("CARGO_MANIFEST_DIR")).join("packaging/hooks/virtual-ip"), &hook).unwrap();
+    std::fs::copy(Path::new(env!("CARGO_MANIFEST_DIR")).join("installer/hooks/virtual-ip"), &hook).unwrap();
     std::fs::set_permissions(&hook, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     hook.display().to_string()
 }

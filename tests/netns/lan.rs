@@ -248,11 +248,10 @@ pub(crate) fn enter(namespace: &str) {
     move_into_link_name_space(file.as_fd(), Some(LinkNameSpaceType::Network)).unwrap();
 }
 
-/// Runs a test on a network of its own, on the machine of the people. Says loudly when there can be none.
+/// Runs a test on a network of its own, on the machine of the people.
 pub(crate) fn on_a_lan<F: Future<Output = ()>>(test: impl FnOnce(Rc<Lan>) -> F + Send + 'static) {
     if let Some(why) = obstacle() {
-        eprintln!("\n*** SKIPPED: {why}. Nothing of this test was run. ***\n");
-        return;
+        panic!("{why}");
     }
     let lan = Lan::new();
     let run = move || {

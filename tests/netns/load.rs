@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use crate::lan::Place;
-use crate::pair::Pair;
+use crate::netns::lan::Place;
+use crate::netns::pair::Pair;
 use crate::support::people::client_id;
 use crate::support::{Api, Call, until};
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use crate::lan::obstacle;
+use crate::netns::lan::obstacle;
 use crate::support::{Options, Server, Site};
 
 /// The program asks `/etc/hosts` and DNS by itself. Had it asked what the machine's `nsswitch.conf` names, it would have found

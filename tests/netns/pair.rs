@@ -15,7 +15,7 @@ use holdfast::ops::datadir::DataDir;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
-use crate::lan::{Lan, Place};
+use crate::netns::lan::{Lan, Place};
 use crate::support::{Api, Command, Person, until};
 
 /// The program under test.

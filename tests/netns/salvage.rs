@@ -5,9 +5,9 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use crate::lan::{Lan, Place, on_a_lan};
-use crate::load::{Book, Load};
-use crate::pair::{Pair, Plan};
+use crate::netns::lan::{Lan, Place, on_a_lan};
+use crate::netns::load::{Book, Load};
+use crate::netns::pair::{Pair, Plan};
 
 /// Records that only the losing side of a partition acknowledged: `HOLDFAST_SALVAGE_RECORDS`, 4,000 if it is not set.
 fn records() -> usize {
@@ -71,7 +71,7 @@ async fn kill_in_the_middle(pair: &Pair, place: Place, part: impl Fn(u64) -> u64
     assert_eq!(tail(&status)["salvaged"], false, "it was in the middle: {status:#}");
     let (done, all) = (&tail(&status)["proposed"], &tail(&status)["to_propose"]);
     eprintln!("{place:?} killed after {done} of {all} records");
-    let said = crate::cuts::summary(&status);
+    let said = crate::netns::cuts::summary(&status);
     assert!(said.contains(&format!("{done} of {all} records that only this node had")), "{said}");
     pair.node(place).spawn();
 }

@@ -6,9 +6,9 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 
-use crate::lan::{Place, on_a_lan};
-use crate::load::Load;
-use crate::pair::{Pair, Plan};
+use crate::netns::lan::{Place, on_a_lan};
+use crate::netns::load::Load;
+use crate::netns::pair::{Pair, Plan};
 
 /// How late every byte arrives on a slow link: a round trip takes 200 ms more, as with `tc netem delay 200ms` at one end.
 /// Not every kernel has netem, so the gateway relays the connections of the nodes, and opens them as late as a connection
@@ -45,10 +45,10 @@ async fn carry(delay: Duration, mut from: tokio::net::tcp::OwnedReadHalf, mut to
 }
 
 /// Relays on the gateway until the test ends.
-fn relay(lan: &crate::lan::Lan, delay: Duration) {
+fn relay(lan: &crate::netns::lan::Lan, delay: Duration) {
     let entered = lan.namespace(Place::G);
     std::thread::spawn(move || {
-        crate::lan::enter(&entered);
+        crate::netns::lan::enter(&entered);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(async {
             let serve = async |place: Place| {
@@ -73,7 +73,7 @@ fn relay(lan: &crate::lan::Lan, delay: Duration) {
 }
 
 /// Eight seconds of load on a pair whose nodes are so far apart.
-async fn far_apart(lan: std::rc::Rc<crate::lan::Lan>, delay: Duration) {
+async fn far_apart(lan: std::rc::Rc<crate::netns::lan::Lan>, delay: Duration) {
     relay(&lan, delay);
     let pair = |place| format!("addresses = [\"{}\"]\n", relayed(place));
     let pair = Pair::start(&lan, Plan { pair, ..Plan::default() }).await;

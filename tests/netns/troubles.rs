@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use rustix::process::Signal;
 
-use crate::disk::{Freezable, Thawed};
-use crate::lan::{Lan, Place, on_a_lan};
-use crate::load::Load;
-use crate::pair::{Machine, Pair, Plan};
+use crate::netns::disk::{Freezable, Thawed};
+use crate::netns::lan::{Lan, Place, on_a_lan};
+use crate::netns::load::Load;
+use crate::netns::pair::{Machine, Pair, Plan};
 use crate::support::random::Random;
 
 const DISK_MIB: u32 = 1_500;
@@ -117,7 +117,7 @@ impl Troubled<'_> {
 #[test]
 fn random_troubles_lose_nothing() {
     on_a_lan(async |lan| {
-        let (Some(a), Some(b)) = (Freezable::mount(DISK_MIB), Freezable::mount(DISK_MIB)) else { return };
+        let (a, b) = (Freezable::mount(DISK_MIB), Freezable::mount(DISK_MIB));
         let disks = [a, b];
         let config = format!("[storage]\ndisk_reserve_mib = {RESERVE_MIB}\ndisk_reserve_percent = 0\n");
         let places = vec![(Place::A, disks[0].path().to_owned()), (Place::B, disks[1].path().to_owned())];

@@ -5,7 +5,7 @@ use std::process::{Child, Command};
 use rustix::process::{Pid, Signal, kill_process_group};
 use serde_json::{Value, json};
 
-use crate::phone::{HERE, Phone, direct, leave, put, topic, turn_on};
+use crate::notices::phone::{HERE, Phone, direct, leave, put, topic, turn_on};
 use crate::support::server::free_port;
 use crate::support::{Options, Person, Server, until};
 
@@ -22,15 +22,12 @@ impl Drop for Smtpd {
 }
 
 impl Smtpd {
-    pub(crate) async fn start() -> Option<Self> {
-        if !rustix::process::geteuid().is_root() {
-            eprintln!("not tested: only root starts Postfix");
-            return None;
-        }
+    pub(crate) async fn start() -> Self {
+        assert!(rustix::process::geteuid().is_root(), "only root starts Postfix");
         let mut smtpd =
             Self { child: None, folder: tempfile::tempdir().unwrap(), ports: [(); 3].map(|()| free_port()) };
         smtpd.start_again().await;
-        Some(smtpd)
+        smtpd
     }
 
     async fn start_again(&mut self) {
@@ -95,7 +92,7 @@ async fn until_shown(owner: &Person, pointer: &str, value: Value, finding: &str)
 
 #[tokio::test]
 async fn who_has_no_phone_gets_a_summary_and_the_admin_sees_what_fails() {
-    let Some(smtpd) = Smtpd::start().await else { return };
+    let smtpd = Smtpd::start().await;
     let (server, owner) = Server::start_set_up(Options::default()).await;
     // All three have one mailbox, and are gone through in this order.
     let [with_phone, unwilling, (anna, talk)] =
@@ -144,7 +141,7 @@ async fn who_has_no_phone_gets_a_summary_and_the_admin_sees_what_fails() {
 
 #[tokio::test]
 async fn a_mail_waits_for_a_server_that_is_away_or_slow_and_says_what_holds_then() {
-    let Some(mut smtpd) = Smtpd::start().await else { return };
+    let mut smtpd = Smtpd::start().await;
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let (anna, talk) = reader(&owner, "anna").await;
     put(&owner.api, "/admin/mail", smtpd.body(json!({}))).await.expect(200);

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use crate::mail::{Smtpd, reader};
-use crate::phone::{Phone, direct, poll, put, topic};
+use crate::notices::mail::{Smtpd, reader};
+use crate::notices::phone::{Phone, direct, poll, put, topic};
 use crate::support::backup::back_up;
 use crate::support::pair::other;
 use crate::support::people::log_in;
@@ -11,7 +11,7 @@ use crate::support::{Command, Options, PASSWORD, Pair, PairOptions, Person, Serv
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_other_node_goes_on_and_so_does_a_restored_one() {
-    let Some(smtpd) = Smtpd::start().await else { return };
+    let smtpd = Smtpd::start().await;
     let mut pair = Pair::start(PairOptions::default()).await;
     let active = pair.protected().await;
     let (standby, owner) = (other(active), pair.person(active, &pair.owner));

@@ -6,7 +6,7 @@ use futures_util::{SinkExt as _, StreamExt as _};
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 
-use crate::phone::{Phone, direct, leave, poll, put, read, set_level, topic, turn_on};
+use crate::notices::phone::{Phone, direct, leave, poll, put, read, set_level, topic, turn_on};
 use crate::support::people::client_id;
 use crate::support::{Options, Person, Server, Ws, files, until};
 

@@ -7,7 +7,7 @@ use holdfast::core::keys::Key;
 use holdfast::core::rows::{CardRules, NamedField, Section, Sidebar};
 use holdfast::core::view::{Direction, View};
 
-use crate::crowd::Step;
+use crate::replay::crowd::Step;
 
 /// A card of this person, the fields of all, or what somebody does just now.
 pub(crate) fn command(step: Step, user: u64, view: &dyn View) -> Command {
@@ -43,7 +43,7 @@ pub(crate) fn sidebar(step: Step, (user, channels): (u64, &[u64]), view: &dyn Vi
         let own = Key::Membership(UserId(user), ChannelId(0))..=Key::Membership(UserId(user), ChannelId(u64::MAX));
         let own = view.scan(own, Direction::Up, 1).unwrap();
         let inside = own.iter().find_map(|(key, _)| if let Key::Membership(_, id) = key { Some(id.0) } else { None });
-        let channel = inside.or(channels.first().copied()).unwrap_or(crate::crowd::NOBODY);
+        let channel = inside.or(channels.first().copied()).unwrap_or(crate::replay::crowd::NOBODY);
         return Command::MarkUnread(MarkUnread { channel, seq: u64::from(step.a % 3) });
     }
     let held = holdfast::core::chat::sidebar::of(view, UserId(user)).unwrap();

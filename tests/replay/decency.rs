@@ -9,7 +9,7 @@ use holdfast::core::rows::{self, MemberRole, Value};
 use holdfast::core::view::{Direction, View, ViewExt};
 use holdfast::projection::memory_view::MemoryView;
 
-use crate::crowd::{NOBODY, Step};
+use crate::replay::crowd::{NOBODY, Step};
 
 /// One of them, about this message or this member.
 pub(crate) fn command(step: Step, (channel, seq): (u64, u64), (user, view): (u64, &dyn View)) -> Command {

@@ -8,7 +8,7 @@ use holdfast::core::keys::Key;
 use holdfast::core::rows::{self, Value};
 use holdfast::limits;
 
-use crate::node::Node;
+use crate::replay::node::Node;
 
 type Messages = BTreeMap<u64, BTreeMap<u64, rows::Message>>;
 

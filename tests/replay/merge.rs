@@ -16,9 +16,9 @@ use holdfast::core::rows::{self, Value};
 use holdfast::core::view::{StateHash, View as _, ViewExt as _};
 use proptest::prelude::*;
 
-use crate::crowd::{FROM_A_BACKUP, Step};
-use crate::node::Node;
-use crate::properties::State;
+use crate::replay::crowd::{FROM_A_BACKUP, Step};
+use crate::replay::node::Node;
+use crate::replay::properties::State;
 
 /// A node with the log that it wrote.
 struct Side {
@@ -404,7 +404,7 @@ fn texts_put_back_in_a_tail_replace_nothing_that_was_written_here() {
 /// The random forks are not too tame: they meet what the rules above are about.
 #[test]
 fn random_forks_meet_what_matters() {
-    let mut random = crate::Random(20_261_121);
+    let mut random = crate::replay::Random(20_261_121);
     let mut steps = |count: usize| (0..count).map(|_| random.step()).collect::<Vec<_>>();
     let (mut late, mut aliases, mut dropped, mut decided) = (0, 0, 0, 0);
     let mut kinds = BTreeSet::new();

@@ -13,7 +13,7 @@ use holdfast::core::rows::{self, Everybody, Value};
 use holdfast::core::view::ViewExt as _;
 use holdfast::projection::memory_view::MemoryView;
 
-use crate::node::Node;
+use crate::replay::node::Node;
 
 /// A channel or a thread, and a number in it.
 type Place = (u64, u64);
@@ -202,7 +202,7 @@ fn may_call_all(view: &MemoryView, who: u64, channel: u64) -> bool {
 
 #[test]
 fn a_naive_model_agrees_with_what_random_people_see() {
-    let mut random = crate::Random(20_261_225);
+    let mut random = crate::replay::Random(20_261_225);
     let (mut replies, mut called, mut confirmed) = (0, 0, 0);
     for _ in 0..30 {
         let (mut node, mut naive) = (Node::default(), Naive::default());

@@ -8,7 +8,7 @@ use holdfast::core::machine::{Applied, Machine};
 use holdfast::projection::memory_view::MemoryView;
 use prost::Message as _;
 
-use crate::crowd::{Crowd, Step};
+use crate::replay::crowd::{Crowd, Step};
 
 /// The epoch that all entries are written in.
 pub(crate) const EPOCH: u64 = 65_537;

@@ -3,7 +3,7 @@
 use holdfast::core::command::{Actor, Command, Envelope, NoteMail, UpdateMailRules, UpdatePhoneRules};
 use holdfast::core::rows::{Mailed, NoticeWishes, PhoneRules, Secret};
 
-use crate::crowd::{SECRET, Step};
+use crate::replay::crowd::{SECRET, Step};
 
 /// One of each.
 pub(crate) fn samples(user: u64, version: u64) -> Vec<Command> {

@@ -8,8 +8,8 @@ use holdfast::core::keys::Key;
 use holdfast::core::rows::{self, AddressRules, Delivery, OutgoingSpec, Secret, SlashSpec, Value};
 use holdfast::core::view::{View, ViewExt as _};
 
-use crate::crowd::{SECRET, Step};
-use crate::node::Node;
+use crate::replay::crowd::{SECRET, Step};
+use crate::replay::node::Node;
 
 /// One command of every kind, every field set.
 pub(crate) fn samples(id: u64) -> Vec<Command> {

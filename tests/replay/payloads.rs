@@ -121,7 +121,7 @@ pub(crate) fn samples() -> Vec<Command> {
     all.extend([beside_samples(), put_off_samples(), card_samples(), program_samples(), pair_samples()].concat());
     all.push(Command::NoteBackup(NoteBackup { what: 6, target: text("disk"), text: text("为什么") }));
     all.push(Command::UpdateBackups(UpdateBackups { version: 4, settings: Some(backups()) }));
-    all.extend([backup_samples(), crate::safety::samples((ID, OTHER), 2)].concat());
+    all.extend([backup_samples(), crate::replay::safety::samples((ID, OTHER), 2)].concat());
     all
 }
 
@@ -150,9 +150,9 @@ fn program_samples() -> Vec<Command> {
         Command::NoteBotUse(NoteBotUse {}),
     ]
     .into_iter()
-    .chain(crate::outgoing::samples(ID))
-    .chain(crate::sign_in::samples(ID))
-    .chain(crate::notices::samples(ID, 2))
+    .chain(crate::replay::outgoing::samples(ID))
+    .chain(crate::replay::sign_in::samples(ID))
+    .chain(crate::replay::notices::samples(ID, 2))
     .collect()
 }
 
@@ -416,7 +416,7 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     let restored = NoteRestore { new_ca: false, backup, index: 300, at_ms: 1_800_000_000_000, by: Some(by) };
     assert_eq!(Command::NoteRestore(restored.clone()).facts().level, 4);
     lines.push(("restored_by", sealed(Command::NoteRestore(restored))));
-    for (name, command) in crate::safety::new_fields(ID) {
+    for (name, command) in crate::replay::safety::new_fields(ID) {
         assert_eq!(command.facts().level, 5, "{name}");
         lines.push((name, sealed(command)));
     }

@@ -15,9 +15,9 @@ use holdfast::core::view::{StateHash, View as _, ViewExt as _};
 use holdfast::limits;
 use proptest::prelude::*;
 
-use crate::crowd::{FROM_A_BACKUP, NOBODY, SECRET, Step};
-use crate::node::Node;
-use crate::payloads::{name, samples};
+use crate::replay::crowd::{FROM_A_BACKUP, NOBODY, SECRET, Step};
+use crate::replay::node::Node;
+use crate::replay::payloads::{name, samples};
 
 /// What a sender has sent, in order: client id and message id.
 type Sends = BTreeMap<u64, Vec<(Vec<u8>, u64)>>;
@@ -91,7 +91,7 @@ impl Watched {
             let secret =
                 row.is_some_and(|row| guest || matches!(row.kind(), ChannelKind::Direct | ChannelKind::Private));
             let inside = view.get(&Key::Member(ChannelId(id), UserId(actor))).unwrap().is_some();
-            secret && !inside && !crate::decency::was_inside(view, id, actor)
+            secret && !inside && !crate::replay::decency::was_inside(view, id, actor)
         };
         let hidden_stream = |id: u64| {
             let thread = view.row::<rows::Thread>(Key::Thread(ChannelId(id))).unwrap();
@@ -230,7 +230,7 @@ impl Authority<'_> {
         let (before, after) = (row(change.0), row(change.1).expect("users are never removed"));
         let old = before.as_ref().map_or(Role::Guest, |row| row.role());
         match self.command {
-            command if crate::sign_in::is_of_node(command) => {
+            command if crate::replay::sign_in::is_of_node(command) => {
                 assert!(self.actor.is_system() && (old == Role::Owner) == (after.role() == Role::Owner));
             }
             Command::SetUp(_) => assert!(before.is_none() && after.role() == Role::Owner),
@@ -370,12 +370,12 @@ impl Authority<'_> {
                 assert!(own(id) || posted, "{:?} wrote into a channel from outside", self.actor);
                 assert_eq!(kind(id).map(|kind| kind.1), Some(false), "a message changed in an archived channel");
             }
-            Key::Member(..) | Key::Membership(..) if crate::sign_in::is_of_node(self.command) => {
+            Key::Member(..) | Key::Membership(..) if crate::replay::sign_in::is_of_node(self.command) => {
                 assert!(self.actor.is_system())
             }
             // `over_messages` and the rule say who may.
             Key::Member(..) if self.decides() => {}
-            Key::Member(id, who) if after.is_some() && crate::decency::was_inside(self.view, id.0, who.0) => {
+            Key::Member(id, who) if after.is_some() && crate::replay::decency::was_inside(self.view, id.0, who.0) => {
                 assert!(own(id) || who.0 == self.actor.user || self.role() >= Some(Role::Admin));
             }
             Key::Member(id, _) if matches!(self.command, Command::SetManager(_)) => {
@@ -488,8 +488,8 @@ impl State {
             self.check_ring(*user, sent);
         }
         indexes_agree(node, self);
-        crate::marks::agree(node, &self.messages);
-        crate::outgoing::agree(node);
+        crate::replay::marks::agree(node, &self.messages);
+        crate::replay::outgoing::agree(node);
     }
 
     fn check_channel(&self, id: u64, channel: &rows::Channel) {
@@ -605,8 +605,8 @@ fn indexes_agree(node: &Node, state: &State) {
         }
     }
     groups_are_found(node, state, &mut expected);
-    crate::decency::expect(&node.view, &mut expected);
-    crate::sign_in::expect(node, &mut expected);
+    crate::replay::decency::expect(&node.view, &mut expected);
+    crate::replay::sign_in::expect(node, &mut expected);
     let reference = |(key, value): (&Key, &Value)| match value {
         // These two are log positions, not entries of an index.
         Value::Reference(row) if !matches!(key, Key::FilePurge | Key::SyslogDelivered) => Some((*key, row.id)),
@@ -660,7 +660,7 @@ proptest! {
 /// taken in `merge.rs`.
 #[test]
 fn random_people_give_every_command() {
-    let mut random = crate::Random(20_261_217);
+    let mut random = crate::replay::Random(20_261_217);
     let (mut given, mut taken) = (BTreeSet::new(), BTreeSet::new());
     for _ in 0..40 {
         let mut node = Node::default();

@@ -8,7 +8,7 @@ use holdfast::core::command::{
 };
 use holdfast::core::rows::{Extras, File, Pin, Reaction, Syslog};
 
-use crate::crowd::Step;
+use crate::replay::crowd::Step;
 
 /// One of each.
 pub(crate) fn samples((user, channel): (u64, u64), version: u64) -> Vec<Command> {

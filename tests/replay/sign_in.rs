@@ -12,8 +12,8 @@ use holdfast::core::keys::Key;
 use holdfast::core::rows::{DirectorySettings, Factor, FactorRules, GroupRule, Link, Role, Secret, Told, Value};
 use holdfast::core::view::{View, ViewExt};
 
-use crate::crowd::{NOBODY, SECRET, Step};
-use crate::node::Node;
+use crate::replay::crowd::{NOBODY, SECRET, Step};
+use crate::replay::node::Node;
 
 /// One of each, with every field set.
 pub(crate) fn samples(id: u64) -> Vec<Command> {

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use serde_json::json;
 
-use crate::restore;
+use crate::restore::restore;
 use crate::support::backup::back_up_on;
 use crate::support::files::{FileSender, read};
 use crate::support::people::log_in;

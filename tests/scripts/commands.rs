@@ -24,7 +24,7 @@ use holdfast::core::rows::{self, ChannelKind, MemberRole, NotifyLevel, Role};
 use holdfast::core::view::ViewExt;
 use prost::Message as _;
 
-use crate::world::{Order, START_MS, World};
+use crate::scripts::world::{Order, START_MS, World};
 
 type Made<T> = Result<T, String>;
 
@@ -201,7 +201,7 @@ fn log_record(world: &mut World, line: &Line) -> Made<String> {
                 let same = if (index, hash) == own { "as here" } else { "not as here" };
                 format!("recorded state hash of index {index}: {same}\n")
             });
-            Ok(format!("{}{}", crate::trace::of(&applied), recorded.unwrap_or_default()))
+            Ok(format!("{}{}", crate::scripts::trace::of(&applied), recorded.unwrap_or_default()))
         }
     }
 }

@@ -13,8 +13,8 @@ use holdfast::core::view::StateHash;
 use holdfast::projection::memory_view::MemoryView;
 use prost::Message as _;
 
-use crate::names::Names;
-use crate::trace;
+use crate::scripts::names::Names;
+use crate::scripts::trace;
 
 /// When every script begins: a round number far from the zero of the ids.
 pub(crate) const START_MS: u64 = 1_800_000_000_000;

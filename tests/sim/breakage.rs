@@ -2,11 +2,11 @@
 
 use holdfast::oplog::{self, LogOptions};
 
-use crate::founding::{CLUSTER, SEGMENT_BYTES};
-use crate::oracle::Oracle;
-use crate::world::World;
+use crate::sim::founding::{CLUSTER, SEGMENT_BYTES};
+use crate::sim::oracle::Oracle;
+use crate::sim::world::World;
 
-/// How many records the disk of [`Breakage::DiskForgets`](crate::scenario::Breakage::DiskForgets) forgets.
+/// How many records the disk of [`Breakage::DiskForgets`](crate::sim::scenario::Breakage::DiskForgets) forgets.
 const FORGOTTEN: u64 = 3;
 
 /// The disk of a data node that has just crashed had not written what it said it had.

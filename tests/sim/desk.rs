@@ -18,12 +18,12 @@ use prost::Message as _;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::task::JoinSet;
 
-use crate::clock;
-use crate::invariants;
-use crate::oracle::{Ack, ClientId};
-use crate::scenario::Breakage;
-use crate::wires::WiredNet;
-use crate::world::World;
+use crate::sim::clock;
+use crate::sim::invariants;
+use crate::sim::oracle::{Ack, ClientId};
+use crate::sim::scenario::Breakage;
+use crate::sim::wires::WiredNet;
+use crate::sim::world::World;
 
 /// The port.
 pub(crate) const PORT: u16 = 7400;

@@ -9,12 +9,12 @@ use holdfast::core::failover::{Order, Role};
 use holdfast::limits;
 use turmoil::Sim;
 
-use crate::clock;
-use crate::random::Random;
-use crate::scenario::{Breakage, Scenario};
-use crate::troubles::{self, Trouble};
-use crate::wires::HOSTS;
-use crate::world::{Running, World};
+use crate::sim::clock;
+use crate::sim::scenario::{Breakage, Scenario};
+use crate::sim::troubles::{self, Trouble};
+use crate::sim::wires::HOSTS;
+use crate::sim::world::{Running, World};
+use crate::support::random::Random;
 
 /// Two hosts.
 type Pair = (usize, usize);
@@ -161,7 +161,7 @@ impl Faults {
         if let Fault::Crash(host) | Fault::PowerCut(host) = fault
             && self.is_protected_by(host)
         {
-            crate::invariants::truth::promise(&self.world);
+            crate::sim::invariants::truth::promise(&self.world);
         }
         self.begin(sim, fault);
         self.later(ms, Action::End(fault));
@@ -181,8 +181,9 @@ impl Faults {
     fn is_protected_by(&self, host: usize) -> bool {
         let says = |host: usize| {
             let running = self.world.running(host);
-            running
-                .is_some_and(|one| one.status.is_some_and(|status| crate::invariants::truth::says_protected(&status)))
+            running.is_some_and(|one| {
+                one.status.is_some_and(|status| crate::sim::invariants::truth::says_protected(&status))
+            })
         };
         self.world.is_strict() && host < 2 && self.actions.is_empty() && self.slow.is_empty() && says(host)
     }
@@ -284,7 +285,7 @@ impl Faults {
         self.down[host] = true;
         sim.crash(HOSTS[host]);
         if host < 2 && self.world.broken(Breakage::DiskForgets) {
-            crate::breakage::forget_last_records(&self.world, host);
+            crate::sim::breakage::forget_last_records(&self.world, host);
         }
     }
 

@@ -20,10 +20,10 @@ use holdfast::oplog::{LogOptions, LogWriter};
 use holdfast::projection::snapshot::{SnapshotInfo, write_snapshot};
 use holdfast::replication::{PairSettings, Place, SettingsCache, begin_membership};
 
-use crate::clock;
-use crate::random::Random;
-use crate::scenario::Scenario;
-use crate::wires::HOSTS;
+use crate::sim::clock;
+use crate::sim::scenario::Scenario;
+use crate::sim::wires::HOSTS;
+use crate::support::random::Random;
 
 /// The cluster of every simulation.
 pub(crate) const CLUSTER: [u8; 16] = [7; 16];

@@ -14,7 +14,7 @@ use holdfast::replication::pki::{Allowed, AllowedMember, PeerTls, SharedAllowed}
 use holdfast::replication::wire::{Class, Hello, Welcome};
 use tokio_util::sync::CancellationToken;
 
-use crate::net::SimNet;
+use crate::sim::net::SimNet;
 
 fn hello(member: u16) -> Hello {
     Hello {

@@ -14,11 +14,11 @@ use holdfast::replication::{
 };
 use tokio_util::sync::CancellationToken;
 
-use crate::desk;
-use crate::founding::{self, CLUSTER, NoSink};
-use crate::troubles;
-use crate::wires::{HOSTS, WiredNet};
-use crate::world::World;
+use crate::sim::desk;
+use crate::sim::founding::{self, CLUSTER, NoSink};
+use crate::sim::troubles;
+use crate::sim::wires::{HOSTS, WiredNet};
+use crate::sim::world::World;
 
 /// How often a node's status is looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
@@ -96,7 +96,7 @@ async fn look(world: Arc<World>, me: usize, pair: PairHandle) {
         if status.protected
             && let Some((said, running)) = pair.status().await.zip(world.running(me))
         {
-            world.judge(crate::invariants::files::check(&world, &said, &running.node));
+            world.judge(crate::sim::invariants::files::check(&world, &said, &running.node));
         }
         let now = shown(&status);
         if before.replace(now) != Some(now) {

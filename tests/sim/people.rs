@@ -12,12 +12,12 @@ use prost::Message as _;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::{sleep, timeout};
 
-use crate::desk::{NOT_ACTIVE, PORT, REFUSED, TAKEN};
-use crate::oracle::ClientId;
-use crate::random::Random;
-use crate::scenario::Breakage;
-use crate::wires::{HOSTS, WiredNet};
-use crate::world::World;
+use crate::sim::desk::{NOT_ACTIVE, PORT, REFUSED, TAKEN};
+use crate::sim::oracle::ClientId;
+use crate::sim::scenario::Breakage;
+use crate::sim::wires::{HOSTS, WiredNet};
+use crate::sim::world::World;
+use crate::support::random::Random;
 
 /// How long somebody waits for a connection, and for an answer.
 const PATIENCE: Duration = Duration::from_secs(3);

@@ -19,16 +19,16 @@ use holdfast::replication::PairSettings;
 use tempfile::TempDir;
 use turmoil::Sim;
 
-use crate::breakage;
-use crate::clock;
-use crate::faults::{Faults, LATENCY_MS_MAX};
-use crate::founding;
-use crate::invariants;
-use crate::members;
-use crate::people;
-use crate::scenario::{Breakage, Scenario};
-use crate::wires::HOSTS;
-use crate::world::World;
+use crate::sim::breakage;
+use crate::sim::clock;
+use crate::sim::faults::{Faults, LATENCY_MS_MAX};
+use crate::sim::founding;
+use crate::sim::invariants;
+use crate::sim::members;
+use crate::sim::people;
+use crate::sim::scenario::{Breakage, Scenario};
+use crate::sim::wires::HOSTS;
+use crate::sim::world::World;
 
 /// Simulated time goes on in such steps.
 const TICK: Duration = Duration::from_millis(5);

@@ -1,7 +1,7 @@
 //! The runs: which scenarios, how many seeds of each.
 
-use crate::run::{Report, run};
-use crate::scenario::{Breakage, Scenario};
+use crate::sim::run::{Report, run};
+use crate::sim::scenario::{Breakage, Scenario};
 
 /// The seed to run, if only one is wanted.
 fn only() -> Option<u64> {

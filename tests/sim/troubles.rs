@@ -9,10 +9,10 @@ use holdfast::core::failover::{Order, Role};
 use holdfast::oplog::SegmentInfo;
 use holdfast::projection::snapshot::{SnapshotInfo, write_snapshot};
 
-use crate::clock;
-use crate::faults;
-use crate::random::Random;
-use crate::world::{Running, World};
+use crate::sim::clock;
+use crate::sim::faults;
+use crate::sim::world::{Running, World};
+use crate::support::random::Random;
 
 /// How often the administrator looks at the status.
 pub(crate) const ADVICE_MS: u64 = 1_000;

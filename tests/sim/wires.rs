@@ -14,7 +14,7 @@ use holdfast::replication::net::{Acceptor, BoxFuture, BoxStream, Net};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::Notify;
 
-use crate::net::SimNet;
+use crate::sim::net::SimNet;
 
 /// Everybody on the network.
 pub(crate) const HOSTS: [&str; 4] = ["node1", "node2", "witness", "people"];

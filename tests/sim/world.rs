@@ -11,12 +11,12 @@ use holdfast::node::Node;
 use holdfast::replication::PairHandle;
 use parking_lot::Mutex;
 
-use crate::clock;
-use crate::founding::Organisation;
-use crate::oracle::Oracle;
-use crate::scenario::{Breakage, Scenario};
-use crate::troubles::Standing;
-use crate::wires::Wires;
+use crate::sim::clock;
+use crate::sim::founding::Organisation;
+use crate::sim::oracle::Oracle;
+use crate::sim::scenario::{Breakage, Scenario};
+use crate::sim::troubles::Standing;
+use crate::sim::wires::Wires;
 
 /// A data node between its start and its end.
 #[derive(Clone)]

@@ -9,22 +9,18 @@ pub(crate) struct SmallDisk {
 }
 
 impl SmallDisk {
-    /// None when this user may not mount.
-    pub(crate) fn mount(mib: u32) -> Option<Self> {
+    /// Mounts one, which needs root.
+    pub(crate) fn mount(mib: u32) -> Self {
+        assert_ne!(
+            std::env::var("NEXTEST_PROFILE").as_deref(),
+            Ok("quick"),
+            "list tests that need root in .config/nextest.toml"
+        );
         let dir = tempfile::Builder::new().prefix("holdfast-disk-").tempdir().unwrap();
         let size = format!("size={mib}m,mode=755");
-        let done = Command::new("mount").args(["-t", "tmpfs", "-o", &size, "tmpfs"]).arg(dir.path()).output();
-        match done {
-            Ok(done) if done.status.success() => Some(Self { dir }),
-            Ok(done) => {
-                eprintln!("a disk cannot be mounted here: {}", String::from_utf8_lossy(&done.stderr).trim());
-                None
-            }
-            Err(error) => {
-                eprintln!("there is no `mount` here: {error}");
-                None
-            }
-        }
+        let done = Command::new("mount").args(["-t", "tmpfs", "-o", &size, "tmpfs"]).arg(dir.path()).output().unwrap();
+        assert!(done.status.success(), "mounting needs root: {}", String::from_utf8_lossy(&done.stderr).trim());
+        Self { dir }
     }
 
     pub(crate) fn path(&self) -> &Path {

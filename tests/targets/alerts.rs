@@ -6,8 +6,8 @@ use std::process::{Command, Stdio};
 use holdfast::bench::client::{Endpoint, Trust};
 use serde_json::{Value, json};
 
-use crate::servers::{Running, free_port};
 use crate::support::{Api, Call, Options, Server, until};
+use crate::targets::servers::{Running, free_port};
 
 #[tokio::test]
 async fn an_alert_of_alertmanager_is_a_message_and_so_is_its_end() {

@@ -6,8 +6,8 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use super::servers::{Dav, Ssh, Store};
-use super::support::people::log_in;
-use super::support::{Api, Command, Options, PASSWORD, Person, Server, until};
+use crate::support::people::log_in;
+use crate::support::{Api, Command, Options, PASSWORD, Person, Server, until};
 use holdfast::blobs::BlobStore;
 
 /// A target in the settings, and what its description needs beside it: files with secrets.

@@ -251,8 +251,8 @@ fn a_full_and_a_read_only_disk_are_told_apart() {
     let (runtime, ssh, place) = (runtime(), Ssh::start(), tempfile::tempdir().unwrap());
     let _entered = runtime.enter();
     let folder = ssh.folder.path().join("backups");
-    let Some(behind_ssh) = Small::mount(&folder) else { return };
-    let Some(here) = Small::mount(place.path()) else { return };
+    let behind_ssh = Small::mount(&folder);
+    let here = Small::mount(place.path());
     let bytes = content(6 * MEBIBYTE, 6);
     let targets = [Target::sftp(&ssh.settings()).unwrap(), Target::directory(place.path()).unwrap()];
     for (target, disk, folder) in [(&targets[0], &behind_ssh, folder.as_path()), (&targets[1], &here, place.path())] {

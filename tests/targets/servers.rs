@@ -326,15 +326,10 @@ impl Ssh {
 pub(crate) struct Small(PathBuf);
 
 impl Small {
-    /// `None`, with a line that says so, when this is not root.
-    pub(crate) fn mount(on: &Path) -> Option<Self> {
-        if !rustix::process::getuid().is_root() {
-            println!("skipped: mounting a small file system needs root");
-            return None;
-        }
+    pub(crate) fn mount(on: &Path) -> Self {
         let mounted = Command::new("mount").args(["-t", "tmpfs", "-o", "size=4m", "small"]).arg(on).status().unwrap();
-        assert!(mounted.success());
-        Some(Self(on.to_owned()))
+        assert!(mounted.success(), "mounting needs root");
+        Self(on.to_owned())
     }
 
     pub(crate) fn make_read_only(&self) {

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
-use super::support::backup::back_up_on;
-use super::support::people::log_in;
-use super::support::{Options, PASSWORD, Person, Server, Site};
+use crate::support::backup::back_up_on;
+use crate::support::people::log_in;
+use crate::support::{Options, PASSWORD, Person, Server, Site};
 
 /// The program as people have it: what only debuggers read is not left on a disk.
 fn program(folder: &Path) -> PathBuf {

@@ -10,8 +10,8 @@ use holdfast::bench::client::{Endpoint, Trust};
 use serde_json::{Value, json};
 
 use super::releases::{Release, small_program};
-use super::support::server::free_port;
-use super::support::{Api, Call, Command, Finished, Options, Owner, Server, Site, until};
+use crate::support::server::free_port;
+use crate::support::{Api, Call, Command, Finished, Options, Owner, Server, Site, until};
 
 /// The version that is there first.
 pub(crate) const FIRST: &str = "0.1.0";

@@ -6,10 +6,10 @@ use std::process::Child;
 
 use serde_json::json;
 
-use crate::machine::{FIRST, ended, install, key, script, start_helper};
-use crate::releases::{Release, small_program};
 use crate::support::load::Senders;
 use crate::support::{Call, Load, Pair, PairOptions, Server, Site, until};
+use crate::update::machine::{FIRST, ended, install, key, script, start_helper};
+use crate::update::releases::{Release, small_program};
 
 /// What a service manager does: starts the server again when the helper has stopped it.
 async fn followed(node: &mut Server, mut helper: Child) {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-use super::support::{Command, unique};
+use crate::support::{Command, unique};
 
 /// A release that is to be made.
 pub(crate) struct Release<'a> {

@@ -6,13 +6,13 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::known;
-use crate::stored::{self, contents, expected, folder, versions};
 use crate::support::backup::{back_up, back_up_on};
 use crate::support::people::log_in;
 use crate::support::{Command, Options, PASSWORD, Person, Server, Site};
-use crate::write::{self, Desk};
-use crate::{answers, day, old_program};
+use crate::upgrade::known;
+use crate::upgrade::stored::{self, contents, expected, folder, versions};
+use crate::upgrade::write::{self, Desk};
+use crate::upgrade::{answers, day, old_program};
 
 /// The fixtures of a version: a server with its whole log, one with a trimmed log and snapshots, one that was
 /// restored, a node of a pair, one whose diverged tail was salvaged.

@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 use holdfast::core::command::LEVEL;
 use serde_json::{Value, json};
 
-use crate::day::a_day;
-use crate::old_program;
 use crate::support::load::{Load, Senders, flood};
 use crate::support::{Answer, Book, Pair, PairOptions, Person, Server, Site, until};
+use crate::upgrade::day::a_day;
+use crate::upgrade::old_program;
 
 /// The level of the last version without backups.
 const LEVEL_BEFORE: &str = "2";
@@ -44,13 +44,9 @@ async fn chat(pair: &Pair, active: usize) -> Book {
     book
 }
 
-/// The released program, after a word about it if there is none.
-fn released() -> Option<PathBuf> {
-    let program = old_program();
-    if program.is_none() {
-        println!("skipped: HOLDFAST_OLD_BINARY names no released program; `make upgrade-test` builds one");
-    }
-    program
+/// The released program.
+fn released() -> PathBuf {
+    old_program().expect("HOLDFAST_OLD_BINARY names a released program; `make test-release` builds one")
 }
 
 /// Which program the process of a node really is.
@@ -71,14 +67,14 @@ async fn joined(sites: [Site; 3]) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_standby_of_the_released_version_joins_this_one() {
-    let Some(program) = released() else { return };
+    let program = released();
     let old = Site::default().runs(&program);
     joined([Site::default(), old.clone(), old]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_standby_of_this_version_joins_the_released_one() {
-    let Some(program) = released() else { return };
+    let program = released();
     let old = Site::default().runs(&program);
     joined([old.clone(), Site::default(), old]).await;
 }
@@ -90,7 +86,7 @@ async fn newer_command(owner: &Person, place: &Path) -> Answer {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_pair_of_the_released_version_is_upgraded_while_people_chat() {
-    let Some(program) = released() else { return };
+    let program = released();
     let (old, place) = (Site::default().runs(&program), tempfile::tempdir().unwrap());
     let env = vec![("HOLDFAST_PAIR_LEVEL_MAX".to_owned(), LEVEL_BEFORE.to_owned())];
     let mut pair =

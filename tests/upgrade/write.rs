@@ -8,10 +8,10 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::answers;
-use crate::stored::{self, contents, newest_snapshot};
 use crate::support::backup::back_up_on;
 use crate::support::{Person, Server, Site};
+use crate::upgrade::answers;
+use crate::upgrade::stored::{self, contents, newest_snapshot};
 
 /// Messages that bring at least one hash of the state into a log.
 const ENOUGH: usize = 1_100;

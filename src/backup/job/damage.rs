@@ -3,9 +3,8 @@
 use std::collections::HashSet;
 use std::path::Path;
 
+use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use serde::{Deserialize, Serialize};
-
-use crate::ops::durable_file::{create_private_dir, write_private};
 
 const FILE: &str = "damage.json";
 

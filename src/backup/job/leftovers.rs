@@ -1,8 +1,9 @@
 //! What a run takes back when it does not fit on its target: otherwise there is no room for the smaller ones either. Must never remove
 //! what any manifest names, nor anything while nobody knows what they name.
 
+use holdfast_base::workers;
+
 use super::super::error::BackupError;
-use super::super::workers;
 use super::plan::Known;
 use super::{Run, journal};
 use crate::limits::BACKUP_WORKERS_MAX;

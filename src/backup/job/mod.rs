@@ -16,6 +16,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use data_encoding::HEXLOWER;
+use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::workers;
+use holdfast_core::chat::contents::{self, Content};
+use holdfast_core::records::FORMAT_SAME_BYTES;
+use holdfast_store::oplog::{LogError, LogReader};
+use holdfast_store::projection::Projection;
 use parking_lot::Mutex;
 
 use super::blob_list::write_blob_list;
@@ -28,15 +36,7 @@ use super::manifest::{
 use super::meter::{Meter, Phase, Watch};
 use super::repository::{Cache, Listed, Repository};
 use super::target::TargetError;
-use super::workers;
-use crate::blobs::{BlobHash, BlobStore};
-use crate::core::chat::contents::{self, Content};
-use crate::core::records::FORMAT_SAME_BYTES;
 use crate::limits::BACKUP_NICE;
-use crate::node::now_ms;
-use crate::oplog::{LogError, LogReader};
-use crate::ops::durable_file::create_private_dir;
-use crate::projection::Projection;
 
 use journal::Journal;
 use plan::{Base, Files, Known, Plan, Wanted};
@@ -389,7 +389,7 @@ impl Run<'_> {
 
 const NOTHING_CHANGED: &str = "nothing changed since the last backup";
 
-fn unreadable(error: crate::core::view::ViewError) -> BackupError {
+fn unreadable(error: holdfast_core::view::ViewError) -> BackupError {
     BackupError::Part { path: "state".to_owned(), what: error.to_string() }
 }
 

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use holdfast_base::ops::durable_file::write_private;
 use serde::{Deserialize, Serialize};
 
 use super::Extra;
-use crate::ops::durable_file::write_private;
 
 const FILE: &str = "notes.json";
 

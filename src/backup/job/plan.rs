@@ -5,6 +5,10 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
+use holdfast_base::blobs::BlobHash;
+use holdfast_store::oplog::LogReader;
+use holdfast_store::projection::ProjectionError;
+use holdfast_store::projection::snapshot::{self, SnapshotInfo};
 
 use super::super::blob_list::read_blob_list;
 use super::super::error::BackupError;
@@ -14,11 +18,7 @@ use super::super::manifest::{
 };
 use super::super::repository::{Cache, Listed, Repository, chain};
 use super::{Job, Source, previous_of};
-use crate::blobs::BlobHash;
 use crate::limits::BACKUP_EXTRA_BYTES_MAX;
-use crate::oplog::LogReader;
-use crate::projection::ProjectionError;
-use crate::projection::snapshot::{self, SnapshotInfo};
 
 /// What a run goes on from.
 pub(super) struct Base {

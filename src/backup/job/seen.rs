@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
 
+use holdfast_base::workers;
+
 use super::super::error::BackupError;
 use super::super::meter::Meter;
 use super::super::repository::Place;
-use super::super::workers;
 use crate::limits::BACKUP_WORKERS_MAX;
 
 /// Folders that are listed one by one; when more have something new, the one above them is listed as a whole.

@@ -4,6 +4,8 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
+use holdfast_base::blobs::{BlobCopy, BlobError, BlobHash};
+use holdfast_base::workers;
 use parking_lot::Mutex;
 
 use super::super::crypt::Encrypting;
@@ -12,11 +14,9 @@ use super::super::manifest::{BlobLine, Part};
 use super::super::meter::{Meter, Phase};
 use super::super::repository::Repository;
 use super::super::target::TargetError;
-use super::super::workers;
 use super::journal::{Journal, Stored};
 use super::plan::{Content, Piece};
 use super::{Job, Outcome, Source};
-use crate::blobs::{BlobCopy, BlobError, BlobHash};
 use crate::limits::{BACKUP_WORKERS_MAX, BACKUP_ZSTD_LEVEL};
 
 /// Counts and hashes what is read through it.

@@ -79,7 +79,7 @@ fn numbers(version: &str) -> Vec<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::target::Target;
+    use crate::target::Target;
 
     #[test]
     fn the_program_is_left_once_for_each_version_and_nothing_of_others_is_touched() {

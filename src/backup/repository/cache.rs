@@ -7,10 +7,11 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use holdfast_base::ops::durable_file::create_private_dir;
+
 use super::super::error::BackupError;
 use super::super::manifest::Part;
 use super::Place;
-use crate::ops::durable_file::create_private_dir;
 
 /// The folder of copies of one repository.
 #[derive(Clone, Debug)]

@@ -3,9 +3,10 @@
 
 use std::collections::HashSet;
 
+use holdfast_base::workers;
+
 use super::super::drill::{DrillReport, ReportError, drill_path};
 use super::super::target::TargetError;
-use super::super::workers;
 use super::{Cache, Listed, Repository};
 use crate::limits::{BACKUP_DRILL_BYTES_MAX, BACKUP_WORKERS_MAX, DRILL_REPORTS_MAX};
 

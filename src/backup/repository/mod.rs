@@ -12,10 +12,11 @@ mod verify;
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use holdfast_base::workers;
+
 use super::error::BackupError;
 use super::manifest::{Manifest, ManifestError, manifest_path};
 use super::target::{Target, TargetError};
-use super::workers;
 use crate::limits::{BACKUP_MANIFEST_BYTES_MAX, BACKUP_WORKERS_MAX};
 
 pub use cache::Cache;

@@ -3,13 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+use holdfast_base::workers;
 use jiff::tz::TimeZone;
 
 use super::super::error::BackupError;
 use super::super::manifest::{Manifest, PartKind, manifest_path};
 use super::super::meter::{Meter, Phase, Watch};
 use super::super::target::TargetError;
-use super::super::workers;
 use super::retention::{APPEND_ONLY, Candidate, Decision, Policy, retention, windows};
 use super::verify::PART_FOLDERS;
 use super::{Listed, Repository, chain};

@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io::{self, Read};
 use std::time::Instant;
 
+use holdfast_base::workers;
+
 use super::super::blob_list::read_blob_list;
 use super::super::error::BackupError;
 use super::super::manifest::{Manifest, Part, PartKind, manifest_path};
 use super::super::meter::{Meter, Phase, Watch};
 use super::super::target::TargetError;
-use super::super::workers;
 use super::{ChainError, Listed, Repository, chain};
 use crate::limits::{BACKUP_WORKERS_MAX, BLOB_CHUNK_BYTES};
 
@@ -203,7 +204,7 @@ impl Repository {
     pub fn blob_list(
         &self,
         part: &Part,
-    ) -> Result<Vec<(crate::blobs::BlobHash, super::super::manifest::BlobLine)>, BackupError> {
+    ) -> Result<Vec<(holdfast_base::blobs::BlobHash, super::super::manifest::BlobLine)>, BackupError> {
         let wrong = |what: String| BackupError::Part { path: part.path.clone(), what };
         // Twice: first whether it is what was signed, then what it says. What is not is not unpacked.
         let (size, blake3) = self.read_back(&part.path)?;

@@ -6,16 +6,16 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use holdfast_base::blobs::BlobHash;
+use holdfast_base::ops::durable_file::{create_private_dir, create_private_file};
+use holdfast_base::ops::page_cache::PassingFile;
 use parking_lot::Mutex;
 
 use super::error::RestoreError;
 use super::fetch::{Source, StoredFile, WantedBlob};
 use super::plan::Plan;
-use crate::backup::manifest::Part;
-use crate::blobs::BlobHash;
 use crate::limits;
-use crate::ops::durable_file::{create_private_dir, create_private_file};
-use crate::ops::page_cache::PassingFile;
+use crate::manifest::Part;
 
 /// One file to be made.
 struct Job {

@@ -3,19 +3,19 @@
 
 use std::sync::Arc;
 
+use holdfast_base::clock::now_ms;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
 use super::error::RestoreError;
 use super::fetch::{Progress, Stage, Tell};
-use crate::node::now_ms;
 
 /// How a job stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = RestoreJobState)]
-pub(crate) enum JobState {
+pub enum JobState {
     /// It works.
     Running,
     /// It is done.
@@ -27,7 +27,7 @@ pub(crate) enum JobState {
 /// Why a job ended early.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[schema(as = RestoreJobFailure)]
-pub(crate) struct JobFailure {
+pub struct JobFailure {
     /// Stable, for programs.
     pub code: String,
     /// For people.
@@ -38,7 +38,7 @@ pub(crate) struct JobFailure {
 
 /// A job that restores.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct RestoreJob<R> {
+pub struct RestoreJob<R> {
     /// How it stands.
     pub state: JobState,
     /// It only says what would happen.
@@ -65,7 +65,7 @@ struct Desk<R> {
 }
 
 /// The desk; `R` is what the work reports. Clones share it.
-pub(crate) struct RestoreDesk<R>(Arc<Mutex<Desk<R>>>);
+pub struct RestoreDesk<R>(Arc<Mutex<Desk<R>>>);
 
 impl<R> Default for RestoreDesk<R> {
     fn default() -> Self {
@@ -82,18 +82,18 @@ impl<R> Clone for RestoreDesk<R> {
 impl<R: Clone + Send + 'static> RestoreDesk<R> {
     /// The newest job; `None` when there was none since the start.
     #[must_use]
-    pub(crate) fn look(&self) -> Option<RestoreJob<R>> {
+    pub fn look(&self) -> Option<RestoreJob<R>> {
         self.0.lock().job.clone()
     }
 
     /// Ends the job that runs, if one does.
-    pub(crate) fn cancel(&self) {
+    pub fn cancel(&self) {
         self.0.lock().cancel.cancel();
     }
 
     /// Begins a job on a thread that may block. `cancel` ends it as well. `None` when one runs already. Called within a tokio
     /// runtime.
-    pub(crate) fn begin(
+    pub fn begin(
         &self,
         (dry_run, cancel): (bool, CancellationToken),
         work: impl FnOnce(Tell<'_>, &CancellationToken) -> Result<R, RestoreError> + Send + 'static,

@@ -4,15 +4,16 @@ use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::backup::manifest::ManifestError;
-use crate::backup::target::TargetError;
-use crate::core::ids::ChannelId;
-use crate::oplog::LogError;
-use crate::projection::ProjectionError;
+use holdfast_core::ids::ChannelId;
+use holdfast_store::oplog::LogError;
+use holdfast_store::projection::ProjectionError;
+
+use crate::manifest::ManifestError;
+use crate::target::TargetError;
 
 /// Why a restore was refused or ended early. The destination is as it was.
 #[derive(Debug)]
-pub(crate) enum RestoreError {
+pub enum RestoreError {
     /// The place of the backups does not answer, or not as it should.
     Target(TargetError),
     /// A manifest is not to be believed.
@@ -144,7 +145,7 @@ pub(crate) enum RestoreError {
 impl RestoreError {
     /// Stable, for programs.
     #[must_use]
-    pub(crate) const fn code(&self) -> &'static str {
+    pub const fn code(&self) -> &'static str {
         match self {
             Self::Target(error) => error.code(),
             Self::Manifest { cause, .. } => cause.code(),
@@ -182,7 +183,7 @@ impl RestoreError {
 
     /// What the operator can do about it.
     #[must_use]
-    pub(crate) fn hint(&self) -> &'static str {
+    pub fn hint(&self) -> &'static str {
         match self {
             _ if self.is_of_a_file() => {
                 "use another copy of the repository, or restore without such files: holdfast restore --skip-damaged-files"
@@ -342,7 +343,7 @@ impl From<ProjectionError> for RestoreError {
 
 impl RestoreError {
     /// A state that cannot be read.
-    pub(super) fn state(error: crate::core::view::ViewError) -> Self {
+    pub(super) fn state(error: holdfast_core::view::ViewError) -> Self {
         Self::Start(error.to_string())
     }
 }

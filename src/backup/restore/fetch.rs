@@ -6,21 +6,21 @@ use std::io::{self, Read, Write};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use holdfast_base::blobs::BlobHash;
+use holdfast_core::entry::Digest;
 use tokio_util::sync::CancellationToken;
 
 use super::error::RestoreError;
 use super::plan::Plan;
-use crate::backup::blob_list::{ListedBlob, read_blob_list};
-use crate::backup::crypt::{CryptError, Identity, decrypt};
-use crate::backup::manifest::{Part, PartKind, encrypted_blob_path, recipients_tag};
-use crate::backup::repository::Place;
-use crate::blobs::BlobHash;
-use crate::core::entry::Digest;
+use crate::blob_list::{ListedBlob, read_blob_list};
+use crate::crypt::{CryptError, Identity, decrypt};
 use crate::limits;
+use crate::manifest::{Part, PartKind, encrypted_blob_path, recipients_tag};
+use crate::repository::Place;
 
 /// How far a restore is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
-pub(crate) struct Progress {
+pub struct Progress {
     /// What is being done.
     pub stage: Stage,
     /// Stored bytes read so far.
@@ -33,7 +33,7 @@ pub(crate) struct Progress {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = RestoreStage)]
-pub(crate) enum Stage {
+pub enum Stage {
     /// Reads manifests and compares the lengths of all parts.
     #[default]
     Checking,
@@ -49,7 +49,7 @@ pub(crate) enum Stage {
 pub(crate) type Tell<'a> = &'a (dyn Fn(Progress) + Sync);
 
 /// Where a restore reads from, with what it needs for that. Shared by the threads that read.
-pub(crate) struct Source<'a> {
+pub struct Source<'a> {
     /// The repository.
     pub(crate) place: &'a dyn Place,
     /// What its parts may be encrypted for.
@@ -151,7 +151,7 @@ impl<'a> Source<'a> {
         self.go_on()?;
         let unreadable = |source| {
             let (op, path) = ("read", stored.path.to_owned());
-            RestoreError::Target(crate::backup::target::TargetError::Io { op, path, source })
+            RestoreError::Target(crate::target::TargetError::Io { op, path, source })
         };
         drained.map_err(unreadable)?;
         if counted.bytes != stored.size {
@@ -213,7 +213,7 @@ fn copy(source: &mut dyn Read, path: &str, out: &mut dyn Write) -> Result<u64, R
 
 /// A file as a manifest or a blob list describes it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct StoredFile<'a> {
+pub struct StoredFile<'a> {
     /// Its path in the repository.
     pub path: &'a str,
     /// Its length, in bytes.
@@ -257,7 +257,7 @@ pub(crate) struct WantedBlob {
     /// The length of its content, in bytes.
     pub(crate) bytes: u64,
     /// The stored length, in bytes.
-    pub(crate) size: u64,
+    pub size: u64,
     /// The BLAKE3 of the stored bytes.
     pub(crate) stored: Digest,
     /// What stands for the keys it is encrypted for.

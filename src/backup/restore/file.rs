@@ -2,13 +2,14 @@
 
 use std::io::{self, Read, Write};
 
+use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_core::chat::contents::Content;
+
 use super::RestoreError;
 use super::fetch::decrypted;
-use crate::backup::crypt::Identity;
-use crate::backup::manifest::blob_path;
-use crate::backup::repository::Place;
-use crate::blobs::{BlobHash, BlobStore};
-use crate::core::chat::contents::Content;
+use crate::crypt::Identity;
+use crate::manifest::blob_path;
+use crate::repository::Place;
 
 /// Reads a content from a repository and verifies it. With `store` it is put there; without, it is only read.
 ///
@@ -56,7 +57,7 @@ fn read(
 /// Hashes what is written, and passes it on to the store.
 struct Verified {
     hasher: blake3::Hasher,
-    writer: Option<crate::blobs::BlobWriter>,
+    writer: Option<holdfast_base::blobs::BlobWriter>,
 }
 
 impl Write for Verified {

@@ -7,6 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use holdfast_base::ops::durable_file::{create_private_dir, sync_dir, write_private};
 use tokio_util::sync::CancellationToken;
 
 use super::desk::{JobState, RestoreDesk, RestoreJob};
@@ -14,7 +15,6 @@ use super::in_use::{ASIDE, NOTE, OURS, read_note};
 use super::stage::Staging;
 use super::{RestoreError, RestoreOptions, RestoreReport};
 use crate::limits::RESTORE_LINGER_MS;
-use crate::ops::durable_file::{create_private_dir, sync_dir, write_private};
 
 /// Where it is built, in the data directory: the parent may not be ours to write to.
 const DIR: &str = "restored";
@@ -35,7 +35,7 @@ const RUN: &str = "run";
 
 /// The one restore that may be begun in this process. Clones share it.
 #[derive(Clone, Default)]
-pub(crate) struct FirstRun {
+pub struct FirstRun {
     desk: RestoreDesk<RestoreReport>,
     placed: CancellationToken,
     /// The one that this server came from, if it was in use then: for the notice alone.
@@ -45,25 +45,25 @@ pub(crate) struct FirstRun {
 impl FirstRun {
     /// For the server on the data directory `root`, which remembers where it came from.
     #[must_use]
-    pub(crate) fn at(root: &Path) -> Self {
+    pub fn at(root: &Path) -> Self {
         Self { last: read_note(&root.join(RUN)).map(Arc::new), ..Self::default() }
     }
 
     /// Where `restore` has to build within the data directory `root`.
     #[must_use]
-    pub(crate) fn destination(root: &Path) -> PathBuf {
+    pub fn destination(root: &Path) -> PathBuf {
         root.join(DIR)
     }
 
     /// The newest job of this process.
     #[must_use]
-    pub(crate) fn look(&self) -> Option<RestoreJob<RestoreReport>> {
+    pub fn look(&self) -> Option<RestoreJob<RestoreReport>> {
         self.desk.look()
     }
 
     /// What an operator should know as long as the data from before a restore is there: nobody else takes it away.
     #[must_use]
-    pub(crate) fn notice(&self) -> Option<String> {
+    pub fn notice(&self) -> Option<String> {
         let report = self.last.as_deref()?.report.as_ref()?;
         let aside = report.moved_aside.as_ref().filter(|aside| aside.exists())?;
         Some(format!(
@@ -76,22 +76,18 @@ impl FirstRun {
 
     /// Whether nothing may be set up or restored any more: a restore runs, or has been done.
     #[must_use]
-    pub(crate) fn is_busy(&self) -> bool {
+    pub fn is_busy(&self) -> bool {
         self.desk.look().is_some_and(|job| job.state != JobState::Failed)
     }
 
     /// Ends the job that runs, if one does.
-    pub(crate) fn cancel(&self) {
+    pub fn cancel(&self) {
         self.desk.cancel();
     }
 
     /// Begins to restore; `None` when one runs already, or is done. When it is done, [`FirstRun::placed`] says so: the server
     /// has to start again. Called within a tokio runtime.
-    pub(crate) fn begin(
-        &self,
-        options: RestoreOptions,
-        cancel: CancellationToken,
-    ) -> Option<RestoreJob<RestoreReport>> {
+    pub fn begin(&self, options: RestoreOptions, cancel: CancellationToken) -> Option<RestoreJob<RestoreReport>> {
         if self.is_busy() {
             return None;
         }
@@ -110,7 +106,7 @@ impl FirstRun {
     }
 
     /// Waits until a restore is done.
-    pub(crate) async fn placed(&self) {
+    pub async fn placed(&self) {
         self.placed.cancelled().await;
     }
 }
@@ -121,7 +117,7 @@ impl FirstRun {
 ///
 /// # Errors
 /// When the system refuses; what was done stays and the next call goes on.
-pub(crate) fn take_place(root: &Path, now_ms: u64) -> Result<Option<PathBuf>, RestoreError> {
+pub fn take_place(root: &Path, now_ms: u64) -> Result<Option<PathBuf>, RestoreError> {
     take_place_by_steps(root, now_ms, &mut || Ok(()))
 }
 

@@ -6,12 +6,13 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::durable_file::write_private;
+use holdfast_core::command::RestoredBy;
+
 use super::desk::{JobState, RestoreJob};
 use super::{RestoreError, RestoreReport, Stage};
-use crate::backup::target::mount_of;
-use crate::core::command::RestoredBy;
-use crate::node::now_ms;
-use crate::ops::durable_file::write_private;
+use crate::target::mount_of;
 
 /// In the directory that was built: the job that built it. Later, in `run/`: the one that this server came from.
 pub(super) const NOTE: &str = "restored.json";
@@ -25,11 +26,11 @@ pub(super) const OURS: [&str; 10] =
 const OF_THE_MACHINE: [&str; 2] = ["tls", "holdfast.toml"];
 
 /// Whether the restored may still take its place; asked when it is whole.
-pub(crate) type MayGoOn = Arc<dyn Fn() -> Result<(), RestoreError> + Send + Sync>;
+pub type MayGoOn = Arc<dyn Fn() -> Result<(), RestoreError> + Send + Sync>;
 
 /// What a server asks of the restore that is to take its place.
 #[derive(Clone)]
-pub(crate) struct InUse {
+pub struct InUse {
     /// Who wants it.
     pub by: RestoredBy,
     /// Bytes of the disk that have to stay free, so that people can go on writing.
@@ -81,7 +82,7 @@ impl InUse {
 ///
 /// # Errors
 /// [`RestoreError::MountPoint`].
-pub(crate) fn check_places(data: &Path) -> Result<(), RestoreError> {
+pub fn check_places(data: &Path) -> Result<(), RestoreError> {
     let here = mount_of(data);
     let is_other = |path: &PathBuf| path.is_dir() && !path.is_symlink() && mount_of(path) != here;
     match OURS.iter().map(|name| data.join(name)).find(is_other) {

@@ -6,6 +6,21 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_core::access;
+use holdfast_core::chat::contents::Content;
+use holdfast_core::chat::restores;
+use holdfast_core::chat::restores::PutBack;
+use holdfast_core::command::RestoredContent;
+use holdfast_core::command::{RestoreMessages, RestoredMessage};
+use holdfast_core::entry::Digest;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::ids::MessageId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, ViewExt as _};
+use holdfast_store::node::Node;
+use holdfast_store::projection::Projection;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
@@ -16,28 +31,13 @@ use super::open::Opened;
 use super::plan::{Catalogue, Moment};
 use super::stage::Staging;
 use super::{Checked, build_and_open, check_room, fetch, try_keys};
-use crate::backup::crypt::Identity;
-use crate::backup::repository::Repository;
-use crate::blobs::{BlobHash, BlobStore};
-use crate::core::access;
-use crate::core::chat::contents::Content;
-use crate::core::chat::restores;
-use crate::core::chat::restores::PutBack;
-use crate::core::command::RestoredContent;
-use crate::core::command::{RestoreMessages, RestoredMessage};
-use crate::core::entry::Digest;
-use crate::core::ids::ChannelId;
-use crate::core::ids::MessageId;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, ViewExt as _};
+use crate::crypt::Identity;
 use crate::limits;
-use crate::node::Node;
-use crate::projection::Projection;
+use crate::repository::Repository;
 
 /// Which texts, from where.
 #[derive(Clone)]
-pub(crate) struct LiveOptions {
+pub struct LiveOptions {
     /// The repository.
     pub repository: Repository,
     /// Private keys that its parts may be encrypted for.
@@ -65,7 +65,7 @@ pub(crate) struct LiveOptions {
 /// What was found, and what became of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[schema(as = MessagesRestored)]
-pub(crate) struct LiveReport {
+pub struct LiveReport {
     /// The backup that holds the moment.
     pub backup: String,
     /// The last record of the state that was made.
@@ -85,7 +85,7 @@ pub(crate) struct LiveReport {
 
 /// A message that does not come back whole.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, utoipa::ToSchema)]
-pub(crate) struct MessageProblem {
+pub struct MessageProblem {
     /// The message's id.
     #[schema(value_type = String)]
     pub message_id: MessageId,
@@ -108,7 +108,7 @@ fn place(scratch: &Path) -> PathBuf {
 ///
 /// # Errors
 /// [`RestoreError::Io`].
-pub(crate) fn sweep(scratch: &Path) -> Result<(), RestoreError> {
+pub fn sweep(scratch: &Path) -> Result<(), RestoreError> {
     Staging::sweep(&place(scratch))
 }
 
@@ -116,7 +116,7 @@ pub(crate) fn sweep(scratch: &Path) -> Result<(), RestoreError> {
 ///
 /// # Errors
 /// [`RestoreError`], also what `put` says; commands before it were carried out.
-pub(crate) fn put_back(
+pub fn put_back(
     options: &LiveOptions,
     (live, put): (&Node, Put<'_>),
     tell: Tell<'_>,

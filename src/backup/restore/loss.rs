@@ -1,20 +1,19 @@
 //! What people would not see any more if the running server went back to a moment. Reads only.
 
+use holdfast_core::chat::users;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, ViewError, ViewExt as _};
+use holdfast_store::node::Node;
+use holdfast_store::oplog::{LogError, LogReader};
+use holdfast_store::projection::Projection;
 use serde::Serialize;
-
-use crate::core::chat::users;
-use crate::core::ids::ChannelId;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, ViewError, ViewExt as _};
-use crate::node::Node;
-use crate::oplog::{LogError, LogReader};
-use crate::projection::Projection;
 
 /// What came after a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[schema(as = RestoreLoss)]
-pub(crate) struct Loss {
+pub struct Loss {
     /// The moment, in Unix milliseconds.
     pub since_ms: u64,
     /// Records of the log: everything that anybody changed.
@@ -31,7 +30,7 @@ impl Loss {
     ///
     /// # Errors
     /// A failing state.
-    pub(crate) fn since(node: &Node, (since_ms, index): (u64, u64)) -> Result<Self, ViewError> {
+    pub fn since(node: &Node, (since_ms, index): (u64, u64)) -> Result<Self, ViewError> {
         // A log that cannot be read there is a reason to restore, not one to say nothing.
         let found = records_after(node.log(), since_ms).unwrap_or(0);
         let people = users::all(node.projection())?;
@@ -45,7 +44,7 @@ impl Loss {
 
     /// Whether nothing would be missed.
     #[must_use]
-    pub(crate) const fn is_none(&self) -> bool {
+    pub const fn is_none(&self) -> bool {
         self.messages == 0 && self.people == 0 && self.records == 0
     }
 }

@@ -3,15 +3,15 @@
 //! half-valid, whenever it is ended.
 
 mod build;
-pub(crate) mod desk;
+pub mod desk;
 mod error;
-pub(crate) mod fetch;
+pub mod fetch;
 pub(crate) mod file;
-pub(crate) mod first_run;
-pub(crate) mod in_use;
-pub(crate) mod live;
-pub(crate) mod loss;
-pub(crate) mod open;
+pub mod first_run;
+pub mod in_use;
+pub mod live;
+pub mod loss;
+pub mod open;
 mod plan;
 pub(crate) mod stage;
 #[cfg(test)]
@@ -20,21 +20,23 @@ mod tests;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::disk::free_bytes;
+use holdfast_core::chat::checklist::OpenRestoreTask;
+use holdfast_core::chat::contents::{self, Content};
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
-pub(crate) use error::RestoreError;
-pub(crate) use fetch::{Progress, Stage, Tell};
+pub use error::RestoreError;
+pub(crate) use fetch::Tell;
+pub use fetch::{Progress, Stage};
 pub(crate) use open::Counts;
-pub(crate) use plan::{Catalogue, Moment, Plan};
+pub(crate) use plan::Plan;
+pub use plan::{Catalogue, Moment};
 
 use super::crypt::Identity;
 use super::repository::{Place, Repository};
-use crate::core::chat::checklist::OpenRestoreTask;
-use crate::core::chat::contents::{self, Content};
-use crate::node::now_ms;
-use crate::ops::datadir::DataDir;
-use crate::ops::disk::free_bytes;
 use fetch::{Source, WantedBlob};
 use in_use::InUse;
 use open::Opened;
@@ -42,7 +44,7 @@ use stage::Staging;
 
 /// What to restore, and where.
 #[derive(Clone)]
-pub(crate) struct RestoreOptions {
+pub struct RestoreOptions {
     /// The repository.
     pub repository: Repository,
     /// Private keys that its parts may be encrypted for; none for a repository that is not encrypted.
@@ -76,7 +78,7 @@ impl RestoreOptions {
 
 /// What came back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub(crate) struct RestoreReport {
+pub struct RestoreReport {
     /// The backup that holds the last record.
     pub backup: String,
     /// The fingerprint of who signed.
@@ -120,7 +122,7 @@ pub(crate) struct RestoreReport {
 
 /// What a restore would do.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
-pub(crate) struct RestorePreview {
+pub struct RestorePreview {
     /// The backup that holds the last record.
     pub backup: String,
     /// The full that it rests on.
@@ -154,7 +156,7 @@ pub(crate) struct RestorePreview {
 pub(crate) struct Checked {
     pub(crate) plan: Plan,
     pub(crate) blobs: Vec<WantedBlob>,
-    pub(crate) bytes: u64,
+    pub bytes: u64,
 }
 
 /// Works out what to read, and checks that all of it is there with the right length and that the keys fit.
@@ -221,7 +223,7 @@ fn room_for(place: &Path, bytes: u64, spare_bytes: u64) -> Result<(), RestoreErr
 ///
 /// # Errors
 /// [`RestoreError`]; the destination is as it was, and nothing is left beside it.
-pub(crate) fn restore(
+pub fn restore(
     options: &RestoreOptions,
     tell: Tell<'_>,
     cancel: &CancellationToken,
@@ -303,7 +305,7 @@ fn report_of(opened: &Opened, plan: &Plan, counts: Counts) -> RestoreReport {
 ///
 /// # Errors
 /// As [`restore`], for everything that can be found without reading the parts.
-pub(crate) fn preview(
+pub fn preview(
     options: &RestoreOptions,
     tell: Tell<'_>,
     cancel: &CancellationToken,
@@ -359,7 +361,7 @@ pub(crate) fn preview(
 ///
 /// # Errors
 /// What [`restore`] would refuse with.
-pub(crate) fn check_place(options: &RestoreOptions, preview: &RestorePreview) -> Result<(), RestoreError> {
+pub fn check_place(options: &RestoreOptions, preview: &RestorePreview) -> Result<(), RestoreError> {
     stage::check_destination(&options.destination, options.force)?;
     options.check_room(preview.bytes)?;
     if preview.encrypted && options.keys.is_empty() { Err(RestoreError::KeyMissing) } else { Ok(()) }

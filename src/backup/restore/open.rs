@@ -6,27 +6,27 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use data_encoding::HEXLOWER;
+use holdfast_base::ops::durable_file::{create_private_dir, create_private_file};
+use holdfast_core::chat::checklist::{self, OpenRestoreTask};
+use holdfast_core::command::{Actor, Command, Envelope, NoteRestore, RestoredBy};
+use holdfast_core::entry::{Digest, Origin};
+use holdfast_core::failover::Epoch;
+use holdfast_core::ids::{ChannelId, Hlc, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::pair;
+use holdfast_core::records::FORMAT_SAME_BYTES;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, View as _, ViewError, ViewExt as _};
+use holdfast_store::node::{EventSink, Execution, Node, NodeOptions, Published, Role};
+use holdfast_store::oplog::{self, LogOptions, LogPosition, LogWriter};
+use holdfast_store::projection::{Options, Projection, snapshot};
 
 use super::build::snapshot_dir;
 use super::error::RestoreError;
 use super::fetch::Source;
 use super::plan::Plan;
-use crate::backup::manifest::Manifest;
-use crate::core::chat::checklist::{self, OpenRestoreTask};
-use crate::core::command::{Actor, Command, Envelope, NoteRestore, RestoredBy};
-use crate::core::entry::{Digest, Origin};
-use crate::core::failover::Epoch;
-use crate::core::ids::{ChannelId, Hlc, UserId};
-use crate::core::keys::Key;
-use crate::core::pair;
-use crate::core::records::FORMAT_SAME_BYTES;
-use crate::core::rows;
-use crate::core::view::{Direction, View as _, ViewError, ViewExt as _};
 use crate::limits;
-use crate::node::{EventSink, Execution, Node, NodeOptions, Published, Role};
-use crate::oplog::{self, LogOptions, LogPosition, LogWriter};
-use crate::ops::durable_file::{create_private_dir, create_private_file};
-use crate::projection::{Options, Projection, snapshot};
+use crate::manifest::Manifest;
 
 /// Nobody listens while a log is replayed.
 struct NoSink;
@@ -37,7 +37,7 @@ impl EventSink for NoSink {
 }
 
 /// A node on restored data, verified. It follows nobody and takes no writes.
-pub(crate) struct Opened {
+pub struct Opened {
     /// The node.
     pub(crate) node: Node,
     /// The last record.
@@ -65,7 +65,7 @@ impl Drop for Opened {
 ///
 /// # Errors
 /// [`RestoreError`], with what does not fit.
-pub(crate) fn open(source: &Source<'_>, plan: &Plan, dir: &Path) -> Result<Opened, RestoreError> {
+pub fn open(source: &Source<'_>, plan: &Plan, dir: &Path) -> Result<Opened, RestoreError> {
     let cluster = cluster_of(plan)?;
     let log = LogOptions::new(dir.join("log"), cluster);
     let snapshot = snapshot::read_manifest(&snapshot_dir(dir, plan))?;
@@ -76,7 +76,7 @@ pub(crate) fn open(source: &Source<'_>, plan: &Plan, dir: &Path) -> Result<Opene
     }
     let index = cut(source, (plan, &snapshot), &log)?;
     compare_log((plan, &snapshot), &log, index)?;
-    let fatal = Arc::new(|_: &crate::projection::ProjectionError| {});
+    let fatal = Arc::new(|_: &holdfast_store::projection::ProjectionError| {});
     let options = Options::new(dir, cluster, fatal);
     Projection::open_from_snapshot(&options, &snapshot_dir(dir, plan))?.projection.close()?;
     source.go_on()?;

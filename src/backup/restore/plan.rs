@@ -3,15 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use crate::backup::manifest::{BackupKind, Manifest, Part, PartKind, manifest_path};
-use crate::backup::repository::Place;
 use crate::limits::BACKUP_MANIFEST_BYTES_MAX;
+use crate::manifest::{BackupKind, Manifest, Part, PartKind, manifest_path};
+use crate::repository::Place;
 
 use super::error::RestoreError;
 
 /// Up to which moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Moment {
+pub enum Moment {
     /// The newest backup's end.
     #[default]
     Latest,
@@ -25,7 +25,7 @@ pub(crate) enum Moment {
 
 /// A log part: which records, and the stored file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct LogPart {
+pub struct LogPart {
     /// Its first record.
     pub first: u64,
     /// Its last record.
@@ -36,7 +36,7 @@ pub(crate) struct LogPart {
 
 /// What to read, in which order.
 #[derive(Clone, Debug)]
-pub(crate) struct Plan {
+pub struct Plan {
     /// The manifests that it rests on: a full, then incrementals or fulls up to the one that holds the moment.
     pub chain: Vec<Manifest>,
     /// The fingerprint of who signed all of them.
@@ -104,7 +104,7 @@ fn of_kind(manifest: &Manifest, kind: PartKind) -> impl Iterator<Item = &Part> {
 }
 
 /// The manifests of a repository, as far as they were looked at: each is read once, when it is needed.
-pub(crate) struct Catalogue<'a> {
+pub struct Catalogue<'a> {
     place: &'a dyn Place,
     /// The names, the oldest first.
     names: Vec<String>,
@@ -117,7 +117,7 @@ impl<'a> Catalogue<'a> {
     ///
     /// # Errors
     /// [`RestoreError::NoBackups`], [`RestoreError::Target`].
-    pub(crate) fn list(place: &'a dyn Place, signer: Option<&str>) -> Result<Self, RestoreError> {
+    pub fn list(place: &'a dyn Place, signer: Option<&str>) -> Result<Self, RestoreError> {
         let stored = place.list("manifests")?;
         let name = |path: &str| Some(path.strip_prefix("manifests/")?.strip_suffix(".json")?.to_owned());
         let mut names: Vec<String> = stored.iter().filter_map(|file| name(&file.path)).collect();
@@ -130,7 +130,7 @@ impl<'a> Catalogue<'a> {
 
     /// The names of all backups, the oldest first.
     #[must_use]
-    pub(crate) fn names(&self) -> &[String] {
+    pub fn names(&self) -> &[String] {
         &self.names
     }
 
@@ -138,14 +138,14 @@ impl<'a> Catalogue<'a> {
     ///
     /// # Errors
     /// [`RestoreError::Manifest`], [`RestoreError::Target`].
-    pub(crate) fn manifest(&mut self, name: &str) -> Result<&(Manifest, blake3::Hash), RestoreError> {
+    pub fn manifest(&mut self, name: &str) -> Result<&(Manifest, blake3::Hash), RestoreError> {
         if !self.read.contains_key(name) {
             let bytes = self.place.read(&manifest_path(name), BACKUP_MANIFEST_BYTES_MAX)?;
             let refused = |cause| RestoreError::Manifest { name: name.to_owned(), cause, whole: None };
             let (manifest, found) = Manifest::read(name, &bytes).map_err(refused)?;
             let wanted = self.signer.get_or_insert_with(|| found.clone());
             if *wanted != found {
-                let cause = crate::backup::manifest::ManifestError::WrongSigner { found, wanted: wanted.clone() };
+                let cause = crate::manifest::ManifestError::WrongSigner { found, wanted: wanted.clone() };
                 return Err(refused(cause));
             }
             self.read.insert(name.to_owned(), (manifest, blake3::hash(&bytes)));

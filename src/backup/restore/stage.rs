@@ -6,11 +6,11 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
+use holdfast_base::ops::lockfile::{DataLock, LockError};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 
 use super::error::RestoreError;
-use crate::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
-use crate::ops::lockfile::{DataLock, LockError};
 
 /// What tells an unfinished restore from anything else.
 const MARKER: &str = "restoring.json";

@@ -12,7 +12,7 @@ pub(crate) use calendar::Calendar;
 
 /// Why a calendar or a time zone is none.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum ScheduleError {
+pub enum ScheduleError {
     /// The text is no calendar; with what is expected.
     Calendar(String),
     /// No such time zone.
@@ -21,16 +21,10 @@ pub(crate) enum ScheduleError {
     Never(String),
 }
 
-/// Whether there is such a time zone.
-#[must_use]
-pub(crate) fn is_time_zone(name: &str) -> bool {
-    TimeZone::get(name).is_ok()
-}
-
 impl ScheduleError {
     /// Stable, for programs.
     #[must_use]
-    pub(crate) const fn code(&self) -> &'static str {
+    pub const fn code(&self) -> &'static str {
         match self {
             Self::Calendar(_) | Self::Never(_) => "backup_calendar_invalid",
             Self::TimeZone(_) => "time_zone_unknown",
@@ -52,7 +46,7 @@ impl std::error::Error for ScheduleError {}
 
 /// A calendar in a time zone.
 #[derive(Clone, Debug)]
-pub(crate) struct Schedule {
+pub struct Schedule {
     calendar: Calendar,
     zone: TimeZone,
 }
@@ -71,7 +65,7 @@ impl Schedule {
     ///
     /// # Errors
     /// [`ScheduleError`].
-    pub(crate) fn that_comes(calendar: &str, zone: &str) -> Result<Self, ScheduleError> {
+    pub fn that_comes(calendar: &str, zone: &str) -> Result<Self, ScheduleError> {
         let schedule = Self::new(calendar, zone)?;
         match schedule.next_after(0) {
             Some(_) => Ok(schedule),
@@ -90,7 +84,7 @@ impl Schedule {
 
     /// The next `count` moments after `after_ms`.
     #[must_use]
-    pub(crate) fn upcoming(&self, after_ms: u64, count: usize) -> Vec<u64> {
+    pub fn upcoming(&self, after_ms: u64, count: usize) -> Vec<u64> {
         std::iter::successors(self.next_after(after_ms), |last| self.next_after(*last)).take(count).collect()
     }
 

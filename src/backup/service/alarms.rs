@@ -1,17 +1,17 @@
 //! What an operator must be told of the backups. Pure. Must never stay silent about a target that has no fresh backup,
 //! whatever the reason.
 
+use holdfast_core::rows::Backups;
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::look::Look;
-use crate::backup::schedule::ScheduleError;
-use crate::core::rows::Backups;
 use crate::limits::{BACKUP_SMALL_PERCENT, BACKUP_UNREACHABLE_SECONDS};
+use crate::schedule::ScheduleError;
 
 /// One thing that is wrong.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
-pub(crate) struct Alarm {
+pub struct Alarm {
     /// Stable, for programs.
     pub code: &'static str,
     /// The target; null: all of it.
@@ -126,7 +126,7 @@ pub(super) fn damaged(target: &str, found: &str) -> Alarm {
 }
 
 /// A newest backup that cannot restore all files.
-pub(super) fn files_missing(target: &str, notes: &crate::backup::job::Notes) -> Option<Alarm> {
+pub(super) fn files_missing(target: &str, notes: &crate::job::Notes) -> Option<Alarm> {
     (notes.files_missing > 0).then(|| Alarm {
         code: "backup_files_missing",
         target: Some(target.to_owned()),
@@ -224,9 +224,9 @@ fn age(at_ms: u64, now_ms: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::service::due::Plan;
-    use crate::backup::service::look::{Failure, Seen};
-    use crate::core::rows::{BackupSchedule, BackupTarget};
+    use crate::service::due::Plan;
+    use crate::service::look::{Failure, Seen};
+    use holdfast_core::rows::{BackupSchedule, BackupTarget};
 
     const NOW: u64 = 1_795_219_200_000;
 

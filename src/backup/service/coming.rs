@@ -1,13 +1,14 @@
 //! What the backups do by themselves and when it comes next, for whoever looks at the work of a node.
 
+use holdfast_base::clock::now_ms;
+use holdfast_core::view::ViewError;
+
 use super::BackupService;
 use super::due::Plan;
-use crate::core::view::ViewError;
-use crate::node::now_ms;
 
 /// What comes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ComingKind {
+pub enum ComingKind {
     /// Backups by a schedule.
     Schedule,
     /// Backups whenever something has changed.
@@ -18,7 +19,7 @@ pub(crate) enum ComingKind {
 
 /// Something that the backups do by themselves.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Coming {
+pub struct Coming {
     /// What.
     pub kind: ComingKind,
     /// The schedule's name; empty for what has none.
@@ -34,7 +35,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ViewError`].
-    pub(crate) fn coming(&self) -> Result<Vec<Coming>, ViewError> {
+    pub fn coming(&self) -> Result<Vec<Coming>, ViewError> {
         let (settings, organisation) = (self.settings()?, self.organisation()?);
         if !settings.targets.iter().any(|target| target.enabled) {
             return Ok(Vec::new());
@@ -69,7 +70,7 @@ fn of(plan: &Plan, hindrance: Option<(&'static str, &'static str)>, now: u64) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::rows::{BackupSchedule, Backups};
+    use holdfast_core::rows::{BackupSchedule, Backups};
 
     #[test]
     fn each_schedule_comes_with_its_next_time_unless_something_hinders_it() {

@@ -3,16 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use holdfast_core::rows::Secret;
 use tokio_util::sync::CancellationToken;
 
 use super::jobs::{JobOutcome, JobProgress, JobState};
 use super::work::{Ended, Work};
-use crate::backup::crypt::{self, Identity};
-use crate::backup::drill::{self, DrillOptions, DrillReport, LiveComparison};
-use crate::backup::manifest::Signer;
-use crate::backup::repository::Repository;
-use crate::backup::restore::fetch;
-use crate::core::rows::Secret;
+use crate::crypt::{self, Identity};
+use crate::drill::{self, DrillOptions, DrillReport, LiveComparison};
+use crate::manifest::Signer;
+use crate::repository::Repository;
+use crate::restore::fetch;
 
 /// What a target's folder for drills begins with, in the folder of the backups.
 const FOLDER: &str = "drill-of-";
@@ -49,7 +49,7 @@ impl Work<'_> {
             Err(error) => return Ended::failed(error.code(), error.to_string()),
         };
         let scratch = folder(&self.options.data, &self.target.name);
-        if let Err(error) = crate::ops::durable_file::create_private_dir(&scratch) {
+        if let Err(error) = holdfast_base::ops::durable_file::create_private_dir(&scratch) {
             return Ended::failed("drill_scratch", format!("cannot create {}: {error}", scratch.display()));
         }
         let options = DrillOptions {

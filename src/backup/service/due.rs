@@ -1,9 +1,10 @@
 //! What is due at which target. Pure: settings, what the repositories hold and the clock in; jobs out. What was done is read
 //! from the repositories, so that either node of a pair knows it, and what was missed is made up once.
 
-use crate::backup::schedule::{Schedule, ScheduleError};
-use crate::core::rows::{BackupSchedule, Backups, ScheduledKind};
+use holdfast_core::rows::{BackupSchedule, Backups, ScheduledKind};
+
 use crate::limits::{BACKUP_CONTINUOUS_SECONDS, BACKUP_RETRY_SECONDS, BACKUP_RETRY_SECONDS_MAX};
+use crate::schedule::{Schedule, ScheduleError};
 
 /// What is known of a target.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

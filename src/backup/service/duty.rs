@@ -1,8 +1,9 @@
 //! Which node of a pair makes the backups. Pure. Must never say so to both: what they agreed on decides, and who takes over
 //! waits longer than who gives up.
 
+use holdfast_replication::PairStatus;
+
 use crate::limits::{BACKUP_ACTIVE_HEARD_MS, BACKUP_LAG_RECORDS_MAX, BACKUP_TAKE_OVER_MS};
-use crate::replication::PairStatus;
 
 /// Who does the work, with the reason for people.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,13 +6,13 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use holdfast_base::ops::durable_file::write_private;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 use utoipa::ToSchema;
 
 use crate::limits::{BACKUP_JOBS_FILE_BYTES_MAX, BACKUP_JOBS_KEPT, BACKUP_JOBS_WAITING_MAX};
-use crate::ops::durable_file::write_private;
 
 /// The cause of a job that a schedule asks for, before its name.
 pub(super) const SCHEDULE: &str = "schedule ";
@@ -31,7 +31,7 @@ pub(super) fn is_automatic(cause: &str) -> bool {
 /// What a job does.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "kind", rename_all = "snake_case")]
-pub(crate) enum JobKind {
+pub enum JobKind {
     /// Make a backup.
     Backup {
         /// A full one; else what came since the last.
@@ -65,7 +65,7 @@ impl JobKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = BackupJobState)]
-pub(crate) enum JobState {
+pub enum JobState {
     /// It waits for the job before it on the same target.
     Waiting,
     /// It is at work.
@@ -81,7 +81,7 @@ pub(crate) enum JobState {
 /// How far a job is.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BackupJobProgress)]
-pub(crate) struct JobProgress {
+pub struct JobProgress {
     /// What it does at the moment.
     pub phase: String,
     /// Bytes done in this phase.
@@ -99,7 +99,7 @@ pub(crate) struct JobProgress {
 /// What a job found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BackupJobOutcome)]
-pub(crate) struct JobOutcome {
+pub struct JobOutcome {
     /// What became of it, in a sentence.
     pub text: String,
     /// The stable code of the error; null: it went well.
@@ -115,7 +115,7 @@ pub(crate) struct JobOutcome {
 /// A job.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BackupJob)]
-pub(crate) struct Job {
+pub struct Job {
     /// Its number on the node that has it.
     pub id: u64,
     /// The number of that node.

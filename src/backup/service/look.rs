@@ -4,17 +4,17 @@
 use std::collections::HashSet;
 use std::path::Path;
 
+use holdfast_core::rows::BackupPlace;
+use holdfast_core::rows::BackupTarget;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 use utoipa::ToSchema;
 
-use crate::backup::drill::{DrillFailure, LiveComparison};
-use crate::backup::manifest::{BackupKind, Manifest, ManifestError, PartKind};
-use crate::backup::repository::{Cache, Candidate, Drill, Listed, Repository, windows};
-use crate::backup::restore::Counts;
-use crate::backup::target::{self, Patience, TargetError};
-use crate::core::rows::BackupPlace;
-use crate::core::rows::BackupTarget;
+use crate::drill::{DrillFailure, LiveComparison};
+use crate::manifest::{BackupKind, Manifest, ManifestError, PartKind};
+use crate::repository::{Cache, Candidate, Drill, Listed, Repository, windows};
+use crate::restore::Counts;
+use crate::target::{self, Patience, TargetError};
 
 /// The clocks of the two nodes may differ by this much without one thinking that the other was ahead.
 const CLOCK_SLACK_MS: u64 = 600_000;
@@ -22,7 +22,7 @@ const CLOCK_SLACK_MS: u64 = 600_000;
 /// Why a target does not answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(as = BackupFailure)]
-pub(crate) struct Failure {
+pub struct Failure {
     /// Stable, for programs.
     pub code: &'static str,
     /// For people.
@@ -38,7 +38,7 @@ impl From<&TargetError> for Failure {
 /// A backup of a listing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(as = BackupSummary)]
-pub(crate) struct Seen {
+pub struct Seen {
     /// Its name.
     pub name: String,
     /// A full one.
@@ -125,7 +125,7 @@ fn of(manifest: &Manifest, base: Seen) -> Seen {
 /// A drill of a listing. Of a report that is not to be believed nothing but its name is shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(as = BackupDrill)]
-pub(crate) struct SeenDrill {
+pub struct SeenDrill {
     /// The name of its report.
     pub name: String,
     /// The backup that was restored.
@@ -151,7 +151,7 @@ pub(crate) struct SeenDrill {
 impl SeenDrill {
     /// A report, if one of `signers` signed it; else only that it is there.
     #[must_use]
-    pub(crate) fn new(drill: &Drill, signers: &HashSet<String>) -> Self {
+    pub fn new(drill: &Drill, signers: &HashSet<String>) -> Self {
         let base = Self { name: drill.name.clone(), signer: drill.signer.clone(), ..Self::default() };
         match drill.by(signers) {
             Ok(report) => Self {
@@ -273,9 +273,9 @@ pub(super) fn open(target: &BackupTarget, data: &Path, stop: &CancellationToken)
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::drill::DrillReport;
-    use crate::backup::manifest::Signer;
-    use crate::core::rows::{BackupPlace, DirectoryPlace};
+    use crate::drill::DrillReport;
+    use crate::manifest::Signer;
+    use holdfast_core::rows::{BackupPlace, DirectoryPlace};
 
     fn target(path: &Path) -> BackupTarget {
         let place = BackupPlace::Directory(DirectoryPlace { path: path.display().to_string() });

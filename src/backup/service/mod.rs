@@ -27,36 +27,36 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
+use holdfast_base::blobs::BlobStore;
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::metrics;
+use holdfast_core::backups::defaults;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, BackupTarget, Backups};
+use holdfast_core::view::{ViewError, ViewExt as _};
+use holdfast_replication::PairHandle;
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
-pub(crate) use alarms::Alarm;
-pub(crate) use coming::{Coming, ComingKind};
-pub(crate) use jobs::{Job, JobKind, JobOutcome, JobState};
-pub(crate) use look::{Seen, SeenDrill};
-pub(crate) use others::AllJobs;
-pub(crate) use preview::Kept;
-pub(crate) use status::BackupStatus;
-#[cfg(test)]
-pub(crate) use status::TargetStatus;
-pub(crate) use work::{pruned, verified};
+pub use alarms::Alarm;
+pub use coming::{Coming, ComingKind};
+pub use jobs::{Job, JobKind, JobOutcome, JobState};
+pub use look::{Seen, SeenDrill};
+pub use others::AllJobs;
+pub use preview::Kept;
+pub use status::BackupStatus;
+pub use status::TargetStatus;
+pub use work::{pruned, verified};
 
 use super::crypt::Identity;
 use super::manifest::Signer;
 use super::target::{Finding, Report};
 use super::{BackupError, repository::Repository};
-use crate::blobs::BlobStore;
-use crate::core::backups::defaults;
-use crate::core::keys::Key;
-use crate::core::rows::{self, BackupTarget, Backups};
-use crate::core::view::{ViewError, ViewExt as _};
 use crate::limits::{
     BACKUP_LOOK_SECONDS, BACKUP_PRUNE_SECONDS, BACKUP_STOP_MS_MAX, BACKUP_TICK_MS, BACKUP_WATCHED_SECONDS,
 };
-use crate::node::{Node, now_ms};
-use crate::ops::durable_file::create_private_dir;
-use crate::ops::metrics;
-use crate::replication::PairHandle;
 use due::{Done, Plan};
 use duty::{Duty, PairFacts};
 use failing::LastFailure;
@@ -66,7 +66,7 @@ use stand_in::Overdue;
 use work::{Ended, Work};
 
 /// What the service is started with.
-pub(crate) struct BackupOptions {
+pub struct BackupOptions {
     /// The node whose state is backed up.
     pub node: Node,
     /// The pair, which says who does the work.
@@ -139,11 +139,11 @@ struct Inner {
 
 /// A handle on the service; clones share it.
 #[derive(Clone)]
-pub(crate) struct BackupService(Arc<Inner>);
+pub struct BackupService(Arc<Inner>);
 
 /// Why something that was asked for is not done.
 #[derive(Debug)]
-pub(crate) enum ServiceError {
+pub enum ServiceError {
     /// There is no target of this name.
     NoTarget(String),
     /// Too many jobs wait.
@@ -165,7 +165,7 @@ pub(crate) enum ServiceError {
 impl ServiceError {
     /// Stable, for programs.
     #[must_use]
-    pub(crate) fn code(&self) -> &'static str {
+    pub fn code(&self) -> &'static str {
         match self {
             Self::NoTarget(_) => "backup_target_not_found",
             Self::Busy => "backup_busy",
@@ -202,7 +202,7 @@ impl BackupService {
     ///
     /// # Errors
     /// When the folder `backup` cannot be made.
-    pub(crate) fn open(options: BackupOptions) -> Result<Self, std::io::Error> {
+    pub fn open(options: BackupOptions) -> Result<Self, std::io::Error> {
         let dir = options.data.join("backup");
         create_private_dir(&dir)?;
         drills::sweep(&options.data);
@@ -226,7 +226,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ViewError`].
-    pub(crate) fn settings(&self) -> Result<Backups, ViewError> {
+    pub fn settings(&self) -> Result<Backups, ViewError> {
         let row = self.0.options.node.projection().row::<Backups>(Key::Backups)?;
         Ok(row.map_or_else(defaults, |row| (*row).clone()))
     }
@@ -235,7 +235,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError::Broken`] when the system has no randomness to give.
-    pub(crate) fn ensure_signing_key(settings: &mut Backups) -> Result<(), ServiceError> {
+    pub fn ensure_signing_key(settings: &mut Backups) -> Result<(), ServiceError> {
         if settings.signing_key.is_none() && !settings.targets.is_empty() {
             let signer = Signer::generate().map_err(|error| ServiceError::Broken(error.to_string()))?;
             settings.signing_key = Some(rows::Secret { bytes: signer.pkcs8().to_vec().into() });
@@ -250,7 +250,7 @@ impl BackupService {
 
     /// Up to which record every enabled target has a backup, as far as this node has seen; `None` when there is no target.
     #[must_use]
-    pub(crate) fn shipped_index(&self) -> Option<u64> {
+    pub fn shipped_index(&self) -> Option<u64> {
         // A state that cannot be read stops the node; until then nothing is given away.
         let Ok(settings) = self.settings() else { return Some(0) };
         let held = self.0.held.lock();
@@ -262,7 +262,7 @@ impl BackupService {
     }
 
     /// Notes that the log had to be trimmed before the backups had it, or that this is over.
-    pub(crate) fn set_log_trimmed_ahead(&self, ahead: bool) {
+    pub fn set_log_trimmed_ahead(&self, ahead: bool) {
         self.0.trimmed_ahead.store(ahead, Ordering::Relaxed);
     }
 
@@ -270,7 +270,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ViewError`].
-    pub(crate) fn signer(&self) -> Result<Option<String>, ViewError> {
+    pub fn signer(&self) -> Result<Option<String>, ViewError> {
         Ok(status::signer(&self.settings()?))
     }
 
@@ -278,7 +278,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ViewError`].
-    pub(crate) fn time_zone(&self) -> Result<String, ViewError> {
+    pub fn time_zone(&self) -> Result<String, ViewError> {
         Ok(self.organisation()?.time_zone.clone())
     }
 
@@ -286,7 +286,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError::NoTarget`].
-    pub(crate) fn target(&self, name: &str) -> Result<BackupTarget, ServiceError> {
+    pub fn target(&self, name: &str) -> Result<BackupTarget, ServiceError> {
         let settings = self.settings().map_err(ServiceError::State)?;
         let found = settings.targets.into_iter().find(|target| target.name == name);
         found.ok_or_else(|| ServiceError::NoTarget(name.to_owned()))
@@ -296,7 +296,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError::NoTarget`], [`ServiceError::Busy`].
-    pub(crate) fn start(
+    pub fn start(
         &self,
         work: JobKind,
         (target, cause): (&str, &str),
@@ -314,7 +314,7 @@ impl BackupService {
 
     /// All jobs of this node, the newest first.
     #[must_use]
-    pub(crate) fn jobs(&self) -> Vec<Job> {
+    pub fn jobs(&self) -> Vec<Job> {
         self.0.board.list()
     }
 
@@ -322,7 +322,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError::NoJob`].
-    pub(crate) fn job(&self, id: u64) -> Result<Job, ServiceError> {
+    pub fn job(&self, id: u64) -> Result<Job, ServiceError> {
         self.0.board.one(id).ok_or(ServiceError::NoJob)
     }
 
@@ -330,7 +330,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError::NoJob`].
-    pub(crate) fn cancel(&self, id: u64) -> Result<Job, ServiceError> {
+    pub fn cancel(&self, id: u64) -> Result<Job, ServiceError> {
         self.0.board.cancel(id, now_ms()).map_err(|_| ServiceError::NoJob)?;
         self.0.keys.lock().remove(&id);
         self.job(id)
@@ -354,7 +354,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError`].
-    pub(crate) async fn list(&self, target: &str) -> Result<Vec<Seen>, ServiceError> {
+    pub async fn list(&self, target: &str) -> Result<Vec<Seen>, ServiceError> {
         let settings = self.target(target)?;
         self.with_repository(target, move |repository| Ok(look::seen(&repository.list(None)?, &settings))).await
     }
@@ -363,7 +363,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError`].
-    pub(crate) async fn drills(&self, target: &str) -> Result<Vec<SeenDrill>, ServiceError> {
+    pub async fn drills(&self, target: &str) -> Result<Vec<SeenDrill>, ServiceError> {
         let signers = status::signer(&self.settings().map_err(ServiceError::State)?).into_iter().collect();
         let look = move |repository: &Repository| {
             Ok(repository.drills(None)?.iter().rev().map(|drill| SeenDrill::new(drill, &signers)).collect())
@@ -375,7 +375,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError::NoDrill`]; other [`ServiceError`]s.
-    pub(crate) async fn drill_report(&self, target: &str, name: String) -> Result<Vec<u8>, ServiceError> {
+    pub async fn drill_report(&self, target: &str, name: String) -> Result<Vec<u8>, ServiceError> {
         let wanted = name.clone();
         let read = self.with_repository(target, move |repository| Ok(repository.drill_report(&wanted)?));
         read.await?.ok_or(ServiceError::NoDrill(name))
@@ -385,7 +385,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError`].
-    pub(crate) async fn pin(&self, target: &str, (backup, pinned): (String, bool)) -> Result<(), ServiceError> {
+    pub async fn pin(&self, target: &str, (backup, pinned): (String, bool)) -> Result<(), ServiceError> {
         self.with_repository(target, move |repository| match pinned {
             true => repository.pin(&backup),
             false => repository.unpin(&backup),
@@ -398,14 +398,14 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError::Unfit`] when backups cannot be made there; other [`ServiceError`]s.
-    pub(crate) async fn test(&self, target: &BackupTarget) -> Result<Report, ServiceError> {
+    pub async fn test(&self, target: &BackupTarget) -> Result<Report, ServiceError> {
         let (target, data) = (target.clone(), self.0.options.data.clone());
         let tried = tokio::task::spawn_blocking(move || status::try_target(&target, &data));
         tried.await.map_err(|error| ServiceError::Broken(error.to_string()))?
     }
 
     /// Works until `shutdown`, then stops the jobs that run.
-    pub(crate) async fn run(self, shutdown: CancellationToken) {
+    pub async fn run(self, shutdown: CancellationToken) {
         let mut tick = tokio::time::interval(Duration::from_millis(BACKUP_TICK_MS));
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {

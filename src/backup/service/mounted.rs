@@ -3,8 +3,9 @@
 
 use std::path::Path;
 
-use crate::backup::target::{TargetError, mount_of};
-use crate::core::rows::{BackupPlace, BackupTarget};
+use holdfast_core::rows::{BackupPlace, BackupTarget};
+
+use crate::target::{TargetError, mount_of};
 
 /// What remembers it, in the target's folder for copies: the folder, and where its file system was mounted.
 const MARK: &str = "mounted";
@@ -35,7 +36,7 @@ pub(super) fn check(target: &BackupTarget, scratch: &Path) -> Result<(), TargetE
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::rows::DirectoryPlace;
+    use holdfast_core::rows::DirectoryPlace;
 
     #[test]
     fn an_empty_folder_where_a_disk_was_is_no_target() {

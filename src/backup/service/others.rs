@@ -11,7 +11,7 @@ use crate::limits::BACKUP_JOB_TOLD_BYTES_MAX;
 
 /// The jobs of both data nodes.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct AllJobs {
+pub struct AllJobs {
     /// Those that wait or run, then those that ended; the newest first.
     pub jobs: Vec<Job>,
     /// Why the other node's are not among them; `None`: they are, or there is no other node.
@@ -43,7 +43,7 @@ pub(super) fn heard(told: &[u8], node: u16) -> Option<Job> {
 
 impl BackupService {
     /// The jobs of both data nodes. The other one is asked now, and has two seconds.
-    pub(crate) async fn all_jobs(&self) -> AllJobs {
+    pub async fn all_jobs(&self) -> AllJobs {
         let mut jobs = self.jobs();
         let Some(other) = self.0.options.pair.other_jobs().await else { return AllJobs { jobs, unheard: None } };
         let unheard = match other.jobs {
@@ -76,8 +76,8 @@ impl BackupService {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::service::jobs::JobProgress;
-    use crate::backup::service::{JobKind, JobOutcome};
+    use crate::service::jobs::JobProgress;
+    use crate::service::{JobKind, JobOutcome};
 
     #[test]
     fn a_job_is_told_with_as_many_findings_as_fit_and_what_a_newer_build_means_is_left_out() {

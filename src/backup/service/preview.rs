@@ -1,5 +1,7 @@
 //! What a retention would do that nobody has saved yet, decided by the code that prunes. Must never change anything on a target.
 
+use holdfast_base::clock::now_ms;
+use holdfast_core::rows::BackupRetention;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::Serialize;
@@ -7,9 +9,7 @@ use utoipa::ToSchema;
 
 use super::work::what_stays;
 use super::{BackupService, ServiceError};
-use crate::backup::repository::{Decision, Listed, PruneOptions};
-use crate::core::rows::BackupRetention;
-use crate::node::now_ms;
+use crate::repository::{Decision, Listed, PruneOptions};
 
 /// The code of a backup that stays because there is no rule that would let any go.
 const NO_RULE: &str = "no_rule";
@@ -17,7 +17,7 @@ const NO_RULE: &str = "no_rule";
 /// A backup, and what a retention does with it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(as = RetentionPreviewItem)]
-pub(crate) struct Kept {
+pub struct Kept {
     /// Its name.
     pub name: String,
     /// When it was begun, in Unix milliseconds.
@@ -45,7 +45,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ServiceError`].
-    pub(crate) async fn preview(&self, target: &str, retention: BackupRetention) -> Result<Vec<Kept>, ServiceError> {
+    pub async fn preview(&self, target: &str, retention: BackupRetention) -> Result<Vec<Kept>, ServiceError> {
         let keep = what_stays(&self.target(target)?, retention);
         let zone = self.time_zone().map_err(ServiceError::State)?;
         self.with_repository(target, move |repository| {

@@ -1,16 +1,16 @@
 //! Fetching files that this node has lost from the backup targets.
 
+use holdfast_core::chat::contents::Content;
 use tokio_util::sync::CancellationToken;
 
 use super::{BackupService, look};
-use crate::backup::crypt::{Identity, read_identities};
-use crate::backup::restore::{RestoreError, file};
-use crate::core::chat::contents::Content;
+use crate::crypt::{Identity, read_identities};
+use crate::restore::{RestoreError, file};
 
 impl BackupService {
     /// Fetches contents from the enabled targets into the blob store, and takes those out of `missing`. Encrypted backups are opened with
     /// `keys` or the drill key. Returns why the first of the others could not be fetched. Blocks.
-    pub(crate) fn fetch_files(
+    pub fn fetch_files(
         &self,
         missing: &mut Vec<Content>,
         mut keys: Vec<Identity>,

@@ -1,9 +1,10 @@
 //! The active node helps out where the standby, whose work the backups are, makes none: a disk may be in the active's machine only.
 //! Must never work beside the standby on one repository.
 
+use holdfast_core::rows::BackupTarget;
+
 use super::due::Plan;
 use super::{BackupService, others};
-use crate::core::rows::BackupTarget;
 use crate::limits::BACKUP_TAKE_OVER_MS;
 
 /// Since when something is due that the standby has not done, in Unix milliseconds.

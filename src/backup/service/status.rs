@@ -2,6 +2,10 @@
 
 use std::path::Path;
 
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::metrics;
+use holdfast_core::rows::{BackupTarget, Backups, Secret};
+use holdfast_core::view::ViewError;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -9,20 +13,16 @@ use super::alarms::{self, Alarm, Facts};
 use super::due::Plan;
 use super::look::{Failure, Seen};
 use super::{BackupService, Held, ServiceError};
-use crate::backup::crypt::read_identities;
-use crate::backup::job::Notes;
-use crate::backup::manifest::Signer;
-use crate::backup::target::{self, Level, Patience, Report, TargetError};
-use crate::core::rows::{BackupTarget, Backups, Secret};
-use crate::core::view::ViewError;
+use crate::crypt::read_identities;
+use crate::job::Notes;
 use crate::limits::BACKUP_NEXT_RUNS;
-use crate::node::now_ms;
-use crate::ops::metrics;
+use crate::manifest::Signer;
+use crate::target::{self, Level, Patience, Report, TargetError};
 
 /// A target, as this node last saw it.
 #[derive(Clone, Debug, Serialize, ToSchema)]
 #[schema(as = BackupTargetStatus)]
-pub(crate) struct TargetStatus {
+pub struct TargetStatus {
     /// Its name.
     pub name: String,
     /// Backups go there.
@@ -50,7 +50,7 @@ pub(crate) struct TargetStatus {
 /// When something will be begun.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(as = BackupNextRun)]
-pub(crate) struct NextRun {
+pub struct NextRun {
     /// The schedule.
     pub schedule: String,
     /// When, in Unix milliseconds.
@@ -59,7 +59,7 @@ pub(crate) struct NextRun {
 
 /// The backups, as this node sees them.
 #[derive(Clone, Debug, Serialize, ToSchema)]
-pub(crate) struct BackupStatus {
+pub struct BackupStatus {
     /// The backups in one sentence.
     pub summary: String,
     /// Whether this node makes them.
@@ -85,7 +85,7 @@ impl BackupService {
     ///
     /// # Errors
     /// [`ViewError`].
-    pub(crate) fn status(&self) -> Result<BackupStatus, ViewError> {
+    pub fn status(&self) -> Result<BackupStatus, ViewError> {
         let now = now_ms();
         let (settings, organisation) = (self.settings()?, self.organisation()?);
         self.0.asked_ms.store(now, std::sync::atomic::Ordering::Relaxed);
@@ -112,7 +112,7 @@ impl BackupService {
     /// When a backup was last restored for a test, in Unix milliseconds, and whether that went well; `None`: never, as far as this node
     /// has seen.
     #[must_use]
-    pub(crate) fn last_drill(&self) -> Option<(u64, bool)> {
+    pub fn last_drill(&self) -> Option<(u64, bool)> {
         let held = self.0.held.lock();
         let looks = held.values().filter_map(|held| held.look.as_ref()).filter(|look| look.drill_ms > 0);
         looks.map(|look| (look.drill_ms, look.good_drill_ms == look.drill_ms)).max()
@@ -120,7 +120,7 @@ impl BackupService {
 
     /// What is wrong now; nothing when the settings cannot be read, which stops the node anyway.
     #[must_use]
-    pub(crate) fn alarms_now(&self) -> Vec<Alarm> {
+    pub fn alarms_now(&self) -> Vec<Alarm> {
         self.settings().map(|settings| self.alarms(&settings, now_ms())).unwrap_or_default()
     }
 
@@ -147,14 +147,14 @@ impl BackupService {
             let notes = look.backups.last().and_then(|newest| Notes::about(&self.scratch(target), &newest.name));
             found.extend(notes.and_then(|notes| alarms::files_missing(target, &notes)));
 
-            let damage = crate::backup::job::Damage::read(&self.scratch(target)).filter(|_| look.damaged.is_none());
+            let damage = crate::job::Damage::read(&self.scratch(target)).filter(|_| look.damaged.is_none());
             found.extend(damage.map(|damage| alarms::damaged(target, &damage.text)));
         }
         found
     }
 
     /// The enabled targets, if every one of them is a folder on the file system of the data directory.
-    pub(crate) fn only_on_data_disk(&self, settings: &Backups) -> Vec<String> {
+    pub fn only_on_data_disk(&self, settings: &Backups) -> Vec<String> {
         let held = self.0.held.lock();
         let is_beside_data =
             |name: &String| held.get(name).and_then(|held| held.look.as_ref()).is_some_and(|look| look.on_data_disk);

@@ -3,19 +3,19 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use holdfast_core::rows::{BackupPlace, BackupRetention, BackupTarget, Backups, Secret};
 use jiff::tz::TimeZone;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::jobs::{Job, JobKind, JobOutcome, JobProgress, JobState};
 use super::{BackupOptions, look, mounted};
-use crate::backup::crypt::{CryptError, Identity, Recipient};
-use crate::backup::job::Damage;
-use crate::backup::job::{self, Extra, Facts, Source};
-use crate::backup::manifest::{BackupKind, Signer};
-use crate::backup::repository::{Keep, Policy, PruneOptions, PruneReport, Repository, VerifyReport, Wrong};
-use crate::backup::{BackupError, Pace, Progress, Watch, program};
-use crate::core::rows::{BackupPlace, BackupRetention, BackupTarget, Backups, Secret};
+use crate::crypt::{CryptError, Identity, Recipient};
+use crate::job::Damage;
+use crate::job::{self, Extra, Facts, Source};
+use crate::manifest::{BackupKind, Signer};
+use crate::repository::{Keep, Policy, PruneOptions, PruneReport, Repository, VerifyReport, Wrong};
+use crate::{BackupError, Pace, Progress, Watch, program};
 
 /// What a job works with.
 pub(super) struct Work<'a> {
@@ -216,7 +216,7 @@ pub(super) fn what_stays(target: &BackupTarget, kept: BackupRetention) -> Option
 
 /// What a check found, as the outcome of a job.
 #[must_use]
-pub(crate) fn verified(report: &VerifyReport) -> JobOutcome {
+pub fn verified(report: &VerifyReport) -> JobOutcome {
     let bad = report.backups.len() - report.good.len();
     let lines = report
         .findings
@@ -240,7 +240,7 @@ pub(crate) fn verified(report: &VerifyReport) -> JobOutcome {
 
 /// What went, or would go, as the outcome of a job.
 #[must_use]
-pub(crate) fn pruned(report: &PruneReport) -> JobOutcome {
+pub fn pruned(report: &PruneReport) -> JobOutcome {
     let goes = report.decisions.iter().filter(|decision| !decision.keep).count();
     let verb = match (report.done, report.append_only) {
         (true, _) => "removed",

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use super::*;
-use crate::backup::repository::Wrong;
+use crate::repository::Wrong;
 
 /// A repository with a full, two incrementals and another full, each with blobs.
 fn filled(recipients: &[Recipient]) -> Rig {

@@ -3,9 +3,9 @@
 use std::io::Read;
 
 use super::*;
-use crate::backup::crypt;
-use crate::backup::manifest::{Manifest, PartKind, log_range};
-use crate::backup::repository::chain;
+use crate::crypt;
+use crate::manifest::{Manifest, PartKind, log_range};
+use crate::repository::chain;
 
 /// Puts the log parts of a manifest into a folder, as a restore does.
 fn unpack_log(rig: &Rig, manifest: &Manifest, identities: &[Identity], log: &Path) {
@@ -44,7 +44,7 @@ fn a_full_and_incrementals_join_to_one_log_with_all_blobs() {
         for manifest in [&more, &again, &last] {
             unpack_log(&rig, manifest, std::slice::from_ref(&identity), &log);
         }
-        let report = crate::oplog::verify(&log, &mut |_| {}).unwrap();
+        let report = holdfast_store::oplog::verify(&log, &mut |_| {}).unwrap();
         assert_eq!(report.findings, []);
         assert_eq!((report.first_index, report.last.unwrap()), (Some(51), rig.writer.position()));
         for hash in [first, second] {
@@ -115,8 +115,8 @@ fn two_writers_are_noticed_before_the_manifest() {
     let (source, done) = (rig.source.clone(), std::sync::Once::new());
     let second = Source { scratch: rig.dir.path().join("scratch-2"), ..rig.source.clone() };
     let cancel = CancellationToken::new();
-    let interfere = |progress: &crate::backup::Progress| {
-        if progress.phase == crate::backup::Phase::Finishing {
+    let interfere = |progress: &crate::Progress| {
+        if progress.phase == crate::Phase::Finishing {
             done.call_once(|| {
                 let job = Job { kind: BackupKind::Incremental, recipients: Vec::new() };
                 back_up(&second, &other, &job).unwrap().made.unwrap();
@@ -176,7 +176,7 @@ fn a_cancelled_run_stops_and_the_next_one_sends_only_the_rest() {
             rig.blob(&number.to_le_bytes());
         }
         let cancel = CancellationToken::new();
-        let stop = |progress: &crate::backup::Progress| {
+        let stop = |progress: &crate::Progress| {
             if progress.parts_done == 30 {
                 cancel.cancel();
             }
@@ -231,7 +231,7 @@ fn backups_beside_a_busy_node_join_and_prove_its_state() {
             data_encoding::HEXLOWER.encode(&rig.source.log.chain_hash_at(manifest.until.index).unwrap())
         );
     }
-    let report = crate::oplog::verify(&log, &mut |_| {}).unwrap();
+    let report = holdfast_store::oplog::verify(&log, &mut |_| {}).unwrap();
     assert_eq!((&report.findings[..], report.last.unwrap()), (&[][..], rig.writer.position()));
     let hash = rig.source.projection.state_hash().1;
     assert_eq!(made.last().unwrap().state_hash, Some(data_encoding::HEXLOWER.encode(&hash.to_bytes())));
@@ -294,7 +294,7 @@ fn on_an_append_only_target_an_interrupted_run_is_gone_on_with_and_nothing_is_re
             rig.blob(&number.to_le_bytes());
         }
         let cancel = CancellationToken::new();
-        let stop = |progress: &crate::backup::Progress| {
+        let stop = |progress: &crate::Progress| {
             if progress.parts_done == 15 {
                 cancel.cancel();
             }
@@ -317,8 +317,8 @@ fn a_file_that_comes_while_the_snapshot_is_written_is_in_the_backup() {
     rig.traffic(5);
     let first = rig.blob(b"first");
     let (blobs, once, cancel) = (rig.source.blobs.clone(), std::sync::Once::new(), CancellationToken::new());
-    let put = |progress: &crate::backup::Progress| {
-        if progress.phase == crate::backup::Phase::Snapshot {
+    let put = |progress: &crate::Progress| {
+        if progress.phase == crate::Phase::Snapshot {
             once.call_once(|| assert!(!blobs.put(&b"second"[..], 100).unwrap().existed));
         }
     };

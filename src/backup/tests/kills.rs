@@ -6,8 +6,8 @@ use jiff::tz::TimeZone;
 
 use super::place::Failing;
 use super::*;
-use crate::backup::drill::DrillReport;
-use crate::backup::repository::{Keep, Policy, PruneOptions, PruneReport};
+use crate::drill::DrillReport;
+use crate::repository::{Keep, Policy, PruneOptions, PruneReport};
 
 /// The repository through a place that fails after so many operations.
 fn failing(rig: &Rig, operations: usize) -> Repository {
@@ -66,7 +66,7 @@ fn prune(repository: &Repository, policy: Policy, when: (u64, bool)) -> Result<P
 
 fn prune_by(repository: &Repository, keep: Keep, (days_on, dry_run): (u64, bool)) -> Result<PruneReport, BackupError> {
     let cancel = CancellationToken::new();
-    let now_ms = crate::node::now_ms() + days_on * 86_400_000;
+    let now_ms = holdfast_base::clock::now_ms() + days_on * 86_400_000;
     let options = PruneOptions { keep, zone: TimeZone::UTC, now_ms, dry_run };
     repository.prune(&options, Watch { progress: &|_| {}, cancel: &cancel, pace: None })
 }

@@ -11,6 +11,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_core::entry::{Entry, EntryKind, Origin};
+use holdfast_core::ids::Hlc;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{Audit, Value};
+use holdfast_core::view::{View, Write};
+use holdfast_store::oplog::{LogOptions, LogWriter};
+use holdfast_store::projection::{Applied, FatalHook, Options, Projection};
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
@@ -21,14 +29,6 @@ use super::manifest::{BackupKind, Signer};
 use super::meter::Watch;
 use super::repository::{Repository, VerifyReport};
 use super::target::Target;
-use crate::blobs::{BlobHash, BlobStore};
-use crate::core::entry::{Entry, EntryKind, Origin};
-use crate::core::ids::Hlc;
-use crate::core::keys::Key;
-use crate::core::rows::{Audit, Value};
-use crate::core::view::{View, Write};
-use crate::oplog::{LogOptions, LogWriter};
-use crate::projection::{Applied, FatalHook, Options, Projection};
 
 const CLUSTER: [u8; 16] = *b"cluster of tests";
 const EPOCH: u64 = 1 << 16 | 1;

@@ -4,8 +4,8 @@ use std::io::Read;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
-use crate::backup::repository::Place;
-use crate::backup::target::{Stored, TargetError};
+use crate::repository::Place;
+use crate::target::{Stored, TargetError};
 
 /// Every operation from the n-th on fails: to the repository that is the same as a kill there.
 pub(super) struct Failing {

@@ -5,8 +5,8 @@ use std::fs::File;
 use std::process::{Command, Stdio};
 
 use super::*;
-use crate::backup::drill::DrillReport;
-use crate::backup::manifest::{PartKind, log_range};
+use crate::drill::DrillReport;
+use crate::manifest::{PartKind, log_range};
 
 /// Runs a tool of the system; its standard output.
 fn tool(name: &str, arguments: &[&str]) -> Vec<u8> {
@@ -50,7 +50,7 @@ fn encrypted_parts_open_with_age_and_zstd_and_have_the_sums_of_b3sum() {
         std::fs::write(log.join(format!("{first:020}.seg")), tool("zstd", &["-dc", text(&packed)])).unwrap();
         std::fs::remove_file(packed).unwrap();
     }
-    let report = crate::oplog::verify(&log, &mut |_| {}).unwrap();
+    let report = holdfast_store::oplog::verify(&log, &mut |_| {}).unwrap();
     assert_eq!((&report.findings[..], report.last.unwrap()), (&[][..], rig.writer.position()));
     // A file is itself again, under its own sum.
     let path = stored(&manifest.blob_path(&hash));
@@ -67,10 +67,10 @@ fn a_key_of_age_keygen_decrypts_what_we_encrypt_and_ours_what_age_does() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("theirs.txt");
     tool("age-keygen", &["-o", text(&path)]);
-    let theirs = crate::backup::crypt::read_identities(&path).unwrap().remove(0);
+    let theirs = crate::crypt::read_identities(&path).unwrap().remove(0);
     let ours = Identity::generate();
     let sealed = dir.path().join("sealed.age");
-    let mut source = crate::backup::crypt::Encrypting::new(&b"from us"[..], &[theirs.recipient()]).unwrap();
+    let mut source = crate::crypt::Encrypting::new(&b"from us"[..], &[theirs.recipient()]).unwrap();
     std::io::copy(&mut source, &mut File::create(&sealed).unwrap()).unwrap();
     let opened = tool("age", &["-d", "-i", text(&path), text(&sealed)]);
     assert_eq!(opened, b"from us");
@@ -80,7 +80,7 @@ fn a_key_of_age_keygen_decrypts_what_we_encrypt_and_ours_what_age_does() {
     let recipient = ours.recipient().to_string();
     let sealed = tool("age", &["-r", &recipient, text(&plain)]);
     let mut text = String::new();
-    let mut opened = crate::backup::crypt::decrypt(&sealed[..], &[ours]).unwrap();
+    let mut opened = crate::crypt::decrypt(&sealed[..], &[ours]).unwrap();
     std::io::Read::read_to_string(&mut opened, &mut text).unwrap();
     assert_eq!(text, "from them");
 }

@@ -8,15 +8,15 @@ use hyper::Method;
 use serde_json::{Value, json};
 
 use super::Run;
-use crate::bench::abuse::{AbusePhase, Load};
-use crate::bench::client::{Call, Http, text};
-use crate::bench::error::BenchError;
-use crate::bench::machine;
-use crate::bench::pace::Pace;
-use crate::bench::scan::is_latest_page;
-use crate::bench::server::{NewChannel, Person};
-use crate::bench::text::write_text;
+use crate::abuse::{AbusePhase, Load};
+use crate::client::{Call, Http, text};
+use crate::error::BenchError;
 use crate::limits;
+use crate::machine;
+use crate::pace::Pace;
+use crate::scan::is_latest_page;
+use crate::server::{NewChannel, Person};
+use crate::text::write_text;
 
 /// Pages that the member reads each second.
 const READ_RATE: u64 = 200;

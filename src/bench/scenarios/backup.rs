@@ -13,29 +13,29 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use holdfast_base::blobs::BlobStore;
+use holdfast_base::ops::disk::{DiskReserve, DiskWatch};
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::send::{Manner, people_in_twos};
 use super::{Filler, Run, restart};
-use crate::bench::BenchOptions;
-use crate::bench::archive::{Noise, differences, file_sizes, forget_cached, mb_per_s, printed, room_bytes};
-use crate::bench::check::{self, Watched};
-use crate::bench::client::{Call, Http, text};
-use crate::bench::crew::Crew;
-use crate::bench::error::BenchError;
-use crate::bench::process::{Launch, Process};
-use crate::bench::progress::Progress;
-use crate::bench::server::Server;
-use crate::bench::station::Book;
-use crate::bench::stats::Latency;
-use crate::bench::verify::Verdict;
-use crate::blobs::BlobStore;
+use crate::BenchOptions;
+use crate::archive::{Noise, differences, file_sizes, forget_cached, mb_per_s, printed, room_bytes};
+use crate::check::{self, Watched};
+use crate::client::{Call, Http, text};
+use crate::crew::Crew;
+use crate::error::BenchError;
 use crate::limits::{
     BENCH_BACKUP_CLIENTS, BENCH_BACKUP_FILE_BYTES, BENCH_BACKUP_MESSAGES, BENCH_BACKUP_RATE,
     BENCH_BACKUP_WARMUP_SECONDS, BENCH_FILL_CONNECTIONS, BENCH_RESTART_BODY_BYTES, BENCH_STATUS_MS,
 };
-use crate::ops::disk::{DiskReserve, DiskWatch};
+use crate::process::{Launch, Process};
+use crate::progress::Progress;
+use crate::server::Server;
+use crate::station::Book;
+use crate::stats::Latency;
+use crate::verify::Verdict;
 
 /// The target's name.
 const TARGET: &str = "bench";

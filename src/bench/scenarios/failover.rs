@@ -16,22 +16,22 @@ use std::time::{Duration, Instant};
 
 use super::Run;
 use super::send::{Manner, people_in_twos};
-use crate::bench::Fault;
-use crate::bench::audit::Audit;
-use crate::bench::check::{self, Watched};
-use crate::bench::client::Http;
-use crate::bench::crew::Crew;
-use crate::bench::error::BenchError;
-use crate::bench::gaps::Round;
-use crate::bench::nodes::NodeIndex;
-use crate::bench::station::Body;
-use crate::bench::stats::{Latency, Phase};
-use crate::bench::text::Picker;
-use crate::bench::verify::Verdict;
+use crate::Fault;
+use crate::audit::Audit;
+use crate::check::{self, Watched};
+use crate::client::Http;
+use crate::crew::Crew;
+use crate::error::BenchError;
+use crate::gaps::Round;
 use crate::limits::{
     BENCH_BODY_BYTES, BENCH_DISK_FULL_RATE, BENCH_FAILOVER_CLIENTS, BENCH_FAILOVER_ROUNDS, BENCH_FAULT_AFTER_MS,
     BENCH_FAULT_LASTS_MS, BENCH_POLL_MS, BENCH_SETTLED_MS, BENCH_TAKEOVER_SECONDS_MAX,
 };
+use crate::nodes::NodeIndex;
+use crate::station::Body;
+use crate::stats::{Latency, Phase};
+use crate::text::Picker;
+use crate::verify::Verdict;
 
 /// The load, and what is known of it.
 struct Load {

@@ -6,15 +6,15 @@ use std::rc::Rc;
 use tokio::sync::Notify;
 
 use super::Run;
-use crate::bench::check::{self, Watched};
-use crate::bench::crew::Crew;
-use crate::bench::error::BenchError;
-use crate::bench::server::NewChannel;
-use crate::bench::station::{Body, Gate, Plan};
-use crate::bench::stats::Latency;
+use crate::check::{self, Watched};
+use crate::crew::Crew;
+use crate::error::BenchError;
 use crate::limits::{
     BENCH_BODY_BYTES, BENCH_FANOUT_CLIENTS, BENCH_FANOUT_MEMBERS, BENCH_FANOUT_WINDOW, BENCH_FILL_WINDOW,
 };
+use crate::server::NewChannel;
+use crate::station::{Body, Gate, Plan};
+use crate::stats::Latency;
 
 pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     let clients = run.options.clients.or(run.options.connections).unwrap_or(BENCH_FANOUT_CLIENTS);

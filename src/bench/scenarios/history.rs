@@ -6,16 +6,16 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 
 use super::{Filler, Run};
-use crate::bench::check;
-use crate::bench::client::{Call, Http};
-use crate::bench::error::BenchError;
-use crate::bench::follow;
-use crate::bench::machine;
-use crate::bench::nodes::Nodes;
-use crate::bench::scan::is_latest_page;
-use crate::bench::stats::{Latency, Phase, Stats, add};
-use crate::bench::verify::Verdict;
+use crate::check;
+use crate::client::{Call, Http};
+use crate::error::BenchError;
+use crate::follow;
 use crate::limits::{BENCH_HISTORY_CLIENTS, BENCH_HISTORY_MESSAGES, BENCH_WARMUP_MS};
+use crate::machine;
+use crate::nodes::Nodes;
+use crate::scan::is_latest_page;
+use crate::stats::{Latency, Phase, Stats, add};
+use crate::verify::Verdict;
 
 /// People that fill the channel: each receives all of it, so few.
 const SENDERS: usize = 4;

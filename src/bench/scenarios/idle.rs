@@ -7,16 +7,16 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
 use super::Run;
-use crate::bench::client::Endpoint;
-use crate::bench::crew::joined;
-use crate::bench::error::BenchError;
-use crate::bench::machine;
-use crate::bench::server::{Person, Target};
-use crate::bench::socket::{Hello, SharedBuffer, Socket, Turn, shared_buffer};
-use crate::bench::stats::{Latency, Stats};
+use crate::client::Endpoint;
+use crate::crew::joined;
+use crate::error::BenchError;
 use crate::limits::{
     BENCH_CONNECTIONS_PER_ADDRESS, BENCH_IDLE_CONNECTIONS, BENCH_OPENING_MAX, BENCH_SETTLE_SECONDS_MAX,
 };
+use crate::machine;
+use crate::server::{Person, Target};
+use crate::socket::{Hello, SharedBuffer, Socket, Turn, shared_buffer};
+use crate::stats::{Latency, Stats};
 
 /// People whose sessions the connections are: presence then changes a few times, not once per connection.
 const PEOPLE: usize = 4;

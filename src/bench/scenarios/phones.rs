@@ -7,8 +7,8 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::task::JoinSet;
 
 use super::Run;
-use crate::bench::client::{Call, Stream, text};
-use crate::bench::error::BenchError;
+use crate::client::{Call, Stream, text};
+use crate::error::BenchError;
 use crate::limits::PHONES_PER_USER_MAX;
 
 /// Connects so many, and notes what each costs the server in memory. They listen until the result is dropped.
@@ -17,7 +17,7 @@ pub(super) async fn connect(run: &mut Run<'_>, count: usize, writers: Vec<Rc<str
         BenchError::options("--phones changes settings and restarts, so it only works on a single server of its own")
     };
     run.target.server().ok_or_else(only_own)?;
-    crate::bench::machine::raise_open_files();
+    crate::machine::raise_open_files();
     let (body, admin) = (json!({"on": true, "shows": "text"}).to_string(), &run.target.admin);
     let headers = format!(
         "authorization: Bearer {admin}\r\nif-match: 1\r\ncontent-type: application/json\r\ncontent-length: {}",

@@ -2,15 +2,15 @@
 //! memory and on disk, and whether everything is still there.
 
 use super::{Filler, Run};
-use crate::bench::check::{self, Stored, is_text_of};
-use crate::bench::error::BenchError;
-use crate::bench::station::Body;
-use crate::bench::text::Picker;
-use crate::bench::verify::{Verdict, origin};
+use crate::check::{self, Stored, is_text_of};
+use crate::error::BenchError;
 use crate::limits::{
     BENCH_FILL_CONNECTIONS, BENCH_PAGE_MAX, BENCH_RESTART_BODY_BYTES, BENCH_RESTART_CHANNELS, BENCH_RESTART_MESSAGES,
     BENCH_SAMPLE_PAGES,
 };
+use crate::station::Body;
+use crate::text::Picker;
+use crate::verify::{Verdict, origin};
 
 pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     let messages = run.options.messages.unwrap_or(BENCH_RESTART_MESSAGES);

@@ -9,20 +9,20 @@ use tokio::task::JoinSet;
 
 use super::send::{Manner, people_in_twos};
 use super::{Filler, Run, restart};
-use crate::bench::client::{Call, Http};
-use crate::bench::crew::{Crew, Usage};
-use crate::bench::error::BenchError;
-use crate::bench::finding::sought;
-use crate::bench::machine;
-use crate::bench::progress::Progress;
-use crate::bench::server::Target;
-use crate::bench::sqlite::Sqlite;
-use crate::bench::stats::{Latency, Phase, Stats};
-use crate::bench::text::Picker;
+use crate::client::{Call, Http};
+use crate::crew::{Crew, Usage};
+use crate::error::BenchError;
+use crate::finding::sought;
 use crate::limits::{
     BENCH_FILL_CONNECTIONS, BENCH_RESTART_BODY_BYTES, BENCH_SEARCH_CLIENTS, BENCH_SEARCH_MERGE_SECONDS,
     BENCH_SEARCH_MESSAGES, BENCH_SEARCH_RATE, BENCH_SEARCH_SEND_CLIENTS, BENCH_SEARCH_SEND_RATE, BENCH_STATUS_MS,
 };
+use crate::machine;
+use crate::progress::Progress;
+use crate::server::Target;
+use crate::sqlite::Sqlite;
+use crate::stats::{Latency, Phase, Stats};
+use crate::text::Picker;
 
 /// Somebody with a token.
 type Token = Rc<str>;

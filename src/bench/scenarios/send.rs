@@ -6,13 +6,13 @@ use std::rc::Rc;
 use tokio::sync::Notify;
 
 use super::Run;
-use crate::bench::check::{self, Watched};
-use crate::bench::crew::Crew;
-use crate::bench::error::BenchError;
-use crate::bench::nodes::NodeIndex;
-use crate::bench::station::{Body, Plan};
-use crate::bench::stats::Latency;
+use crate::check::{self, Watched};
+use crate::crew::Crew;
+use crate::error::BenchError;
 use crate::limits::{BENCH_BODY_BYTES, BENCH_FILL_WINDOW, BENCH_SEND_CLIENTS, BENCH_SEND_WINDOW};
+use crate::nodes::NodeIndex;
+use crate::station::{Body, Plan};
+use crate::stats::Latency;
 
 /// How the people write.
 pub(super) struct Manner {

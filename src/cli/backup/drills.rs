@@ -4,6 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use holdfast_base::ops::durable_file::write_private;
 use hyper::Method;
 use serde_json::{Value, json};
 
@@ -14,7 +15,6 @@ use crate::cli::admin_client::AdminClient;
 use crate::cli::output::table;
 use crate::cli::repository::Place;
 use crate::cli::{CliError, Global, Output};
-use crate::ops::durable_file::write_private;
 
 /// `holdfast backup drill`
 #[derive(Clone, Debug, Args)]

@@ -11,14 +11,14 @@ mod target;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use holdfast_backup::crypt::Identity;
+use holdfast_backup::repository::Keep;
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::repository::Place;
 use super::{CliError, Global, Output};
-use crate::backup::crypt::Identity;
-use crate::backup::repository::Keep;
 use drills::{DrillArgs, DrillsArgs};
 use preview::{RetentionArgs, ScheduleArgs};
 use settings::{KeepArgs, SetArgs};

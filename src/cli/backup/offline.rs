@@ -1,15 +1,15 @@
 //! The same on a repository anywhere, without a server: on the machine where the disk was plugged in, or where the store can be
 //! reached from.
 
+use holdfast_backup::repository::{Keep, PruneOptions, Repository, signers};
+use holdfast_backup::service::{JobOutcome, Seen, SeenDrill, pruned, verified};
+use holdfast_backup::{Progress, Watch};
 use jiff::tz::TimeZone;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
 use super::show::listing;
-use crate::backup::repository::{Keep, PruneOptions, Repository, signers};
-use crate::backup::service::{JobOutcome, Seen, SeenDrill, pruned, verified};
-use crate::backup::{Progress, Watch};
 use crate::cli::output::Progress as Said;
 use crate::cli::repository::Place;
 use crate::cli::{CliError, Output, now_ms};

@@ -1,11 +1,11 @@
 //! `holdfast backup set`: schedules, public keys, retention.
 
 use clap::Args;
+use holdfast_backup::repository::Policy;
 use hyper::Method;
 use serde_json::{Map, Value, json};
 
 use super::ask;
-use crate::backup::repository::Policy;
 use crate::cli::{CliError, Global, Output};
 
 /// Which backups stay. A backup that any of them keeps stays.

@@ -4,11 +4,11 @@
 use std::cmp::Reverse;
 
 use super::marks;
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
 use crate::limits;
+use crate::rows;
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// The places of messages that call somebody and are older than the one with the id `before`, the latest first.
 ///

@@ -6,16 +6,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{Context, Reply, Ruled, files, messages, pictures};
-use crate::core::access;
-use crate::core::audit::Act;
-use crate::core::command::{FilePlace, RemoveFiles};
-use crate::core::event::Event;
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::refusal::{RefusalCode, RuleError};
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::access;
+use crate::audit::Act;
+use crate::command::{FilePlace, RemoveFiles};
+use crate::event::Event;
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
 use crate::limits;
+use crate::refusal::{RefusalCode, RuleError};
+use crate::rows;
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// A content that a message, a picture or the phone app refers to. Ordered by hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::{Context, Ruled};
-use crate::core::keys::Key;
-use crate::core::machine::rules_in_force;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::keys::Key;
 use crate::limits;
+use crate::machine::rules_in_force;
+use crate::rows;
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// The rules from which on earlier texts are kept: an older log gives the state that it gave.
 const KEPT_SINCE: u32 = 2;

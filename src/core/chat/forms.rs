@@ -1,8 +1,8 @@
 //! The form of names and texts: pure checks that the API makes before it builds a command, so that the log holds only
 //! what is well-formed. Each gives the stable code that the client translates.
 
-use crate::core::text;
 use crate::limits;
+use crate::text;
 
 /// What is wrong with a text: a stable code and, in English, what would be right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

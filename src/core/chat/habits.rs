@@ -1,14 +1,14 @@
 //! How the organisation wants people to chat: whether others see how far one has read, and who may call everybody.
 
 use super::{Context, Reply, Ruled};
-use crate::core::audit::{self, Act};
-use crate::core::command::UpdateChatRules;
-use crate::core::event::Event;
-use crate::core::keys::Key;
-use crate::core::refusal::{Current, Refusal, RefusalCode};
-use crate::core::rows;
-use crate::core::view::{View, ViewError, ViewExt};
+use crate::audit::{self, Act};
+use crate::command::UpdateChatRules;
+use crate::event::Event;
+use crate::keys::Key;
 use crate::limits;
+use crate::refusal::{Current, Refusal, RefusalCode};
+use crate::rows;
+use crate::view::{View, ViewError, ViewExt};
 
 /// How it is now.
 ///

@@ -8,15 +8,15 @@
 use std::sync::Arc;
 
 use super::{Context, Reply, Ruled};
-use crate::core::audit::{self, Act};
-use crate::core::command::{DeliveryNote, NoteDeliveries};
-use crate::core::event::{Event, Message};
-use crate::core::ids::{ChannelId, UserId, WebhookId};
-use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows::{self, Happened, Heard};
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::audit::{self, Act};
+use crate::command::{DeliveryNote, NoteDeliveries};
+use crate::event::{Event, Message};
+use crate::ids::{ChannelId, UserId, WebhookId};
+use crate::keys::Key;
 use crate::limits;
+use crate::refusal::RefusalCode;
+use crate::rows::{self, Happened, Heard};
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// Where an event stands: the log index, and its place among the events of that record.
 pub type At = (u64, u64);

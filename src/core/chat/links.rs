@@ -11,14 +11,14 @@ use std::sync::Arc;
 use super::channels::{self, Joining};
 use super::users::{self, Creation};
 use super::{Context, Reply, Ruled, directories, pictures, sessions, welcome};
-use crate::core::audit::{self, Act};
-use crate::core::command::{EnterByDirectory, LinkAccounts, Linking, NewUser, SyncDirectory};
-use crate::core::event::Event;
-use crate::core::ids::{ChannelId, SessionId, UserId};
-use crate::core::keys::{Key, name_hash};
-use crate::core::refusal::RefusalCode;
-use crate::core::rows::{self, Directory, Link, MemberRole, Role, Told};
-use crate::core::view::{Direction, View, ViewError, ViewExt as _};
+use crate::audit::{self, Act};
+use crate::command::{EnterByDirectory, LinkAccounts, Linking, NewUser, SyncDirectory};
+use crate::event::Event;
+use crate::ids::{ChannelId, SessionId, UserId};
+use crate::keys::{Key, name_hash};
+use crate::refusal::RefusalCode;
+use crate::rows::{self, Directory, Link, MemberRole, Role, Told};
+use crate::view::{Direction, View, ViewError, ViewExt as _};
 
 fn key_of(directory: u64, person: &[u8]) -> Key {
     let mut hash = [0; 16];
@@ -27,27 +27,27 @@ fn key_of(directory: u64, person: &[u8]) -> Key {
 }
 
 /// The account of somebody of a directory.
-pub(crate) fn account(view: &(impl View + ?Sized), directory: u64, person: &[u8]) -> Result<Option<UserId>, ViewError> {
+pub fn account(view: &(impl View + ?Sized), directory: u64, person: &[u8]) -> Result<Option<UserId>, ViewError> {
     Ok(view.row::<rows::Reference>(key_of(directory, person))?.map(|found| UserId(found.id)))
 }
 
 /// Whose an account is; none: it is a local one.
-pub(crate) fn of(view: &(impl View + ?Sized), user: UserId) -> Result<Option<Arc<Link>>, ViewError> {
+pub fn of(view: &(impl View + ?Sized), user: UserId) -> Result<Option<Arc<Link>>, ViewError> {
     view.row(Key::Link(user))
 }
 
 /// The directory of an account.
-pub(crate) fn directory_of(view: &(impl View + ?Sized), user: UserId) -> Result<Option<Arc<Directory>>, ViewError> {
+pub fn directory_of(view: &(impl View + ?Sized), user: UserId) -> Result<Option<Arc<Directory>>, ViewError> {
     of(view, user)?.map_or(Ok(None), |link| view.row(Key::Directory(link.directory)))
 }
 
 /// Whether somebody signs in on the page of an OpenID provider.
-pub(crate) fn is_of_provider(view: &(impl View + ?Sized), user: UserId) -> Result<bool, ViewError> {
+pub fn is_of_provider(view: &(impl View + ?Sized), user: UserId) -> Result<bool, ViewError> {
     Ok(directory_of(view, user)?.is_some_and(|directory| directory.is_provider()))
 }
 
 /// All accounts of a directory.
-pub(crate) fn of_directory(view: &(impl View + ?Sized), id: u64) -> Result<Vec<(UserId, Arc<Link>)>, ViewError> {
+pub fn of_directory(view: &(impl View + ?Sized), id: u64) -> Result<Vec<(UserId, Arc<Link>)>, ViewError> {
     let all = view.rows::<Link>(Key::Link(UserId(0))..=Key::Link(UserId(u64::MAX)), Direction::Up, usize::MAX)?;
     let own = all.into_iter().filter_map(|(key, link)| match key {
         Key::Link(user) if link.directory == id => Some((user, link)),
@@ -57,7 +57,7 @@ pub(crate) fn of_directory(view: &(impl View + ?Sized), id: u64) -> Result<Vec<(
 }
 
 /// A role that a directory may give.
-pub(crate) fn given(role: Role) -> Ruled<Role> {
+pub fn given(role: Role) -> Ruled<Role> {
     if matches!(role, Role::Owner | Role::Bot) { Err(RefusalCode::InvalidCommand.into()) } else { Ok(role) }
 }
 

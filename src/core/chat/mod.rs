@@ -238,6 +238,6 @@ pub(crate) fn active_user(view: &(impl View + ?Sized), user: UserId) -> Ruled<Ar
 }
 
 /// A channel's head; one that has none yet is empty.
-pub(crate) fn head(view: &(impl View + ?Sized), id: ChannelId) -> Ruled<Arc<rows::ChannelHead>> {
+pub fn head(view: &(impl View + ?Sized), id: ChannelId) -> Ruled<Arc<rows::ChannelHead>> {
     Ok(view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default())
 }

@@ -5,15 +5,15 @@
 //! - Of two that were chosen on both sides of a fork, the later one stays.
 
 use super::{Context, Reply, Ruled, files, groups, head, slow_mode, users};
-use crate::core::access::channel;
-use crate::core::audit::{self, Act};
-use crate::core::command::SetPicture;
-use crate::core::event::{self, Event};
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows::{self, Role};
-use crate::core::view::{View, ViewError, ViewExt};
+use crate::access::channel;
+use crate::audit::{self, Act};
+use crate::command::SetPicture;
+use crate::event::{self, Event};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::refusal::RefusalCode;
+use crate::rows::{self, Role};
+use crate::view::{View, ViewError, ViewExt};
 
 /// So many bytes of the hash name a picture: it only has to differ from the one before.
 const NAME_BYTES: usize = 8;

@@ -1,15 +1,15 @@
 //! Pinned messages of a channel: by whoever manages it, and in a direct one by both. There are few, so one row has them all.
 
 use super::{Context, Reply, Ruled, marks};
-use crate::core::access::Seat;
-use crate::core::command::PinMessage;
-use crate::core::event::{Event, Message};
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows;
-use crate::core::view::{View, ViewError, ViewExt};
+use crate::access::Seat;
+use crate::command::PinMessage;
+use crate::event::{Event, Message};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
 use crate::limits;
+use crate::refusal::RefusalCode;
+use crate::rows;
+use crate::view::{View, ViewError, ViewExt};
 
 /// The pinned messages of a channel, in the order in which they were pinned.
 ///

@@ -6,15 +6,15 @@
 //! - Of a reaction out of a diverged tail counts that it is there: the same one on both sides is one.
 
 use super::{Context, Reply, Ruled, emoji, marks};
-use crate::core::access::Seat;
-use crate::core::command::React;
-use crate::core::event::{self, Event, Message};
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::access::Seat;
+use crate::command::React;
+use crate::event::{self, Event, Message};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
 use crate::limits;
+use crate::refusal::RefusalCode;
+use crate::rows;
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// The bit of a person's row that stands for an emoji.
 pub(super) const fn bit(reaction: &rows::Reaction) -> u32 {

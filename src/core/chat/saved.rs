@@ -1,15 +1,15 @@
 //! Messages that people have saved for themselves. Nobody else learns of it.
 
 use super::{Context, Reply, Ruled, marks};
-use crate::core::access::{Readable, Seat};
-use crate::core::command::SaveMessage;
-use crate::core::event::{Event, Message};
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::access::{Readable, Seat};
+use crate::command::SaveMessage;
+use crate::event::{Event, Message};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
 use crate::limits;
+use crate::refusal::RefusalCode;
+use crate::rows;
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// Saves a message, or forgets that. What is so already stays so.
 pub(crate) fn save(ctx: &mut Context<'_>, command: &SaveMessage) -> Ruled<Reply> {

@@ -7,15 +7,15 @@ use std::sync::Arc;
 
 use super::outgoing::is_secret;
 use super::{Context, Reply, Ruled};
-use crate::core::access::{self, Stream};
-use crate::core::audit::{self, Act};
-use crate::core::command::{SendMessage, SetSlash};
-use crate::core::ids::{ChannelId, UserId, WebhookId};
-use crate::core::keys::{Key, name_hash};
-use crate::core::refusal::RefusalCode;
-use crate::core::rows::{self, Secret};
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::access::{self, Stream};
+use crate::audit::{self, Act};
+use crate::command::{SendMessage, SetSlash};
+use crate::ids::{ChannelId, UserId, WebhookId};
+use crate::keys::{Key, name_hash};
 use crate::limits;
+use crate::refusal::RefusalCode;
+use crate::rows::{self, Secret};
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// All commands that people can type, the oldest first.
 ///

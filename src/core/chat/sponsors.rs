@@ -5,12 +5,12 @@
 use std::sync::Arc;
 
 use super::{Context, Ruled, channels};
-use crate::core::access::{self, Seat};
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows::{self, Role};
-use crate::core::view::{Direction, View, ViewError, ViewExt};
+use crate::access::{self, Seat};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::refusal::RefusalCode;
+use crate::rows::{self, Role};
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// The role of a sponsor who may sign in. The operator (0) is an owner.
 fn role_of(view: &(impl View + ?Sized), sponsor: u64) -> Result<Option<Role>, ViewError> {

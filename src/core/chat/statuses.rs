@@ -1,13 +1,13 @@
 //! What people do just now: an emoji, a few words, and when it is over. It ends by itself: whoever reads it compares the time.
 
 use super::{Context, Reply, Ruled, emoji};
-use crate::core::command::SetStatus;
-use crate::core::event::{self, Event};
-use crate::core::ids::UserId;
-use crate::core::keys::Key;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows;
-use crate::core::view::ViewExt;
+use crate::command::SetStatus;
+use crate::event::{self, Event};
+use crate::ids::UserId;
+use crate::keys::Key;
+use crate::refusal::RefusalCode;
+use crate::rows;
+use crate::view::ViewExt;
 
 /// Says what the actor does, or that there is nothing to say. Of two that were said on both sides of a fork the later one stays.
 pub(crate) fn set(ctx: &mut Context<'_>, command: &SetStatus) -> Ruled<Reply> {

@@ -12,15 +12,13 @@ use super::{
     SetBotToken, SetManager, SetPassword, SetPicture, SetUp, TailId, UpdateBackups, UpdateChannel, UpdateChatRules,
     UpdateFileRules, UpdateMembership, UpdatePair, UpdateSettings, UpdateUser, UpdateWebhook, UpdateWelcome,
 };
-use super::{
-    ArrangeSidebar, FieldText, MarkUnread, SetStatus, UpdateCard, UpdateCardRules, directories, factors, notices,
-    outgoing,
-};
+use super::{ArrangeSidebar, FieldText, MarkUnread, SetStatus, UpdateCard, UpdateCardRules};
 use super::{CloseReport, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember};
-use super::{FilePlace, RemoveFiles, audit, restores};
-use crate::core::ids::ChannelId;
-use crate::core::refusal::RefusalCode;
-use crate::core::rows::{
+use super::{FilePlace, RemoveFiles};
+use crate::chat;
+use crate::ids::ChannelId;
+use crate::refusal::RefusalCode;
+use crate::rows::{
     BackupPlace, BackupRetention, BackupSchedule, BackupTarget, Backups, Called, Calls, CardRules, ChatRules,
     ConflictKind, DirectoryPlace, Extras, File, FileRules, Forwarded, NamedField, PairMember, PairTimings, S3Place,
     Secret, Section, SftpPlace, Sidebar, WebdavPlace, Welcome,
@@ -67,11 +65,11 @@ const fn about(kind: ConflictKind, subject: u64) -> Late {
 }
 
 /// A conflict about what the command would have made.
-pub(super) const fn makes(kind: ConflictKind) -> Late {
+pub const fn makes(kind: ConflictKind) -> Late {
     Late::Conflict { kind, subject: None, seq: 0, moot: None }
 }
 
-pub(super) const fn moot(kind: ConflictKind, subject: u64, code: RefusalCode) -> Late {
+pub(crate) const fn moot(kind: ConflictKind, subject: u64, code: RefusalCode) -> Late {
     Late::Conflict { kind, subject: Some(subject), seq: 0, moot: Some(code) }
 }
 
@@ -79,7 +77,7 @@ const fn text(seq: u64) -> Late {
     Late::Conflict { kind: ConflictKind::Message, subject: Some(0), seq, moot: None }
 }
 
-pub(super) const fn facts(name: &'static str, level: u32, late: Late) -> Facts {
+pub(crate) const fn facts(name: &'static str, level: u32, late: Late) -> Facts {
     Facts { name, level, channel: None, late, ids: 1 }
 }
 
@@ -206,8 +204,8 @@ impl Command {
                     Late::Overruled("the backups' settings are what the active says")),
             Self::NoteBackup(NoteBackup { what: _, target: _, text: _ }) =>
                 facts("note_backup", 3, Late::Gone),
-            Self::NoteRestore(c) => restores::note(c),
-            Self::RestoreMessages(c) => restores::messages(c),
+            Self::NoteRestore(c) => chat::restores::commands::note(c),
+            Self::RestoreMessages(c) => chat::restores::commands::messages(c),
             Self::OpenThread(OpenThread { channel, seq: _ }) =>
                 facts("open_thread", 4, Late::Gone).at(*channel),
             Self::FollowThread(FollowThread { thread: _, follow: _, quiet: _ }) =>
@@ -247,26 +245,26 @@ impl Command {
             // Somebody who was to be kept out must not stay without anybody knowing.
             Self::SuspendMember(SuspendMember { channel, user: _, seconds: _ }) => facts("suspend_member", 4, moot(Kind::Channel, *channel, RefusalCode::UserNotFound)).at(*channel),
             Self::SetSlowMode(SetSlowMode { channel, seconds: _ }) => facts("set_slow_mode", 4, Late::Gone).at(*channel),
-            Self::SetOutgoing(c) => outgoing::set_outgoing(c),
-            Self::NoteDeliveries(c) => outgoing::note_deliveries(c),
-            Self::SetSlash(c) => outgoing::set_slash(c),
-            Self::UpdateAddressRules(c) => outgoing::update_address_rules(c),
-            Self::SetDirectory(c) => directories::set(c),
-            Self::EnterByDirectory(c) => directories::enter(c),
-            Self::SyncDirectory(c) => directories::sync(c),
-            Self::LinkAccounts(c) => directories::link(c),
-            Self::SetFactor(c) => factors::set(c),
-            Self::UseFactor(c) => factors::used(c),
-            Self::UpdateFactorRules(c) => factors::rules(c),
-            Self::UpdatePhoneRules(c) => notices::phones(c),
-            Self::UpdateMailRules(c) => notices::mail(c),
-            Self::SetNoticeWishes(c) => notices::wishes(c),
-            Self::NoteMail(c) => notices::mailed(c),
+            Self::SetOutgoing(c) => chat::outgoing::commands::set_outgoing(c),
+            Self::NoteDeliveries(c) => chat::outgoing::commands::note_deliveries(c),
+            Self::SetSlash(c) => chat::outgoing::commands::set_slash(c),
+            Self::UpdateAddressRules(c) => chat::outgoing::commands::update_address_rules(c),
+            Self::SetDirectory(c) => chat::directories::commands::set(c),
+            Self::EnterByDirectory(c) => chat::directories::commands::enter(c),
+            Self::SyncDirectory(c) => chat::directories::commands::sync(c),
+            Self::LinkAccounts(c) => chat::directories::commands::link(c),
+            Self::SetFactor(c) => chat::factors::commands::set(c),
+            Self::UseFactor(c) => chat::factors::commands::used(c),
+            Self::UpdateFactorRules(c) => chat::factors::commands::rules(c),
+            Self::UpdatePhoneRules(c) => chat::notices::commands::phones(c),
+            Self::UpdateMailRules(c) => chat::notices::commands::mail(c),
+            Self::SetNoticeWishes(c) => chat::notices::commands::wishes(c),
+            Self::NoteMail(c) => chat::notices::commands::mailed(c),
             Self::RemoveFiles(RemoveFiles { places }) => facts("remove_files", highest(places, |FilePlace { of: _, seq: _, hash: _ }| 5).max(5), Late::Gone),
-            Self::DismissRestoreTask(c) => restores::dismiss(c),
-            Self::NoteAudit(c) => audit::note(c),
-            Self::UpdateSyslog(c) => audit::update_syslog(c),
-            Self::NoteSyslog(c) => audit::note_syslog(c),
+            Self::DismissRestoreTask(c) => chat::restores::commands::dismiss(c),
+            Self::NoteAudit(c) => chat::audit_log::commands::note(c),
+            Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
+            Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
 
 Self::RaiseRules(super::RaiseRules { rules: _ }) => facts("raise_rules", 5, Late::Overruled("the rules in force are those of the active")),
         }
@@ -274,11 +272,11 @@ Self::RaiseRules(super::RaiseRules { rules: _ }) => facts("raise_rules", 5, Late
 }
 
 /// The highest level of some shapes within a command.
-pub(super) fn highest<'a, T: 'a>(shapes: impl IntoIterator<Item = &'a T>, level: impl Fn(&'a T) -> u32) -> u32 {
+pub fn highest<'a, T: 'a>(shapes: impl IntoIterator<Item = &'a T>, level: impl Fn(&'a T) -> u32) -> u32 {
     shapes.into_iter().map(level).max().unwrap_or(1)
 }
 
-pub(super) const fn file(shape: &File) -> u32 {
+pub(crate) const fn file(shape: &File) -> u32 {
     let File { hash: _, name: _, media_type: _, bytes: _, width: _, height: _, placeholder: _ } = shape;
     4
 }
@@ -289,7 +287,7 @@ fn extras(shape: &Extras) -> u32 {
     4.max(from).max(highest(called, calls))
 }
 
-pub(super) fn calls(Calls { people, everybody: _ }: &Calls) -> u32 {
+pub(crate) fn calls(Calls { people, everybody: _ }: &Calls) -> u32 {
     4.max(highest(people, |Called { user: _, name: _ }| 4))
 }
 

@@ -1,5 +1,5 @@
 //! The protocol of the pair: who is active, what may be acknowledged, who may take over. Pure: `step` takes what
-//! happened and returns what has to be done; `crate::replication` does it. `DESIGN.md` beside this file has the rules.
+//! happened and returns what has to be done; `holdfast_replication` does it. `DESIGN.md` beside this file has the rules.
 //!
 //! Clocks only decide how quickly things happen, never whether they are safe: the protocol asks for timers and is told
 //! when one fires, and it must be right whenever that is. `now_ms` is only ever shown to people.

@@ -3,13 +3,13 @@
 
 use std::collections::HashMap;
 
-use crate::core::chat::Ruled;
-use crate::core::chat::messages::client_number;
-use crate::core::ids::{ChannelId, UserId};
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, View, ViewExt};
+use crate::chat::Ruled;
+use crate::chat::messages::client_number;
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
 use crate::limits;
+use crate::rows;
+use crate::view::{Direction, View, ViewExt};
 
 /// What is known of the channels that items of a tail went to.
 #[derive(Default)]

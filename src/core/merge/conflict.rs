@@ -12,19 +12,19 @@ use serde_json::{Value as Json, json as object};
 
 use super::encoded;
 use super::late::{self, Change};
-use crate::core::access::is_open;
-use crate::core::audit::{self, Act};
-use crate::core::chat::{Context, Reply, Ruled, channels, settings, users};
-use crate::core::command::{
+use crate::access::is_open;
+use crate::audit::{self, Act};
+use crate::chat::{Context, Reply, Ruled, channels, settings, users};
+use crate::command::{
     Command, Decision, EditMessage, Envelope, Late, ResolveConflict, Salvage, UpdateChannel, UpdateSettings, UpdateUser,
 };
-use crate::core::event::{self, ConflictField};
-use crate::core::ids::{ChannelId, InviteId, UserId};
-use crate::core::keys::Key;
-use crate::core::machine::Machine;
-use crate::core::refusal::{Current, Refusal, RefusalCode, RuleError};
-use crate::core::rows::{self, ConflictKind, ConflictState};
-use crate::core::view::{View, ViewError, ViewExt};
+use crate::event::{self, ConflictField};
+use crate::ids::{ChannelId, InviteId, UserId};
+use crate::keys::Key;
+use crate::machine::Machine;
+use crate::refusal::{Current, Refusal, RefusalCode, RuleError};
+use crate::rows::{self, ConflictKind, ConflictState};
+use crate::view::{View, ViewError, ViewExt};
 
 /// A conflict about to be recorded.
 pub(super) struct Clash {
@@ -400,7 +400,7 @@ fn take(machine: &mut Machine, ctx: &mut Context<'_>, work: (&rows::Conflict, Co
             users::update(ctx, &UpdateUser { user: user.id, version: user.version, ..c })?;
         }
         Command::UpdateChannel(c) => {
-            let channel = crate::core::access::channel(&ctx.changes, ChannelId(row.subject))?;
+            let channel = crate::access::channel(&ctx.changes, ChannelId(row.subject))?;
             let change = UpdateChannel { channel: channel.id, version: channel.version, ..c };
             channels::change(ctx, &channel, &change)?;
         }

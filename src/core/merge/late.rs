@@ -4,29 +4,29 @@
 use super::arrived::Sought;
 use super::conflict::{self, Clash};
 use super::password_mark;
-use crate::core::access::{is_open, stream};
-use crate::core::audit::{self, Act};
-use crate::core::chat::channels::{self, Joining};
-use crate::core::chat::files;
-use crate::core::chat::groups;
-use crate::core::chat::marks;
-use crate::core::chat::messages::{self, Origin};
-use crate::core::chat::users::{self, Creation};
-use crate::core::chat::{Context, Reply, Ruled, Sent, head, threads};
-use crate::core::chat::{earlier, extras, factors, links};
-use crate::core::command::{
+use crate::access::{is_open, stream};
+use crate::audit::{self, Act};
+use crate::chat::channels::{self, Joining};
+use crate::chat::files;
+use crate::chat::groups;
+use crate::chat::marks;
+use crate::chat::messages::{self, Origin};
+use crate::chat::users::{self, Creation};
+use crate::chat::{Context, Reply, Ruled, Sent, head, threads};
+use crate::chat::{earlier, extras, factors, links};
+use crate::command::{
     AcceptInvite, Command, CreateChannel, CreateSession, CreateUsers, EditMessage, EnterByDirectory, Envelope,
     FollowThread, NewUser, NotePair, OpenDirect, PairEvent, Salvage, SendMessage, SetPassword, UpdateChannel,
     UpdateUser,
 };
-use crate::core::event::{self, Event};
-use crate::core::ids::{ChannelId, InviteId, MessageId, UserId};
-use crate::core::keys::{Key, LookupHash, name_hash};
-use crate::core::machine::Machine;
-use crate::core::refusal::{RefusalCode, RuleError};
-use crate::core::rows::{self, ChannelKind, ConflictKind, MemberRole, Role, Value};
-use crate::core::view::{View, ViewExt};
+use crate::event::{self, Event};
+use crate::ids::{ChannelId, InviteId, MessageId, UserId};
+use crate::keys::{Key, LookupHash, name_hash};
 use crate::limits;
+use crate::machine::Machine;
+use crate::refusal::{RefusalCode, RuleError};
+use crate::rows::{self, ChannelKind, ConflictKind, MemberRole, Role, Value};
+use crate::view::{View, ViewExt};
 
 /// Does an item.
 pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, &Envelope)) -> Ruled<Reply> {
@@ -331,7 +331,7 @@ fn create_imported(ctx: &mut Context<'_>, command: &CreateUsers) -> Ruled<Reply>
     let reply = create_user(ctx, new, Role::try_from(new.role).unwrap_or(Role::Guest))?;
     if matches!(&reply, Reply::User(user) if !user.disabled) {
         let invite = rows::Invite { creator: ctx.actor.user, channels: command.channels.clone(), ..Default::default() };
-        crate::core::chat::invites::join_all(ctx, &invite, UserId(ctx.id))?;
+        crate::chat::invites::join_all(ctx, &invite, UserId(ctx.id))?;
     }
     Ok(reply)
 }
@@ -379,18 +379,18 @@ fn accept(ctx: &mut Context<'_>, command: &AcceptInvite) -> Ruled<Reply> {
         None => None,
     };
     let role = invite.as_ref().map_or(Role::Guest, |invite| invite.role());
-    let refused = crate::core::chat::invites::valid(&ctx.changes, hash, ctx.now_ms).err();
+    let refused = crate::chat::invites::valid(&ctx.changes, hash, ctx.now_ms).err();
     let rights = match refused {
         None => true,
-        Some(crate::core::refusal::RuleError::Refused(refusal)) => refusal.code == RefusalCode::InviteUsedUp,
+        Some(crate::refusal::RuleError::Refused(refusal)) => refusal.code == RefusalCode::InviteUsedUp,
         Some(error) => return Err(error),
     };
     let (user, clash) = make_user(ctx, new, rights.then_some(role).ok_or(role))?;
     if let Some(invite) = invite.filter(|_| rights) {
         let uses = (invite.uses + 1).min(invite.uses_max);
         ctx.changes.put(Key::Invite(InviteId(invite.id)), rows::Invite { uses, ..(*invite).clone() })?;
-        crate::core::chat::invites::join_all(ctx, &invite, UserId(user.id))?;
-        crate::core::chat::welcome::join(ctx, &user)?;
+        crate::chat::invites::join_all(ctx, &invite, UserId(user.id))?;
+        crate::chat::welcome::join(ctx, &user)?;
     }
     let after = Some(audit::user(&user));
     ctx.audit(Act { action: "invite.accept", kind: "user", target: user.id, before: None, after });
@@ -519,6 +519,6 @@ fn create_session(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
 /// What happened to the pair on the other side belongs into the audit trail too.
 fn note_pair(ctx: &mut Context<'_>, command: &NotePair) -> Ruled<Reply> {
     let what = PairEvent::try_from(command.what).map_err(|_| RefusalCode::InvalidCommand)?;
-    ctx.audit(crate::core::pair::noted(command, what));
+    ctx.audit(crate::pair::noted(command, what));
     Ok(Reply::Done)
 }

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::core::keys::Key;
-use crate::core::rows::Value;
-use crate::core::view::{Direction, View, ViewError, Write};
+use crate::keys::Key;
+use crate::rows::Value;
+use crate::view::{Direction, View, ViewError, Write};
 
 /// A view and changes of it.
 pub(super) struct Overlay<'a> {

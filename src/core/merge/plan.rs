@@ -7,19 +7,19 @@ use bytes::Bytes;
 
 use super::overlay::Overlay;
 use super::{encoded, inner, password_mark};
-use crate::core::audit;
-use crate::core::chat::Reply;
-use crate::core::command::{
+use crate::audit;
+use crate::chat::Reply;
+use crate::command::{
     Actor, Command, CreateUsers, DeleteMessage, EditMessage, Envelope, Late, MarkRead, NewUser, ReadMark, Salvage,
     SendMessage, TailId, UpdateChannel, UpdateSettings, UpdateUser,
 };
-use crate::core::entry::{Entry, EntryKind};
-use crate::core::ids::{ChannelId, Hlc, InviteId, SessionId, UserId};
-use crate::core::keys::Key;
-use crate::core::machine::{Applied, ApplyError, Machine};
-use crate::core::rows;
-use crate::core::view::{View, ViewError, ViewExt, Write};
+use crate::entry::{Entry, EntryKind};
+use crate::ids::{ChannelId, Hlc, InviteId, SessionId, UserId};
+use crate::keys::Key;
 use crate::limits;
+use crate::machine::{Applied, ApplyError, Machine};
+use crate::rows;
+use crate::view::{View, ViewError, ViewExt, Write};
 
 /// What is to be done about a tail.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -21,7 +21,7 @@ struct Raw {
 }
 
 /// The first picture of a file of this type. `None`: there is nothing here that unpacks such files.
-pub(in crate::media) fn read(file: &mut (impl BufRead + Seek), media_type: &str) -> Option<Result<Picture, Unfit>> {
+pub(crate) fn read(file: &mut (impl BufRead + Seek), media_type: &str) -> Option<Result<Picture, Unfit>> {
     let raw = match media_type {
         "image/jpeg" => jpeg(file),
         "image/png" => png(file),

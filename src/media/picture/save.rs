@@ -11,7 +11,7 @@ const JPEG_QUALITY: u8 = 82;
 
 /// The file of a preview, and its media type. `is_exact`: the picture was never a photo in JPEG, so perhaps a screenshot, which is
 /// sharper and smaller without loss.
-pub(in crate::media) fn save(picture: &RgbaImage, is_exact: bool) -> Result<(Vec<u8>, &'static str), Unfit> {
+pub(crate) fn save(picture: &RgbaImage, is_exact: bool) -> Result<(Vec<u8>, &'static str), Unfit> {
     let is_opaque = is_opaque(picture);
     let exact = if is_exact || !is_opaque { Some(webp(picture, is_opaque)?) } else { None };
     let exact_max = if is_opaque { usize::MAX } else { limits::PREVIEW_TRANSPARENT_BYTES_MAX };

@@ -3,12 +3,12 @@
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read as _, Seek as _};
 
+use holdfast_base::input::{workbook, xml_character};
 use quick_xml::events::{BytesStart, Event};
 use zip::ZipArchive;
 
 use super::{Words, whole};
 use crate::limits;
-use crate::typed::{workbook, xml_character};
 
 /// Takes in the words of an office file; of another archive nothing.
 pub(super) fn read(file: &mut File, words: &mut Words) {

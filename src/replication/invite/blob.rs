@@ -7,13 +7,13 @@ use std::fmt;
 
 use bytes::Bytes;
 use data_encoding::{BASE32_DNSSEC, BASE64URL_NOPAD};
+use holdfast_core::pair::is_address;
+use holdfast_core::rows::PairMemberKind;
 use prost::Message as _;
 
 use super::InviteError;
-use crate::core::pair::is_address;
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::replication::pki::Fingerprint;
+use crate::pki::Fingerprint;
 
 const PREFIX: &str = "holdfast-pair-";
 /// The format that this build writes, and the newest that it reads.

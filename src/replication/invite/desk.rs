@@ -5,17 +5,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_base::clock::now_ms;
+use holdfast_core::failover::{Epoch, Member};
+use holdfast_core::rows::PairMemberKind;
 use tokio::time::timeout;
 
 use super::tokens::{Invites, TokenRefusal};
-use crate::core::failover::{Epoch, Member};
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::node::now_ms;
-use crate::replication::link::{Link, LinkError, PeerHello};
-use crate::replication::net::BoxFuture;
-use crate::replication::pki::{Fingerprint, PairPki, PkiError, WebCa, fingerprint};
-use crate::replication::wire::{JoinAnswer, JoinMessage, JoinRequest, Refused};
+use crate::link::{Link, LinkError, PeerHello};
+use crate::net::BoxFuture;
+use crate::pki::{Fingerprint, PairPki, PkiError, WebCa, fingerprint};
+use crate::wire::{JoinAnswer, JoinMessage, JoinRequest, Refused};
 
 /// A machine that held a valid token, with the certificate that it is about to get.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ pub struct NewMember {
 pub struct Admitted {
     /// The pair's settings, now with the new member.
     pub settings: Bytes,
-    /// For a data node: the CA of the HTTPS certificates ([`read_web_ca`](crate::replication::pki::read_web_ca)).
+    /// For a data node: the CA of the HTTPS certificates ([`read_web_ca`](crate::pki::read_web_ca)).
     pub web_ca: Option<WebCa>,
 }
 

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use holdfast_core::failover::Member;
+use holdfast_core::rows::PairMemberKind;
+
 use super::super::link::LinkError;
 use super::super::pki::{PkiError, kind_name};
-use crate::core::failover::Member;
-use crate::core::rows::PairMemberKind;
 use crate::limits;
 
 /// Why an invitation cannot be made or used.

@@ -3,21 +3,21 @@
 use std::path::Path;
 use std::time::Duration;
 
+use holdfast_base::clock::now_ms;
+use holdfast_core::failover::{Epoch, Member};
+use holdfast_core::rows::PairMemberKind;
 use rustls::pki_types::CertificateDer;
 use tokio::time::timeout;
 
 use super::{Invitation, JoinError};
-use crate::core::failover::{Epoch, Member};
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::node::now_ms;
-use crate::replication::link::{LinkError, connect, exchange, tls_client};
-use crate::replication::net::Net;
-use crate::replication::pki::{
+use crate::link::{LinkError, connect, exchange, tls_client};
+use crate::net::Net;
+use crate::pki::{
     JoinKey, JoinedFiles, Membership, PairCa, PairPki, PeerIdentity, PkiError, fingerprint, pinned_client,
     probe_writable, verify_issued,
 };
-use crate::replication::wire::{Class, Hello, JoinAnswer, JoinMessage, JoinRequest};
+use crate::wire::{Class, Hello, JoinAnswer, JoinMessage, JoinRequest};
 
 /// What a joining machine says of itself.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,21 +6,21 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
+use holdfast_base::clock::now_ms;
+use holdfast_core::failover::{Epoch, Member, Message};
+use holdfast_core::rows::PairMemberKind;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::blob::Invitation;
 use super::tokens::TokenRefusal;
 use super::*;
-use crate::core::failover::{Epoch, Member, Message};
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::node::now_ms;
-use crate::replication::link::{Link, LinkHandler, LinkServer, LinkServerOptions, LinkTimes, PeerHello, Target, dial};
-use crate::replication::net::{BoxFuture, TcpNet};
-use crate::replication::pki::tests::issuing::{CLUSTER, now_seconds};
-use crate::replication::pki::{AllowedMember, PairCa, PairPki, SharedAllowed, WebCa};
-use crate::replication::wire::{Class, Hello, JoinRequest, Refused, Welcome};
+use crate::link::{Link, LinkHandler, LinkServer, LinkServerOptions, LinkTimes, PeerHello, Target, dial};
+use crate::net::{BoxFuture, TcpNet};
+use crate::pki::tests::issuing::{CLUSTER, now_seconds};
+use crate::pki::{AllowedMember, PairCa, PairPki, SharedAllowed, WebCa};
+use crate::wire::{Class, Hello, JoinRequest, Refused, Welcome};
 
 const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 

@@ -3,14 +3,14 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use holdfast_base::rate_limit::{BucketRate, LoginDecision, LoginLimiter, LoginLimits};
+use holdfast_core::pair::is_address;
+use holdfast_core::rows::PairMemberKind;
 use parking_lot::Mutex;
 
 use super::{Invitation, InviteError};
-use crate::auth::rate_limit::{BucketRate, LoginDecision, LoginLimiter, LoginLimits};
-use crate::core::pair::is_address;
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::replication::pki::PairPki;
+use crate::pki::PairPki;
 
 const TOKEN_CONTEXT: &str = "holdfast 2026-11 pair invitation token";
 /// All addresses together, in the limiter's terms.

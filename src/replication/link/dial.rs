@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_core::failover::Member;
 use rustls::ClientConfig;
 use rustls::pki_types::{CertificateDer, ServerName};
 use tokio::time::timeout;
@@ -10,11 +11,10 @@ use tokio_rustls::TlsConnector;
 
 use super::framed::{Framed, Link};
 use super::{LinkError, agree};
-use crate::core::failover::Member;
 use crate::limits;
-use crate::replication::net::{BoxStream, Net};
-use crate::replication::pki::{PeerIdentity, PeerTls};
-use crate::replication::wire::{Hello, Reply, Welcome};
+use crate::net::{BoxStream, Net};
+use crate::pki::{PeerIdentity, PeerTls};
+use crate::wire::{Hello, Reply, Welcome};
 
 /// Whom to dial.
 #[derive(Clone, Copy, Debug)]

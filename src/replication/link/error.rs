@@ -3,8 +3,9 @@
 use std::fmt;
 use std::io;
 
-use crate::core::failover::Member;
-use crate::replication::wire::{Class, Refused, WireError};
+use holdfast_core::failover::Member;
+
+use crate::wire::{Class, Refused, WireError};
 
 /// Why a link could not be made, or ended.
 #[derive(Debug)]

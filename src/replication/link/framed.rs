@@ -13,8 +13,8 @@ use tokio::time::timeout;
 
 use super::LinkError;
 use crate::limits;
-use crate::replication::net::BoxStream;
-use crate::replication::wire::{Class, Wire};
+use crate::net::BoxStream;
+use crate::wire::{Class, Wire};
 
 /// Bytes of a frame's length.
 const LENGTH_BYTES: usize = 4;

@@ -16,7 +16,7 @@ use framed::Framed;
 pub use framed::{Link, LinkReceiver, LinkSender};
 pub use server::{LinkHandler, LinkServer, LinkServerOptions, LinkTimes, PeerHello};
 
-use crate::replication::wire::Hello;
+use crate::wire::Hello;
 
 /// The protocol that both speak, or why they do not fit together.
 ///
@@ -30,7 +30,7 @@ fn agree(own: &Hello, theirs: &Hello) -> Result<u32, LinkError> {
     if protocol < own.protocol_min || protocol < theirs.protocol_min {
         return Err(LinkError::Protocol { theirs: theirs.protocol, theirs_min: theirs.protocol_min });
     }
-    if theirs.class != crate::replication::wire::Class::Control {
+    if theirs.class != crate::wire::Class::Control {
         for (can, needed) in [(own.level, theirs.level_in_use), (theirs.level, own.level_in_use)] {
             if can < needed {
                 return Err(LinkError::Level { can, needed });

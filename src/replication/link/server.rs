@@ -6,6 +6,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_core::failover::{Epoch, Member};
+use holdfast_core::rows::PairMemberKind;
 use parking_lot::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -14,12 +16,10 @@ use tokio_util::sync::CancellationToken;
 
 use super::framed::{Framed, Link};
 use super::{LinkError, agree};
-use crate::core::failover::{Epoch, Member};
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::replication::net::{Acceptor, BoxFuture, BoxStream, Net};
-use crate::replication::pki::{PeerIdentity, PeerTls};
-use crate::replication::wire::{Class, Hello, Refused, Reply, Welcome};
+use crate::net::{Acceptor, BoxFuture, BoxStream, Net};
+use crate::pki::{PeerIdentity, PeerTls};
+use crate::wire::{Class, Hello, Refused, Reply, Welcome};
 
 /// A peer that was let in.
 #[derive(Clone, Debug)]

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
+use holdfast_core::failover::Member;
+use holdfast_core::rows::{self, PairMemberKind};
 
 use super::identity::{Fingerprint, PeerIdentity};
-use crate::core::failover::Member;
-use crate::core::rows::{self, PairMemberKind};
-use crate::replication::link::LinkError;
+use crate::link::LinkError;
 
 /// The current [`Allowed`]; whoever applies the settings stores the new one. It is read at every hello: a link that is open
 /// when its member is retired is ended by whoever serves it.

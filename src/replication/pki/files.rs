@@ -8,6 +8,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
+use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
+use holdfast_core::failover::Member;
+use holdfast_core::rows::PairMemberKind;
 use rcgen::KeyPair;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
@@ -18,11 +21,8 @@ use super::error::PkiError;
 use super::identity::{Fingerprint, PeerIdentity, fingerprint};
 use super::issue::{JoinKey, PairCa};
 use super::tls::{PeerCertificates, PeerTls, Shown};
-use crate::core::failover::Member;
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
-use crate::replication::wire::JoinAnswer;
+use crate::wire::JoinAnswer;
 
 const CA_FILE: &str = "ca.pem";
 const CA_KEY_FILE: &str = "ca-key.pem";
@@ -279,7 +279,7 @@ impl fmt::Debug for WebCa {
 }
 
 /// Finds out that `dir` can be made and written to, before a one-time token is spent.
-pub(in crate::replication) fn probe_writable(dir: &Path) -> Result<(), PkiError> {
+pub(crate) fn probe_writable(dir: &Path) -> Result<(), PkiError> {
     make_dir(dir)?;
     let write = Writer { dir };
     write.bytes("probe", b"")?;
@@ -303,7 +303,7 @@ fn load_membership(dir: &Path) -> Result<Option<Membership>, PkiError> {
 }
 
 /// A kind of member in files and texts.
-pub(in crate::replication) const fn kind_name(kind: PairMemberKind) -> &'static str {
+pub(crate) const fn kind_name(kind: PairMemberKind) -> &'static str {
     match kind {
         PairMemberKind::Data => "data",
         PairMemberKind::Witness => "witness",

@@ -1,11 +1,11 @@
 //! Whom a certificate is of: the URI `holdfast://<cluster>/member/<number>` in its alternative names.
 
 use data_encoding::HEXLOWER;
+use holdfast_core::failover::Member;
 use rustls::pki_types::CertificateDer;
 use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
 
-use crate::core::failover::Member;
-use crate::replication::link::LinkError;
+use crate::link::LinkError;
 
 /// SHA-256 of a certificate's DER.
 pub type Fingerprint = [u8; 32];

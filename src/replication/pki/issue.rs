@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use holdfast_core::failover::Member;
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateSigningRequestParams, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, SanType, SerialNumber, date_time_ymd,
@@ -11,7 +12,6 @@ use rustls::pki_types::{CertificateDer, CertificateSigningRequestDer, PrivateKey
 
 use super::PkiError;
 use super::identity::{Fingerprint, fingerprint, member_uri, valid_until};
-use crate::core::failover::Member;
 use crate::limits::{PAIR_BACKDATE_DAYS, PAIR_CA_DAYS, PAIR_CERTIFICATE_DAYS, PEER_DER_BYTES_MAX};
 
 const DAY_SECONDS: u64 = 24 * 60 * 60;
@@ -157,7 +157,7 @@ impl JoinKey {
     }
 
     /// Whether the certificate is for this key.
-    pub(in crate::replication) fn certified_by(&self, certificate: &CertificateDer<'_>) -> bool {
+    pub(crate) fn certified_by(&self, certificate: &CertificateDer<'_>) -> bool {
         certified_key(certificate).is_ok_and(|key| key == self.0.public_key_raw())
     }
 

@@ -6,14 +6,15 @@
 use std::fs;
 use std::path::Path;
 
+use holdfast_base::ops::durable_file::sync_dir;
+use holdfast_core::rows::PairMemberKind;
+
 use super::error::PkiError;
 use super::files::{MEMBER_FILE, NEXT_FILE, PairPki, Writer, load_certificate, pem_text, read_optional};
 use super::identity::{Fingerprint, fingerprint, valid_until};
 use super::issue::JoinKey;
 use super::tls::PeerTls;
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::ops::durable_file::sync_dir;
 
 const DAY_SECONDS: i64 = 24 * 60 * 60;
 
@@ -42,7 +43,7 @@ impl Validity {
     }
 
     /// Whether it is time for another certificate, and the CA can give one that lasts longer.
-    pub(in crate::replication) const fn is_due(&self, now_unix_seconds: i64) -> bool {
+    pub(crate) const fn is_due(&self, now_unix_seconds: i64) -> bool {
         let begins_to_end = self.certificate_until - now_unix_seconds < limits::PAIR_RENEW_DAYS * DAY_SECONDS;
         let gains = self.ca_until - self.certificate_until > DAY_SECONDS;
         matches!(self.kind, PairMemberKind::Data) && begins_to_end && gains
@@ -98,7 +99,7 @@ impl PairPki {
     ///
     /// # Errors
     /// [`PkiError::Damaged`], [`PkiError::Io`].
-    pub(in crate::replication) fn next(dir: &Path) -> Result<Option<Fingerprint>, PkiError> {
+    pub(crate) fn next(dir: &Path) -> Result<Option<Fingerprint>, PkiError> {
         if read_optional(&dir.join(NEXT_FILE))?.is_none() {
             return Ok(None);
         }
@@ -109,7 +110,7 @@ impl PairPki {
     ///
     /// # Errors
     /// [`PkiError::NoCaKey`] on a witness; [`PkiError::Issue`], [`PkiError::Io`].
-    pub(in crate::replication) fn prepare(&self, dir: &Path, now_unix_seconds: i64) -> Result<Fingerprint, PkiError> {
+    pub(crate) fn prepare(&self, dir: &Path, now_unix_seconds: i64) -> Result<Fingerprint, PkiError> {
         let (ca, key) = (self.ca()?, JoinKey::make()?);
         let own = self.membership();
         let certificate = ca.sign(&key.request()?, (&own.cluster, own.member), now_unix_seconds)?;
@@ -122,7 +123,7 @@ impl PairPki {
     ///
     /// # Errors
     /// [`PkiError::Damaged`], [`PkiError::Io`], [`PkiError::Issue`].
-    pub(in crate::replication) fn install_next(dir: &Path, tls: &PeerTls) -> Result<PairPki, PkiError> {
+    pub(crate) fn install_next(dir: &Path, tls: &PeerTls) -> Result<PairPki, PkiError> {
         let (from, to) = (dir.join(NEXT_FILE), dir.join(MEMBER_FILE));
         fs::rename(&from, &to).map_err(PkiError::io("rename", &from))?;
         sync_dir(dir).map_err(PkiError::io("sync", dir))?;

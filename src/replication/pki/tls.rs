@@ -138,7 +138,7 @@ fn tighten(client: &mut ClientConfig) {
 }
 
 /// The joining machine's side: no certificate of its own yet, and any member whose CA has this fingerprint.
-pub(in crate::replication) fn pinned_client(ca: Fingerprint) -> Result<Arc<ClientConfig>, PkiError> {
+pub(crate) fn pinned_client(ca: Fingerprint) -> Result<Arc<ClientConfig>, PkiError> {
     let provider = provider();
     let verifier = PinnedVerifier { ca, algorithms: provider.signature_verification_algorithms };
     let mut client = ClientConfig::builder_with_provider(provider)
@@ -152,7 +152,7 @@ pub(in crate::replication) fn pinned_client(ca: Fingerprint) -> Result<Arc<Clien
 }
 
 /// Whether `ca` issued `leaf` and it is valid now.
-pub(in crate::replication) fn verify_issued(leaf: &CertificateDer<'_>, ca: &CertificateDer<'_>) -> Result<(), Error> {
+pub(crate) fn verify_issued(leaf: &CertificateDer<'_>, ca: &CertificateDer<'_>) -> Result<(), Error> {
     let mut roots = RootCertStore::empty();
     roots.add(ca.clone().into_owned())?;
     verify_chain(leaf, &roots, &provider().signature_verification_algorithms, UnixTime::now()).map(drop)

@@ -4,10 +4,10 @@
 //! know, is not guessed at: it decodes to `None`, as if it had been lost, which the protocol must survive anyway.
 
 use bytes::{Bytes, BytesMut};
+use holdfast_core::failover::{Epoch, LogEnd, Member, Message, Pairing, PairingState, Trouble};
 use prost::Message as _;
 
 use super::{Class, Wire, WireError, put};
-use crate::core::failover::{Epoch, LogEnd, Member, Message, Pairing, PairingState, Trouble};
 
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 struct LogEndProto {

@@ -1,10 +1,10 @@
 //! The first message each way: who is there, what for, and whether it fits.
 
 use bytes::{Bytes, BytesMut};
+use holdfast_core::failover::{Epoch, Member};
 use prost::Message as _;
 
 use super::{Class, WireError, bounded, cluster_id, digest, one_line, owned, put};
-use crate::core::failover::{Epoch, Member};
 use crate::limits;
 
 /// What the dialling side says first.

@@ -3,12 +3,12 @@
 use std::fmt;
 
 use bytes::{Bytes, BytesMut};
+use holdfast_core::failover::Member;
+use holdfast_core::rows::PairMemberKind;
 use prost::Message as _;
 
 use super::hello::RefusedProto;
 use super::{Class, Refused, Wire, WireError, bounded, cluster_id, digest, one_line, owned, put};
-use crate::core::failover::Member;
-use crate::core::rows::PairMemberKind;
 use crate::limits;
 
 /// Bytes of a member's name: its characters may take four each.

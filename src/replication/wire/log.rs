@@ -1,12 +1,12 @@
 //! Log shipping: where the two logs stand to each other, then frames of the log as they are on disk.
 
 use bytes::{Bytes, BytesMut};
+use holdfast_core::entry::Digest;
+use holdfast_core::failover::{Epoch, Message};
 use prost::Message as _;
 
 use super::control::{self, ControlProto};
 use super::{Class, PAYLOAD_FIELD, PayloadAt, Wire, WireError, digest, owned, put, put_before_payload};
-use crate::core::entry::Digest;
-use crate::core::failover::{Epoch, Message};
 
 /// A message on a log link.
 #[derive(Clone, Debug, PartialEq, Eq)]

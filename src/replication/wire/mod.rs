@@ -18,6 +18,7 @@ mod transfer;
 use std::fmt;
 
 use bytes::{Bytes, BytesMut};
+use holdfast_core::entry::Digest;
 use prost::encoding::{WireType, encode_key, encode_varint, encoded_len_varint, key_len};
 
 pub use control::Heard;
@@ -29,7 +30,6 @@ pub use question::{Answer, Question, QuestionMessage};
 pub use salvage::{Salvage, SalvageRefusal};
 pub use transfer::{BlobMessage, ListedBlob, SharedUpload, SnapshotMessage};
 
-use crate::core::entry::Digest;
 use crate::limits;
 
 /// What a link is for. Each has its own messages and limits.
@@ -196,7 +196,7 @@ fn owned(bytes: &[u8]) -> Bytes {
 }
 
 /// A text as it may be logged and kept: one line, no control characters, at most so many bytes.
-pub(crate) fn one_line(text: &str, bytes_max: usize) -> String {
+pub fn one_line(text: &str, bytes_max: usize) -> String {
     let mut out = String::with_capacity(text.len().min(bytes_max));
     for c in text.chars().map(|c| if c.is_control() { ' ' } else { c }) {
         if out.len() + c.len_utf8() > bytes_max {

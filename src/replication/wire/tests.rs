@@ -2,13 +2,13 @@
 
 use bytes::{Bytes, BytesMut};
 use data_encoding::HEXLOWER;
+use holdfast_base::blobs::BlobHash;
+use holdfast_core::failover::{Epoch, LogEnd, Message, Pairing, PairingState, Trouble};
+use holdfast_core::ids::Hlc;
+use holdfast_core::rows::PairMemberKind;
 use proptest::prelude::*;
 
 use super::*;
-use crate::blobs::BlobHash;
-use crate::core::failover::{Epoch, LogEnd, Message, Pairing, PairingState, Trouble};
-use crate::core::ids::Hlc;
-use crate::core::rows::PairMemberKind;
 
 /// Head and payload as they stand in a frame.
 fn bytes_of(message: &impl Wire) -> Bytes {

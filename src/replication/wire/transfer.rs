@@ -1,13 +1,13 @@
 //! Copying what the log does not carry: snapshots of the state, and attachments.
 
 use bytes::{Bytes, BytesMut};
+use holdfast_base::blobs::BlobHash;
+use holdfast_core::entry::Digest;
+use holdfast_core::failover::Epoch;
+use holdfast_core::ids::Hlc;
 use prost::Message as _;
 
 use super::{Class, PAYLOAD_FIELD, PayloadAt, Wire, WireError, bounded, digest, owned, put, put_before_payload};
-use crate::blobs::BlobHash;
-use crate::core::entry::Digest;
-use crate::core::failover::Epoch;
-use crate::core::ids::Hlc;
 use crate::limits;
 
 /// A message on a snapshot link. The asking side resumes by asking only for the chunks that it lacks.
@@ -175,9 +175,9 @@ pub struct ListedBlob {
 
 impl ListedBlob {
     /// The contents of these files.
-    pub(crate) fn of_files<'a>(files: impl IntoIterator<Item = &'a crate::core::rows::File>) -> Vec<Self> {
+    pub fn of_files<'a>(files: impl IntoIterator<Item = &'a holdfast_core::rows::File>) -> Vec<Self> {
         let listed =
-            |file: &crate::core::rows::File| Some(Self { hash: blob_hash(&file.hash).ok()?, size: file.bytes });
+            |file: &holdfast_core::rows::File| Some(Self { hash: blob_hash(&file.hash).ok()?, size: file.bytes });
         files.into_iter().filter_map(listed).collect()
     }
 }
@@ -234,7 +234,7 @@ pub enum BlobMessage {
         /// The last record of the asking node's log.
         index: u64,
         /// The chain hash after it.
-        chain: crate::core::entry::Digest,
+        chain: holdfast_core::entry::Digest,
         /// The blobs.
         blobs: Vec<ListedBlob>,
     },

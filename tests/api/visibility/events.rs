@@ -115,7 +115,7 @@ async fn cause_all(world: &World) {
     let version = owner.api.get("/settings").await.expect(200)["version"].clone();
     owner.api.patch("/settings", version, json!({"session_days": 7})).await.expect(200);
     owner.api.patch("/settings/chat", 1, json!({"everybody_by_managers": true})).await.expect(200);
-    crate::outgoing::answered_later(owner, insider, (&world.channel, &mut Ws::connect(&insider.api).await)).await;
+    crate::api::outgoing::answered_later(owner, insider, (&world.channel, &mut Ws::connect(&insider.api).await)).await;
     // These come once a second.
     let _online = Ws::connect(&newcomer.api).await;
     let mut awaited = BTreeSet::from(["read", "read_by", "presence"]);
@@ -129,7 +129,7 @@ async fn cause_all(world: &World) {
 
 #[test]
 fn every_event_has_a_row() {
-    let described = crate::events::described(&serde_json::to_value(holdfast::api::openapi()).unwrap());
+    let described = crate::api::events::described(&serde_json::to_value(holdfast::api::openapi()).unwrap());
     assert_eq!(EVENTS.iter().map(|(name, _)| (*name).to_owned()).collect::<BTreeSet<_>>(), described);
 }
 

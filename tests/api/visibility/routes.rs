@@ -5,7 +5,7 @@ use std::io::Read as _;
 
 use self::Access::{Absent, Admins, Anyone, Auditors, Colleagues, Insiders, NotGuests, Own, Owners, SignedIn};
 use super::{DELETED, Reader, SECRET, World};
-use crate::routes::{operations, placeholders};
+use crate::api::routes::{operations, placeholders};
 use crate::support::{Answer, until};
 
 /// Who is answered. Whatever the row says, only the insider may find a secret in the answer.

@@ -5,7 +5,7 @@ use holdfast::core::command::{Command, FieldText, SetStatus, UpdateCard, UpdateC
 use holdfast::core::rows::{CardRules, NamedField};
 
 use super::{Line, Made, body, number};
-use crate::world::World;
+use crate::scripts::world::World;
 
 /// `card mia 1="Harbour master" 3=`: fields by their numbers. `card-rules v=2 kept=3,4 more=16:Office,0:Car:kept`: the whole of it.
 /// `status 🌴 "On leave" until=5000`: so many milliseconds from now.

@@ -8,7 +8,7 @@ use holdfast::core::rows;
 use holdfast::core::view::{Direction, ViewExt};
 
 use super::{Line, Made, body, number};
-use crate::world::World;
+use crate::scripts::world::World;
 
 /// `group trio mia max`: with these people.
 pub(super) fn command(world: &World, line: &Line) -> Made<(Command, Option<String>)> {

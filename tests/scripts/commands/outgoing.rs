@@ -11,7 +11,7 @@ use holdfast::core::rows::{AddressRules, Delivery, OutgoingSpec, Secret, SlashSp
 use holdfast::core::view::ViewExt;
 
 use super::{Line, Made, ids};
-use crate::world::World;
+use crate::scripts::world::World;
 
 fn secret(line: &Line) -> Option<Secret> {
     line.text("secret").map(|text| Secret::text(&text))

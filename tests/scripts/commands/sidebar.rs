@@ -6,7 +6,7 @@ use holdfast::core::ids::UserId;
 use holdfast::core::rows::{Section, SectionKind, Sidebar};
 
 use super::{Line, Made, ids, number};
-use crate::world::World;
+use crate::scripts::world::World;
 
 /// `sidebar favourites::hall own:Ships:hall,den direct:::folded v=2`: kind, name, conversations. `unread hall 3`: from message 3 on.
 pub(super) fn command(world: &World, line: &Line, actor: u64) -> Made<Command> {

@@ -10,7 +10,7 @@ use holdfast::core::rows::{Directory, DirectorySettings, Factor, FactorRules, Gr
 use holdfast::core::view::ViewExt;
 
 use super::{Line, Made, ids, number};
-use crate::world::World;
+use crate::scripts::world::World;
 
 /// All of one directory: `directory corp role=admin channels=hall url=a secret=x end=true`; `enter li person=7`, `told li out=true`,
 /// both with `name`, `role` and `channels`; `link mia person=8`. `factor mia secret=x`, `code 5`, `code 0 recovery=r`, `demand 1 role=admin`.

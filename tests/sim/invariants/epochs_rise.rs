@@ -1,7 +1,7 @@
 //! P3: along the log the epochs of acknowledged records never go back.
 
-use crate::oracle::Ack;
-use crate::world::World;
+use crate::sim::oracle::Ack;
+use crate::sim::world::World;
 
 /// A node acknowledges a record.
 pub(crate) fn acknowledged(world: &World, ack: &Ack) -> Result<(), String> {

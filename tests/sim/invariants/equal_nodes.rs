@@ -9,7 +9,7 @@ use holdfast::node::Node;
 
 use super::files::{UPLOAD, stored_at};
 use super::short;
-use crate::world::World;
+use crate::sim::world::World;
 
 /// Both run, and nothing happens any more.
 pub(crate) fn check(world: &World, nodes: [&Node; 2]) -> Result<(), String> {

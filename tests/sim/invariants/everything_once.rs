@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use holdfast::core::rows::Message;
 
-use crate::oracle::{ClientId, Oracle};
+use crate::sim::oracle::{ClientId, Oracle};
 
 /// The messages of the channel as a node shows them, by sequence number.
 pub(crate) fn check(oracle: &Oracle, shown: &[(u64, Arc<Message>)]) -> Result<(), String> {

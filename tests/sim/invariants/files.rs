@@ -7,7 +7,7 @@ use holdfast::core::chat::contents;
 use holdfast::node::Node;
 use holdfast::replication::PairStatus;
 
-use crate::world::World;
+use crate::sim::world::World;
 
 /// What every upload begins with.
 pub(crate) const UPLOAD: &str = "upload of ";

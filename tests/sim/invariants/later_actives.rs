@@ -4,8 +4,8 @@
 use holdfast::node::Node;
 
 use super::{chain_at, is_trimmed, short};
-use crate::oracle::Ack;
-use crate::world::World;
+use crate::sim::oracle::Ack;
+use crate::sim::world::World;
 
 /// A node was promoted.
 pub(crate) fn promoted(world: &World, (me, node): (usize, &Node), epoch: u64) -> Result<(), String> {

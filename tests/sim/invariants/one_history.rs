@@ -1,8 +1,8 @@
 //! P2: with a witness no two acknowledged records conflict: all of them are on one history.
 
 use super::{chain_at, is_trimmed, short};
-use crate::oracle::Ack;
-use crate::world::World;
+use crate::sim::oracle::Ack;
+use crate::sim::world::World;
 
 /// A node acknowledges a record: is it on the history of those that were acknowledged before?
 pub(crate) fn acknowledged(world: &World, ack: &Ack) -> Result<(), String> {

@@ -1,7 +1,7 @@
 //! P4: when faults end, the pair acknowledges again within a bounded time, and is protected again.
 
-use crate::clock;
-use crate::world::World;
+use crate::sim::clock;
+use crate::sim::world::World;
 
 /// How long it may take until something is acknowledged: dials that were given up, an election, a Solo record.
 pub(crate) const ACKNOWLEDGES_MS_MAX: u64 = 30_000;

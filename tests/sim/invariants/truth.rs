@@ -6,9 +6,9 @@ use holdfast::limits;
 use holdfast::node::Node;
 
 use super::{chain_at, is_trimmed, short};
-use crate::clock;
-use crate::troubles::Trouble;
-use crate::world::World;
+use crate::sim::clock;
+use crate::sim::troubles::Trouble;
+use crate::sim::world::World;
 
 /// How long it may take until somebody acknowledges: the election, and the three seconds that people wait for a dead machine before
 /// they ask the other one.

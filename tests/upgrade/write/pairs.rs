@@ -3,11 +3,11 @@
 use serde_json::{Value, json};
 
 use super::{Desk, ENOUGH, Left, add_target, last_look};
-use crate::day::a_day;
 use crate::support::load::flood;
 use crate::support::pair::other;
 use crate::support::people::log_in;
 use crate::support::{Pair, PairOptions, Person, Site, until};
+use crate::upgrade::day::a_day;
 
 /// A pair at addresses of this machine that nobody else uses: who opens the fixture looks for the others there.
 fn options(desk: &Desk<'_>, witness: bool) -> PairOptions {

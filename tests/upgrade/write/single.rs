@@ -4,11 +4,11 @@ use holdfast::limits::MESSAGE_BYTES_MAX;
 use serde_json::{Value, json};
 
 use super::{Desk, ENOUGH, Left, add_target, last_look};
-use crate::day::{Day, a_day};
 use crate::support::backup::back_up_on;
 use crate::support::load::flood;
 use crate::support::people::log_in;
 use crate::support::{Command, Options, PASSWORD, Person, Server, until};
+use crate::upgrade::day::{Day, a_day};
 
 /// The same person, after the server has started again.
 fn on(server: &Server, person: &Person) -> Person {

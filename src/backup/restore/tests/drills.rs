@@ -1,7 +1,7 @@
 //! Drills tell the truth about a backup, and leave nothing behind.
 
 use super::*;
-use crate::backup::drill::{self, DrillOptions, DrillReport, LiveComparison, LiveHashes};
+use crate::drill::{self, DrillOptions, DrillReport, LiveComparison, LiveHashes};
 
 fn options(rig: &Rig) -> DrillOptions {
     DrillOptions {

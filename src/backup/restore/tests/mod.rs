@@ -13,25 +13,25 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_core::chat::Reply;
+use holdfast_core::command::{
+    Actor, Command, CreateChannel, CreateSession, DeleteMessage, EditMessage, Envelope, NewUser, SendMessage, SetUp,
+};
+use holdfast_core::entry::{Digest, Origin};
+use holdfast_core::ids::UserId;
+use holdfast_store::node::{EventSink, Execution, Node, NodeOptions, Published, Role};
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
 use tokio_util::sync::CancellationToken;
 
 use super::{Moment, RestoreError, RestoreOptions, RestoreReport};
-use crate::backup::Watch;
-use crate::backup::crypt::{Identity, Recipient};
-use crate::backup::job::{self, Extra, Facts, Job, Source};
-use crate::backup::manifest::{BackupKind, Manifest, Signer};
-use crate::backup::repository::Repository;
-use crate::backup::target::Target;
-use crate::blobs::{BlobHash, BlobStore};
-use crate::core::chat::Reply;
-use crate::core::command::{
-    Actor, Command, CreateChannel, CreateSession, DeleteMessage, EditMessage, Envelope, NewUser, SendMessage, SetUp,
-};
-use crate::core::entry::{Digest, Origin};
-use crate::core::ids::UserId;
-use crate::node::{EventSink, Execution, Node, NodeOptions, Published, Role};
+use crate::Watch;
+use crate::crypt::{Identity, Recipient};
+use crate::job::{self, Extra, Facts, Job, Source};
+use crate::manifest::{BackupKind, Manifest, Signer};
+use crate::repository::Repository;
+use crate::target::Target;
 
 const CLUSTER: [u8; 16] = *b"cluster of tests";
 

@@ -1,12 +1,12 @@
 //! Any moment comes back as it was.
 
+use holdfast_core::ids::{ChannelId, SessionId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, View as _, ViewExt as _};
 use proptest::prelude::*;
 
 use super::*;
-use crate::core::ids::{ChannelId, SessionId};
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, View as _, ViewExt as _};
 
 /// One step of random traffic.
 #[derive(Clone, Debug)]
@@ -105,8 +105,8 @@ fn a_time_is_the_last_record_until_then() {
     for number in 0..5 {
         rig.say(&format!("message {number}"));
         // Another millisecond, so that each has a time of its own.
-        let now = crate::node::now_ms();
-        while crate::node::now_ms() == now {
+        let now = holdfast_base::clock::now_ms();
+        while holdfast_base::clock::now_ms() == now {
             std::hint::spin_loop();
         }
         if number % 2 == 0 {
@@ -138,7 +138,7 @@ fn a_restored_node_is_alone_in_a_new_epoch_and_nobody_is_signed_in() {
     assert_eq!((report.backup.as_str(), report.epoch, report.node), (full.name().as_str(), 5 + (1 << 20), 1));
     assert_eq!((report.counts.users, report.counts.channels, report.counts.messages), (1, 1, 1));
     assert_eq!(std::fs::read_to_string(rig.destination().join("tls/ca.pem")).unwrap(), "a certificate");
-    let identity = crate::ops::datadir::read_identity(&rig.destination()).unwrap();
+    let identity = holdfast_base::ops::datadir::read_identity(&rig.destination()).unwrap();
     assert_eq!((identity.cluster_id_bytes().unwrap(), identity.node), (CLUSTER, 1));
     rig.open_restored(|node, _| {
         let sessions = Key::Session(SessionId(0))..=Key::Session(SessionId(u64::MAX));

@@ -1,12 +1,13 @@
 //! What is at the destination is never lost, and what an interrupted restore left is found.
 
+use holdfast_core::command::RestoredBy;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, ViewExt as _};
+
 use super::super::in_use::{InUse, MayGoOn};
 use super::super::loss::Loss;
 use super::*;
-use crate::core::command::RestoredBy;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::{Direction, ViewExt as _};
 
 fn simple() -> Rig {
     let mut rig = Rig::new();
@@ -36,7 +37,7 @@ fn an_empty_destination_is_taken_and_a_running_server_is_not_disturbed() {
     let rig = simple();
     std::fs::create_dir(rig.destination()).unwrap();
     rig.restore(&rig.options(Moment::Latest)).unwrap();
-    let running = crate::ops::lockfile::DataLock::acquire(&rig.destination()).unwrap();
+    let running = holdfast_base::ops::lockfile::DataLock::acquire(&rig.destination()).unwrap();
     let forced = RestoreOptions { force: true, ..rig.options(Moment::Latest) };
     let refused = rig.restore(&forced).unwrap_err();
     assert_eq!(refused.code(), "destination_busy", "{refused}");
@@ -125,7 +126,7 @@ fn what_came_after_a_moment_is_counted() {
     let mut rig = Rig::new();
     rig.say("before");
     let (index, (_, at_ms)) = rig.hashes.last_key_value().map(|(index, known)| (*index, *known)).unwrap();
-    while crate::node::now_ms() <= at_ms {
+    while holdfast_base::clock::now_ms() <= at_ms {
         std::hint::spin_loop();
     }
     rig.say("after");

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use holdfast_core::chat::restores::PutBack;
+use holdfast_core::command::RestoreMessages;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::ViewExt as _;
+
 use super::*;
-use crate::backup::restore::live::{self, LiveOptions, LiveReport};
-use crate::core::chat::restores::PutBack;
-use crate::core::command::RestoreMessages;
-use crate::core::ids::ChannelId;
-use crate::core::keys::Key;
-use crate::core::rows;
-use crate::core::view::ViewExt as _;
+use crate::restore::live::{self, LiveOptions, LiveReport};
 
 fn options(rig: &Rig) -> LiveOptions {
     LiveOptions {
@@ -18,7 +19,7 @@ fn options(rig: &Rig) -> LiveOptions {
         signer: None,
         cluster: CLUSTER,
         channel: ChannelId(rig.channel),
-        as_of_ms: crate::node::now_ms(),
+        as_of_ms: holdfast_base::clock::now_ms(),
         messages: None,
         overwrite: false,
         scratch: rig.dir.path().join("texts"),
@@ -54,7 +55,7 @@ fn deleted_texts_come_back_and_newer_ones_stay_unless_asked() {
     }
     drop(rig.back_up(BackupKind::Full, &[]));
     let then = options(&rig).as_of_ms;
-    while crate::node::now_ms() == then {
+    while holdfast_base::clock::now_ms() == then {
         std::hint::spin_loop(); // what comes is later
     }
     rig.delete((1, 1));

@@ -3,11 +3,11 @@
 use super::{
     Active, DataMember, Effect, Epoch, LogEnd, Member, Message, Mutation, Notice, Pairing, Standby, State, Timer,
 };
-use crate::core::failover::Relation;
+use crate::failover::Relation;
 
 impl DataMember {
     /// The active goes on alone: nobody else is there, the record says so, or the operator.
-    pub(in crate::core::failover) const fn alone(&self, active: &Active) -> bool {
+    pub(in crate::failover) const fn alone(&self, active: &Active) -> bool {
         self.is_lone() || ((active.solo || active.forced) && !active.closing)
     }
 

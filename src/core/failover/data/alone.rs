@@ -4,8 +4,8 @@
 //! tails are merged. What is checked here only makes it rare.
 
 use super::{DataMember, Effect, Notice, Standby, State, Timer, WaitingFor};
-use crate::core::failover::Mutation;
-use crate::core::failover::data::votes::Promotion;
+use crate::failover::Mutation;
+use crate::failover::data::votes::Promotion;
 
 impl DataMember {
     /// Waits for so long for the peer, before promoting itself is thought of. Only without a witness.

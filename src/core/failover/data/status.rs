@@ -1,7 +1,7 @@
 //! What an operator is shown.
 
 use super::{DataMember, Hold, PairingState, State};
-use crate::core::failover::{Contact, NotAutomatic, Role, Status, Trouble};
+use crate::failover::{Contact, NotAutomatic, Role, Status, Trouble};
 
 impl DataMember {
     /// What this node knows of the pair, with `now_ms` on the clock of `step`.
@@ -51,7 +51,7 @@ impl DataMember {
     }
 
     /// The record that counts, as far as it is known here.
-    fn shown_pairing(&self) -> crate::core::failover::Pairing {
+    fn shown_pairing(&self) -> crate::failover::Pairing {
         match &self.state {
             State::Active(active) if self.durable.witness.is_some() => active.known.unwrap_or(self.durable.pairing),
             _ => self.durable.pairing,

@@ -2,7 +2,7 @@
 //! vote promotes it. Nothing of it is needed for safety: the rules of votes and of acks hold all the while.
 
 use super::{DataMember, Effect, Hold, Member, Message, Notice, State, Timer};
-use crate::core::failover::Refused;
+use crate::failover::Refused;
 
 impl DataMember {
     pub(super) fn begin_switchover(&mut self) {

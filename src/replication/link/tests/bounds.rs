@@ -58,7 +58,7 @@ async fn say(framed: &mut Framed, bytes: &[u8]) -> Refused {
 async fn a_length_of_four_gibibytes_costs_nothing() {
     let times = LinkTimes { refusal_max: Duration::from_millis(20), ..LinkTimes::default() };
     let (_issuing, mut node, two) = pair_with(times).await;
-    let before = crate::ops::metrics::process_figures().resident_bytes;
+    let before = holdfast_base::ops::metrics::process_figures().resident_bytes;
     for _ in 0..20 {
         let mut framed = node.after_tls(&two).await;
         let answer = say(&mut framed, &[0xff, 0xff, 0xff, 0xff, 1, 2, 3]).await;
@@ -73,7 +73,7 @@ async fn a_length_of_four_gibibytes_costs_nothing() {
         let ended = timeout(PATIENCE, link.receiver().receive::<Message>()).await.unwrap();
         assert!(matches!(ended, Err(LinkError::Closed | LinkError::Io(_))), "{ended:?}");
     }
-    let grown = crate::ops::metrics::process_figures().resident_bytes.saturating_sub(before);
+    let grown = holdfast_base::ops::metrics::process_figures().resident_bytes.saturating_sub(before);
     assert!(grown < 256 << 20, "{grown} bytes");
     node.serves(&two).await;
 }

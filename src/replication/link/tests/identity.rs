@@ -4,9 +4,9 @@ use rustls::ClientConfig;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 use super::*;
-use crate::replication::pki::pinned_client;
-use crate::replication::pki::tests::issuing::{YEAR_SECONDS, now_seconds};
-use crate::replication::pki::{AllowedMember, PairCa};
+use crate::pki::pinned_client;
+use crate::pki::tests::issuing::{YEAR_SECONDS, now_seconds};
+use crate::pki::{AllowedMember, PairCa};
 
 #[tokio::test]
 async fn the_right_pair_talks() {

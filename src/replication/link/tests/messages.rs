@@ -5,7 +5,7 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::time::timeout;
 
 use super::*;
-use crate::replication::wire::{BlobMessage, Ship};
+use crate::wire::{BlobMessage, Ship};
 
 fn ship(last: u64, frames: Bytes) -> LogMessage {
     LogMessage::Ship(Ship { epoch: Epoch::new(5, 1), frames, commit: 1, last, sent_ms: 2 })

@@ -8,18 +8,18 @@ mod speed;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_core::failover::{Epoch, LogEnd, Member, Message};
+use holdfast_core::rows::PairMemberKind;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use super::*;
-use crate::core::failover::{Epoch, LogEnd, Member, Message};
-use crate::core::rows::PairMemberKind;
 use crate::limits;
-use crate::replication::net::{BoxFuture, BoxStream, Net as _, TcpNet};
-use crate::replication::pki::PeerTls;
-use crate::replication::pki::tests::issuing::{CLUSTER, Issuing};
-use crate::replication::wire::{Class, LogMessage, Refused, Reply, Welcome};
+use crate::net::{BoxFuture, BoxStream, Net as _, TcpNet};
+use crate::pki::PeerTls;
+use crate::pki::tests::issuing::{CLUSTER, Issuing};
+use crate::wire::{Class, LogMessage, Refused, Reply, Welcome};
 
 /// How long a test waits for what must happen.
 const PATIENCE: Duration = Duration::from_secs(20);

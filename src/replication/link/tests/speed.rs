@@ -5,7 +5,7 @@ use std::time::Instant;
 use bytes::Bytes;
 
 use super::*;
-use crate::replication::wire::Ship;
+use crate::wire::Ship;
 
 /// `cargo test --release --lib shipping_over_tls -- --ignored --nocapture`
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,14 +1,15 @@
 //! The pair directory: made, loaded, damaged, killed half-way.
 
-pub(in crate::replication) mod issuing;
+pub(crate) mod issuing;
 
 use std::fs;
 
+use holdfast_base::ops::durable_file::{DIR_MODE, FILE_MODE, mode_of};
+use holdfast_base::tls::{ServerTls, TlsOptions};
+use holdfast_core::rows::{self, PairMemberKind};
+
 use self::issuing::{CLUSTER, Issuing, now_seconds};
 use super::*;
-use crate::core::rows::{self, PairMemberKind};
-use crate::ops::durable_file::{DIR_MODE, FILE_MODE, mode_of};
-use crate::tls::{ServerTls, TlsOptions};
 
 #[test]
 fn the_first_invitation_makes_a_private_directory_once() {
@@ -109,7 +110,7 @@ fn the_second_node_serves_certificates_of_the_first_ones_ca() {
     let issuing = Issuing::new();
     let key = JoinKey::make().unwrap();
     let leaf = issuing.ca.sign(&key.request().unwrap(), (&CLUSTER, 2), now_seconds()).unwrap();
-    let answer = crate::replication::wire::JoinAnswer {
+    let answer = crate::wire::JoinAnswer {
         member: 2,
         chain: vec![leaf.to_vec().into()],
         ca: issuing.ca.certificate().to_vec().into(),

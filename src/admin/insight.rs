@@ -1,0 +1,27 @@
+//! What a running server can tell of itself beside its data: how it was started, what it logged, what it found in its log.
+
+use std::sync::Arc;
+
+use holdfast_base::config::Loaded;
+use holdfast_base::ops::log_ring::LogRing;
+
+use crate::maintenance::LogChecks;
+
+/// See the module. Clones share it.
+#[derive(Clone)]
+pub struct Insight {
+    /// The latest lines of its own log.
+    pub logs: LogRing,
+    /// The configuration in force, and where each setting comes from.
+    pub loaded: Arc<Loaded>,
+    /// Readings of the operation log that somebody asked for.
+    pub log_checks: LogChecks,
+}
+
+impl Insight {
+    /// Of a server that is about to start.
+    #[must_use]
+    pub fn new(logs: LogRing, loaded: Loaded) -> Self {
+        Self { logs, loaded: Arc::new(loaded), log_checks: LogChecks::default() }
+    }
+}

@@ -1,0 +1,17 @@
+//! The admin API and what only operators use: overview, doctor, updates, maintenance, statistics.
+
+mod contract;
+pub mod doctor;
+pub mod insight;
+pub mod limits;
+pub mod maintenance;
+pub mod overview;
+mod routes;
+mod service;
+mod state;
+pub mod statistics;
+pub mod update;
+
+pub use contract::openapi;
+pub use service::{Routers, WebClient, routers};
+pub use state::{AdminParts, AdminState};

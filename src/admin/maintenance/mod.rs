@@ -1,0 +1,200 @@
+//! Local snapshots on a schedule, the trimming of the log below them, and reading it through for damage. Every data node does it
+//! for itself. Must never trim what a rebuild from a snapshot, a rewind to before a fork, or the other node still needs; backups hold
+//! the log as well, until the disk comes near its reserve.
+
+pub mod file_check;
+mod log_check;
+mod patrol;
+mod pieces;
+mod plan;
+
+use std::collections::HashSet;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use holdfast_backup::service::BackupService;
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::disk::DiskWatch;
+use holdfast_base::ops::work::{WorkBoard, WorkName};
+use holdfast_replication::PairHandle;
+use holdfast_store::node::Node;
+use holdfast_store::projection::ProjectionError;
+use holdfast_store::projection::snapshot::{self, SnapshotInfo};
+use parking_lot::Mutex;
+use tokio_util::sync::CancellationToken;
+
+pub(crate) use log_check::{LogCheck, LogCheckState, LogChecks};
+
+use crate::limits::{DISK_PRESSED_PERCENT, SNAPSHOT_EVERY_MS, UPKEEP_EVERY_SECONDS};
+use plan::{Facts, Since};
+
+/// What the upkeep works on.
+#[derive(Clone)]
+pub struct Upkeep {
+    /// The node.
+    pub node: Node,
+    /// The pair, which knows how far the other node is.
+    pub pair: PairHandle,
+    /// The backups, which hold the log until they have it.
+    pub backups: BackupService,
+    /// The data disk.
+    pub disk: Arc<DiskWatch>,
+    /// The folder of snapshots.
+    pub snapshots: PathBuf,
+    /// The site.
+    pub site: u16,
+    /// Snapshots that were read back since the start: `(name, its own hash)`.
+    pub verified: Arc<Mutex<HashSet<(u64, String)>>>,
+    /// Whether the log was trimmed before the backups had all of it.
+    pub ahead_of_backups: Arc<AtomicBool>,
+    /// Where it is said what works.
+    pub work: WorkBoard,
+}
+
+/// How this node stands to the other one.
+#[derive(Clone, Copy)]
+struct Standing {
+    /// Up to where the other data node is known to have the log; `None`: it does not matter.
+    standby: Option<u64>,
+    /// Up to where the history cannot be taken back.
+    settled: u64,
+}
+
+impl Upkeep {
+    /// Works until `shutdown`. A snapshot that is being written then is thrown away by the next one.
+    pub async fn run(self, shutdown: CancellationToken) {
+        let patrol = tokio::spawn(patrol::run(self.node.log().clone(), self.work.clone(), shutdown.clone()));
+        self.keep_up(shutdown).await;
+        if let Err(error) = patrol.await {
+            tracing::error!(%error, "reading the log through broke off");
+        }
+    }
+
+    async fn keep_up(self, shutdown: CancellationToken) {
+        let mut tick = tokio::time::interval(Duration::from_secs(UPKEEP_EVERY_SECONDS));
+        tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        tick.tick().await; // a server that has just started has better things to do
+        loop {
+            tokio::select! {
+                () = shutdown.cancelled() => return,
+                _ = tick.tick() => {}
+            }
+            let Some(standing) = self.standing().await else { continue };
+            let upkeep = self.clone();
+            let turn = tokio::task::spawn_blocking(move || upkeep.turn(standing));
+            let done = tokio::select! {
+                () = shutdown.cancelled() => return,
+                done = turn => done,
+            };
+            match done {
+                Ok(Ok(())) => {}
+                Ok(Err(error)) => {
+                    tracing::error!(%error, "local snapshots and the trimming of the log failed; trying again")
+                }
+                Err(error) => tracing::error!(%error, "local snapshots and the trimming of the log broke off"),
+            }
+        }
+    }
+
+    async fn standing(&self) -> Option<Standing> {
+        let status = self.pair.status().await?;
+        let has_other = status.members.iter().any(|member| !member.this && member.kind == "data");
+        let applied = self.node.applied_index();
+        Some(match (has_other, status.role) {
+            (false, _) => Standing { standby: None, settled: applied },
+            // What a standby has applied was committed by both.
+            (true, "standby") => Standing { standby: None, settled: applied },
+            (true, "active") => Standing { standby: Some(status.standby_index), settled: status.standby_index },
+            _ => return None,
+        })
+    }
+
+    /// Makes a snapshot if one is due, then trims.
+    fn turn(&self, standing: Standing) -> Result<(), ProjectionError> {
+        // First of all: which one must not go when newer ones are written.
+        snapshot::keep_base(&self.snapshots, standing.settled, self.node.log().first_index())?;
+        let mut since = self.since()?;
+        if plan::is_snapshot_due(&since) {
+            self.make()?;
+            since.age_ms = 0;
+        }
+        // A server on which nothing happens makes none when it would be time.
+        let next_ms = SNAPSHOT_EVERY_MS.checked_sub(since.age_ms).map(|rest| now_ms() + rest);
+        self.work.comes_again(WorkName::LocalSnapshot, next_ms);
+        let pressed = self.disk.check().is_ok_and(|disk| {
+            disk.free_bytes < disk.reserve_bytes.saturating_add(disk.reserve_bytes / 100 * DISK_PRESSED_PERCENT)
+        });
+        let facts = Facts {
+            first: self.node.log().first_index(),
+            snapshots: self.verified()?,
+            standby: standing.standby,
+            backups: self.backups.shipped_index(),
+            pressed,
+            was_ahead: self.ahead_of_backups.load(Ordering::Relaxed),
+        };
+        let trim = plan::trim(&facts);
+        self.ahead_of_backups.store(trim.ahead_of_backups, Ordering::Relaxed);
+        self.backups.set_log_trimmed_ahead(trim.ahead_of_backups);
+        if let Some(below) = trim.below {
+            let at_work = self.work.begin(WorkName::LogTrim);
+            self.node.trim_log(below);
+            at_work.done(Some((below, format!("records before {below} go"))));
+        }
+        Ok(())
+    }
+
+    fn since(&self) -> Result<Since, ProjectionError> {
+        let newest = snapshot::list_snapshots(&self.snapshots)?.pop();
+        let manifest = newest.and_then(|dir| snapshot::read_manifest(&dir).ok());
+        let (index, created_ms) = manifest.map_or((0, 0), |manifest| (manifest.index, manifest.created_ms));
+        let after = self.node.log().segments().into_iter().filter(|segment| segment.last > index);
+        Ok(Since {
+            records: self.node.applied_index().saturating_sub(index),
+            bytes: after.map(|segment| segment.bytes).sum(),
+            age_ms: now_ms().saturating_sub(created_ms),
+        })
+    }
+
+    fn make(&self) -> Result<(), ProjectionError> {
+        let (started, at_work) = (now_ms(), self.work.begin(WorkName::LocalSnapshot));
+        let projection = self.node.projection();
+        projection.checkpoint()?;
+        let hold = projection.hold_checkpoints();
+        let index = hold.stored().index;
+        let chain = match self.node.log().position_at(index) {
+            Ok(position) => position.chain,
+            Err(error) => {
+                tracing::error!(%error, index, "no snapshot can be made: the log does not know this record");
+                return Ok(());
+            }
+        };
+        snapshot::write_snapshot(&hold, &self.snapshots, SnapshotInfo { site: self.site, chain }, |_| {})?;
+        tracing::info!(index, milliseconds = now_ms().saturating_sub(started), "a local snapshot was made");
+        at_work.done(Some((index, format!("the state after record {index} is kept"))));
+        Ok(())
+    }
+
+    /// The indexes of the snapshots that were read back and are of this log's history, ascending. Each is read once.
+    fn verified(&self) -> Result<Vec<u64>, ProjectionError> {
+        let mut found = Vec::new();
+        for dir in snapshot::list_snapshots(&self.snapshots)? {
+            let Ok(manifest) = snapshot::read_manifest(&dir) else { continue };
+            let name = (manifest.index, manifest.blake3.clone());
+            let known = self.verified.lock().contains(&name);
+            if !known {
+                if let Err(error) = snapshot::verify_snapshot(&dir) {
+                    tracing::error!(%error, "a local snapshot is damaged; the log is kept for it");
+                    continue;
+                }
+                self.verified.lock().insert(name);
+            }
+            let ours = self.node.log().position_at(manifest.index);
+            if ours.is_ok_and(|position| data_encoding::HEXLOWER.encode(&position.chain) == manifest.chain) {
+                found.push(manifest.index);
+            }
+        }
+        Ok(found)
+    }
+}

@@ -1,0 +1,55 @@
+//! Findings about the safety of the data: missing files, what a restore left to do, and backups that would not survive the data disk.
+
+use holdfast_api::App;
+use holdfast_core::chat::checklist::{self, OpenRestoreTask};
+use holdfast_core::command::RestoreTask;
+use holdfast_core::view::ViewError;
+
+use super::finding::{Finding, FindingCode, sentence};
+use crate::AdminState;
+use crate::maintenance::file_check::MissingFiles;
+
+/// The open tasks of the last whole restore. An installed certificate, or a reverse proxy, settles that of the CA certificate.
+pub(crate) fn restore_tasks(app: &App) -> Result<Vec<OpenRestoreTask>, ViewError> {
+    let uses_own_ca = app.tls.as_ref().is_some_and(|tls| tls.info().own_ca);
+    let mut tasks = checklist::open_tasks(app.node.projection())?;
+    tasks.retain(|open| open.task != RestoreTask::Certificate || uses_own_ca);
+    Ok(tasks)
+}
+
+/// All findings of this kind.
+pub(super) fn findings(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
+    let mut found: Vec<Finding> = restore_tasks(app)?.into_iter().map(of_task).collect();
+    found.extend(of_missing(app.file_check.missing()));
+    let targets = app.backups.only_on_data_disk(&app.backups.settings()?);
+    if !targets.is_empty() {
+        let text = "All backups are on the same disk as the data. If that disk fails, both are lost. Add a backup target on another disk or \
+                    another machine.";
+        found.push(Finding::new(FindingCode::BackupsOnDataDisk, text).about(targets));
+    }
+    Ok(found)
+}
+
+fn of_task(open: OpenRestoreTask) -> Finding {
+    let code = match open.task {
+        RestoreTask::BotTokens => FindingCode::RestoreBotTokens,
+        RestoreTask::Phones => FindingCode::RestorePhones,
+        RestoreTask::Certificate => FindingCode::RestoreCertificate,
+        RestoreTask::Standby => FindingCode::RestoreStandby,
+    };
+    Finding::new(code, open.detail).about(open.names)
+}
+
+fn of_missing(missing: MissingFiles) -> Option<Finding> {
+    let count = Some(missing.contents.len()).filter(|count| *count > 0)?;
+    let backups = missing.reason.map_or_else(
+        || "There is no backup to fetch them from.".to_owned(),
+        |why| sentence(&format!("backup target {why}")),
+    );
+    let text = format!(
+        "{count} files are missing or damaged on this machine and cannot be opened: {}. {backups} Start the other node, or run `holdfast files \
+         check --key FILE` with the key of the backups. Remove files that are lost for good with `holdfast files remove`.",
+        missing.names.join(", ")
+    );
+    Some(Finding::new(FindingCode::FilesMissing, text).about(missing.names).since(Some(missing.since_ms)))
+}

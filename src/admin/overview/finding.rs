@@ -1,0 +1,304 @@
+//! What an administrator should know now: the codes of all findings, how urgent each is, and its sentence.
+
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use crate::limits::FINDING_NAMES_MAX;
+
+/// How urgent a finding is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum FindingLevel {
+    /// Good to know; nothing has to be done.
+    Info,
+    /// Somebody should do something soon.
+    Warning,
+    /// People cannot work, or something may be lost.
+    Critical,
+}
+
+/// What was found. The console translates the codes, which are the names in small letters (`disk_full`); they never change their meaning. The
+/// most urgent stands first. What `names` holds stands in brackets.
+///
+/// Critical: `disk_full`, `disk_hangs`, `records_lost`, `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
+/// `removed_from_pair`, `pair_made_anew`, `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`.
+///
+/// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
+/// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
+/// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
+/// `certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
+/// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
+/// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
+/// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
+/// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
+/// `syslog_failing` \[the host\], `integrations_paused` \[bots and webhooks\].
+///
+/// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
+/// `records_set_aside`, `state_rebuilt`, `write_cut_off`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FindingCode {
+    /// Nothing is stored any more until there is room.
+    DiskFull,
+    /// The data disk does not answer.
+    DiskHangs,
+    /// The disk has lost records that were acknowledged.
+    RecordsLost,
+    /// Nobody can write, as no node is active.
+    NoActive,
+    /// The same: the active node is silent, and this one has not taken over.
+    NotTakenOver,
+    /// This node is active, hears nobody and acknowledges nothing.
+    Isolated,
+    /// The state of this node is not that of the active one.
+    StateDiffers,
+    /// This node is in the pair no more.
+    RemovedFromPair,
+    /// The pair was made anew without this node.
+    PairMadeAnew,
+    /// The disk has damaged the operation log.
+    LogDamaged,
+    /// Files that messages refer to are missing or damaged, and could not be repaired.
+    FilesMissing,
+    /// Browsers refuse the server.
+    CertificateExpired,
+    /// One node alone has the latest messages.
+    Exposed,
+    /// The standby is not heard.
+    StandbySilent,
+    /// Nobody would take over by itself, for another reason.
+    NoAutomaticFailover,
+    /// The witness is not heard, so nobody would take over by itself.
+    WitnessSilent,
+    /// A directory refuses the service account, so none of its people gets in.
+    DirectoryAccountRefused,
+    /// A directory cannot be used, for another reason.
+    DirectoryFailing,
+    /// So many are missing in a directory that an admin has to confirm it.
+    DirectoryHeld,
+    /// The standby cannot use a directory.
+    DirectoryStandby,
+    /// The disk is full within weeks.
+    DiskFilling,
+    /// After a restore: bots need new tokens.
+    RestoreBotTokens,
+    /// After a restore: devices do not trust the new CA certificate.
+    RestoreCertificate,
+    /// After a restore: the standby is gone.
+    RestoreStandby,
+    /// After a restore: phones have to be linked again.
+    RestorePhones,
+    /// The newest backup lacks files that messages refer to.
+    BackupFilesMissing,
+    /// The newest backup is damaged.
+    BackupDamaged,
+    /// The last backup failed.
+    BackupFailing,
+    /// There is no fresh backup.
+    BackupTooOld,
+    /// A backup target does not answer.
+    TargetUnreachable,
+    /// Backups must be encrypted, and there is no key.
+    BackupKeyMissing,
+    /// A schedule of the backups cannot be followed.
+    BackupScheduleUnreadable,
+    /// The log was trimmed before the backups had it.
+    LogTrimmed,
+    /// A backup is much smaller than the one before.
+    BackupSmall,
+    /// No backup was tried for long.
+    DrillTooOld,
+    /// Encrypted backups cannot be tried.
+    DrillKeyMissing,
+    /// Another alarm of the backups.
+    BackupAlarm,
+    /// The certificate ends soon.
+    CertificateEnds,
+    /// The certificate does not name the address that people type.
+    CertificateOtherHost,
+    /// The certificate among the nodes ends soon.
+    PairCertificateEnds,
+    /// The clocks of the machines differ.
+    ClockDiffers,
+    /// Both sides of a fork changed the same, and somebody has to decide.
+    ConflictsOpen,
+    /// The virus scanner does not answer, so nobody can send files.
+    FilesNotScanned,
+    /// Files with a virus were refused lately.
+    VirusFound,
+    /// Several accounts have names that count as one now.
+    NamesDouble,
+    /// Nobody takes the events of an outgoing webhook, or it was switched off for that.
+    WebhooksFailing,
+    /// People of a directory cannot sign in until an admin does something.
+    DirectoryPeople,
+    /// The mail server does not take mails.
+    MailFailing,
+    /// It has refused those to some people.
+    MailRefused,
+    /// Bots or outgoing webhooks have stopped, because the admin who set them up has lost access.
+    IntegrationsPaused,
+    /// The syslog server does not take the audit log.
+    SyslogFailing,
+    /// No backups are made.
+    NoBackups,
+    /// Backups are made only when somebody asks.
+    BackupsPaused,
+    /// There is a target, and no backup on it yet.
+    BackupPending,
+    /// All backups are on the disk that has the data.
+    BackupsOnDataDisk,
+    /// A planned switchover is under way.
+    SwitchingOver,
+    /// The standby fetches what it missed.
+    CatchingUp,
+    /// The nodes of the pair copy files to each other.
+    CopyingFiles,
+    /// Something is restored from a backup.
+    Restoring,
+    /// What only a returned node had is proposed again.
+    ProposingAgain,
+    /// The pair has no second data node.
+    NoStandby,
+
+    /// At the last start: records that the active node does not have were set aside.
+    RecordsSetAside,
+    /// At the last start: the state was rebuilt.
+    StateRebuilt,
+    /// At the last start: a write that was never acknowledged was cut off.
+    WriteCutOff,
+}
+
+impl FindingCode {
+    /// How urgent it is.
+    pub(crate) const fn level(self) -> FindingLevel {
+        // By their order.
+        if (self as u8) < Self::Exposed as u8 {
+            FindingLevel::Critical
+        } else if (self as u8) < Self::SwitchingOver as u8 {
+            FindingLevel::Warning
+        } else {
+            FindingLevel::Info
+        }
+    }
+
+    /// Whether it says that something is under way which ends by itself.
+    pub(crate) const fn is_work(self) -> bool {
+        matches!(
+            self,
+            Self::SwitchingOver | Self::CatchingUp | Self::CopyingFiles | Self::Restoring | Self::ProposingAgain
+        )
+    }
+
+    /// The code of an alarm of the backups.
+    pub(crate) fn of_alarm(code: &str) -> Self {
+        match code {
+            "backup_damaged" => Self::BackupDamaged,
+            "backup_files_missing" => Self::BackupFilesMissing,
+            "backup_failing" => Self::BackupFailing,
+            "backup_too_old" => Self::BackupTooOld,
+            "target_unreachable" => Self::TargetUnreachable,
+            "backup_key_missing" => Self::BackupKeyMissing,
+            "backup_schedule_unreadable" => Self::BackupScheduleUnreadable,
+            "log_trimmed" => Self::LogTrimmed,
+            "backup_small" => Self::BackupSmall,
+            "drill_too_old" => Self::DrillTooOld,
+            "drill_key_missing" => Self::DrillKeyMissing,
+            _ => Self::BackupAlarm,
+        }
+    }
+}
+
+/// One thing that an administrator should know.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+pub(crate) struct Finding {
+    /// Stable, for programs and translations.
+    #[schema(value_type = String)]
+    pub code: FindingCode,
+    /// How urgent it is.
+    #[schema(inline)]
+    pub level: FindingLevel,
+    /// What is wrong, what follows and what to do, in English.
+    pub detail: String,
+    /// Since when, in Unix milliseconds; null: not known.
+    pub since_ms: Option<u64>,
+    /// What it is about: nodes, targets, hosts, files or people, by the code.
+    pub names: Vec<String>,
+}
+
+impl Finding {
+    /// A finding with its sentences.
+    pub(crate) fn new(code: FindingCode, detail: impl Into<String>) -> Self {
+        Self { code, level: code.level(), detail: detail.into(), since_ms: None, names: Vec::new() }
+    }
+
+    /// The same with what it is about.
+    pub(crate) fn about(mut self, names: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        self.names = names.into_iter().take(FINDING_NAMES_MAX).map(Into::into).collect();
+        self
+    }
+
+    /// The same with since when.
+    pub(crate) fn since(mut self, since_ms: Option<u64>) -> Self {
+        self.since_ms = since_ms;
+        self
+    }
+}
+
+/// Words that were written as a part of a line, as a sentence of their own.
+pub(super) fn sentence(text: &str) -> String {
+    let text = text.trim().trim_end_matches('.');
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).chain(std::iter::once('.')).collect()
+}
+
+/// What the start of this server has found, told as long as it runs.
+#[derive(Clone, Debug)]
+pub struct StartNotice {
+    /// What.
+    pub code: FindingCode,
+    /// In words.
+    pub text: String,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_order_of_the_codes_is_that_of_urgency() {
+        use FindingCode::{CertificateExpired, DiskFull, Exposed, NamesDouble, SwitchingOver, WriteCutOff};
+        for (code, level) in [
+            (DiskFull, FindingLevel::Critical),
+            (CertificateExpired, FindingLevel::Critical),
+            (Exposed, FindingLevel::Warning),
+            (NamesDouble, FindingLevel::Warning),
+            (SwitchingOver, FindingLevel::Info),
+            (WriteCutOff, FindingLevel::Info),
+        ] {
+            assert_eq!(code.level(), level, "{code:?}");
+        }
+        assert!(DiskFull < Exposed && Exposed < SwitchingOver);
+        assert_eq!(serde_json::to_value(FindingCode::CertificateOtherHost).unwrap(), "certificate_other_host");
+    }
+
+    #[test]
+    fn every_code_stands_in_the_list_for_translators() {
+        let (list, rest) = include_str!("finding.rs").split_once("pub(crate) enum FindingCode {").unwrap();
+        let variants: Vec<&str> =
+            rest.split_once("\n}").unwrap().0.lines().filter_map(|line| line.trim().strip_suffix(',')).collect();
+        assert_eq!(variants.len(), FindingCode::WriteCutOff as usize + 1);
+        for variant in variants {
+            let small = |c: char| if c.is_uppercase() { format!("_{}", c.to_lowercase()) } else { c.to_string() };
+            let code: String = variant.chars().map(small).collect();
+            assert!(list.contains(&format!("`{}`", &code[1..])), "{code}");
+        }
+    }
+
+    #[test]
+    fn parts_of_lines_become_sentences() {
+        assert_eq!(sentence("the log is damaged. Check it"), "The log is damaged. Check it.");
+        assert_eq!(sentence(""), ".");
+    }
+}

@@ -1,0 +1,118 @@
+//! What follows for the overview from how the company's directories and its mail server are.
+
+use holdfast_api::App;
+use holdfast_core::access;
+use holdfast_core::chat::directories;
+use holdfast_core::chat::{audit_log, outgoing, sessions, sponsors};
+use holdfast_core::ids::ChannelId;
+use holdfast_core::ids::WebhookId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::Direction;
+use holdfast_core::view::ViewError;
+use holdfast_core::view::ViewExt as _;
+use holdfast_services::directory::{Cause, DirectoryState};
+use holdfast_services::notifications::mail;
+
+use super::finding::{Finding, FindingCode};
+use crate::AdminState;
+
+/// The findings of all directories.
+pub(crate) fn of_directories(app: &App) -> Result<Vec<Finding>, ViewError> {
+    let mut all = Vec::new();
+    for directory in directories::all(app.node.projection())? {
+        let DirectoryState { trouble, standby_trouble, held, moved, waiting, .. } = app.directories.state(directory.id);
+        let name = &directory.settings.name;
+        let mut found = |code, text: String, since_ms| all.push(Finding::new(code, text).about([name]).since(since_ms));
+        if let Some(trouble) = trouble {
+            let is_refused = trouble.code == Cause::AccountRefused;
+            let code = if is_refused { FindingCode::DirectoryAccountRefused } else { FindingCode::DirectoryFailing };
+            let text =
+                format!("This machine cannot use the directory {name}; who is signed in stays so. {}", trouble.detail);
+            found(code, text, Some(trouble.since_ms));
+        } else if let Some(trouble) = standby_trouble {
+            let text = format!(
+                "After a failover the people of {name} could not sign in: the standby cannot use it. {}",
+                trouble.detail
+            );
+            found(FindingCode::DirectoryStandby, text, Some(trouble.since_ms));
+        }
+        if !held.is_empty() {
+            let text = format!(
+                "{} people are missing in {name} at once, so none of them is disabled. Confirm it if they have left.",
+                held.len()
+            );
+            found(FindingCode::DirectoryHeld, text, None);
+        }
+        if moved.len() + waiting.len() > 0 {
+            let (waiting, moved) = (waiting.len(), moved.len());
+            let text = format!(
+                "People of {name} cannot sign in: {waiting} whose name another account has, {moved} outside the base."
+            );
+            found(FindingCode::DirectoryPeople, text, None);
+        }
+    }
+    Ok(all)
+}
+
+/// The findings of mail.
+pub(super) fn of_mail(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
+    let failing = app.mailer.trouble().map(|trouble| {
+        let text =
+            format!("The mail server does not take mails ({}). They are sent when it does again.", trouble.detail);
+        Finding::new(FindingCode::MailFailing, text).since(Some(trouble.since_ms))
+    });
+    let (_, refused) = mail::outcomes(app.node.projection())?;
+    let refused = (!refused.is_empty()).then(|| {
+        let text = "The mail server has refused the mails to some people. Its answers are on the page of the mail.";
+        Finding::new(FindingCode::MailRefused, text).about(refused.into_iter().map(|one| one.username))
+    });
+    Ok(failing.into_iter().chain(refused).collect())
+}
+
+/// The finding of the syslog server.
+pub(super) fn of_syslog(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
+    let host = audit_log::syslog(app.node.projection())?.host.clone();
+    let failing = app.syslog.error().map(|error| {
+        let text = format!(
+            "The syslog server {host} does not take the audit log ({}). The records are sent when it does again.",
+            error.detail
+        );
+        Finding::new(FindingCode::SyslogFailing, text).about([&host]).since(Some(error.since_ms))
+    });
+    Ok(failing.into_iter().collect())
+}
+
+/// The finding of bots and webhooks whose sponsor has lost access. Incoming webhooks of private channels are their managers' to take over.
+pub(super) fn of_integrations(app: &App) -> Result<Vec<Finding>, ViewError> {
+    let (view, mut names) = (app.node.projection(), Vec::new());
+    for (id, bot) in sponsors::bots(view)? {
+        if !sponsors::is_admin(view, bot.creator)? && !sessions::of_user(view, id)?.is_empty() {
+            names.extend(view.row::<rows::User>(Key::User(id))?.map(|user| user.display_name.clone()));
+        }
+    }
+    for webhook in outgoing::all(view)?.iter().filter(|webhook| !webhook.off) {
+        if !sponsors::paused_channels(view, webhook)?.is_empty() {
+            names.extend(webhook.spec.as_ref().map(|spec| spec.name.clone()));
+        }
+    }
+    let all = Key::Webhook(WebhookId(0))..=Key::Webhook(WebhookId(u64::MAX));
+    for (_, webhook) in view.rows::<rows::Webhook>(all, Direction::Up, usize::MAX)? {
+        let id = ChannelId(webhook.channel);
+        let is_open = view
+            .row::<rows::Channel>(Key::Channel(id))?
+            .is_some_and(|row| access::is_open(row.kind()) && !row.archived);
+        if is_open && !webhook.token_hash.is_empty() && !sponsors::has_access(view, webhook.creator, id)? {
+            names.push(webhook.name.clone());
+        }
+    }
+    let text = format!(
+        "These integrations are paused, because the user who set them up has lost access: {}. Create a new token for a bot or a new address \
+         for an incoming webhook, or save an outgoing webhook again.",
+        names.join(", ")
+    );
+    Ok((!names.is_empty())
+        .then(|| Finding::new(FindingCode::IntegrationsPaused, text).about(names))
+        .into_iter()
+        .collect())
+}

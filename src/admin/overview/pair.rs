@@ -1,0 +1,162 @@
+//! What the pair's own judgement means for whoever looks: nothing is judged here a second time.
+
+use holdfast_core::failover::NotAutomatic;
+use holdfast_replication::{PairCondition, PairStatus};
+
+use super::finding::{Finding, FindingCode, sentence};
+use crate::limits::CATCH_UP_SECONDS_MAX;
+
+/// The findings of the pair.
+pub(super) fn findings(pair: &PairStatus, now_ms: u64) -> Vec<Finding> {
+    let mut found = Vec::from_iter(standing(pair, now_ms));
+    if !pair.disk_answers && found.iter().all(|finding| finding.code != FindingCode::DiskHangs) {
+        found.push(disk_hangs());
+    }
+    if pair.switchover {
+        let text = "The other machine takes over as planned. People notice nothing, and there is nothing to do.";
+        found.push(Finding::new(FindingCode::SwitchingOver, text));
+    }
+    if pair.quarantine.iter().any(|tail| tail.to_propose.is_some()) {
+        let text = "Messages that only a returned machine had are put in their places again. There is nothing to do.";
+        found.push(Finding::new(FindingCode::ProposingAgain, text));
+    }
+    found.extend(
+        pair.certificate_warning
+            .as_deref()
+            .map(|warning| Finding::new(FindingCode::PairCertificateEnds, sentence(warning))),
+    );
+    let wrong: Vec<&str> =
+        pair.members.iter().filter(|member| member.has_wrong_clock()).map(|member| member.name.as_str()).collect();
+    if !wrong.is_empty() {
+        let text = format!(
+            "The clocks of this machine and of {} differ. Messages get wrong times, and certificates may be refused. Set the \
+             wrong clock right.",
+            wrong.join(" and ")
+        );
+        found.push(Finding::new(FindingCode::ClockDiffers, text).about(wrong));
+    }
+    found
+}
+
+fn disk_hangs() -> Finding {
+    let text = "The data disk of this machine does not answer, so nothing can be stored on it. Look at the disk and its cables, and \
+                start the server again if it stays so.";
+    Finding::new(FindingCode::DiskHangs, text)
+}
+
+/// The name of a data node: the active one, or the other.
+fn name(pair: &PairStatus, active: bool) -> String {
+    let is_wanted = |number: u32| (pair.active.map(u32::from) == Some(number)) == active;
+    let found = pair.members.iter().find(|member| member.kind == "data" && is_wanted(member.number));
+    found.map_or_else(|| "the other machine".to_owned(), |member| member.name.clone())
+}
+
+/// What the pair says first.
+fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
+    let (code, text) = match pair.condition {
+        PairCondition::Alone | PairCondition::Protected(None) => return None,
+        PairCondition::Stuck | PairCondition::StandsAside => return Some(disk_hangs()),
+        PairCondition::Protected(Some(why)) => return Some(no_failover(pair, why)),
+        PairCondition::Exposed(why) => return Some(exposed(pair, why, now_ms)),
+        PairCondition::CopyingFiles => return Some(copying_files(pair, now_ms)),
+        PairCondition::NotTakenOver => {
+            let silent = name(pair, true);
+            let text = format!(
+                "{silent} is silent, and this machine has not taken over, so nobody can write. Start {silent} or mend the network. \
+                 If it is lost, run `holdfast promote` here."
+            );
+            return Some(Finding::new(FindingCode::NotTakenOver, text).about([silent]));
+        }
+        PairCondition::StateDiffers => (
+            FindingCode::StateDiffers,
+            "What this machine shows differs from the active one. Stop the server here, delete the folder state/ in its data \
+             directory and start it again: it is rebuilt from the log.",
+        ),
+        PairCondition::Removed => (
+            FindingCode::RemovedFromPair,
+            "This machine was removed from the pair and stores nothing new. To bring it back, run `holdfast pair invite` on the \
+             active one, stop the server here and run `holdfast pair join`.",
+        ),
+        PairCondition::MadeAnew => (
+            FindingCode::PairMadeAnew,
+            "The pair was made anew without this machine, as after a restore. Run `holdfast pair invite` on the active one, stop \
+             the server here and run `holdfast pair join`.",
+        ),
+        PairCondition::NoActive => (
+            FindingCode::NoActive,
+            "No machine is active, so nobody can write. If this lasts longer than a minute, see whether both machines run and \
+             reach each other.",
+        ),
+        PairCondition::Isolated => (
+            FindingCode::Isolated,
+            "This machine reaches neither the other one nor the witness, so nobody can write. Mend the network. If both others \
+             are off for good, run `holdfast promote --force` here.",
+        ),
+    };
+    Some(Finding::new(code, text))
+}
+
+/// Both have everything, but nobody would take over by itself.
+fn no_failover(pair: &PairStatus, why: NotAutomatic) -> Finding {
+    match why {
+        NotAutomatic::PeerSilent => {
+            let silent = name(pair, false);
+            let text = format!(
+                "{silent} does not answer. People can work, but nobody would take over if this machine failed. See whether \
+                 {silent} runs, and whether the network works."
+            );
+            Finding::new(FindingCode::StandbySilent, text).about([silent])
+        }
+        NotAutomatic::WitnessSilent => {
+            let witness = pair.members.iter().filter(|member| member.kind == "witness");
+            let text = "The witness does not answer. People can work, but nobody would take over by itself if the active machine \
+                        failed. See whether the witness runs, and whether the network works.";
+            Finding::new(FindingCode::WitnessSilent, text).about(witness.map(|member| member.name.clone()))
+        }
+        _ => {
+            let why = pair.automatic_failover_obstacle.as_deref().unwrap_or("the other machine is not ready");
+            let text = format!(
+                "People can work, but nobody would take over by itself if the active machine failed. {}",
+                sentence(why)
+            );
+            Finding::new(FindingCode::NoAutomaticFailover, text)
+        }
+    }
+}
+
+/// Both machines have all messages, and not yet all files. That passes by itself, unless a disk is full.
+fn copying_files(pair: &PairStatus, now_ms: u64) -> Finding {
+    if !pair.has_room || !pair.peer_takes_records {
+        return exposed(pair, None, now_ms);
+    }
+    let text = format!(
+        "{} The pair is protected once all files are copied. There is nothing to do.",
+        sentence(&pair.files.progress())
+    );
+    Finding::new(FindingCode::CopyingFiles, text).since(pair.exposed_since_ms)
+}
+
+/// One machine alone has the latest messages. While the other one is there and fetches them, that passes by itself.
+fn exposed(pair: &PairStatus, why: Option<NotAutomatic>, now_ms: u64) -> Finding {
+    if why == Some(NotAutomatic::NoStandby) {
+        let text =
+            "This machine is alone. If its disk fails, only backups are left. Add a standby on the page of the pair.";
+        return Finding::new(FindingCode::NoStandby, text).since(pair.exposed_since_ms);
+    }
+    let (active, standby) = (name(pair, true), name(pair, false));
+    let for_ms = pair.exposed_since_ms.map_or(0, |since| now_ms.saturating_sub(since));
+    let is_heard = why != Some(NotAutomatic::PeerSilent) && pair.peer_takes_records && pair.has_room;
+    if is_heard && for_ms < CATCH_UP_SECONDS_MAX * 1_000 {
+        let text = format!(
+            "{standby} is back and fetches what it missed. Until it has everything, only {active} has the latest messages. There \
+             is nothing to do."
+        );
+        return Finding::new(FindingCode::CatchingUp, text).about([standby]).since(pair.exposed_since_ms);
+    }
+    let reason = pair.automatic_failover_obstacle.as_deref().map(sentence).unwrap_or_default();
+    let text = format!(
+        "Only {active} has the latest messages: if its disk fails now, they are lost. {reason} See whether {standby} runs, has room \
+         on its disk and reaches {active}."
+    );
+    Finding::new(FindingCode::Exposed, text).about([active]).since(pair.exposed_since_ms)
+}

@@ -1,0 +1,183 @@
+//! First run from a backup: whoever has the one-time link may restore instead of beginning anew. The private key and the
+//! secrets of a target are used and not kept.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use holdfast_api::extract::Json;
+use holdfast_api::{ApiError, Problem};
+use holdfast_backup::crypt::{Identity, parse_identities};
+use holdfast_backup::repository::Repository;
+use holdfast_backup::restore::desk::RestoreJob;
+use holdfast_backup::restore::first_run::FirstRun;
+use holdfast_backup::restore::loss::Loss;
+use holdfast_backup::restore::{self, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport};
+use holdfast_backup::service::Seen;
+use holdfast_backup::target::{self, Patience};
+use holdfast_core::rows::BackupPlace;
+use serde::{Deserialize, Serialize};
+use tokio_util::sync::CancellationToken;
+use utoipa::ToSchema;
+
+use super::setup::TokenBody;
+use crate::AdminState;
+use crate::routes::backup::backup_settings::PlaceSpec;
+
+/// What is to be restored.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(as = SetupRestoreAsked)]
+pub(crate) struct Asked {
+    /// The token of the printed link.
+    token: String,
+    /// Where the backups are.
+    place: PlaceSpec,
+    /// The text of the key file, when the backup is encrypted. Not kept.
+    #[serde(default)]
+    key: Option<String>,
+    /// The fingerprint of who must have signed the backup.
+    #[serde(default)]
+    signer: Option<String>,
+    /// The end of this backup; with no `to_time_ms` either: the newest one's.
+    #[serde(default)]
+    backup: Option<String>,
+    /// As it was at this time, Unix milliseconds.
+    #[serde(default)]
+    to_time_ms: Option<u64>,
+}
+
+/// What there is, and what would come back.
+#[derive(Serialize, ToSchema)]
+#[schema(as = SetupRestoreFound)]
+pub(crate) struct Found {
+    /// The backups, the oldest first, also those that are not to be believed.
+    backups: Vec<Seen>,
+    /// What a restore would bring back.
+    pub(crate) preview: RestorePreview,
+    /// Of a server that is in use: what came after that moment, and would be gone from what people see.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) lost: Option<Loss>,
+}
+
+impl Found {
+    /// Looks into a repository. Blocks, within a runtime.
+    pub(crate) fn by(options: &RestoreOptions) -> Result<Self, ApiError> {
+        let preview = restore::preview(options, &|_| {}, &CancellationToken::new()).map_err(|e| refused(&e))?;
+        let listed = options.repository.list(None).map_err(|e| refused(&e.into()))?;
+        Ok(Self { backups: listed.iter().map(Seen::from).collect(), preview, lost: None })
+    }
+}
+
+/// A restore of the whole server.
+pub(crate) type Job = RestoreJob<RestoreReport>;
+
+/// A backup that cannot be restored, or not here.
+pub(crate) fn refused(error: &RestoreError) -> ApiError {
+    // The hints are for the command line.
+    ApiError::new(StatusCode::CONFLICT, error.code(), "This backup cannot be restored.").with_detail(error.to_string())
+}
+
+/// A field that cannot be used.
+pub(crate) fn invalid((code, field): (&'static str, &'static str), detail: &dyn std::fmt::Display) -> ApiError {
+    let title = "This backup cannot be used.";
+    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, title).with_detail(detail.to_string()).with_field(field)
+}
+
+/// What to restore, within the empty data directory of this server. Blocks, within a runtime.
+fn options(app: &AdminState, asked: Asked, patience: Patience) -> Result<RestoreOptions, ApiError> {
+    let place = BackupPlace::from(asked.place);
+    let target = target::open_with(&place, patience).map_err(|error| invalid((error.code(), "place"), &error))?;
+    Ok(RestoreOptions {
+        skip_damaged_files: false,
+        // Nothing is ever deleted through it.
+        repository: Repository::new(target, true),
+        keys: keys_in(asked.key)?,
+        signer: asked.signer.filter(|text| !text.trim().is_empty()),
+        moment: moment_of(asked.backup, asked.to_time_ms),
+        destination: FirstRun::destination(&app.data),
+        force: false,
+        in_use: None,
+    })
+}
+
+/// The private keys in the text of a key file, if there is any.
+pub(crate) fn keys_in(text: Option<String>) -> Result<Vec<Identity>, ApiError> {
+    let text = text.filter(|text| !text.trim().is_empty());
+    let keys = text.map(|text| parse_identities(&text, "key")).transpose();
+    Ok(keys.map_err(|error| invalid((error.code(), "key"), &error))?.unwrap_or_default())
+}
+
+/// Up to when: the end of a backup before a time, without either the newest backup's end.
+pub(crate) fn moment_of(backup: Option<String>, to_time_ms: Option<u64>) -> Moment {
+    match (backup, to_time_ms) {
+        (Some(name), _) => Moment::Backup(name),
+        (None, Some(ms)) => Moment::Time(ms),
+        (None, None) => Moment::Latest,
+    }
+}
+
+/// Does what may take its time on a thread that may block.
+pub(crate) async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, ApiError> + Send + 'static,
+) -> Result<T, ApiError> {
+    tokio::task::spawn_blocking(work).await.map_err(ApiError::internal)?
+}
+
+/// What a repository holds and what a restore would bring back. Changes nothing.
+#[utoipa::path(post, path = "/setup/restore/look", tag = "setup", request_body = Asked,
+    responses((status = 200, body = Found), (status = "4XX", body = Problem)))]
+pub(crate) async fn look(
+    State(app): State<AdminState>,
+    Json(asked): Json<Asked>,
+) -> Result<axum::Json<Found>, ApiError> {
+    app.setup.check(&asked.token)?;
+    blocking(move || {
+        let options = options(&app, asked, Patience::short())?;
+        Found::by(&options).map(axum::Json)
+    })
+    .await
+}
+
+/// Begins to restore. When it is done, the server starts again with what came back, and people sign in as they did before.
+#[utoipa::path(post, path = "/setup/restore", tag = "setup", request_body = Asked,
+    responses((status = 202, body = RestoreJob<RestoreReport>), (status = "4XX", body = Problem)))]
+pub(crate) async fn begin(
+    State(app): State<AdminState>,
+    Json(asked): Json<Asked>,
+) -> Result<(StatusCode, axum::Json<Job>), ApiError> {
+    app.setup.check(&asked.token)?;
+    let (first_run, cancel) = (app.first_run.clone(), app.stopping.child_token());
+    let options = blocking(move || options(&app, asked, Patience::default())).await?;
+    let job = first_run.begin(options, cancel).ok_or_else(running)?;
+    Ok((StatusCode::ACCEPTED, axum::Json(job)))
+}
+
+/// Refused while a restore runs or has been done: what is set up by hand now would not be there afterwards.
+pub(crate) fn running() -> ApiError {
+    ApiError::new(StatusCode::CONFLICT, "restore_job_running", "A backup is being restored on this server.")
+}
+
+/// How the restore stands.
+#[utoipa::path(post, path = "/setup/restore/job", tag = "setup", request_body = TokenBody,
+    responses((status = 200, body = RestoreJob<RestoreReport>), (status = "4XX", body = Problem)))]
+pub(crate) async fn job(
+    State(app): State<AdminState>,
+    Json(body): Json<TokenBody>,
+) -> Result<axum::Json<Job>, ApiError> {
+    app.setup.check(&body.token)?;
+    newest(&app)
+}
+
+/// The newest restore of the whole server.
+pub(crate) fn newest(app: &AdminState) -> Result<axum::Json<Job>, ApiError> {
+    let none = || ApiError::new(StatusCode::NOT_FOUND, "restore_job_not_found", "No restore job has been started.");
+    app.first_run.look().map(axum::Json).ok_or_else(none)
+}
+
+/// Ends the restore that runs. Nothing of it stays.
+#[utoipa::path(post, path = "/setup/restore/cancel", tag = "setup", request_body = TokenBody,
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn cancel(State(app): State<AdminState>, Json(body): Json<TokenBody>) -> Result<StatusCode, ApiError> {
+    app.setup.check(&body.token)?;
+    app.first_run.cancel();
+    Ok(StatusCode::NO_CONTENT)
+}

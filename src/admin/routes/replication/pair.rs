@@ -1,0 +1,309 @@
+//! The pair, for admins and for the operator at the machine: how it stands, who belongs to it, who is active.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use holdfast_api::extract::Params;
+use holdfast_api::extract::{Admin, Auditor, ClientAddress, IfMatchUnlessOperator, Json, Place};
+use holdfast_api::routes::people::login::proven;
+use holdfast_api::{ApiError, App, Problem};
+use holdfast_core::chat::factors;
+use holdfast_core::event;
+use holdfast_core::ids::UserId;
+use holdfast_core::rows::{PairMemberKind, PairTimings, Role};
+use holdfast_replication::PairHandle;
+use holdfast_replication::invite::Invitation;
+use holdfast_replication::{DeskError, ForceReport, PairStatus, SwitchoverReason};
+use holdfast_services::actions::Caller;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The pair: how it stands, and what its members agree on.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct PairView {
+    /// How it stands, as this node sees it.
+    status: PairStatus,
+    /// What the members agree on; null: there is no pair.
+    settings: Option<event::Pair>,
+}
+
+/// For whom an invitation is.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum InvitedKind {
+    /// A second data node.
+    Standby,
+    /// A third machine that only votes.
+    Witness,
+}
+
+impl From<InvitedKind> for PairMemberKind {
+    fn from(kind: InvitedKind) -> Self {
+        match kind {
+            InvitedKind::Standby => Self::Data,
+            InvitedKind::Witness => Self::Witness,
+        }
+    }
+}
+
+/// For whom an invitation is to be made.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct InvitationAsked {
+    /// What the machine will be.
+    kind: InvitedKind,
+}
+
+/// An invitation, shown once.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct InvitationMade {
+    /// The text for `holdfast pair join` or `holdfast witness --join`. A secret until it is used.
+    invitation: String,
+    /// SHA-256 of the pair's CA, to be compared on the other machine.
+    ca_fingerprint: String,
+    /// Until when it is good, Unix milliseconds.
+    expires_ms: u64,
+}
+
+impl From<&Invitation> for InvitationMade {
+    fn from(made: &Invitation) -> Self {
+        let (invitation, ca_fingerprint) = (made.to_text(), made.ca_fingerprint_text());
+        Self { invitation, ca_fingerprint, expires_ms: made.expires_ms }
+    }
+}
+
+/// What may be changed of what the members agree on; what is absent stays.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PairUpdate {
+    /// Without a witness: whether the standby may promote itself.
+    auto_promote: Option<bool>,
+    /// `host:port` of an always-on host that tells a dead peer from a dead link; empty: none.
+    reference: Option<String>,
+    /// Between two heartbeats, in milliseconds.
+    heartbeat_ms: Option<u32>,
+    /// After so much silence of the active the standby stands for election.
+    fail_after_ms: Option<u32>,
+    /// After so long without an ack of the standby the active asks to go on alone.
+    solo_after_ms: Option<u32>,
+    /// After so long without anybody the active closes its clients' sessions.
+    lease_ms: Option<u32>,
+    /// Without a witness: after so much silence the standby promotes itself.
+    promote_after_ms: Option<u32>,
+    /// Use no command above this level although all members could; 0: use all.
+    level_held: Option<u32>,
+}
+
+/// A member's number.
+#[derive(Deserialize, Serialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MemberNumber {
+    /// The number; null: the other data node.
+    pub(crate) member: Option<u16>,
+}
+
+/// "I have read what may be lost."
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Promotion {
+    /// Must be true.
+    force: bool,
+}
+
+pub(crate) fn refused(error: &DeskError) -> ApiError {
+    let status = match error.code {
+        "not_active" | "busy" | "disk_full" | "shutting_down" => StatusCode::SERVICE_UNAVAILABLE,
+        "pair_none" | "pair_member_not_found" => StatusCode::NOT_FOUND,
+        "pair_failed" | "pair_port" => StatusCode::INTERNAL_SERVER_ERROR,
+        _ => StatusCode::CONFLICT,
+    };
+    ApiError::new(status, error.code, "The pair cannot perform this operation now.").with_detail(error.text.clone())
+}
+
+/// The pair as this node sees it.
+#[utoipa::path(get, path = "/admin/pair", tag = "pair", security(("bearer" = [])),
+    responses((status = 200, body = PairView), (status = "4XX", body = Problem)))]
+pub(crate) async fn one(State(pair): State<PairHandle>, _auditor: Auditor) -> Result<axum::Json<PairView>, ApiError> {
+    let status = pair.status().await.ok_or_else(|| ApiError::internal("the pair's part of the node has ended"))?;
+    let settings = pair.settings();
+    let settings = (settings.version() > 0).then(|| event::Pair::from(&settings.0));
+    Ok(axum::Json(PairView { status, settings }))
+}
+
+/// Changes what the members agree on, beside who they are.
+#[utoipa::path(patch, path = "/admin/pair", tag = "pair", request_body = PairUpdate,
+    params(("If-Match" = String, Header, description = "The version in quotes")), security(("bearer" = [])),
+    responses((status = 200, body = event::Pair), (status = "4XX", body = Problem)))]
+pub(crate) async fn update(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    IfMatchUnlessOperator(version): IfMatchUnlessOperator,
+    Json(body): Json<PairUpdate>,
+) -> Result<axum::Json<event::Pair>, ApiError> {
+    if app.pair.settings().version() == 0 {
+        return Err(refused(&DeskError::no_pair()));
+    }
+    let command = app.pair.change(|update| {
+        update.version = version.unwrap_or(update.version);
+        let timings: &mut PairTimings = update.timings.get_or_insert_default();
+        let fields = [
+            (&mut timings.heartbeat_ms, body.heartbeat_ms),
+            (&mut timings.fail_after_ms, body.fail_after_ms),
+            (&mut timings.solo_after_ms, body.solo_after_ms),
+            (&mut timings.lease_ms, body.lease_ms),
+            (&mut timings.promote_after_ms, body.promote_after_ms),
+        ];
+        for (field, wanted) in fields {
+            *field = wanted.unwrap_or(*field);
+        }
+        update.auto_promote = body.auto_promote.unwrap_or(update.auto_promote);
+        update.reference = body.reference.unwrap_or_else(|| update.reference.clone());
+        update.level_held = match body.level_held {
+            None => update.level_held,
+            Some(0) => None,
+            held => held,
+        };
+    });
+    // Through the rules like every change: a stale version is told with the settings as they are.
+    let reply = app.act(caller, holdfast_core::command::Command::UpdatePair(command)).await?;
+    holdfast_api::expect_reply!(reply, holdfast_core::chat::Reply::Pair(pair) => axum::Json(pair))
+}
+
+/// Makes an invitation for a standby or a witness.
+#[utoipa::path(post, path = "/admin/pair/invitations", tag = "pair", request_body = InvitationAsked,
+    security(("bearer" = [])), responses((status = 201, body = InvitationMade), (status = "4XX", body = Problem)))]
+pub(crate) async fn invite(
+    State(pair): State<PairHandle>,
+    Admin(caller): Admin,
+    Json(body): Json<InvitationAsked>,
+) -> Result<(StatusCode, axum::Json<InvitationMade>), ApiError> {
+    let made = pair.invite(body.kind.into(), caller.in_full()).await.map_err(|error| refused(&error))?;
+    Ok((StatusCode::CREATED, axum::Json((&made).into())))
+}
+
+/// How a member is removed.
+#[derive(Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct RemovalParams {
+    /// Also when it holds the last copy of some files.
+    #[serde(default)]
+    pub(crate) force: bool,
+}
+
+/// Removes a member for ever. Its number never comes back; the machine may join again under a new one. Refused with `pair_files_pending` or
+/// `pair_last_copy` while some files are only on that member.
+#[utoipa::path(delete, path = "/admin/pair/members/{number}", tag = "pair",
+    params(("number" = u64, Path, description = "The member's number"), RemovalParams), security(("bearer" = [])),
+    responses((status = 200, body = MemberNumber), (status = "4XX", body = Problem)))]
+pub(crate) async fn remove(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Place(number): Place<u64>,
+    Params(params): Params<RemovalParams>,
+) -> Result<axum::Json<MemberNumber>, ApiError> {
+    // A number that none can have is no member's.
+    let number = u16::try_from(number).unwrap_or(u16::MAX);
+    remove_member(&app, caller, (Some(number), params.force)).await
+}
+
+/// Removes a member; `None`: the other data node.
+pub(crate) async fn remove_member(
+    app: &App,
+    caller: Caller,
+    (member, force): (Option<u16>, bool),
+) -> Result<axum::Json<MemberNumber>, ApiError> {
+    let removed = match force {
+        true => app.pair.remove_by_force(member, caller.in_full()).await,
+        false => app.pair.remove(member, caller.in_full()).await,
+    };
+    Ok(axum::Json(MemberNumber { member: Some(removed.map_err(|error| refused(&error))?) }))
+}
+
+/// Hands over to the standby. Answers when it is active, or with why it is not.
+#[utoipa::path(post, path = "/admin/pair/switchover", tag = "pair", security(("bearer" = [])),
+    responses((status = 200, body = MemberNumber), (status = "4XX", body = Problem)))]
+pub(crate) async fn switchover(
+    State(pair): State<PairHandle>,
+    _admin: Admin,
+) -> Result<axum::Json<MemberNumber>, ApiError> {
+    let member = pair.switchover(SwitchoverReason::Ordered).await.map_err(|error| refused(&error))?;
+    Ok(axum::Json(MemberNumber { member: Some(member) }))
+}
+
+/// What making this node active by force would lose.
+#[utoipa::path(get, path = "/admin/pair/promotion", tag = "pair", security(("bearer" = [])),
+    responses((status = 200, body = ForceReport), (status = "4XX", body = Problem)))]
+pub(crate) async fn promotion(
+    State(pair): State<PairHandle>,
+    _admin: Admin,
+) -> Result<axum::Json<ForceReport>, ApiError> {
+    pair.force_report().await.map(axum::Json).map_err(|error| refused(&error))
+}
+
+/// Makes this node active although nobody votes for it.
+#[utoipa::path(post, path = "/admin/pair/promotion", tag = "pair", request_body = Promotion,
+    security(("bearer" = [])), responses((status = 200, body = ForceReport), (status = "4XX", body = Problem)))]
+pub(crate) async fn promote(
+    State(app): State<App>,
+    _admin: Admin,
+    Json(body): Json<Promotion>,
+) -> Result<axum::Json<ForceReport>, ApiError> {
+    if !body.force {
+        return Err(ApiError::invalid_body("force must be true".to_owned()));
+    }
+    by_force(&app).await
+}
+
+async fn by_force(app: &App) -> Result<axum::Json<ForceReport>, ApiError> {
+    let report = app.pair.force_report().await.map_err(|error| refused(&error))?;
+    app.pair.promote_by_force().await.map_err(|error| refused(&error))?;
+    Ok(axum::Json(report))
+}
+
+/// An admin who cannot sign in.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Rescue {
+    /// The sign-in name.
+    username: String,
+    /// The password.
+    password: String,
+    /// Of a second factor. Each request uses up one code.
+    code: Option<String>,
+    /// `false` looks what would be lost, `true` makes this node active.
+    force: bool,
+}
+
+/// As `/admin/pair/promotion`, for when no node is active: nobody can sign in then, so name and password come along.
+#[utoipa::path(post, path = "/promotion", tag = "pair", request_body = Rescue,
+    responses((status = 200, body = ForceReport), (status = "4XX", body = Problem)))]
+pub(crate) async fn rescue(
+    State(app): State<App>,
+    ClientAddress(address): ClientAddress,
+    Json(body): Json<Rescue>,
+) -> Result<axum::Json<ForceReport>, ApiError> {
+    let proofs = async {
+        let user = proven(&app, (&body.username, body.password), address).await?;
+        if user.disabled || user.role() < Role::Admin {
+            return Err(ApiError::forbidden());
+        }
+        ApiError::unless_account_is_ready(
+            user.must_change_password,
+            factors::is_needed(app.node.projection(), &user)?,
+        )?;
+        holdfast_api::routes::people::two_factor::pass_without_log(
+            &app,
+            Caller::signing_in(UserId(user.id), address),
+            body.code.as_deref(),
+        )?;
+        Ok(user)
+    };
+    let user = holdfast_api::routes::people::login::audited(&app, (&body.username, address), proofs.await)?;
+    let report = app.pair.force_report().await.map_err(|error| refused(&error))?;
+    // Who can sign in does it there.
+    if !body.force || report.active {
+        return Ok(axum::Json(report));
+    }
+    tracing::warn!(user = user.username, %address, "this node is made active by force, by somebody who could not sign in");
+    by_force(&app).await
+}

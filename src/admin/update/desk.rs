@@ -1,0 +1,539 @@
+//! The server's part in updates: takes bundles, checks, makes a backup, holds the level of the rules, and writes down what root's
+//! helper is to do. Must never change the program itself, nor ask for anything while a check says no.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_backup::service::BackupService;
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::disk::free_bytes;
+use holdfast_base::ops::durable_file::{create_private_dir, write_private};
+use holdfast_core::command::{Actor, Command, Envelope, UpdateAct};
+use holdfast_core::refusal::RefusalCode;
+use holdfast_replication::{PairHandle, level_held};
+use holdfast_store::node::{Node, ProposeError, Role};
+use parking_lot::Mutex;
+use tokio::task::spawn_blocking;
+
+use super::bundle::Bundle;
+use super::files::{self, Run, RunState, State, Step, Wanted, WayBack};
+use super::limits::{HELPER_SECONDS_MAX, LOOK, ROOM_BYTES_MIN};
+use super::mirror;
+use super::offer::{Offer, Upload};
+use super::places::{Installed, Places};
+use super::release::Release;
+use super::trail::{Peer, Trail};
+use super::trouble::Trouble;
+use super::view::{Checked, Offered, UpdateView};
+
+/// What updates work with.
+pub struct UpdateParts {
+    /// The node.
+    pub node: Node,
+    /// The pair.
+    pub pair: PairHandle,
+    /// The backups.
+    pub backups: BackupService,
+    /// Where new versions are looked for; empty: nowhere.
+    pub mirror: String,
+    /// The level of commands that the configuration allows; 0: any.
+    pub level_max: u32,
+}
+
+/// What somebody wants.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Wish {
+    /// Which version: it must be the one that waits.
+    pub(crate) version: String,
+    /// Also when it is older than the one that runs.
+    pub(crate) allow_downgrade: bool,
+    /// Without a backup before.
+    pub(crate) without_backup: bool,
+}
+
+/// Why nothing is done: the update has a problem, or the node does not take what belongs to it.
+#[derive(Debug)]
+pub enum Refused {
+    /// The update has a problem.
+    Trouble(Trouble),
+    /// The node refuses a change.
+    Node(ProposeError),
+}
+
+impl From<Trouble> for Refused {
+    fn from(trouble: Trouble) -> Self {
+        Self::Trouble(trouble)
+    }
+}
+
+impl From<ProposeError> for Refused {
+    fn from(error: ProposeError) -> Self {
+        Self::Node(error)
+    }
+}
+
+/// Updates of this server. Clones share it.
+#[derive(Clone)]
+pub struct Updates(Arc<Inner>);
+
+/// What the handles share.
+pub struct Inner {
+    pub(super) parts: UpdateParts,
+    pub(super) installed: Installed,
+    own: Release,
+    offer: Offer,
+    /// The run until the helper has it.
+    run: Mutex<Option<Run>>,
+    /// What the other data node runs.
+    pub(super) peer: Mutex<Option<Peer>>,
+    pub(super) trail: Trail,
+}
+
+impl std::ops::Deref for Updates {
+    type Target = Inner;
+    fn deref(&self) -> &Inner {
+        &self.0
+    }
+}
+
+/// How the pair stands, as far as an update has to know.
+struct PairNow {
+    other: Option<u16>,
+    protected: bool,
+    summary: String,
+}
+
+impl Updates {
+    /// The update service of a node.
+    pub fn new(parts: UpdateParts) -> Self {
+        let installed = Installed::of_this_program();
+        let own = installed.release();
+        Self(Arc::new(Inner {
+            parts,
+            installed,
+            own,
+            offer: Offer::default(),
+            run: Mutex::default(),
+            peer: Mutex::default(),
+            trail: Trail::default(),
+        }))
+    }
+
+    /// The places, where this program can be replaced.
+    fn places(&self) -> Result<&Places, Trouble> {
+        let text = match &self.installed {
+            Installed::Managed(places) => return Ok(places),
+            Installed::Package => {
+                "this program came from a package: install the new package with the package manager (apt install ./FILE.deb, dnf install \
+                 ./FILE.rpm)"
+            }
+            Installed::ByHand => {
+                "this program was copied by hand: stop the server, put the new file in its place and start it; or install it once with \
+                 install.sh of the archive, then updates work here"
+            }
+        };
+        Err(Trouble::new("update_not_managed", text))
+    }
+
+    /// How updates stand.
+    pub(crate) async fn view(&self) -> UpdateView {
+        let pair = self.pair_now().await;
+        let (updates, asked) = (self.clone(), self.clone());
+        // A new bundle is read whole.
+        let view = spawn_blocking(move || updates.look_at(&pair)).await;
+        view.unwrap_or_else(|_| asked.view_without_offer(None))
+    }
+
+    fn look_at(&self, pair: &PairNow) -> UpdateView {
+        let bundle = self.places().and_then(|places| self.offer.look(places)).ok();
+        let offered = bundle.map(|bundle| Offered::new(&bundle, &self.own.version, self.checked(&bundle, pair)));
+        self.view_without_offer(offered)
+    }
+
+    fn view_without_offer(&self, offered: Option<Offered>) -> UpdateView {
+        let state = self.state();
+        let before = state.as_ref().and_then(|state| self.way_back(state));
+        let holds =
+            self.parts.node.role() == Role::Active && self.parts.pair.settings().to_update().level_held.is_some();
+        UpdateView {
+            version: self.own.version.clone(),
+            build: self.own.build.clone(),
+            installed: self.installed.word(),
+            mirror: self.parts.mirror.clone(),
+            offered,
+            run: self.latest(state.as_ref()),
+            accepted: before.is_none() && !holds,
+            before: before.map(|before| before.version.clone()),
+        }
+    }
+
+    /// What the helper says.
+    pub(super) fn state(&self) -> Option<State> {
+        self.places().ok()?.state()
+    }
+
+    /// The version to which one can still go back: nobody was content yet, and nothing was written that it would not understand.
+    fn way_back<'a>(&self, state: &'a State) -> Option<&'a WayBack> {
+        let places = self.places().ok()?;
+        let level = self.parts.node.level();
+        state.way_back.as_ref().filter(|back| !places.is_accepted(back) && (back.level == 0 || level <= back.level))
+    }
+
+    /// The latest run: of the helper, or one that it does not have yet.
+    fn latest(&self, state: Option<&State>) -> Option<Run> {
+        let own = self.run.lock().clone();
+        let helper = state.map(|state| state.run.clone());
+        [own, helper].into_iter().flatten().max_by_key(|run| run.started_ms)
+    }
+
+    /// Begins to take a bundle in.
+    pub(crate) fn upload(&self) -> Result<Upload, Trouble> {
+        let places = self.places()?;
+        self.is_free()?;
+        Upload::begin(places)
+    }
+
+    /// Forgets the bundle that waits.
+    pub(crate) fn forget(&self) -> Result<(), Trouble> {
+        let places = self.places()?;
+        self.is_free()?;
+        files::remove(&places.bundle()).map_err(|error| Trouble::of_io("the bundle cannot be removed", &error))
+    }
+
+    /// Looks for a newer version where the configuration says.
+    pub(crate) async fn look(&self) -> Result<(), Trouble> {
+        let (places, mirror) = (self.places()?.clone(), self.parts.mirror.clone());
+        self.is_free()?;
+        if mirror.is_empty() {
+            let text = "no place for new versions is set: name a folder or an address inside your network as update.mirror in the \
+                        configuration, or upload a bundle";
+            return Err(Trouble::new("update_mirror", text));
+        }
+        let own = self.own.version.clone();
+        let looked = spawn_blocking(move || mirror::look(&mirror, &places, &own)).await;
+        looked.unwrap_or_else(|error| Err(Trouble::new("update_failed", error.to_string())))
+    }
+
+    fn is_free(&self) -> Result<(), Trouble> {
+        match self.latest(self.state().as_ref()) {
+            Some(run) if run.state == RunState::Running => {
+                let text = format!("the update to {} is under way: wait for its end", run.to);
+                Err(Trouble::new("update_running", text))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    async fn pair_now(&self) -> PairNow {
+        let status = self.parts.pair.status().await;
+        PairNow {
+            other: self.parts.pair.other_data(),
+            protected: status.as_ref().is_some_and(|status| status.protected),
+            summary: status.map(|status| status.summary).unwrap_or_default(),
+        }
+    }
+
+    /// Looks at everything that has to be in order.
+    fn checked(&self, bundle: &Bundle, pair: &PairNow) -> Checked {
+        vec![
+            ("signature", Ok(format!("signed by {}", bundle.signed_by))),
+            ("room", self.room(bundle)),
+            ("version", self.order(&bundle.release)),
+            ("backup", self.backup(pair)),
+            ("pair", self.turn(&bundle.release, pair)),
+        ]
+    }
+
+    fn room(&self, bundle: &Bundle) -> Result<String, Trouble> {
+        let folder = self.places()?.programs();
+        let free = free_bytes(&folder).map_err(|error| Trouble::of_io("the free space is not known", &error))?;
+        let (needed, mib) = (bundle.unpacked + bundle.bytes + ROOM_BYTES_MIN, |bytes: u64| bytes >> 20);
+        if free >= needed {
+            return Ok(format!("{} MiB are free, {} are needed", mib(free), mib(needed)));
+        }
+        let text = format!("{} needs {} MiB, and {} are free: make room", folder.display(), mib(needed), mib(free));
+        Err(Trouble::new("update_no_room", text))
+    }
+
+    fn order(&self, release: &Release) -> Result<String, Trouble> {
+        let (own, new) = (&self.own.version, &release.version);
+        match release.against(own) {
+            std::cmp::Ordering::Greater => Ok(format!("{new} is newer than {own}")),
+            std::cmp::Ordering::Equal => Err(Trouble::new("update_same", format!("version {own} runs already"))),
+            std::cmp::Ordering::Less => {
+                let text = format!(
+                    "{new} is older than {own}: it may not understand what was written since. Allow a downgrade if you mean it"
+                );
+                Err(Trouble::new("update_older", text))
+            }
+        }
+    }
+
+    fn targets(&self) -> Vec<String> {
+        let settings = self.parts.backups.settings().map(|settings| settings.targets).unwrap_or_default();
+        settings.into_iter().filter(|target| target.enabled).map(|target| target.name).collect()
+    }
+
+    fn backup(&self, pair: &PairNow) -> Result<String, Trouble> {
+        if pair.other.is_some() && self.parts.node.role() != Role::Active {
+            return Ok("the active node has everything that is here".to_owned());
+        }
+        match self.targets().as_slice() {
+            [] => {
+                let text =
+                    "there is no place for backups, so none can be made before: set one up, or go on without a backup";
+                Err(Trouble::new("update_no_backup", text))
+            }
+            targets => Ok(format!("a backup is made first: {}", targets.join(", "))),
+        }
+    }
+
+    /// On a pair the standby comes first.
+    fn turn(&self, release: &Release, pair: &PairNow) -> Result<String, Trouble> {
+        let Some(other) = pair.other else { return Ok("this server is alone".to_owned()) };
+        if self.parts.node.role() != Role::Active {
+            return Ok("this is the standby, which comes first".to_owned());
+        }
+        if !pair.protected {
+            let text = format!(
+                "the standby is not in step, so nobody could take over ({}): wait until the pair is protected",
+                pair.summary
+            );
+            return Err(Trouble::new("update_pair_not_in_step", text));
+        }
+        match self.peer.lock().as_ref().filter(|peer| peer.member == other) {
+            Some(peer) if release.against(&peer.version).is_le() => {
+                Ok(format!("the standby runs {} and takes over", peer.version))
+            }
+            known => {
+                let runs = known.map_or_else(|| "a version that is not known".to_owned(), |peer| peer.version.clone());
+                let text = format!("the standby (node {other}) runs {runs}: update it first, then this node");
+                Err(Trouble::new("update_standby_first", text))
+            }
+        }
+    }
+
+    /// Begins to install the version that waits. Everything that can be refused is refused here.
+    pub(crate) async fn begin(&self, actor: Actor, wish: Wish) -> Result<(), Refused> {
+        self.places()?;
+        self.is_free()?;
+        self.ask_peer().await;
+        let (updates, pair) = (self.clone(), self.pair_now().await);
+        let looked = spawn_blocking(move || {
+            let bundle = updates.offer.look(updates.places()?)?;
+            let checked = updates.checked(&bundle, &pair);
+            Ok::<_, Trouble>((bundle, checked))
+        });
+        let (bundle, checked) = looked.await.map_err(|error| Trouble::new("update_failed", error.to_string()))??;
+        if bundle.release.version != wish.version {
+            let text = format!("version {} waits to be installed, not {:?}", bundle.release.version, wish.version);
+            return Err(Trouble::new("update_not_offered", text).into());
+        }
+        let without = wish.without_backup;
+        let may_pass = |trouble: &Trouble| match trouble.code.as_str() {
+            "update_older" => wish.allow_downgrade,
+            "update_no_backup" => without,
+            _ => false,
+        };
+        if let Some(trouble) =
+            checked.into_iter().filter_map(|(_, found)| found.err()).find(|trouble| !may_pass(trouble))
+        {
+            return Err(trouble.into());
+        }
+        let wanted = self.wanted((&actor, false), (bundle.release, wish.allow_downgrade));
+        self.start((actor, UpdateAct::Begin), wanted, !without).await
+    }
+
+    /// Begins to go back to the version before.
+    pub(crate) async fn back(&self, actor: Actor) -> Result<(), Refused> {
+        self.places()?;
+        self.is_free()?;
+        let state = self.state();
+        let before = state.as_ref().and_then(|state| self.way_back(state)).ok_or_else(Trouble::no_way_back)?;
+        let release = Release { version: before.version.clone(), ..Release::default() };
+        let wanted = self.wanted((&actor, true), (release, true));
+        self.start((actor, UpdateAct::Back), wanted, false).await
+    }
+
+    fn wanted(&self, (actor, back): (&Actor, bool), (release, allow_downgrade): (Release, bool)) -> Wanted {
+        Wanted {
+            started_ms: now_ms(),
+            back,
+            release,
+            allow_downgrade,
+            by: actor.user,
+            level: self.parts.node.level(),
+            // The members of a pair agree on what they hold.
+            holds_level: self.parts.pair.settings().version() == 0,
+        }
+    }
+
+    async fn start(&self, (actor, what): (Actor, UpdateAct), wanted: Wanted, backup: bool) -> Result<(), Refused> {
+        let run = Run {
+            state: RunState::Running,
+            step: Step::Checking,
+            from: self.own.version.clone(),
+            to: wanted.release.version.clone(),
+            started_ms: wanted.started_ms,
+            ended_ms: None,
+            error: None,
+            system: None,
+        };
+        {
+            let mut own = self.run.lock();
+            if own.as_ref().is_some_and(|run| run.state == RunState::Running) {
+                return Err(Trouble::new("update_running", "another update has just begun").into());
+            }
+            *own = Some(run.clone());
+        }
+        if let Err(error) = self.write_down((&actor, what), &run).await {
+            *self.run.lock() = None;
+            return Err(error.into());
+        }
+        let updates = self.clone();
+        tokio::spawn(async move {
+            if let Err(trouble) = updates.carry_out(wanted, backup).await {
+                tracing::error!(%trouble, "the update was not begun; nothing was changed");
+                updates.change(|run| {
+                    (run.state, run.ended_ms, run.error) = (RunState::Failed, Some(now_ms()), Some(trouble));
+                });
+                let failed = updates.run.lock().clone();
+                if let Some(run) = failed
+                    && updates.parts.node.role() == Role::Active
+                    && let Err(error) = updates.note_if_possible(&Actor::system(), UpdateAct::Failed, &run).await
+                {
+                    tracing::warn!(?error, "the audit trail does not tell of this");
+                }
+            }
+        });
+        Ok(())
+    }
+
+    /// The active writes into the audit trail what begins, and lets the pair hold the level of its rules, so that the way back stays
+    /// open.
+    async fn write_down(&self, (actor, what): (&Actor, UpdateAct), run: &Run) -> Result<(), ProposeError> {
+        if self.parts.node.role() != Role::Active {
+            tracing::info!(act = what.action(), from = run.from, to = run.to, "an update of this standby begins");
+            return Ok(());
+        }
+        let (pair, level) = (&self.parts.pair, self.parts.node.level());
+        // The files only know the latest run: the end of the one before must be in the trail by now.
+        if let Some(state) = self.state() {
+            self.tell(pair.member(), &state.run).await;
+        }
+        let settings = pair.settings();
+        if what == UpdateAct::Begin && settings.version() > 0 && settings.to_update().level_held.is_none() {
+            self.propose(actor, Command::UpdatePair(pair.change(|update| update.level_held = Some(level)))).await?;
+        }
+        self.note_if_possible(actor, what, run).await
+    }
+
+    /// A member of the pair may be too old for the act: then this node's own log tells of it.
+    async fn note_if_possible(&self, actor: &Actor, what: UpdateAct, run: &Run) -> Result<(), ProposeError> {
+        match self.note(actor, (what, self.parts.pair.member()), run).await {
+            Err(ProposeError::Refused(refusal)) if refusal.code == RefusalCode::UpgradePending => {
+                tracing::warn!(
+                    act = what.action(),
+                    from = run.from,
+                    to = run.to,
+                    "a member of the pair is too old for this act"
+                );
+                Ok(())
+            }
+            noted => noted,
+        }
+    }
+
+    pub(super) async fn propose(&self, actor: &Actor, command: Command) -> Result<(), ProposeError> {
+        let envelope = Envelope { actor: Some(actor.clone()), command: Some(command) };
+        self.parts.node.propose(&envelope).await?.outcome.map(drop).map_err(ProposeError::Refused)
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Run)) {
+        if let Some(run) = &mut *self.run.lock() {
+            change(run);
+        }
+    }
+
+    /// Makes the backup, says what is wanted, and waits until the helper has taken it over.
+    async fn carry_out(&self, wanted: Wanted, backup: bool) -> Result<(), Trouble> {
+        let places = self.places()?;
+        if backup && self.parts.node.role() == Role::Active {
+            self.change(|run| run.step = Step::BackingUp);
+            self.back_up().await?;
+        }
+        self.change(|run| run.step = Step::Installing);
+        let text = serde_json::to_vec(&wanted).map_err(|error| Trouble::new("update_failed", error.to_string()))?;
+        let written = create_private_dir(&places.meeting()).and_then(|()| write_private(&places.wanted(), &text));
+        written.map_err(|error| Trouble::of_io("what is wanted cannot be written", &error))?;
+        for _ in 0..HELPER_SECONDS_MAX * 1_000 / LOOK.as_millis() as u64 {
+            if places.state().is_some_and(|state| state.run.started_ms == wanted.started_ms) {
+                // From now on the helper says how it stands.
+                *self.run.lock() = None;
+                return Ok(());
+            }
+            tokio::time::sleep(LOOK).await;
+        }
+        drop(files::remove(&places.wanted()));
+        let text = "the helper that installs new versions does not start; nothing was changed. Look at it on the machine: systemctl status \
+                    holdfast-update.path holdfast-update.service";
+        Err(Trouble::new("update_helper_silent", text))
+    }
+
+    /// Makes a backup on every target that is in use.
+    async fn back_up(&self) -> Result<(), Trouble> {
+        use holdfast_backup::service::{JobKind, JobState};
+        let failed = |target: &str, why: String| {
+            Trouble::new(
+                "update_backup_failed",
+                format!("the backup on {target} before the update failed: {why}; nothing was changed"),
+            )
+        };
+        for target in self.targets() {
+            let begun = self.parts.backups.start(JobKind::Backup { full: false }, (&target, "update"), Vec::new());
+            let id = begun.map_err(|error| failed(&target, error.to_string()))?.id;
+            loop {
+                let job = self.parts.backups.job(id).map_err(|error| failed(&target, error.to_string()))?;
+                match job.state {
+                    JobState::Waiting | JobState::Running => tokio::time::sleep(super::limits::BACKUP_LOOK).await,
+                    JobState::Done => break,
+                    JobState::Cancelled => return Err(failed(&target, "somebody stopped it".to_owned())),
+                    JobState::Failed => {
+                        return Err(failed(&target, job.outcome.map(|outcome| outcome.text).unwrap_or_default()));
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Somebody is content with the version that runs: the way back closes, and the rules may use all that it knows.
+    pub(crate) async fn accept(&self, actor: Actor) -> Result<(), Refused> {
+        let places = self.places()?;
+        self.is_free()?;
+        let state = self.state();
+        let back = state.as_ref().and_then(|state| self.way_back(state));
+        let (node, pair) = (&self.parts.node, &self.parts.pair);
+        let (settings, is_active) = (pair.settings(), node.role() == Role::Active);
+        if is_active && settings.to_update().level_held.is_some() {
+            self.propose(&actor, Command::UpdatePair(pair.change(|update| update.level_held = None))).await?;
+        }
+        let (Some(state), Some(back)) = (&state, back) else { return Ok(()) };
+        if is_active {
+            let run =
+                Run { from: back.version.clone(), to: self.own.version.clone(), error: None, ..state.run.clone() };
+            self.note_if_possible(&actor, UpdateAct::Accept, &run).await?;
+        }
+        let written = write_private(&places.accepted(), back.since_ms.to_string().as_bytes());
+        written.map_err(|error| Trouble::of_io("it cannot be written down", &error))?;
+        if settings.version() == 0 {
+            node.set_level(level_held(self.parts.level_max));
+        }
+        Ok(())
+    }
+
+    /// How long is waited between two looks at what became of updates.
+    pub(super) const fn pause() -> Duration {
+        super::limits::TRAIL
+    }
+}

@@ -1,0 +1,169 @@
+//! A place inside the network where new versions lie: a folder, or an address that serves one. Read with the clients of the backup
+//! targets, and only when somebody asks.
+//!
+//! The newest bundle is named by `manifest.json` (the release list of `self_update`), or else by a file `latest`. A folder needs neither.
+
+use std::io::Read as _;
+use std::path::Path;
+
+use holdfast_backup::target::{Patience, Target, WebdavSettings};
+
+use super::limits::TEXT_BYTES_MAX;
+use super::offer::Upload;
+use super::places::Places;
+use super::release::Release;
+use super::trouble::Trouble;
+use self_update::backends::manifest::parse_manifest;
+
+/// Says which bundle is the newest.
+const LATEST: &str = "latest";
+/// Lists the releases.
+const MANIFEST: &str = "manifest.json";
+/// Room for some thousand releases.
+const MANIFEST_BYTES_MAX: u64 = 1 << 20;
+/// How much is read at once.
+const PIECE_BYTES: usize = 256 << 10;
+
+fn failed(mirror: &str, why: impl std::fmt::Display) -> Trouble {
+    Trouble::new("update_mirror", format!("{mirror} (update.mirror) does not give a new version: {why}"))
+}
+
+/// Fetches the newest bundle, if it is newer than `own`. Called from a thread that may block, within a runtime.
+pub(super) fn look(mirror: &str, places: &Places, own: &str) -> Result<(), Trouble> {
+    let failed = |why: String| failed(mirror, why);
+    let is_folder = mirror.starts_with('/');
+    let target = if is_folder {
+        Target::directory(Path::new(mirror))
+    } else {
+        Target::webdav(&WebdavSettings {
+            url: mirror.to_owned(),
+            patience: Patience::short(),
+            ..WebdavSettings::default()
+        })
+    };
+    let target = target.map_err(|error| failed(error.to_string()))?;
+    let name = match read_text(&target, MANIFEST, MANIFEST_BYTES_MAX) {
+        Ok(manifest) => newest_listed(&manifest, mirror),
+        Err(_) if is_folder => read_name(&target).or_else(|_| newest(Path::new(mirror))),
+        Err(_) => read_name(&target),
+    };
+    let name = name.map_err(failed)?;
+    let release =
+        release_of(&name).ok_or_else(|| failed(format!("{name:?} is not called as a bundle for this machine")))?;
+    if !release.against(own).is_gt() {
+        return Ok(());
+    }
+    let mut source = target.open(&name).map_err(|error| failed(error.to_string()))?;
+    let (mut upload, mut piece) = (Upload::begin(places)?, vec![0; PIECE_BYTES]);
+    loop {
+        let read = source.read(&mut piece).map_err(|error| failed(error.to_string()))?;
+        match piece.get(..read) {
+            Some([]) | None => return upload.finish(),
+            Some(read) => upload.add(read)?,
+        }
+    }
+}
+
+/// A text file of the mirror, without the byte order mark that an editor may have added.
+fn read_text(target: &Target, name: &str, bytes_max: u64) -> Result<String, String> {
+    let mut bytes = Vec::new();
+    let source = target.open(name).map_err(|error| error.to_string())?;
+    source.take(bytes_max).read_to_end(&mut bytes).map_err(|error| error.to_string())?;
+    Ok(encoding_rs::UTF_8.decode(&bytes).0.into_owned())
+}
+
+/// The name of the newest bundle for this machine in a manifest. It must be a file of the mirror itself.
+fn newest_listed(manifest: &str, mirror: &str) -> Result<String, String> {
+    let base = format!("{}/", mirror.trim_end_matches('/'));
+    let releases = parse_manifest(manifest, &format!("{base}{MANIFEST}"))
+        .map_err(|error| format!("its {MANIFEST} is invalid: {error}"))?;
+    let bundles = releases.iter().flat_map(|release| release.assets());
+    let bundles = bundles.filter_map(|asset| Some((release_of(asset.name())?, asset)));
+    let (_, asset) = bundles
+        .max_by(|(one, _), (other, _)| one.against(&other.version))
+        .ok_or_else(|| format!("its {MANIFEST} lists no file holdfast-VERSION{}", ending()))?;
+    if asset.download_url().strip_prefix(&base) != Some(asset.name()) {
+        return Err(format!("its {MANIFEST} points outside the mirror: the url of {0} must be \"{0}\"", asset.name()));
+    }
+    Ok(asset.name().to_owned())
+}
+
+/// What the file `latest` says.
+fn read_name(target: &Target) -> Result<String, String> {
+    let text = read_text(target, LATEST, TEXT_BYTES_MAX)?;
+    let name = text.trim();
+    let is_name = !name.is_empty() && !name.contains(['/', '\n']) && name != "..";
+    if is_name {
+        Ok(name.to_owned())
+    } else {
+        Err("its file `latest` must have the name of a bundle, and nothing else".to_owned())
+    }
+}
+
+/// The bundle of the highest version in a folder.
+fn newest(folder: &Path) -> Result<String, String> {
+    let files = std::fs::read_dir(folder).map_err(|error| error.to_string())?;
+    let names = files.filter_map(|file| file.ok()?.file_name().into_string().ok());
+    let mut best: Option<(Release, String)> = None;
+    for (release, name) in names.filter_map(|name| Some((release_of(&name)?, name))) {
+        if best.as_ref().is_none_or(|(best, _)| release.against(&best.version).is_gt()) {
+            best = Some((release, name));
+        }
+    }
+    best.map(|(_, name)| name).ok_or_else(|| format!("there is no file holdfast-VERSION{} in it", ending()))
+}
+
+fn ending() -> String {
+    format!("-linux-{}.tar.gz", std::env::consts::ARCH)
+}
+
+/// Which version a file says it is, by its name.
+fn release_of(name: &str) -> Option<Release> {
+    let version = name.strip_prefix("holdfast-")?.strip_suffix(&ending())?;
+    Release::parse(&format!("version={version}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_newest_version_is_found_by_number() {
+        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
+        let _entered = runtime.enter();
+        let dir = tempfile::tempdir().unwrap();
+        let target = Target::directory(dir.path()).unwrap();
+        assert!(newest(dir.path()).unwrap_err().contains("-linux-"));
+        for version in ["0.9.0", "0.10.0", "0.2.0"] {
+            std::fs::write(dir.path().join(format!("holdfast-{version}{}", ending())), "").unwrap();
+        }
+        std::fs::write(dir.path().join("notes.txt"), "").unwrap();
+        assert_eq!(newest(dir.path()).unwrap(), format!("holdfast-0.10.0{}", ending()));
+        assert!(read_name(&target).is_err());
+        std::fs::write(dir.path().join(LATEST), "holdfast-0.2.0.tar.gz\r\n").unwrap();
+        assert_eq!(read_name(&target).unwrap(), "holdfast-0.2.0.tar.gz");
+        std::fs::write(dir.path().join(LATEST), "../secret").unwrap();
+        assert!(read_name(&target).is_err());
+    }
+
+    #[test]
+    fn a_manifest_names_the_newest_bundle_of_the_mirror_itself() {
+        let mirror = "https://files.example.lan/holdfast";
+        let name = |version: &str| format!("holdfast-{version}{}", ending());
+        let listed = |prefix: &str| {
+            let releases = ["0.9.0", "0.10.0", "nightly"].map(|version| {
+                let names = [format!("{}.sha256", name(version)), name(version)];
+                let assets = names.map(|name| serde_json::json!({ "name": name, "url": format!("{prefix}{name}") }));
+                serde_json::json!({ "version": version, "assets": assets })
+            });
+            newest_listed(&serde_json::json!({ "schema": 1, "releases": releases }).to_string(), mirror)
+        };
+        assert_eq!(listed("").unwrap(), name("0.10.0"));
+        assert_eq!(listed("https://files.example.lan/holdfast/").unwrap(), name("0.10.0"));
+        for outside in ["https://store.example.lan/", "../", "https://files.example.lan/holdfast-2/"] {
+            assert!(listed(outside).unwrap_err().contains("outside the mirror"), "{outside}");
+        }
+        assert!(newest_listed(r#"{"schema": 1, "releases": []}"#, mirror).unwrap_err().contains("lists no file"));
+        assert!(newest_listed("<html>", mirror).unwrap_err().contains("is invalid"));
+    }
+}

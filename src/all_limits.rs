@@ -1,0 +1,78 @@
+//! Every limit of every crate, and those of the server and the command line.
+
+pub use holdfast_admin::limits::*;
+pub use holdfast_api::limits::*;
+pub use holdfast_backup::limits::*;
+pub use holdfast_base::limits::*;
+pub use holdfast_bench::limits::*;
+pub use holdfast_core::limits::*;
+pub use holdfast_media::limits::*;
+pub use holdfast_replication::limits::*;
+pub use holdfast_search::limits::*;
+pub use holdfast_services::limits::*;
+pub use holdfast_store::limits::*;
+pub use holdfast_targets::limits::*;
+
+// ---- Operations: configuration, TLS, authentication, blobs, disk, logging, command line ----
+
+/// How often the machine's networks are looked at for new addresses.
+pub const ADDRESSES_LOOK_SECONDS: u64 = 60;
+/// Bytes of an answer of the admin socket: a list of 10,000 users is 3 MiB.
+pub const ADMIN_ANSWER_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// Seconds until a request on the admin socket is given up: a checkpoint or a verify on the other side may hold it.
+pub const ADMIN_REQUEST_TIMEOUT_SECONDS: u64 = 60;
+
+// ---- HTTP ----
+
+/// Headers of a request.
+pub const HTTP_HEADERS_MAX: usize = 64;
+/// How long a client may take to send its headers: slow ones must not hold connections.
+pub const HTTP_HEADER_SECONDS_MAX: u64 = 15;
+/// How long a TLS handshake may take.
+pub const TLS_HANDSHAKE_SECONDS_MAX: u64 = 15;
+/// Handshakes at once: each costs about 1 ms of CPU and 20 KiB, so a storm of them must queue at the kernel instead.
+pub const TLS_HANDSHAKES_MAX: usize = 512;
+/// How long the standby may take at a shutdown to confirm what was written last, in milliseconds.
+pub const SHUTDOWN_COMMIT_MS: u64 = 2_000;
+/// How long open connections may take to end at a shutdown; in all it takes at most 10 seconds.
+pub const SHUTDOWN_CONNECTIONS_SECONDS_MAX: u64 = 4;
+
+// ---- the pair ----
+
+/// How long a server that is told to stop tries to hand over to the standby first.
+pub const SHUTDOWN_HAND_OVER_MS: u64 = 1_500;
+
+// ---- backup ----
+
+/// Bytes of a file that describes a backup target, or has one of its secrets: a description, a key and certificates fit twice.
+pub const BACKUP_TARGET_FILE_BYTES_MAX: u64 = 64 << 10;
+/// How often the command line asks the server how far a job is.
+pub const RESTORE_LOOK_MS: u64 = 200;
+
+// ---- insight ----
+
+/// How often `holdfast logs --follow` asks for new lines.
+pub const LOGS_FOLLOW_MS: u64 = 1_000;
+
+// ---- marks ----
+
+/// What is due that is looked at together: the rest comes a second later.
+pub const PLANNED_DONE_AT_ONCE: usize = 50;
+
+// ---- outgoing webhooks ----
+
+/// How long events stay that all webhooks have delivered, so that one can be set back: as long as a receiver that is restored from last
+/// week's backup needs.
+pub const HEARD_KEPT_MS: u64 = 7 * 86_400_000;
+/// How long a receiver may take to answer an event. Shorter than the time after which proxies give up.
+pub const OUTGOING_ANSWER_SECONDS: u64 = 20;
+/// The first pause after a failure. Each later one is twice as long.
+pub const OUTGOING_PAUSE_MS: u64 = 1_000;
+/// The longest pause: whoever has repaired a receiver does not wait longer for the first event.
+pub const OUTGOING_PAUSE_MS_MAX: u64 = 300_000;
+/// After how long without success a webhook is switched off: a long weekend passes.
+pub const OUTGOING_GIVES_UP_MS: u64 = 4 * 86_400_000;
+/// Between two looks for new events: nobody notices it, and a look is one read.
+pub const OUTGOING_LOOK_MS: u64 = 200;
+/// Between two notes that a webhook has only passed over events that are not for it.
+pub const OUTGOING_PASSED_MS: u64 = 60_000;

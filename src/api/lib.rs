@@ -1,0 +1,240 @@
+//! The chat and account API, and the extractors and layers that the admin API shares. Thin: the rules are in `holdfast-core`.
+
+pub mod audit_notes;
+pub mod extract;
+pub mod layers;
+pub mod limits;
+pub mod page;
+pub mod peer_forwarding;
+pub mod routes;
+pub mod serve_file;
+mod state_parts;
+pub(crate) mod turns;
+
+use std::sync::Arc;
+
+use holdfast_base::address::{Reach, WebAddress};
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::request_id::{self, RequestIds};
+use holdfast_base::rate_limit::LoginLimiter;
+use holdfast_base::tls::ServerTls;
+use holdfast_core::chat::Reply;
+use holdfast_core::command::{Command, NoteBotUse, Plan};
+use holdfast_core::keys::Key;
+use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_core::rows;
+use holdfast_core::view::ViewExt as _;
+use holdfast_replication::{Face, PairHandle};
+use holdfast_search::SearchIndex;
+use holdfast_services::actions::Caller;
+use holdfast_services::auth::codes::Codes;
+use holdfast_services::auth::names::SignInNames;
+use holdfast_services::auth::passwords::{PasswordPolicy, Passwords};
+use holdfast_services::auth::send_limit::SendLimiter;
+use holdfast_services::auth::setup_link::SetupLink;
+use holdfast_services::directory::Directories;
+use holdfast_services::files::Files;
+use holdfast_services::notifications::{Notifier, Phones};
+use holdfast_services::realtime::{Hub, ReadMarks, SessionContext};
+use holdfast_store::node::{Answer, Node};
+use tokio::sync::Semaphore;
+
+pub use extract::{AtMachine, ClientAddress, ThroughProxy};
+pub use holdfast_services::actions::{ApiError, Problem};
+pub use peer_forwarding::answer_questions;
+
+/// What the handlers work with. Clones share it.
+#[derive(Clone)]
+pub struct App(Arc<AppParts>);
+
+/// The parts of an [`App`].
+pub struct AppParts {
+    /// The node.
+    pub node: Node,
+    /// The hub.
+    pub hub: Hub,
+    /// The read marks.
+    pub read_marks: ReadMarks,
+    /// The password hasher.
+    pub passwords: Passwords,
+    /// What a new password must be like.
+    pub password_policy: PasswordPolicy,
+    /// The login rate limits.
+    pub limiter: LoginLimiter,
+    /// What each user and each address may take of the server.
+    pub shares: holdfast_services::auth::shares::Shares,
+    /// Audit records that are not in the log yet.
+    pub audit_notes: audit_notes::AuditNotes,
+    /// How much each user may have written.
+    pub sends: Arc<SendLimiter>,
+    /// Whose sign-in name it is.
+    pub names: SignInNames,
+    /// The company's directories.
+    pub directories: Directories,
+    /// The judge of second factors.
+    pub codes: Codes,
+    /// The phones that listen.
+    pub phones: Phones,
+    /// The set-up link.
+    pub setup: SetupLink,
+    /// The certificate; none when TLS is somebody else's affair.
+    pub tls: Option<ServerTls>,
+    /// The addresses at which people reach this server.
+    pub reach: Reach,
+    /// What clients are told of the pair.
+    pub face: Face,
+    /// The pair.
+    pub pair: PairHandle,
+    /// People's files.
+    pub files: Files,
+    /// Names requests.
+    pub request_ids: RequestIds,
+    /// The full-text search.
+    pub search: SearchIndex,
+    /// Set while the server shuts down.
+    pub stopping: tokio_util::sync::CancellationToken,
+}
+
+impl std::ops::Deref for App {
+    type Target = AppParts;
+    fn deref(&self) -> &AppParts {
+        &self.0
+    }
+}
+
+state_parts!(App: node: Node, pair: PairHandle, files: Files);
+
+impl AsRef<Self> for App {
+    fn as_ref(&self) -> &Self {
+        self
+    }
+}
+
+impl App {
+    /// An application from its parts.
+    #[must_use]
+    pub fn new(parts: AppParts) -> Self {
+        Self(Arc::new(parts))
+    }
+
+    /// Carries out a command.
+    pub async fn act(&self, caller: Caller, command: Command) -> Result<Reply, ApiError> {
+        // Neither the operator nor a stranger is a user: strangers need an invitation, or they are counted as they sign in.
+        if caller.user().0 != 0 {
+            // A scheduled message counts when it is scheduled.
+            if matches!(command, Command::SendMessage(_) | Command::Plan(Plan { seq: 0, .. })) {
+                let pace = (self.hub.messages_per_minute(), now_ms());
+                self.sends.take_message(caller.user(), pace).map_err(ApiError::too_many_changes)?;
+            }
+            self.sends.take(caller.user(), now_ms()).map_err(ApiError::too_many_changes)?;
+        }
+        let Answer { outcome, .. } = self.node.propose(&caller.asks(command)).await?;
+        Ok(outcome?)
+    }
+
+    /// Changes settings, and gives them as they are `shown` afterwards; so does the refusal of a stale version.
+    pub async fn change<T: serde::Serialize + Send + 'static>(
+        &self,
+        (caller, command): (Caller, Command),
+        shown: impl FnOnce(&Self) -> Result<axum::Json<T>, ApiError> + Send + 'static,
+    ) -> Result<axum::Json<T>, ApiError> {
+        match self.act(caller, command).await {
+            Ok(_) => self.look(shown).await,
+            Err(error) if error.code() == RefusalCode::StaleVersion.as_str() => {
+                Err(error.with_current(serde_json::to_value(self.look(shown).await?.0).ok()))
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Notes that a bot's token is in use, once an hour: nobody waits for it.
+    pub(crate) fn note_bot(&self, caller: Caller) {
+        if self.node.role() != holdfast_store::node::Role::Active || !self.sends.takes_note(caller.user(), now_ms()) {
+            return;
+        }
+        let app = self.clone();
+        // What is not noted now is noted with the next request after an hour.
+        tokio::spawn(async move { app.act(caller, Command::NoteBotUse(NoteBotUse {})).await.map(drop) });
+    }
+
+    /// The address that the organisation says people use; empty when it says none.
+    pub fn said_url(&self) -> String {
+        // A state that cannot be read stops the node by itself.
+        let welcome = self.node.projection().row::<rows::Welcome>(Key::Welcome).ok().flatten();
+        welcome.map(|welcome| welcome.public_url.clone()).unwrap_or_default()
+    }
+
+    /// Makes the account `name` by a command, unless that name is one with another's.
+    pub(crate) async fn make_account(&self, caller: Caller, name: &str, command: Command) -> Result<Reply, ApiError> {
+        let claimed = self.names.claim(self.node.projection(), name).await?;
+        if claimed.is_none() {
+            return Err(Refusal::from(RefusalCode::UsernameTaken).into());
+        }
+        self.act(caller, command).await
+    }
+
+    /// Looks at much of the state, on a thread where nobody waits: those that serve everybody are as few as the processors.
+    pub async fn look<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> Result<T, ApiError> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        static PLACES: Semaphore = Semaphore::const_new(limits::LOOKS_MAX);
+        let turn = turns::for_long_read().await;
+        let place = PLACES.acquire().await.map_err(ApiError::internal)?;
+        let (app, id) = (self.clone(), request_id::current());
+        // The place goes along: a client that hangs up must not let one more begin.
+        let looked = tokio::task::spawn_blocking(move || {
+            let (_held, begun) = (place, std::time::Instant::now());
+            let done = request_id::within(id, || work(&app));
+            if let Some(turn) = turn {
+                turn.end_read(begun.elapsed());
+            }
+            done
+        });
+        looked.await.map_err(ApiError::internal)?
+    }
+
+    /// Encodes an answer that may be large on such a thread.
+    pub(crate) async fn encode<T: serde::Serialize + Send + 'static>(
+        &self,
+        answer: T,
+    ) -> Result<axum::response::Response, ApiError> {
+        self.look(move |_| Ok(axum::response::IntoResponse::into_response(axum::Json(answer)))).await
+    }
+
+    /// What phones and mail work with. `asked` is the address by which a phone came here.
+    pub fn notifier(&self, asked: Option<&WebAddress>) -> Notifier {
+        let site = asked.cloned().unwrap_or_else(|| self.reach.for_people(None)).to_string().into();
+        Notifier { node: self.node.clone(), hub: self.hub.clone(), phones: self.phones.clone(), site }
+    }
+
+    /// What a WebSocket session works with.
+    #[must_use]
+    pub(crate) fn session_context(&self) -> SessionContext {
+        SessionContext {
+            node: self.node.clone(),
+            hub: self.hub.clone(),
+            read_marks: self.read_marks.clone(),
+            face: self.face.clone(),
+            names: self.names.clone(),
+            sends: Arc::clone(&self.sends),
+            shares: self.shares.clone(),
+        }
+    }
+}
+
+/// A reply of another kind than the rule gives: a defect, not an answer.
+pub fn unexpected<T>(reply: &Reply) -> Result<T, ApiError> {
+    Err(ApiError::internal(format!("unexpected reply {reply:?}")))
+}
+
+/// Takes the expected kind out of a reply.
+#[macro_export]
+macro_rules! expect_reply {
+    ($reply:expr, $pattern:pat => $value:expr) => {
+        match $reply {
+            $pattern => Ok($value),
+            other => $crate::unexpected(&other),
+        }
+    };
+}

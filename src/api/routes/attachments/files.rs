@@ -1,0 +1,148 @@
+//! Files of messages: reading them, lists of them, what is allowed of them.
+
+use axum::extract::{FromRequestParts, State};
+use axum::http::HeaderMap;
+use axum::http::request::Parts;
+use axum::response::Response;
+use holdfast_base::blobs::BlobHash;
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::Reply;
+use holdfast_core::chat::files::rules;
+use holdfast_core::command::{Command, UpdateFileRules};
+use holdfast_core::event::FileRules;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::refusal::RefusalCode;
+use holdfast_core::rows;
+use holdfast_core::view::{View as _, ViewExt as _};
+use holdfast_services::auth;
+use holdfast_store::node::Node;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use crate::extract::{Admin, AnyUser, Authed, ClientAddress, IfMatch, Json, Params, Place, bearer};
+use crate::routes::conversations::channels::{readable, refused};
+use crate::serve_file::{Served, serve, serve_preview};
+use crate::{ApiError, App, Problem, expect_reply};
+
+/// Whoever may read: signed in by a token, or, as browsers load pictures, by a ticket in the address.
+pub(crate) struct Reader(pub(crate) Authed);
+
+impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Reader {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let ticket = parts.uri.query().and_then(|query| {
+            url::form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "ticket").map(|(_, ticket)| ticket)
+        });
+        let Some(ticket) = ticket.filter(|_| bearer(&parts.headers).is_none()) else {
+            return Authed::from_request_parts(parts, state).await.map(Self);
+        };
+        let identity = auth::by_ticket(state.as_ref().node.projection(), &ticket, now_ms())?;
+        ApiError::unless_ready(&identity)?;
+        let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
+        Ok(Self(Authed(AnyUser { identity, address })))
+    }
+}
+
+/// A ticket that reads files.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct FileTicket {
+    /// It: the parameter `ticket` in the address of a file. It is good as long as the session is.
+    ticket: String,
+}
+
+/// The ticket of one's own session, for addresses of files that a browser loads by itself.
+#[utoipa::path(get, path = "/files/ticket", tag = "files", security(("bearer" = [])),
+    responses((status = 200, body = FileTicket), (status = "4XX", body = Problem)))]
+pub(crate) async fn ticket(user: Authed) -> axum::Json<FileTicket> {
+    axum::Json(FileTicket { ticket: auth::ticket(&user.identity.session) })
+}
+
+/// How a file is wanted.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct FileParams {
+    /// Instead of the bearer token: what `GET /files/ticket` gave.
+    #[serde(rename = "ticket")]
+    _ticket: Option<String>,
+    /// To be saved, not shown.
+    #[serde(default)]
+    download: bool,
+    /// Of a picture, a smaller one instead: its longer side has at most so many points. There are 96 (a square), 360 and 1600.
+    preview: Option<u32>,
+}
+
+/// The content of a message's file. Parts of it can be asked for with `Range`.
+#[utoipa::path(get, path = "/channels/{channel_id}/messages/{seq}/files/{file_id}", tag = "files",
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ("file_id" = String, Path), FileParams),
+    security(("bearer" = [])),
+    responses((status = 200, content_type = "application/octet-stream"),
+        (status = 206, content_type = "application/octet-stream"), (status = "4XX", body = Problem)))]
+pub(crate) async fn content(
+    State(app): State<App>,
+    Reader(user): Reader,
+    Place((id, seq, file)): Place<(ChannelId, u64, String)>,
+    Params(params): Params<FileParams>,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    readable(&app, &user, id)?;
+    let missing = || refused(RefusalCode::FileNotFound);
+    let state = app.node.projection();
+    if state.get(&Key::Message(id, seq))?.is_none() {
+        return Err(refused(RefusalCode::MessageNotFound));
+    }
+    let hash: BlobHash = file.parse().map_err(|_| missing())?;
+    let row = state.row::<rows::Files>(Key::Files(id, seq))?.ok_or_else(missing)?;
+    let file = row.files.iter().find(|file| file.hash.as_ref() == hash.0).ok_or_else(missing)?;
+    if let Some(points) = params.preview {
+        let preview = app.files.derived().preview(hash, &file.name, points).await.ok_or_else(missing)?;
+        return serve_preview(&preview, &hash).await;
+    }
+    let served = Served { hash, name: &file.name, media_type: &file.media_type, download: params.download };
+    serve(app.files.blobs(), &served, &headers).await
+}
+
+/// What is allowed of files.
+#[utoipa::path(get, path = "/settings/files", tag = "files", security(("bearer" = [])),
+    responses((status = 200, body = FileRules), (status = "4XX", body = Problem)))]
+pub(crate) async fn allowed(State(node): State<Node>, _user: Authed) -> Result<axum::Json<FileRules>, ApiError> {
+    Ok(axum::Json((&rules(node.projection())?).into()))
+}
+
+/// What is to be allowed; what is absent stays. A limit of 0: there is none.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct FileRulesUpdate {
+    /// Bytes of one file.
+    file_bytes_max: Option<u64>,
+    /// Bytes of one person's files.
+    person_bytes_max: Option<u64>,
+    /// Bytes of all contents together.
+    all_bytes_max: Option<u64>,
+    /// Take out of pictures where and with which camera they were taken.
+    strip_originals: Option<bool>,
+}
+
+/// Changes what is allowed of files.
+#[utoipa::path(patch, path = "/settings/files", tag = "files", request_body = FileRulesUpdate,
+    params(("If-Match" = String, Header, description = "The version in quotes")), security(("bearer" = [])),
+    responses((status = 200, body = FileRules), (status = "4XX", body = Problem)))]
+pub(crate) async fn update(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    IfMatch(version): IfMatch,
+    Json(body): Json<FileRulesUpdate>,
+) -> Result<axum::Json<FileRules>, ApiError> {
+    let now = rules(app.node.projection())?;
+    let wanted = rows::FileRules {
+        version,
+        file_bytes_max: body.file_bytes_max.unwrap_or(now.file_bytes_max),
+        person_bytes_max: body.person_bytes_max.unwrap_or(now.person_bytes_max),
+        all_bytes_max: body.all_bytes_max.unwrap_or(now.all_bytes_max),
+        strip_originals: body.strip_originals.unwrap_or(now.strip_originals),
+    };
+    let command = Command::UpdateFileRules(UpdateFileRules { rules: Some(wanted) });
+    expect_reply!(app.act(caller, command).await?, Reply::FileRules(rules) => axum::Json(rules))
+}

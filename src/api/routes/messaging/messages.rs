@@ -1,0 +1,405 @@
+//! Messages: sent, paged, edited, deleted, read.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse as _, Response};
+use holdfast_core::access::Readable;
+use holdfast_core::chat::{self, Reply, earlier as texts, extras, files, head, marks};
+use holdfast_core::event::{Message, Root};
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::refusal::RefusalCode;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_services::actions::messages;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use crate::extract::{Authed, IfMatch, Json, Params, Place};
+use crate::limits;
+use crate::page::{self, List};
+use crate::routes::conversations::channels::{readable, refused};
+use crate::{ApiError, App, Problem, expect_reply};
+
+/// Which messages: the newest, or those before, after or around a place.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct MessageParams {
+    /// Only messages with a lower `seq`.
+    before: Option<u64>,
+    /// Only messages with a higher `seq`.
+    after: Option<u64>,
+    /// The message with this `seq` in the middle.
+    around: Option<u64>,
+    /// The first message at or after this time in the middle, in Unix milliseconds.
+    around_ms: Option<u64>,
+    /// How many, 1 to 200; 50 if absent.
+    limit: Option<usize>,
+}
+
+/// Some messages of a channel, in the order of `seq`.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct MessagePage {
+    /// The messages.
+    items: Vec<Message>,
+    /// The newest message's `seq` in the channel.
+    last_seq: u64,
+    /// There are older ones.
+    has_before: bool,
+    /// There are newer ones.
+    has_after: bool,
+    /// The log position that this answer is at least at.
+    pos: String,
+}
+
+/// The first and last `seq` of the page that was asked for.
+fn window(params: &MessageParams, last_seq: u64, limit: u64) -> Result<(u64, u64), ApiError> {
+    let (first, last) = match (params.before, params.after, params.around) {
+        (None, None, None) => (last_seq.saturating_sub(limit - 1), last_seq),
+        (Some(before), None, None) => {
+            let last = before.saturating_sub(1).min(last_seq);
+            (last.saturating_sub(limit - 1), last)
+        }
+        (None, Some(after), None) => (after.saturating_add(1), after.saturating_add(limit).min(last_seq)),
+        (None, None, Some(around)) => {
+            let last = around.saturating_add(limit / 2).min(last_seq);
+            (last.saturating_sub(limit - 1), last)
+        }
+        _ => return Err(ApiError::invalid_query("give only one of before, after and around".to_owned())),
+    };
+    Ok((first.max(1), last))
+}
+
+/// The `seq` of the first message at or after a time; the newest, when all are older. They stand in the order in which they came.
+fn first_at(view: &impl View, (id, last_seq): (ChannelId, u64), at_ms: u64) -> Result<u64, ViewError> {
+    let (mut first, mut last) = (1, last_seq.max(1));
+    while first < last {
+        let middle = first + (last - first) / 2;
+        let row = view.row::<rows::Message>(Key::Message(id, middle))?;
+        if row.is_some_and(|row| row.created_ms.max(row.late_ms) < at_ms) {
+            first = middle + 1;
+        } else {
+            last = middle;
+        }
+    }
+    Ok(first)
+}
+
+/// Some messages of a channel: the newest, or those before, after or around a place or a time.
+#[utoipa::path(get, path = "/channels/{channel_id}/messages", tag = "messages",
+    params(("channel_id" = String, Path), MessageParams), security(("bearer" = [])),
+    responses((status = 200, body = MessagePage), (status = "4XX", body = Problem)))]
+pub(crate) async fn page(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+    Params(mut params): Params<MessageParams>,
+) -> Result<Response, ApiError> {
+    let pos = app.hub.pos().to_string();
+    let root = readable(&app, &user, id)?.thread.as_deref().map(Root::of);
+    let last_seq = head(app.node.projection(), id)?.last_seq;
+    let limit = page::limit(params.limit)?;
+    if let Some(at_ms) = params.around_ms.take() {
+        let around = first_at(app.node.projection(), (id, last_seq), at_ms)?;
+        if params.around.replace(around).is_some() {
+            return Err(ApiError::invalid_query("give only one of around and around_ms".to_owned()));
+        }
+    }
+    let (first, last) = window(&params, last_seq, limit as u64)?;
+    let mut items = Vec::new();
+    if first <= last {
+        let range = Key::Message(id, first)..=Key::Message(id, last);
+        let rows = app.node.projection().rows::<rows::Message>(range, Direction::Up, limit)?;
+        items.reserve(rows.len());
+        items.extend(rows.iter().filter_map(|(key, row)| match key {
+            Key::Message(_, seq) => Some(Message { root, ..Message::of(id, *seq, row) }),
+            _ => None,
+        }));
+        add_files(&app, (id, first, last), &mut items)?;
+        marks::add(app.node.projection(), (id, user.id()), &mut items)?;
+    }
+    let has_before = items.first().is_some_and(|message| message.seq > 1);
+    let has_after = items.last().is_some_and(|message| message.seq < last_seq);
+    let is_large = items.iter().map(|message| message.body.len()).sum::<usize>() > limits::LARGE_ANSWER_BYTES;
+    let page = MessagePage { items, last_seq, has_before, has_after, pos };
+    if is_large { app.encode(page).await } else { Ok(axum::Json(page).into_response()) }
+}
+
+/// A page of messages that stand here and there, in the order of `places`; each has the number that a cursor names it by. Left out: what
+/// one may not read any more, what was deleted, and what `shown` leaves out.
+pub(crate) fn page_of(
+    view: &impl View,
+    (user, limit): (&Authed, usize),
+    places: impl IntoIterator<Item = (u64, (ChannelId, u64))>,
+    shown: impl Fn(Message) -> Option<Message>,
+) -> Result<page::Page<Message>, ViewError> {
+    let (mut found, mut readable) = (page::Collector::new(limit), Readable::new(view, (user.id(), user.role())));
+    for (at, place) in places {
+        let message = if readable.channel(place.0)?.is_some() { extras::whole(view, place)? } else { None };
+        if !found.offer(message.and_then(&shown)) {
+            return Ok(found.page(Some(at)));
+        }
+    }
+    Ok(found.page(None))
+}
+
+/// Adds their files to messages from `first` to `last`. Most have none, so they are looked for together, and only where there are any.
+fn add_files(app: &App, (id, first, last): (ChannelId, u64, u64), items: &mut [Message]) -> Result<(), ApiError> {
+    let state = app.node.projection();
+    if files::usage(state, id.0)?.files == 0 {
+        return Ok(());
+    }
+    let range = Key::Files(id, first)..=Key::Files(id, last);
+    for (key, row) in state.rows::<rows::Files>(range, Direction::Up, items.len())? {
+        let Key::Files(_, seq) = key else { continue };
+        if let Ok(at) = items.binary_search_by_key(&seq, |message| message.seq) {
+            items[at].files = files::shown(&row);
+        }
+    }
+    Ok(())
+}
+
+/// A message to be sent.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MessageCreate {
+    /// A UUID of one's own making: a resend with the same one returns the first message.
+    client_id: String,
+    /// Markdown; may be empty when there are files.
+    body: String,
+    /// The ids of complete uploads of one's own, in the order in which they are shown.
+    #[serde(default)]
+    files: Vec<String>,
+    /// The `seq` of a message in the same conversation that this one quotes.
+    #[serde(default)]
+    quote_seq: Option<u64>,
+    /// A message that is forwarded: its text and files are taken; `body` is empty then.
+    #[serde(default)]
+    forward: Option<ForwardedPlace>,
+    /// Ask everybody to confirm it.
+    #[serde(default)]
+    receipt: bool,
+}
+
+/// The place of a message that is forwarded.
+#[derive(Clone, Copy, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ForwardedPlace {
+    /// Its conversation, which one may read.
+    #[schema(value_type = String)]
+    channel_id: ChannelId,
+    /// Its place there.
+    seq: u64,
+}
+
+impl MessageCreate {
+    /// What the message has beside text and files.
+    fn extras(&self, app: &App) -> Option<rows::Extras> {
+        let place = |from: ForwardedPlace| rows::Forwarded {
+            channel: from.channel_id.0,
+            seq: from.seq,
+            ..rows::Forwarded::default()
+        };
+        let extras = rows::Extras {
+            quote: self.quote_seq.unwrap_or(0),
+            forwarded: self.forward.map(place),
+            calls: messages::calls(&app.names, &app.node, &self.body),
+            receipt: self.receipt,
+            confirmed: 0,
+        };
+        (extras != rows::Extras::default()).then_some(extras)
+    }
+}
+
+/// Sends a message. The answer comes when it is durable.
+#[utoipa::path(post, path = "/channels/{channel_id}/messages", tag = "messages", request_body = MessageCreate,
+    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 200, body = Message, description = "It was there already."), (status = 201, body = Message),
+    (status = "4XX", body = Problem)))]
+pub(crate) async fn send(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+    Json(body): Json<MessageCreate>,
+) -> Result<(StatusCode, axum::Json<Message>), ApiError> {
+    let client_id = messages::client_id(&body.client_id)?;
+    let files = match app.files.take(user.id(), &body.files).await {
+        // A resend goes through even where its uploads are forgotten: its answer is the first message.
+        Err(_) if chat::messages::was_sent(app.node.projection(), user.id(), &client_id).unwrap_or(false) => Vec::new(),
+        taken => taken?,
+    };
+    let extras = body.extras(&app);
+    let command = messages::send((id, client_id), (body.body, files), extras);
+    let sent = expect_reply!(app.act(user.caller(), command).await?, Reply::Sent(sent) => sent)?;
+    app.files.mark_sent(user.id(), body.files).await;
+    let status = if sent.duplicate {
+        // The message may quote one that was edited after its sender lost access.
+        readable(&app, &user, sent.channel)?;
+        StatusCode::OK
+    } else {
+        StatusCode::CREATED
+    };
+    let message = stored(&app, sent.channel, sent.seq)?;
+    Ok((status, axum::Json(message)))
+}
+
+/// A message from the state.
+pub(crate) fn stored(app: &App, id: ChannelId, seq: u64) -> Result<Message, ApiError> {
+    let row = app.node.projection().row::<rows::Message>(Key::Message(id, seq))?;
+    let row = row.ok_or_else(|| refused(RefusalCode::MessageNotFound))?;
+    Ok(files::message(app.node.projection(), (id, seq), &row)?)
+}
+
+/// One message.
+#[utoipa::path(get, path = "/channels/{channel_id}/messages/{seq}", tag = "messages",
+    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    responses((status = 200, body = Message), (status = "4XX", body = Problem)))]
+pub(crate) async fn one(
+    State(app): State<App>,
+    user: Authed,
+    Place((id, seq)): Place<(ChannelId, u64)>,
+) -> Result<axum::Json<Message>, ApiError> {
+    readable(&app, &user, id)?;
+    let mut message = stored(&app, id, seq)?;
+    marks::add(app.node.projection(), (id, user.id()), std::slice::from_mut(&mut message))?;
+    Ok(axum::Json(message))
+}
+
+/// What a message said before it was edited.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct EarlierText {
+    /// The version that had this text.
+    version: u64,
+    /// Markdown.
+    body: String,
+    /// When it was written, in Unix milliseconds.
+    written_ms: u64,
+}
+
+/// What a message said before it was edited, the oldest text first: up to 50.
+#[utoipa::path(get, path = "/channels/{channel_id}/messages/{seq}/earlier", tag = "messages",
+    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    responses((status = 200, body = List<EarlierText>), (status = "4XX", body = Problem)))]
+pub(crate) async fn earlier(
+    State(app): State<App>,
+    user: Authed,
+    Place((id, seq)): Place<(ChannelId, u64)>,
+) -> Result<axum::Json<List<EarlierText>>, ApiError> {
+    readable(&app, &user, id)?;
+    let view = app.node.projection();
+    let row = view.row::<rows::Message>(Key::Message(id, seq))?.ok_or_else(|| refused(RefusalCode::MessageNotFound))?;
+    let text = |(version, row): (u64, std::sync::Arc<rows::Earlier>)| EarlierText {
+        version,
+        body: row.body.clone(),
+        written_ms: row.at_ms,
+    };
+    Ok(axum::Json(List { items: texts::of_message(view, row.id)?.into_iter().map(text).collect() }))
+}
+
+/// A new text.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MessageUpdate {
+    /// Markdown.
+    body: String,
+}
+
+/// A version as a message has it.
+fn version(IfMatch(version): IfMatch) -> u32 {
+    // A version beyond 32 bits is none that we gave: it is stale.
+    u32::try_from(version).unwrap_or(u32::MAX)
+}
+
+/// Changes one's own message.
+#[utoipa::path(patch, path = "/channels/{channel_id}/messages/{seq}", tag = "messages", request_body = MessageUpdate,
+    params(("channel_id" = String, Path), ("seq" = u64, Path),
+        ("If-Match" = String, Header, description = "The version in quotes")),
+    security(("bearer" = [])), responses((status = 200, body = Message), (status = "4XX", body = Problem)))]
+pub(crate) async fn edit(
+    State(app): State<App>,
+    user: Authed,
+    Place((id, seq)): Place<(ChannelId, u64)>,
+    if_match: IfMatch,
+    Json(body): Json<MessageUpdate>,
+) -> Result<axum::Json<Message>, ApiError> {
+    let calls = messages::calls_anew((&app.names, &app.node), (id, seq), &body.body);
+    let command = messages::edit((id, seq), version(if_match), (body.body, calls));
+    let reply = app.act(user.caller(), command).await?;
+    expect_reply!(reply, Reply::Message(message) => axum::Json(message))
+}
+
+/// Takes a message's text away: one's own, or as a manager of the channel.
+#[utoipa::path(delete, path = "/channels/{channel_id}/messages/{seq}", tag = "messages",
+    params(("channel_id" = String, Path), ("seq" = u64, Path),
+        ("If-Match" = String, Header, description = "The version in quotes")),
+    security(("bearer" = [])), responses((status = 200, body = Message), (status = "4XX", body = Problem)))]
+pub(crate) async fn delete(
+    State(app): State<App>,
+    user: Authed,
+    Place((id, seq)): Place<(ChannelId, u64)>,
+    if_match: IfMatch,
+) -> Result<axum::Json<Message>, ApiError> {
+    let reply = app.act(user.caller(), messages::delete(id, seq, version(if_match))).await?;
+    expect_reply!(reply, Reply::Message(message) => axum::Json(message))
+}
+
+/// How far one has read.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReadBody {
+    /// The newest `seq` read.
+    seq: u64,
+}
+
+/// Moves one's read mark; within a second it is durable. It never goes back.
+#[utoipa::path(post, path = "/channels/{channel_id}/read", tag = "messages", request_body = ReadBody,
+    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 202), (status = "4XX", body = Problem)))]
+pub(crate) async fn read(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+    Json(body): Json<ReadBody>,
+) -> Result<StatusCode, ApiError> {
+    readable(&app, &user, id)?;
+    app.read_marks.note(user.id(), id, body.seq);
+    Ok(StatusCode::ACCEPTED)
+}
+
+/// Tells the others that one types.
+#[utoipa::path(post, path = "/channels/{channel_id}/typing", tag = "messages",
+    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn typing(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+) -> Result<StatusCode, ApiError> {
+    let stream = readable(&app, &user, id)?;
+    app.hub.typing((ChannelId(stream.channel.id), id), user.id());
+    Ok(StatusCode::NO_CONTENT)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn windows_stay_inside_the_channel() {
+        let ask = |before, after, around| {
+            let params = MessageParams { before, after, around, around_ms: None, limit: None };
+            window(&params, 100, 10).unwrap()
+        };
+        assert_eq!(ask(None, None, None), (91, 100));
+        assert_eq!(ask(Some(91), None, None), (81, 90));
+        assert_eq!(ask(Some(5), None, None), (1, 4));
+        assert_eq!(ask(Some(u64::MAX), None, None), (91, 100));
+        assert_eq!(ask(None, Some(0), None), (1, 10));
+        assert_eq!(ask(None, Some(95), None), (96, 100));
+        assert_eq!(ask(None, None, Some(50)), (46, 55));
+        assert!(ask(None, Some(u64::MAX), None).0 > 100);
+        let both = MessageParams { before: Some(1), after: Some(1), around: None, around_ms: None, limit: None };
+        assert!(window(&both, 100, 10).is_err());
+    }
+}

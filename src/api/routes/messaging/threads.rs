@@ -1,0 +1,209 @@
+//! Threads: opened at a message, followed, listed. Their messages are read and sent by the routes of channels, with the thread's id.
+
+use std::cmp::Reverse;
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use holdfast_core::access::Readable;
+use holdfast_core::chat::{Reply, threads};
+use holdfast_core::command::{Command, FollowThread, OpenThread};
+use holdfast_core::event::{Message, Root};
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::refusal::RefusalCode;
+use holdfast_core::rows::{self, Role};
+use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::messages::stored;
+use crate::extract::{Authed, Json, Params, Place};
+use crate::limits;
+use crate::page::{self, Page};
+use crate::routes::conversations::channels::{readable, refused};
+use crate::{ApiError, App, Problem, expect_reply};
+
+/// A thread as one person sees it.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct ThreadEntry {
+    /// The message that it answers; its `thread` tells of the answers.
+    root: Message,
+    /// How far one has read in it; null: one does not follow it.
+    read_seq: Option<u64>,
+    /// One follows it without being notified of answers.
+    quiet: bool,
+}
+
+fn entry(app: &App, user: UserId, thread: ChannelId) -> Result<ThreadEntry, ApiError> {
+    let view = app.node.projection();
+    let root = threads::root(view, thread)?.ok_or_else(|| refused(RefusalCode::ChannelNotFound))?;
+    let following = view.row::<rows::Following>(Key::Following(user, thread))?;
+    let (read_seq, quiet) = (following.as_ref().map(|row| row.read_seq), following.is_some_and(|row| row.quiet));
+    Ok(ThreadEntry { root: stored(app, root.channel_id, root.seq)?, read_seq, quiet })
+}
+
+/// Opens the thread of a message, or finds it. Its id is that of `root.thread`.
+#[utoipa::path(post, path = "/channels/{channel_id}/messages/{seq}/thread", tag = "threads",
+    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    responses((status = 200, body = ThreadEntry, description = "It was there already."), (status = 201, body = ThreadEntry),
+    (status = "4XX", body = Problem)))]
+pub(crate) async fn open(
+    State(app): State<App>,
+    user: Authed,
+    Place((id, seq)): Place<(ChannelId, u64)>,
+) -> Result<(StatusCode, axum::Json<ThreadEntry>), ApiError> {
+    let reply = app.act(user.caller(), Command::OpenThread(OpenThread { channel: id.0, seq })).await?;
+    let (thread, created) = expect_reply!(reply, Reply::Thread { id, created } => (id, created))?;
+    let status = if created { StatusCode::CREATED } else { StatusCode::OK };
+    Ok((status, axum::Json(entry(&app, user.id(), thread)?)))
+}
+
+/// One thread.
+#[utoipa::path(get, path = "/threads/{thread_id}", tag = "threads", params(("thread_id" = String, Path)),
+    security(("bearer" = [])), responses((status = 200, body = ThreadEntry), (status = "4XX", body = Problem)))]
+pub(crate) async fn one(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+) -> Result<axum::Json<ThreadEntry>, ApiError> {
+    readable(&app, &user, id)?;
+    entry(&app, user.id(), id).map(axum::Json)
+}
+
+async fn follow_or_not(app: &App, user: &Authed, command: FollowThread) -> Result<StatusCode, ApiError> {
+    app.act(user.caller(), Command::FollowThread(command)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// How one follows a thread.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct FollowBody {
+    /// Without being notified of answers: they are only unread.
+    quiet: bool,
+}
+
+/// Follows a thread, or changes how one does. What was said before one followed it counts as read.
+#[utoipa::path(put, path = "/threads/{thread_id}/following", tag = "threads", request_body = FollowBody,
+    params(("thread_id" = String, Path)), security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn follow(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+    Json(body): Json<FollowBody>,
+) -> Result<StatusCode, ApiError> {
+    follow_or_not(&app, &user, FollowThread { thread: id.0, follow: true, quiet: body.quiet }).await
+}
+
+/// Does not follow a thread any more, until one writes in it again.
+#[utoipa::path(delete, path = "/threads/{thread_id}/following", tag = "threads", params(("thread_id" = String, Path)),
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn unfollow(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+) -> Result<StatusCode, ApiError> {
+    follow_or_not(&app, &user, FollowThread { thread: id.0, follow: false, quiet: false }).await
+}
+
+/// A thread that one follows.
+#[derive(Clone, Copy, Serialize, ToSchema)]
+pub(crate) struct Followed {
+    /// Which.
+    #[schema(value_type = String)]
+    thread_id: ChannelId,
+    /// The message that it answers.
+    root: Root,
+    /// How far one has read.
+    read_seq: u64,
+    /// One is not notified of answers.
+    quiet: bool,
+    /// The newest answer.
+    last_seq: u64,
+    /// When that was, in Unix milliseconds.
+    last_ms: u64,
+}
+
+/// The threads that one follows.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct FollowedThreads {
+    /// Those with the latest answers first, up to 2,000.
+    items: Vec<Followed>,
+    /// The log position that this answer is at least at.
+    pos: String,
+}
+
+/// The threads that somebody follows and may read, those with the latest answers first.
+fn followed<V: View>(view: &V, person: (UserId, Role)) -> Result<Vec<Followed>, ViewError> {
+    let user = person.0;
+    let range = Key::Following(user, ChannelId(0))..=Key::Following(user, ChannelId(u64::MAX));
+    let mut found = Vec::new();
+    let mut readable = Readable::new(view, person);
+    for (key, row) in view.rows::<rows::Following>(range, Direction::Up, usize::MAX)? {
+        let Key::Following(_, id) = key else { continue };
+        let Some(root) = threads::root(view, id)? else { continue };
+        let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
+        if head.last_seq > 0 && readable.channel(root.channel_id)?.is_some() {
+            let (last_seq, last_ms) = (head.last_seq, head.last_ms);
+            let (read_seq, quiet) = (row.read_seq, row.quiet);
+            found.push(Followed { thread_id: id, root, read_seq, quiet, last_seq, last_ms });
+        }
+    }
+    found.sort_by_key(|one| Reverse((one.last_ms, one.thread_id)));
+    Ok(found)
+}
+
+/// The threads that one follows, in short: how far one has read in each.
+#[utoipa::path(get, path = "/threads/followed", tag = "threads", security(("bearer" = [])),
+    responses((status = 200, body = FollowedThreads), (status = "4XX", body = Problem)))]
+pub(crate) async fn own(State(app): State<App>, user: Authed) -> Result<axum::Json<FollowedThreads>, ApiError> {
+    let who = (user.id(), user.role());
+    let work = move |app: &App| {
+        let pos = app.hub.pos().to_string();
+        let mut items = followed(app.node.projection(), who)?;
+        items.truncate(limits::THREADS_FOLLOWED_SHOWN);
+        Ok(FollowedThreads { items, pos })
+    };
+    app.look(work).await.map(axum::Json)
+}
+
+/// Which of them.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct ThreadParams {
+    /// How many, 1 to 200; 50 if absent.
+    limit: Option<usize>,
+    /// Where the page before ended: its `next_cursor`.
+    cursor: Option<String>,
+}
+
+/// The threads that one follows with the messages that they answer, those with the latest answers first.
+#[utoipa::path(get, path = "/threads", tag = "threads", params(ThreadParams), security(("bearer" = [])),
+    responses((status = 200, body = Page<ThreadEntry>), (status = "4XX", body = Problem)))]
+pub(crate) async fn list(
+    State(app): State<App>,
+    user: Authed,
+    Params(params): Params<ThreadParams>,
+) -> Result<axum::Json<Page<ThreadEntry>>, ApiError> {
+    let who = (user.id(), user.role());
+    let limit = page::limit(params.limit)?;
+    // The time of the last answer on the page before.
+    let before = page::cursor_down(params.cursor.as_deref())?;
+    let work = move |app: &App| {
+        let all = followed(app.node.projection(), who)?;
+        let mut rest = all.into_iter().filter(|one| one.last_ms < before).peekable();
+        let mut page = Page { items: Vec::new(), next_cursor: None };
+        while let Some(one) = rest.next() {
+            page.items.push(entry(app, who.0, one.thread_id)?);
+            // Answers of the same millisecond stay on one page.
+            let ends = rest.peek().is_some_and(|next| next.last_ms < one.last_ms);
+            if page.items.len() >= limit && ends {
+                page.next_cursor = Some(one.last_ms.to_string());
+                break;
+            }
+        }
+        Ok(page)
+    };
+    app.look(work).await.map(axum::Json)
+}

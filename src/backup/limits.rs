@@ -1,0 +1,91 @@
+//! The limits of this crate, each with its unit and reason, and the shared ones.
+
+pub use holdfast_limits::*;
+
+// ---- backup ----
+
+/// Bytes of a backup's manifest: half a million parts. It stops a damaged file from taking memory.
+pub const BACKUP_MANIFEST_BYTES_MAX: usize = 64 << 20;
+/// Of 1,000 seconds of a backup, how many may go into syncs of the log that are longer than usual: half of the one in a hundred that a
+/// p99 leaves out, as who sends waits for other things too.
+pub const BACKUP_LONG_SYNCS_PER_MILLE: u32 = 5;
+/// Bytes a second with which a backup begins: it finds out from there what the disk can bear.
+pub const BACKUP_PACE_BEGIN: u64 = 120_000_000;
+/// Bytes a second below which a backup never steps back, whatever the disk does: 100 GB take less than two hours.
+pub const BACKUP_PACE_MIN: u64 = 20_000_000;
+/// Bytes a second from which on a backup is not held back at all.
+pub const BACKUP_PACE_FREE: u64 = 1_000_000_000;
+/// How often it is looked how the log fares beside a backup.
+pub const BACKUP_PACE_LOOK_MS: u64 = 100;
+/// Milliseconds of long syncs, beyond those allowed, that are put up with before a backup gets slower: a few of a quick disk.
+pub const BACKUP_PACE_PATIENCE_MS_MIN: u64 = 20;
+/// How long a slower pace is given to show its effect: what waits for the disk already has to get there.
+pub const BACKUP_PACE_SETTLE_MS: u64 = 500;
+/// A standby makes backups only while it heard the active node within this time.
+pub const BACKUP_ACTIVE_HEARD_MS: u64 = 5_000;
+/// The active node makes the backups itself when the standby has not been in step for this long: long enough that the standby
+/// has noticed and given up, and that a restart of it does not move the work to and fro.
+pub const BACKUP_TAKE_OVER_MS: u64 = 30_000;
+/// A standby that is further behind than this catches up first.
+pub const BACKUP_LAG_RECORDS_MAX: u64 = 100_000;
+/// Between two runs of the continuous mode: a minute is what may be lost with both nodes.
+pub const BACKUP_CONTINUOUS_SECONDS: u64 = 60;
+/// How long a target is left alone after it failed; doubles each time.
+pub const BACKUP_RETRY_SECONDS: u64 = 30;
+/// The longest such time: a disk that was plugged in again is found within it.
+pub const BACKUP_RETRY_SECONDS_MAX: u64 = 1_800;
+/// A target that has not answered for this long is an alarm: a mount that is renewed, or a router, is back sooner.
+pub const BACKUP_UNREACHABLE_SECONDS: u64 = 600;
+/// A full backup whose state has less than this share of the one before is an alarm.
+pub const BACKUP_SMALL_PERCENT: u64 = 50;
+/// How often each target is looked at: what it holds, and whether it is there.
+pub const BACKUP_LOOK_SECONDS: u64 = 60;
+/// The same while somebody looks at the status of the backups.
+pub const BACKUP_WATCHED_SECONDS: u64 = 5;
+/// How often it is looked whether something is due.
+pub const BACKUP_TICK_MS: u64 = 1_000;
+/// Jobs that are remembered after they ended: some months of nightly ones on several targets.
+pub const BACKUP_JOBS_KEPT: usize = 500;
+/// Jobs that may wait: a person who clicks more often is told that it is busy.
+pub const BACKUP_JOBS_WAITING_MAX: usize = 32;
+/// Bytes of the file of jobs: far above what is kept; it stops a damaged file from taking memory.
+pub const BACKUP_JOBS_FILE_BYTES_MAX: u64 = 4 << 20;
+/// Bytes of a job's findings that the other data node is told: a hundred jobs fit into one message.
+pub const BACKUP_JOB_TOLD_BYTES_MAX: usize = 4 << 10;
+/// Messages that a restore names as incomplete; it counts all.
+pub const RESTORE_PROBLEMS_MAX: usize = 100;
+/// The largest window of a zstd part that is unpacked, as a power of two: 128 MiB, what `zstd -d` takes without being asked.
+pub const BACKUP_ZSTD_WINDOW_LOG_MAX: u32 = 27;
+/// By how much the number of the epoch grows with a restore: more than any history that was lost can have grown by, so that
+/// whoever remembers that history notices.
+pub const RESTORE_EPOCH_STEP: u64 = 1 << 20;
+/// How long the first command of a restored log may take: two writes to the disk.
+pub const RESTORE_NOTE_SECONDS_MAX: u64 = 60;
+/// How long a server that was restored from its set-up page waits before it starts again: two looks of that page.
+pub const RESTORE_LINGER_MS: u64 = 2_500;
+/// Messages of a channel that are compared at once with what a backup has.
+pub const RESTORE_PAGE_MESSAGES: usize = 1_024;
+/// Reports of drills that are looked at for the newest good one: more failures in a row are an alarm of their own.
+pub const DRILLS_LOOKED_AT_MAX: usize = 16;
+/// Reports of drills that are listed and believed, the newest: daily ones of almost three years.
+pub const DRILL_REPORTS_MAX: usize = 1_000;
+/// zstd level of log parts and blob lists: log frames are compressed already, what is left to win is little.
+pub const BACKUP_ZSTD_LEVEL: i32 = 1;
+/// Bytes of a blob list unpacked: twelve million blobs. It stops a forged one from taking memory.
+pub const BACKUP_BLOB_LIST_BYTES_MAX: u64 = 3 << 30;
+/// Bytes of one line of a blob list; ours have about 250.
+pub const BACKUP_BLOB_LINE_BYTES_MAX: u64 = 1 << 10;
+/// Bytes between two reports of progress within one large part.
+pub const BACKUP_PROGRESS_BYTES: u64 = 4 << 20;
+/// Bytes of one additional file of the node in a backup (certificates, configuration): a few kilobytes each.
+pub const BACKUP_EXTRA_BYTES_MAX: u64 = 16 << 20;
+/// Bytes of a file of keys; a key has 75 characters.
+pub const BACKUP_KEY_FILE_BYTES_MAX: usize = 64 << 10;
+/// How old a part without a manifest must be before it goes: longer than any backup takes that may still want it.
+pub const BACKUP_ORPHAN_HOURS: u64 = 24;
+/// Bytes of a drill's report; ours have about a thousand.
+pub const BACKUP_DRILL_BYTES_MAX: usize = 1 << 20;
+/// How often a target is pruned after backups that were made by themselves.
+pub const BACKUP_PRUNE_SECONDS: u64 = 3_600;
+/// How long a server that stops waits for its backup jobs to notice.
+pub const BACKUP_STOP_MS_MAX: u64 = 3_000;

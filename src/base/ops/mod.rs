@@ -1,0 +1,23 @@
+//! Running the program: data directory, lock, logging, metrics, disk watch, doctor.
+//! Must never take part in a write: nothing here may delay or lose a command.
+
+pub mod ballast;
+pub mod check;
+pub mod datadir;
+pub mod disk;
+pub mod encryption;
+
+pub mod durable_file;
+pub mod limits;
+pub mod lockfile;
+pub mod logging;
+pub mod metrics;
+pub mod owner;
+pub mod page_cache;
+pub mod request_id;
+
+pub mod log_ring;
+pub(crate) mod redact;
+pub mod support;
+pub mod work;
+mod zip;

@@ -1,0 +1,158 @@
+//! The limits of this crate, each with its unit and reason, and the shared ones.
+
+pub use holdfast_limits::*;
+
+// ---- bench: the load generator ----
+
+/// How long a benchmark measures unless told otherwise: long enough for checkpoints to fall into it.
+pub const BENCH_SECONDS: u64 = 10;
+/// Load before the measurement, so that connections, caches and the group commit have settled.
+pub const BENCH_WARMUP_MS: u64 = 2_000;
+/// People in the `send` scenario: 100 pairs.
+pub const BENCH_SEND_CLIENTS: usize = 200;
+/// Connections in the `fanout` scenario: ten channels with a hundred members each.
+pub const BENCH_FANOUT_CLIENTS: usize = 1_000;
+/// Members of a channel in the `fanout` scenario: a department.
+pub const BENCH_FANOUT_MEMBERS: usize = 100;
+/// Connections that ask for pages in the `history` scenario.
+pub const BENCH_HISTORY_CLIENTS: usize = 16;
+/// Connections in the `idle` scenario.
+pub const BENCH_IDLE_CONNECTIONS: usize = 10_000;
+/// Messages stored before pages are asked for.
+pub const BENCH_HISTORY_MESSAGES: u64 = 1_000_000;
+/// Messages stored before the restart.
+pub const BENCH_RESTART_MESSAGES: u64 = 10_000_000;
+/// Channels that they are spread over.
+pub const BENCH_RESTART_CHANNELS: usize = 1_000;
+/// Bytes of a message's text: a sentence or two.
+pub const BENCH_BODY_BYTES: usize = 200;
+/// The same in the `restart` scenario, as the size targets are given for it.
+pub const BENCH_RESTART_BODY_BYTES: usize = 150;
+/// The longest text: above it frames no longer fit the read buffer.
+pub const BENCH_BODY_BYTES_MAX: usize = 20_000;
+/// Unanswered sends of one client in the `send` scenario: someone who types fast, or a bot.
+pub const BENCH_SEND_WINDOW: usize = 8;
+/// Unanswered sends of one connection when as many as possible are wanted: what the server allows.
+pub const BENCH_FILL_WINDOW: usize = 64;
+/// Messages of one channel that may be on their way to its members: bounds what queues in the server, so that nobody is
+/// closed as slow, and with it the latency at full speed.
+pub const BENCH_FANOUT_WINDOW: u64 = 48;
+/// Connections that store messages before a measurement.
+pub const BENCH_FILL_CONNECTIONS: usize = 8;
+/// Uses of one invitation: what the API allows.
+pub const BENCH_INVITE_USES: usize = 1_000;
+/// People that join at the same time: password hashing keeps one core busy each.
+pub const BENCH_SETUP_CONNECTIONS: usize = 2;
+/// WebSockets that are opened at the same time: below the listener's backlog.
+pub const BENCH_OPENING_MAX: usize = 64;
+/// Connections from one loopback address: below the number of ephemeral ports (28,232 by default).
+pub const BENCH_CONNECTIONS_PER_ADDRESS: usize = 20_000;
+/// Bytes read at once, for all sockets of the thread: fits the second-level cache.
+pub const BENCH_READ_BYTES: usize = 256 * 1024;
+/// The longest frame that a server may send to the load generator.
+pub const BENCH_FRAME_BYTES_MAX: usize = 256 * 1024;
+/// The longest HTTP answer: a page of 200 of the longest texts fits.
+pub const BENCH_RESPONSE_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// How long a connection and its hello may take: the idle scenario opens thousands on a busy machine.
+pub const BENCH_CONNECT_SECONDS_MAX: u64 = 30;
+/// How often a request is made again when the server is busy.
+pub const BENCH_RETRIES_MAX: u32 = 20;
+/// How long a server may take to start: ten million messages may have to be recovered.
+pub const BENCH_START_SECONDS_MAX: u64 = 300;
+/// How long a server may take to end: a final checkpoint, and the promise is 10 s.
+pub const BENCH_END_SECONDS_MAX: u64 = 60;
+/// How often the state of a server that starts or ends is looked at: the resolution of `ready_ms`.
+pub const BENCH_POLL_MS: u64 = 2;
+/// How long the last answers and deliveries are waited for after the last send.
+pub const BENCH_DRAIN_SECONDS_MAX: u64 = 60;
+/// How long memory may take to stop changing before it is read.
+pub const BENCH_SETTLE_SECONDS_MAX: u64 = 10;
+/// Messages in a page that a check reads: what the API allows.
+pub const BENCH_PAGE_MAX: u64 = 200;
+/// Pages that are compared message by message after a restart, beside the counts of all channels.
+pub const BENCH_SAMPLE_PAGES: usize = 500;
+/// Faults that are told in words; all are counted.
+pub const BENCH_FAULTS_TOLD_MAX: usize = 5;
+/// How long a command that the load generator runs may take: a switchover waits until it is done, joining fetches nothing.
+pub const BENCH_COMMAND_SECONDS_MAX: u64 = 60;
+/// Addresses of nodes that are remembered: a pair has two, and each may be known under a second name.
+pub const BENCH_NODES_MAX: usize = 8;
+/// Connections that are tried at the same time on a node of which nobody knows whether it takes any: one that hangs there
+/// and one that is quick; more would take the processors from a node that is about to take over.
+pub const BENCH_TRIES_MAX: usize = 2;
+/// The pause after a try that failed: the resolution of a gap that is measured.
+pub const BENCH_TRY_MS: u64 = 50;
+/// How long a try may take: a paused machine never answers, and a loaded one needs some hundred milliseconds.
+pub const BENCH_TRY_MS_MAX: u64 = 2_000;
+/// How long a lost connection is tried again: longer than any takeover, and than the start of a server with much stored.
+pub const BENCH_FOLLOW_SECONDS_MAX: u64 = 120;
+/// Rounds of the `failover` scenario: enough to see a distribution within minutes.
+pub const BENCH_FAILOVER_ROUNDS: u64 = 10;
+/// People in the `failover` scenario: fifty pairs that write one message after the other.
+pub const BENCH_FAILOVER_CLIENTS: usize = 100;
+/// Sends a second while a disk is filled: a disk in memory has room for minutes of these, not of the full speed.
+pub const BENCH_DISK_FULL_RATE: u64 = 1_000;
+/// The least load before a fault; the moment is chosen at random in as much time again.
+pub const BENCH_FAULT_AFTER_MS: u64 = 1_000;
+/// How long a paused or cut-off active stays so, at least: longer than any takeover without a witness.
+pub const BENCH_FAULT_LASTS_MS: u64 = 8_000;
+/// How long the load goes on after another node took over, before the repair.
+pub const BENCH_SETTLED_MS: u64 = 1_000;
+/// How long a takeover may take before the round is given up.
+pub const BENCH_TAKEOVER_SECONDS_MAX: u64 = 60;
+/// How long a pair may take to be protected: a node that comes back may have to fetch everything.
+pub const BENCH_PROTECTED_SECONDS_MAX: u64 = 300;
+/// How often the state of a pair is asked for.
+pub const BENCH_STATUS_MS: u64 = 100;
+/// Size of the disks in memory of a run that fills them.
+pub const BENCH_SMALL_DISK_MIB: u64 = 1_024;
+/// What a filled disk has left: below every reserve.
+pub const BENCH_FILLED_FREE_MIB: u64 = 16;
+/// Bytes that a forwarder between two members reads at once.
+pub const BENCH_FORWARD_BYTES: usize = 64 * 1024;
+/// Times that the opener of a connection is looked up in the kernel's tables, which may miss an entry that is there.
+pub const BENCH_OWNER_TRIES_MAX: usize = 10;
+/// Ports that are tried for a member: each is asked for beforehand, and others may take one meanwhile.
+pub const BENCH_PORT_TRIES_MAX: usize = 200;
+/// Messages in the `backup` scenario: enough for a first idea within a minute or two.
+pub const BENCH_BACKUP_MESSAGES: u64 = 1_000_000;
+/// Bytes of files beside them.
+pub const BENCH_BACKUP_FILE_BYTES: u64 = 1_000_000_000;
+/// Sends a second before and during the backup: an office of thousands on a busy morning.
+pub const BENCH_BACKUP_RATE: u64 = 2_000;
+/// Seconds of the same load before anything is measured: for as long a virtual disk still works on what was stored, and a flush of it
+/// takes up to 0.4 s.
+pub const BENCH_BACKUP_WARMUP_SECONDS: u64 = 20;
+/// People who send them: fifty pairs.
+pub const BENCH_BACKUP_CLIENTS: usize = 100;
+/// Sizes of the files, in turn: documents, screenshots, photos, a presentation, a video. Most are small, most bytes are in
+/// large ones.
+pub const BENCH_FILE_SIZES: [u64; 16] = [
+    40_000, 40_000, 40_000, 40_000, 40_000, 40_000, 250_000, 250_000, 250_000, 250_000, 250_000, 1_500_000, 1_500_000,
+    1_500_000, 8_000_000, 40_000_000,
+];
+/// Bytes that a message takes beside its text, for the room on the disk that a run needs.
+pub const BENCH_MESSAGE_OVERHEAD_BYTES: u64 = 50;
+/// How often a message is on the disk at the same time: log, state, local snapshots, backup.
+pub const BENCH_MESSAGE_COPIES: u64 = 4;
+/// The time between two lines of progress on a terminal.
+pub const BENCH_PROGRESS_TERMINAL_MS: u64 = 500;
+/// The time between two lines of progress in a file.
+pub const BENCH_PROGRESS_LOG_MS: u64 = 5_000;
+
+// ---- measuring it ----
+
+/// Messages in the `search` scenario: enough for a first idea within a minute.
+pub const BENCH_SEARCH_MESSAGES: u64 = 100_000;
+/// People who search at once.
+pub const BENCH_SEARCH_CLIENTS: usize = 20;
+/// Searches a second of all of them: what ten thousand people ask in a busy minute.
+pub const BENCH_SEARCH_RATE: u64 = 200;
+/// People who write meanwhile.
+pub const BENCH_SEARCH_SEND_CLIENTS: usize = 100;
+/// Messages a second of all of them.
+pub const BENCH_SEARCH_SEND_RATE: u64 = 2_000;
+/// Messages that SQLite stores at once: about a second of its work, as between two commits of the server's index.
+pub const BENCH_SQLITE_ROWS: u64 = 20_000;
+/// How long it waits at most for the merges of a new index.
+pub const BENCH_SEARCH_MERGE_SECONDS: u64 = 600;

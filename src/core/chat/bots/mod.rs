@@ -1,0 +1,101 @@
+//! Bots with a token instead of a password.
+//!
+//! - The token does not expire. It is a session like any other, so that all that takes one takes it.
+//! - Such a bot may do what a guest may: it sees the channels that it is in, and cannot join others. Only administrators add it, so
+//!   that the channels are those which they named.
+//! - A bot that signs in with a password stays what it was.
+
+pub(crate) mod commands;
+pub(crate) mod row;
+
+use std::sync::Arc;
+
+use super::channels::{self, Joining, is_member};
+use super::sessions::{self, Opening};
+use super::{Context, Reply, Ruled};
+use crate::access::channel;
+use crate::audit::{self, Act};
+use crate::command::SetBotToken;
+use crate::ids::{ChannelId, SessionId, UserId};
+use crate::keys::Key;
+use crate::refusal::RefusalCode;
+use crate::rows::{self, MemberRole, Role};
+use crate::view::{View, ViewError, ViewExt};
+
+/// When a token ends that does not expire, in Unix milliseconds: at the end of the year 9999.
+pub const NEVER_MS: u64 = 253_402_300_799_000;
+
+/// Whether somebody is a bot that sees only what was named for it.
+///
+/// # Errors
+/// A failing state.
+pub fn is_confined(view: &(impl View + ?Sized), user: UserId) -> Result<bool, ViewError> {
+    Ok(view.get(&Key::Bot(user))?.is_some())
+}
+
+/// The user with the rights that count: a bot with a token has those of a guest.
+///
+/// # Errors
+/// A failing state.
+pub fn with_rights(view: &(impl View + ?Sized), row: Arc<rows::User>) -> Result<Arc<rows::User>, ViewError> {
+    if row.role() != Role::Bot || !is_confined(view, UserId(row.id))? {
+        return Ok(row);
+    }
+    Ok(Arc::new(rows::User { role: Role::Guest.into(), ..(*row).clone() }))
+}
+
+/// Refuses to take a bot with a token along, unless an administrator does it.
+pub(super) fn may_be_added(ctx: &Context<'_>, user: UserId) -> Ruled<()> {
+    if is_confined(&ctx.changes, user)? { ctx.require_admin().map(drop) } else { Ok(()) }
+}
+
+/// Gives a bot a token and its channels, or takes the token away.
+pub(crate) fn set_token(ctx: &mut Context<'_>, command: &SetBotToken) -> Ruled<Reply> {
+    ctx.require_admin()?;
+    let user = UserId(command.user);
+    let row = ctx.changes.row::<rows::User>(Key::User(user))?.ok_or(RefusalCode::UserNotFound)?;
+    let before = ctx.changes.row::<rows::Bot>(Key::Bot(user))?;
+    // Whoever has a password has rights of its own, which must not go unasked.
+    if row.role() != Role::Bot || before.is_none() && !row.password_hash.is_empty() {
+        return Err(RefusalCode::Forbidden.into());
+    }
+    let ends = command.token_hash.is_empty();
+    if row.disabled && !ends {
+        return Err(RefusalCode::UserDisabled.into());
+    }
+    if ctx.late_ms > 0 && before.as_ref().is_some_and(|before| before.changed_ms > ctx.now_ms) {
+        return Ok(Reply::Done);
+    }
+    if !ends && ctx.has_third_rules()? {
+        super::sponsors::may_hold_token(ctx, user)?;
+    }
+    let used_ms = before.map_or(0, |before| before.used_ms);
+    ctx.changes.put(Key::Bot(user), rows::Bot { creator: ctx.actor.user, changed_ms: ctx.now_ms, used_ms })?;
+    sessions::end_all(ctx, user, SessionId(0))?;
+    if !ends {
+        let opening =
+            Opening { user, token_hash: &command.token_hash, device: &row.display_name, expires_ms: NEVER_MS };
+        sessions::open(ctx, opening)?;
+    }
+    for id in &command.channels {
+        let row = channel(&ctx.changes, ChannelId(*id))?;
+        ctx.acting_seat(&row)?.add()?;
+        if !is_member(ctx, ChannelId(row.id), user)? {
+            channels::join(ctx, Joining { channel: &row, user, role: MemberRole::Member })?;
+        }
+    }
+    let action = if ends { "bot.end" } else { "bot.set_token" };
+    let after = Some(audit::user(&row));
+    ctx.audit(Act { action, kind: "user", target: user.0, before: None, after });
+    Ok(Reply::Done)
+}
+
+/// A bot notes that it is there.
+pub(crate) fn note_use(ctx: &mut Context<'_>) -> Ruled<Reply> {
+    let key = Key::Bot(UserId(ctx.actor.user));
+    let row = ctx.changes.row::<rows::Bot>(key)?.ok_or(RefusalCode::Forbidden)?;
+    if ctx.now_ms > row.used_ms {
+        ctx.changes.put(key, rows::Bot { used_ms: ctx.now_ms, ..*row })?;
+    }
+    Ok(Reply::Done)
+}

@@ -1,0 +1,87 @@
+//! What people put on messages, as far as it is the same for reactions, threads, pins and saved messages: which message is meant, what a reader
+//! sees of it, and its end with the message. None of it changes the message's row.
+
+pub(crate) mod commands;
+pub(crate) mod events;
+pub(crate) mod row;
+
+use std::sync::Arc;
+
+use super::{Context, Ruled, earlier, extras, pins, reactions, saved, threads};
+use crate::access::{Seat, Stream, stream};
+use crate::event::Message;
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::refusal::RefusalCode;
+use crate::rows;
+use crate::view::{View, ViewError, ViewExt};
+
+/// What there is in a channel beside its messages.
+pub fn of_channel(view: &(impl View + ?Sized), id: ChannelId) -> Result<rows::ChannelMarks, ViewError> {
+    Ok(view.row::<rows::ChannelMarks>(Key::ChannelMarks(id))?.map_or_else(Default::default, |row| (*row).clone()))
+}
+
+/// Changes that; a channel without any has no row.
+pub(super) fn put_of_channel(ctx: &mut Context<'_>, id: ChannelId, marks: rows::ChannelMarks) -> Ruled<()> {
+    if marks == rows::ChannelMarks::default() {
+        return Ok(ctx.changes.delete(Key::ChannelMarks(id))?);
+    }
+    Ok(ctx.changes.put(Key::ChannelMarks(id), marks)?)
+}
+
+/// The message that the actor puts something on, and where it is, when the actor's place before the channel allows it.
+pub(super) fn message(
+    ctx: &Context<'_>,
+    (id, seq): (ChannelId, u64),
+    allowed: impl FnOnce(&Seat) -> Result<(), RefusalCode>,
+) -> Ruled<(Arc<rows::Message>, Stream)> {
+    ctx.acting_user()?;
+    let stream = stream(&ctx.changes, id)?;
+    allowed(&ctx.acting_seat(&stream.channel)?)?;
+    let row = ctx.changes.row::<rows::Message>(Key::Message(id, seq))?;
+    Ok((row.filter(|row| row.deleted_ms == 0).ok_or(RefusalCode::MessageNotFound)?, stream))
+}
+
+/// Takes everything off a message that is deleted. What people saved is passed over in their lists: finding it would mean to ask everybody.
+pub(crate) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message: &rows::Message) -> Ruled<()> {
+    let mut marks = of_channel(&ctx.changes, id)?;
+    earlier::forget(ctx, message)?;
+    let has_reactions = marks.reacted > 0 && reactions::forget(ctx, (id, seq), message)?;
+    let has_extras = marks.extras > 0 && extras::forget(ctx, (id, seq), message)?;
+    let pins = marks.pins.len();
+    marks.pins.retain(|pin| pin.seq != seq);
+    if !has_reactions && !has_extras && marks.pins.len() == pins {
+        return Ok(());
+    }
+    marks.reacted -= u64::from(has_reactions);
+    marks.extras -= u64::from(has_extras);
+    put_of_channel(ctx, id, marks)
+}
+
+/// Adds to messages of one channel, in their order, what `reader` sees on them. Most channels have nothing, so they are only looked through
+/// where there is something.
+///
+/// # Errors
+/// A failing state.
+pub fn add(
+    view: &(impl View + ?Sized),
+    (id, reader): (ChannelId, UserId),
+    messages: &mut [Message],
+) -> Result<(), ViewError> {
+    if messages.is_empty() {
+        return Ok(());
+    }
+    if let Some(marks) = view.row::<rows::ChannelMarks>(Key::ChannelMarks(id))? {
+        if marks.threads > 0 {
+            threads::add(view, id, messages)?;
+        }
+        if marks.extras > 0 {
+            extras::add(view, (id, reader), messages)?;
+        }
+        if marks.reacted > 0 {
+            reactions::add(view, (id, reader), messages)?;
+        }
+        pins::add(&marks, messages);
+    }
+    saved::add(view, reader, messages)
+}

@@ -1,0 +1,346 @@
+//! Messages and read marks.
+//!
+//! - `seq` is contiguous per channel, from 1.
+//! - A sender's `client_id` names a message once: a resend within the sender's latest [`limits::SENT_RING`] sends
+//!   returns the first message.
+//! - Edits and deletions name the version they are based on.
+
+pub(crate) mod commands;
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use super::{
+    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, marks, slow_mode, threads, webhooks,
+};
+use crate::access::{Seat, Stream, stream};
+use crate::audit::{self, Act};
+use crate::command::{DeleteMessage, EditMessage, MarkRead, SendMessage};
+use crate::event::{self, Event};
+use crate::ids::{ChannelId, MessageId, UserId};
+use crate::keys::Key;
+use crate::limits;
+use crate::refusal::{Current, Refusal, RefusalCode};
+use crate::rows::{self, Value};
+use crate::view::{Direction, View, ViewExt};
+
+/// The latest sends of the senders that were active lately: a cache of the `Sent` rows, so that a send need not scan
+/// them. Deriving it again gives the same, so it may be dropped at any time.
+#[derive(Default)]
+pub struct SentRings {
+    rings: HashMap<UserId, SentRing>,
+}
+
+/// One sender's ring.
+#[derive(Default)]
+pub struct SentRing {
+    /// How many messages the sender has sent.
+    count: u64,
+    /// Client ids by slot.
+    client_ids: Vec<u128>,
+    /// Their tags by slot: what a search looks at first.
+    tags: Vec<u32>,
+    /// The rows by slot.
+    rows: Vec<Option<Arc<rows::Sent>>>,
+}
+
+impl SentRing {
+    fn load(view: &dyn View, user: UserId) -> Ruled<Self> {
+        let slots = usize::from(limits::SENT_RING);
+        let mut ring = Self { count: 0, client_ids: vec![0; slots], tags: vec![0; slots], rows: vec![None; slots] };
+        let range = Key::Sent(user, 0)..=Key::Sent(user, limits::SENT_RING - 1);
+        for (key, row) in view.rows::<rows::Sent>(range, Direction::Up, slots)? {
+            if let Key::Sent(_, slot) = key {
+                ring.count = ring.count.max(row.number);
+                ring.set(slot, row);
+            }
+        }
+        Ok(ring)
+    }
+
+    fn set(&mut self, slot: u16, row: Arc<rows::Sent>) {
+        let at = usize::from(slot);
+        let places = (self.client_ids.get_mut(at), self.tags.get_mut(at), self.rows.get_mut(at));
+        if let (Some(id), Some(tag), Some(place)) = places {
+            *id = client_number(&row.client_id);
+            *tag = client_tag(*id);
+            *place = Some(row);
+        }
+    }
+
+    pub(crate) fn find(&self, client_id: &[u8]) -> Option<&Arc<rows::Sent>> {
+        /// Tags compared at once, without a branch for each: a send is nearly always a new one, so all are looked at.
+        const AT_ONCE: usize = 32;
+        let wanted = client_number(client_id);
+        let tag = client_tag(wanted);
+        let maybe = self.tags.chunks(AT_ONCE).zip(self.client_ids.chunks(AT_ONCE)).zip(self.rows.chunks(AT_ONCE));
+        let maybe = maybe.filter(|((tags, _), _)| tags.iter().fold(false, |found, other| found | (*other == tag)));
+        let mut found = maybe.flat_map(|((_, ids), rows)| ids.iter().zip(rows)).filter(|(id, _)| **id == wanted);
+        found.next()?.1.as_ref()
+    }
+}
+
+/// A few bits of a client id in which most differ.
+const fn client_tag(id: u128) -> u32 {
+    let half = id as u64 ^ (id >> 64) as u64;
+    half as u32 ^ (half >> 32) as u32
+}
+
+/// A client id as a number; one of the wrong length is 0, which no valid one is.
+pub(crate) fn client_number(bytes: &[u8]) -> u128 {
+    bytes.try_into().map_or(0, u128::from_be_bytes)
+}
+
+impl SentRings {
+    pub(crate) fn ring(&mut self, view: &dyn View, user: UserId) -> Ruled<&mut SentRing> {
+        if !self.rings.contains_key(&user) {
+            if self.rings.len() >= limits::SENT_RINGS_CACHED {
+                self.rings.clear();
+            }
+            self.rings.insert(user, SentRing::load(view, user)?);
+        }
+        self.rings.get_mut(&user).ok_or_else(|| RefusalCode::InvalidCommand.into())
+    }
+}
+
+/// Whether this is a resend of one of the sender's latest messages.
+///
+/// # Errors
+/// A failing state.
+pub fn was_sent(view: &(impl View + ?Sized), sender: UserId, client_id: &[u8]) -> Ruled<bool> {
+    let range = Key::Sent(sender, 0)..=Key::Sent(sender, limits::SENT_RING - 1);
+    let rows = view.rows::<rows::Sent>(range, Direction::Up, usize::from(limits::SENT_RING))?;
+    Ok(rows.iter().any(|(_, row)| row.client_id == client_id))
+}
+
+/// What may be sent, and where it goes.
+pub struct Sendable {
+    /// The channel or the thread.
+    pub stream: Stream,
+    /// The message, where it is not just what was asked for: see `extras::filled`.
+    pub filled: Option<SendMessage>,
+}
+
+/// Whether `sender` may send this now, and where it goes: the same check before the log and when it is applied.
+///
+/// # Errors
+/// The refusal, or a failing state.
+pub fn check_send(view: &(impl View + ?Sized), sender: UserId, command: &SendMessage) -> Ruled<Sendable> {
+    let user = active_user(view, sender);
+    let filled = match &user {
+        Ok(user) => extras::filled(view, (sender, user.role()), command)?,
+        Err(_) => None,
+    };
+    let command = filled.as_ref().unwrap_or(command);
+    if command.body.trim().is_empty() && command.files.is_empty() {
+        return Err(RefusalCode::MessageEmpty.into());
+    }
+    if command.body.len() > limits::MESSAGE_BYTES_MAX {
+        return Err(RefusalCode::MessageTooLong.into());
+    }
+    if client_number(&command.client_id) == 0 {
+        return Err(RefusalCode::InvalidCommand.into());
+    }
+    let stream = match user {
+        Err(error) if error.is(RefusalCode::UserNotFound) => webhooks::check_send(view, sender, command)?,
+        user => {
+            let role = user?.role();
+            let stream = stream(view, ChannelId(command.channel))?;
+            Seat::find(view, &stream.channel, (sender, role))?.write()?;
+            files::check(view, sender, &command.files)?;
+            stream
+        }
+    };
+    if let Some(beside) = &command.extras {
+        extras::check(view, ChannelId(command.channel), beside)?;
+    }
+    Ok(Sendable { stream, filled })
+}
+
+/// Sends a message, or finds it when it was sent before.
+pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendMessage) -> Ruled<Reply> {
+    let sender = UserId(ctx.actor.user);
+    let ring = rings.ring(&ctx.changes, sender)?;
+    if let Some(sent) = ring.find(&command.client_id) {
+        let found = Key::Message(ChannelId(sent.channel), sent.seq);
+        let message = ctx.changes.row::<rows::Message>(found)?.ok_or(RefusalCode::MessageNotFound)?;
+        return Ok(Reply::Sent(Sent {
+            id: MessageId(message.id),
+            channel: ChannelId(sent.channel),
+            seq: sent.seq,
+            created_ms: message.created_ms,
+            duplicate: true,
+        }));
+    }
+    let Sendable { stream, filled } = check_send(&ctx.changes, sender, command)?;
+    slow_mode::sends(ctx, &stream.channel)?;
+    let command = filled.as_ref().unwrap_or(command);
+    let id = ChannelId(command.channel);
+    let old_head = ctx.changes.row::<rows::ChannelHead>(Key::ChannelHead(id))?;
+    let mut new_head = old_head.as_deref().cloned().unwrap_or_default();
+    new_head.last_seq += 1;
+    new_head.last_ms = ctx.now_ms;
+    let seq = new_head.last_seq;
+    // A copy of its own: a slice would keep the whole record's payload in memory as long as the row.
+    let client_id = bytes::Bytes::copy_from_slice(&command.client_id);
+    let message = rows::Message {
+        id: ctx.id,
+        sender: sender.0,
+        client_id: client_id.clone(),
+        body: command.body.clone(),
+        edits: 0,
+        created_ms: ctx.now_ms,
+        edited_ms: 0,
+        deleted_ms: 0,
+        late_ms: 0,
+    };
+    let files = command.files.iter().map(event::File::from).collect();
+    let root = stream.thread.as_deref().map(event::Root::of);
+    let mut view = event::Message { files, root, ..event::Message::of(id, seq, &message) };
+    files::attach(ctx, (id, seq), &command.files)?;
+    if let Some(beside) = &command.extras {
+        let kept = extras::attach(ctx, (id, seq), (&stream, beside))?;
+        extras::tell(&ctx.changes, &kept, &mut view)?;
+    }
+    ctx.changes.replace(Key::ChannelHead(id), old_head.map(Value::ChannelHead), new_head);
+    ctx.changes.replace(Key::Message(id, seq), None, message);
+    if let Some(own) = ctx.changes.row::<rows::Membership>(Key::Membership(sender, id))? {
+        let moved = rows::Membership { read_seq: seq, ..(*own).clone() };
+        ctx.changes.replace(Key::Membership(sender, id), Some(Value::Membership(own)), moved);
+    }
+    if let Some(thread) = &stream.thread {
+        threads::answered(ctx, (id, thread), sender, seq)?;
+    }
+    remember(ctx, ring, Origin { sender, client_id, channel: id, seq });
+    ctx.events.push(Event::MessageCreated { message: view });
+    Ok(Reply::Sent(Sent { id: MessageId(ctx.id), channel: id, seq, created_ms: ctx.now_ms, duplicate: false }))
+}
+
+/// A message that was just given its place.
+pub struct Origin {
+    pub(crate) sender: UserId,
+    pub(crate) client_id: bytes::Bytes,
+    pub(crate) channel: ChannelId,
+    pub(crate) seq: u64,
+}
+
+/// Notes a send in its sender's ring. Nothing may be refused after it: the cache would know of a send that the state has not.
+pub(crate) fn remember(ctx: &mut Context<'_>, ring: &mut SentRing, origin: Origin) {
+    ring.count += 1;
+    let slot = (ring.count % u64::from(limits::SENT_RING)) as u16;
+    let row = Arc::new(rows::Sent {
+        number: ring.count,
+        client_id: origin.client_id,
+        channel: origin.channel.0,
+        seq: origin.seq,
+    });
+    let before = ring.rows.get(usize::from(slot)).cloned().flatten().map(Value::Sent);
+    ring.set(slot, row.clone());
+    ctx.changes.replace(Key::Sent(origin.sender, slot), before, Value::Sent(row));
+}
+
+/// The message to change and the actor's place before its channel, when the actor may change messages there and named its
+/// present version.
+fn editable(ctx: &Context<'_>, id: ChannelId, target: (u64, u32)) -> Ruled<(Arc<rows::Message>, Seat)> {
+    let (seq, version) = target;
+    ctx.acting_user()?;
+    let seat = ctx.acting_seat(&stream(&ctx.changes, id)?.channel)?;
+    seat.edit()?;
+    let message = ctx.changes.row::<rows::Message>(Key::Message(id, seq))?.ok_or(RefusalCode::MessageNotFound)?;
+    if message.edits + 1 != version {
+        return Err(Refusal::stale(Current::Message(files::message(&ctx.changes, (id, seq), &message)?)).into());
+    }
+    if message.deleted_ms > 0 {
+        return Err(RefusalCode::MessageNotFound.into());
+    }
+    Ok((message, seat))
+}
+
+/// Changes one's own message.
+pub(crate) fn edit(ctx: &mut Context<'_>, command: &EditMessage) -> Ruled<Reply> {
+    let has_files = || ctx.changes.get(&Key::Files(ChannelId(command.channel), command.seq));
+    if command.body.trim().is_empty() && has_files()?.is_none() {
+        return Err(RefusalCode::MessageEmpty.into());
+    }
+    if command.body.len() > limits::MESSAGE_BYTES_MAX {
+        return Err(RefusalCode::MessageTooLong.into());
+    }
+    let id = ChannelId(command.channel);
+    let (message, _) = editable(ctx, id, (command.seq, command.version))?;
+    let comes_from_elsewhere = || extras::of_message(&ctx.changes, (id, command.seq));
+    if message.sender != ctx.actor.user || comes_from_elsewhere()?.is_some_and(|row| row.forwarded.is_some()) {
+        return Err(RefusalCode::Forbidden.into());
+    }
+    let settings = ctx.changes.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
+    let window_ms = settings.edit_window_seconds.saturating_mul(1_000);
+    if window_ms > 0 && ctx.now_ms > message.created_ms.saturating_add(window_ms) {
+        return Err(RefusalCode::EditWindowClosed.into());
+    }
+    if let Some(calls) = &command.calls {
+        extras::call_anew(ctx, ((id, command.seq), &message), calls)?;
+    }
+    earlier::keep(ctx, &message)?;
+    let mut new = (*message).clone();
+    new.edits += 1;
+    new.body.clone_from(&command.body);
+    new.edited_ms = ctx.now_ms;
+    let view = files::message(&ctx.changes, (id, command.seq), &new)?;
+    ctx.changes.replace(Key::Message(id, command.seq), Some(Value::Message(message)), new);
+    ctx.events.push(Event::MessageUpdated { message: view.clone() });
+    Ok(Reply::Message(view))
+}
+
+/// Takes a message's text away: one's own, or as a manager of the channel, or as an admin where it is no secret.
+pub(crate) fn delete(ctx: &mut Context<'_>, command: &DeleteMessage) -> Ruled<Reply> {
+    let id = ChannelId(command.channel);
+    let (message, seat) = editable(ctx, id, (command.seq, command.version))?;
+    let own = message.sender == ctx.actor.user;
+    if !own {
+        seat.moderate()?;
+    }
+    let (view, new) = take_away(ctx, (id, command.seq), &message)?;
+    if !own {
+        let kept = |row| Some(audit::message_without_text((id, command.seq), row));
+        let (before, after) = (kept(&message), kept(&new));
+        ctx.audit(Act { action: "message.delete", kind: "message", target: message.id, before, after });
+    }
+    Ok(Reply::Message(view))
+}
+
+/// Takes text, files and marks of a message away, whoever may.
+pub(super) fn take_away(
+    ctx: &mut Context<'_>,
+    (id, seq): (ChannelId, u64),
+    message: &Arc<rows::Message>,
+) -> Ruled<(event::Message, rows::Message)> {
+    let mut new = (**message).clone();
+    new.edits += 1;
+    new.body = String::new();
+    new.deleted_ms = ctx.now_ms;
+    files::detach(ctx, (id, seq), message)?;
+    marks::forget(ctx, (id, seq), message)?;
+    let view = files::message(&ctx.changes, (id, seq), &new)?;
+    ctx.changes.replace(Key::Message(id, seq), Some(Value::Message(message.clone())), new.clone());
+    ctx.events.push(Event::MessageUpdated { message: view.clone() });
+    Ok((view, new))
+}
+
+/// Moves the actor's read marks. A mark never goes back, never beyond the newest message; one for a channel that the
+/// actor has left is passed over, because it may have been on its way.
+pub(crate) fn mark_read(ctx: &mut Context<'_>, command: &MarkRead) -> Ruled<Reply> {
+    let user = UserId(ctx.actor.user);
+    for mark in &command.marks {
+        let id = ChannelId(mark.channel);
+        let Some(row) = ctx.changes.row::<rows::Membership>(Key::Membership(user, id))? else {
+            threads::mark_read(ctx, (id, user), mark.seq)?;
+            continue;
+        };
+        let seq = mark.seq.min(head(&ctx.changes, id)?.last_seq);
+        if seq > row.read_seq {
+            let moved = rows::Membership { read_seq: seq, ..(*row).clone() };
+            ctx.changes.put(Key::Membership(user, id), moved)?;
+            ctx.events.push(Event::Read { channel_id: id, user_id: user, read_seq: seq });
+        }
+    }
+    Ok(Reply::Done)
+}

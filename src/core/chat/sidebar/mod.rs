@@ -1,0 +1,87 @@
+//! How people arrange their conversations: sections, favourites, and what they want to read again. Nobody else learns of it.
+//!
+//! - What is in a section is a list of ids and nothing more: who may read what is asked where it is read.
+//! - The read mark never goes back. That somebody wants to read again lies beside it, and is over as soon as the mark moves.
+
+pub(crate) mod commands;
+pub(crate) mod events;
+pub(crate) mod row;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::{Context, Reply, Ruled, head};
+use crate::access::channel;
+use crate::command::{ArrangeSidebar, MarkUnread};
+use crate::event::{self, Event};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::limits;
+use crate::refusal::{Current, Refusal, RefusalCode};
+use crate::rows::{self, Section, SectionKind, Sidebar};
+use crate::view::{View, ViewError, ViewExt};
+
+/// How somebody arranges the list.
+///
+/// # Errors
+/// A failing state.
+pub fn of(view: &(impl View + ?Sized), user: UserId) -> Result<Arc<Sidebar>, ViewError> {
+    let as_it_comes = || Arc::new(Sidebar { version: 1, sections: Vec::new() });
+    Ok(view.row::<Sidebar>(Key::Sidebar(user))?.unwrap_or_else(as_it_comes))
+}
+
+/// Arranges the actor's list: the whole of it, as it is to be.
+pub(crate) fn arrange(ctx: &mut Context<'_>, command: &ArrangeSidebar) -> Ruled<Reply> {
+    let user = UserId(ctx.acting_user()?.id);
+    let wanted = command.sidebar.as_ref().ok_or(RefusalCode::InvalidCommand)?;
+    let held = of(&ctx.changes, user)?;
+    if held.version != wanted.version {
+        return Err(Refusal::stale(Current::Sidebar((&*held).into())).into());
+    }
+    if !is_sound(&wanted.sections) {
+        return Err(RefusalCode::InvalidCommand.into());
+    }
+    let new = Sidebar { version: held.version + 1, sections: wanted.sections.clone() };
+    let sidebar = event::Sidebar::from(&new);
+    ctx.changes.put(Key::Sidebar(user), new)?;
+    ctx.events.push(Event::SidebarUpdated { user, sidebar: sidebar.clone() });
+    Ok(Reply::Sidebar(sidebar))
+}
+
+/// Whether each conversation has one place, each section of one's own a name that no other has, and each other kind is there once.
+fn is_sound(sections: &[Section]) -> bool {
+    let (mut kinds, mut channels) = (BTreeSet::new(), BTreeSet::new());
+    let placed: usize = sections.iter().map(|section| section.channels.len()).sum();
+    let alone = |section: &Section| {
+        let named = section.kind() == SectionKind::Own && SectionKind::try_from(section.kind).is_ok();
+        named != section.name.is_empty() && kinds.insert((section.kind, section.name.clone()))
+    };
+    sections.len() <= limits::SECTIONS_MAX
+        && placed <= limits::SECTIONS_CHANNELS_MAX
+        && sections.iter().all(alone)
+        && sections.iter().flat_map(|section| &section.channels).all(|id| channels.insert(*id))
+}
+
+/// Marks a conversation as unread from a message on, or forgets that.
+pub(crate) fn mark_unread(ctx: &mut Context<'_>, command: MarkUnread) -> Ruled<Reply> {
+    let (user, id) = (UserId(ctx.acting_user()?.id), ChannelId(command.channel));
+    let row = channel(&ctx.changes, id)?;
+    ctx.acting_seat(&row)?.read()?;
+    if command.seq > head(&ctx.changes, id)?.last_seq {
+        return Err(RefusalCode::MessageNotFound.into());
+    }
+    let key = Key::UnreadFrom(user, id);
+    let read_seq = ctx.changes.row::<rows::Membership>(Key::Membership(user, id))?.map_or(0, |row| row.read_seq);
+    // What was not read yet needs no mark.
+    let new = (1..=read_seq).contains(&command.seq).then_some(rows::UnreadFrom { seq: command.seq, read_seq });
+    let held = ctx.changes.row::<rows::UnreadFrom>(key)?;
+    if held.as_deref() == new.as_ref() {
+        return Ok(Reply::Done);
+    }
+    match new {
+        Some(new) => ctx.changes.put(key, new)?,
+        None => ctx.changes.delete(key)?,
+    }
+    ctx.events.push(Event::UnreadMarked { user, channel_id: id, from: new.as_ref().map(Into::into) });
+    Ok(Reply::Done)
+}

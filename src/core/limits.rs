@@ -1,0 +1,153 @@
+//! The limits of this crate, each with its unit and reason, and the shared ones.
+
+pub use holdfast_limits::*;
+
+// ---- chat ----
+
+/// Senders whose ring is kept in memory (about 10 KiB each); others are read from the state when they send.
+pub const SENT_RINGS_CACHED: usize = 4_096;
+/// Devices a user may be signed in on; signing in on one more ends the oldest session.
+pub const SESSIONS_PER_USER_MAX: usize = 100;
+/// What a device calls itself.
+pub const DEVICE_CHARS_MAX: usize = 100;
+
+// ---- HTTP ----
+
+/// Channels that every new colleague joins: each is a row and an event more for everybody who comes.
+pub const WELCOME_CHANNELS_MAX: usize = 16;
+
+// ---- The pair ----
+
+/// Between two heartbeats: four can be lost before a second has passed, and two hundred bytes a second cost nothing.
+pub const PAIR_HEARTBEAT_MS: u64 = 250;
+/// Silence of the active after which the standby stands: six heartbeats, more than a pause of a busy disk.
+pub const PAIR_FAIL_AFTER_MS: u64 = 1_500;
+/// How long a record waits for the standby before the active asks to acknowledge alone: people notice more than a second.
+pub const PAIR_SOLO_AFTER_MS: u64 = 1_000;
+/// Silence of both others after which an active calls itself isolated: longer than `PAIR_FAIL_AFTER_MS`, so that the
+/// other side was promoted when clients are sent there.
+pub const PAIR_LEASE_MS: u64 = 2_000;
+/// Without a witness: silence after which a standby promotes itself. Longer than with one, as nobody else is asked.
+pub const PAIR_PROMOTE_AFTER_MS: u64 = 4_000;
+/// How long writes are held for a planned switchover: the bar for it.
+pub const PAIR_SWITCHOVER_MS: u64 = 1_000;
+
+// ---- backup ----
+
+/// Backup targets: each costs its own copy of everything.
+pub const BACKUP_TARGETS_MAX: usize = 8;
+/// Backup schedules.
+pub const BACKUP_SCHEDULES_MAX: usize = 16;
+/// Public keys that backups are encrypted for: each part has a header line for each.
+pub const BACKUP_RECIPIENTS_MAX: usize = 16;
+/// Bytes of the name of a target or a schedule: it stands in commands and metrics.
+pub const BACKUP_NAME_BYTES_MAX: usize = 32;
+/// Bytes of any other text of the backups' settings: paths and URLs.
+pub const BACKUP_TEXT_BYTES_MAX: usize = 1_024;
+/// Bytes of the certificates of a backup target's authority: a chain of five RSA certificates has about 10 KB.
+pub const BACKUP_CA_BYTES_MAX: usize = 16 << 10;
+/// Bytes of a password or private key: the longest RSA key in OpenSSH's form has about 6 KB.
+pub const BACKUP_SECRET_BYTES_MAX: usize = 8 << 10;
+/// Days that a backup may have to stay on an append-only target: a century.
+pub const BACKUP_KEEP_DAYS_MAX: u32 = 36_525;
+/// Bytes of a backup's name in a command: a time, an index and a dash have 37.
+pub const BACKUP_TITLE_BYTES_MAX: usize = 64;
+
+// ---- files ----
+
+/// Bytes of one file, as long as nobody says otherwise.
+pub const FILE_BYTES_DEFAULT: u64 = 1 << 30;
+/// Bytes of a media type; the longest that is registered has 84.
+pub const MEDIA_TYPE_BYTES_MAX: usize = 127;
+
+// ---- marks ----
+
+/// A single emoji: the longest have four people, each with a colour of skin, and what joins them.
+pub const EMOJI_BYTES_MAX: usize = 48;
+/// Different emoji with which people react to one message. More would not be read, and they fit into the bits of a small number.
+pub const REACTIONS_PER_MESSAGE_MAX: u32 = 20;
+/// Pinned messages of a channel: as many as one still looks through.
+pub const PINS_PER_CHANNEL_MAX: usize = 50;
+/// Messages that somebody has saved.
+pub const SAVED_PER_PERSON_MAX: u32 = 1_000;
+/// Messages of a channel to everybody that the list of mentions looks at.
+pub const CALLS_OF_ALL_LISTED: usize = 200;
+/// Characters of a quoted message that are told with the one that quotes it.
+pub const QUOTE_CHARS_MAX: usize = 300;
+/// Earlier texts of a message: who changes one more often changes single letters.
+pub const EARLIER_TEXTS_MAX: u64 = 50;
+/// People who are shown under a message as those who answered last.
+pub const THREAD_PEOPLE_SHOWN: usize = 5;
+/// Messages and reminders that somebody has put off.
+pub const PLANNED_PER_PERSON_MAX: usize = 100;
+/// How far ahead something can be put off.
+pub const PLANNED_DAYS_MAX: u64 = 366;
+/// Drafts of one user.
+pub const DRAFTS_PER_PERSON_MAX: usize = 200;
+/// Conversations up to which a user may create, open or join another one. Others can still add the user.
+pub const CONVERSATIONS_PER_PERSON_MAX: usize = 5_000;
+/// Ended webhooks that a channel's list keeps.
+pub const ENDED_WEBHOOKS_PER_CHANNEL_MAX: usize = 50;
+
+// ---- moderation ----
+
+/// People of a conversation that has no manager: more of them need somebody who lets people in and out, which is a channel.
+pub const GROUP_PEOPLE_MAX: usize = 20;
+/// What somebody says about a message that it reports: a few sentences.
+pub const REPORT_TEXT_CHARS_MAX: usize = 1_000;
+/// Reports of one person that are open or whose answer waits for it: more are a nuisance themselves.
+pub const REPORTS_PER_PERSON_MAX: usize = 50;
+/// How long somebody may be kept out of a channel: a year. Whoever is to stay away for good is removed.
+pub const SUSPENSION_SECONDS_MAX: u64 = 366 * 86_400;
+/// The longest pause that slow mode asks for between two messages: a day.
+pub const SLOW_SECONDS_MAX: u32 = 86_400;
+/// The most messages a minute to which an organisation can hold each person: above it no person types.
+pub const MESSAGES_PER_MINUTE_MAX: u32 = 6_000;
+
+// ---- outgoing webhooks ----
+
+/// Outgoing webhooks, and slash commands: more would be a list that nobody looks through.
+pub const OUTGOING_MAX: usize = 50;
+/// Slash commands that people can type.
+pub const SLASH_MAX: usize = 100;
+/// A host name has up to 253 characters, and a port follows.
+pub const ADDRESS_BYTES_MAX: usize = 260;
+/// Events that one record of the log forgets: it must not hold up those that follow it.
+pub const HEARD_FORGOTTEN_AT_ONCE: usize = 1_000;
+
+// ---- pair ----
+
+/// Data nodes of a pair: the protocol is for two.
+pub const PAIR_DATA_MEMBERS_MAX: usize = 2;
+/// Witnesses of a pair: a third vote decides, a fourth would tie.
+pub const PAIR_WITNESSES_MAX: usize = 1;
+/// A member's number: ids have 10 bits for the node that made them.
+pub const PAIR_NUMBER_MAX: u32 = 1_023;
+/// The shortest time between heartbeats: below it, scheduling on a busy machine looks like silence.
+pub const PAIR_HEARTBEAT_MS_MIN: u32 = 50;
+/// The longest of a pair's timings: beyond a minute nobody would call it a warm standby.
+pub const PAIR_TIMING_MS_MAX: u32 = 60_000;
+/// Heartbeats that must be missing before silence means anything: one may be lost, one be late.
+pub const PAIR_SILENT_HEARTBEATS_MIN: u32 = 3;
+/// Messages since the fork whose client ids are kept in memory (about 50 bytes each) while a tail is salvaged.
+pub const SALVAGE_MESSAGES_CACHED: usize = 500_000;
+/// Read marks in one salvaged record: bounds its length.
+pub const SALVAGE_MARKS_MAX: usize = 500;
+
+// ---- people ----
+
+/// Fields of cards that an organisation names itself: a card is looked at, not read.
+pub const CARD_FIELDS_NAMED_MAX: usize = 8;
+/// What people say of what they do just now: it stands beside names.
+pub const STATUS_CHARS_MAX: usize = 80;
+/// Sections of somebody's list of conversations: more are no order.
+pub const SECTIONS_MAX: usize = 50;
+/// Conversations that somebody has put into sections. Each change writes all of them: 8 KB at most.
+pub const SECTIONS_CHANNELS_MAX: usize = 1_000;
+/// The name of a section.
+pub const SECTION_NAME_CHARS_MAX: usize = 40;
+
+// ---- sign-in ----
+
+/// Directories side by side: an unknown name is looked for in each.
+pub const DIRECTORIES_MAX: usize = 8;

@@ -1,0 +1,51 @@
+//! The limits of this crate, each with its unit and reason, and the shared ones.
+
+pub use holdfast_limits::*;
+
+// ---- files ----
+
+/// Files that are looked into at once: each takes up to 256 MiB and a core, if nobody else wants it.
+pub const MEDIA_AT_ONCE: usize = 2;
+
+// ---- media ----
+
+/// Memory that the process which looks into a file may take for data: a photo of 40 million points takes 150 MB.
+pub const MEDIA_MEMORY_BYTES_MAX: u64 = 256 << 20;
+/// Processor time that it may take: the largest pictures take some seconds.
+pub const MEDIA_CPU_SECONDS_MAX: u64 = 30;
+/// How long it may take by the clock: it comes after everything else on the machine.
+pub const MEDIA_SECONDS_MAX: u64 = 120;
+/// Bytes of any one file that it writes: previews have 20 KB to 2 MB.
+pub const MEDIA_WRITTEN_BYTES_MAX: u64 = 16 << 20;
+/// Files that it may have open: the one it reads, its answer, and one that it writes.
+pub const MEDIA_OPEN_FILES_MAX: u64 = 16;
+/// Bytes of its answer, which has some 500.
+pub const MEDIA_ANSWER_BYTES_MAX: u64 = 16 << 10;
+/// Points of a picture that gets previews: phones take up to 200 million.
+pub const PICTURE_POINTS_MAX: u64 = 250_000_000;
+/// Bytes of a picture that is unpacked in one piece. PNG files are read row by row and may be larger.
+pub const PICTURE_BYTES_MAX: u64 = 150 << 20;
+/// Points from which on a JPEG is unpacked at a fraction of its size: whole, it would not fit.
+pub const PICTURE_WHOLE_POINTS_MAX: u64 = 24_000_000;
+/// Bytes of a JPEG file: it is read whole. Those of 200 million points have 60 MB.
+pub const PICTURE_FILE_BYTES_MAX: u64 = 80 << 20;
+/// Bytes of a preview with transparency: a larger one is laid on white, where the same picture takes a tenth.
+pub const PREVIEW_TRANSPARENT_BYTES_MAX: usize = 1 << 20;
+/// Bytes of text that the search gets of a file: a novel.
+pub const FILE_TEXT_BYTES_MAX: usize = 1 << 20;
+/// Bytes of a plain text that are read for them: twice as many for UTF-16, and blanks come together.
+pub const FILE_TEXT_READ_BYTES_MAX: u64 = 4 << 20;
+/// Bytes that one part of an office file may unpack to.
+pub const FILE_TEXT_UNPACKED_BYTES_MAX: u64 = 64 << 20;
+/// Bytes of a PDF or a spreadsheet: both are read whole.
+pub const FILE_TEXT_WHOLE_BYTES_MAX: u64 = 96 << 20;
+/// How deep drawings within drawings of a PDF are followed.
+pub const PDF_FORMS_DEEP_MAX: usize = 6;
+/// Drawings of a PDF that are read in all: one may be on every page.
+pub const PDF_FORMS_MAX: usize = 20_000;
+/// Characters that the fonts of a PDF may name in one table: all of Unicode's planes that are in use.
+pub const PDF_CODES_MAX: usize = 200_000;
+/// Ranges of code lengths in such a table: each character of a text is compared with all of them.
+pub const PDF_CODE_SPACES_MAX: usize = 64;
+/// Bytes of metadata that are read for the one number that is kept of them.
+pub const CLEAN_METADATA_BYTES_MAX: u64 = 1 << 20;

@@ -1,0 +1,196 @@
+//! The full-text search: an index beside the state, derived from it, and the language in which people ask.
+//!
+//! | module | |
+//! |---|---|
+//! | `contents`, `units`, `simplified` | what a message has; what a text consists of; pure |
+//! | `attached` | its files, and the text that is in them |
+//! | `fields`, `columns`, `folder`, `numbers`, `position` | the index on the disk, in `search/` |
+//! | `heard`, `replay` | which messages have changed: from the apply thread, from the log |
+//! | `writing`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
+//! | `language`, `asked` | what was typed; what it means for who asks |
+//! | `walk`, `hits` | the newest messages first; the check on their texts |
+//! | `names`, `pinyin`, `book` | people and channels by their names |
+//!
+//! - The index only proposes: a message is found when the state still has it, with these words, where one may read.
+//! - Each node has its own index; it may be deleted at any time while the server is stopped. Backups do not have it.
+//! - Nobody who chats waits for it.
+
+mod asked;
+mod attached;
+mod beginning;
+mod book;
+mod columns;
+mod contents;
+mod error;
+mod fields;
+mod folder;
+mod heard;
+mod hits;
+mod keeper;
+mod language;
+pub mod limits;
+mod matcher;
+mod names;
+mod numbers;
+mod pinyin;
+mod position;
+mod query;
+mod replay;
+mod simplified;
+mod trouble;
+mod units;
+mod walk;
+mod writing;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Instant;
+
+use data_encoding::HEXLOWER;
+use holdfast_base::ops::work::WorkBoard;
+use holdfast_core::view::{View, ViewError};
+use holdfast_media::derived::Derived;
+use holdfast_store::node::{Node, Published};
+use parking_lot::{Mutex, RwLock};
+use tokio_util::sync::CancellationToken;
+
+pub use asked::Asker;
+pub use error::SearchError;
+pub use hits::Hit;
+pub use names::{NameSearch, name_order};
+pub use query::check_limits;
+pub use trouble::Trouble;
+
+use attached::Attachments;
+use book::NameBook;
+use folder::{Folder, Opened};
+use heard::Heard;
+use keeper::Keeper;
+
+/// The index of this node. Clones share it.
+#[derive(Clone)]
+pub struct SearchIndex(Arc<Shared>);
+
+struct Shared {
+    folder: Folder,
+    /// The cluster's id, in hex.
+    cluster: String,
+    /// The configuration wants an index of messages. Names are found without one.
+    is_kept: bool,
+    heard: Heard,
+    opened: RwLock<Option<Arc<Opened>>>,
+    /// Somebody found the index to be damaged: it is to be made anew.
+    distrusted: AtomicBool,
+    standing: Mutex<Standing>,
+    names: NameBook,
+    attachments: Attachments,
+}
+
+/// How the index stands.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Standing {
+    /// It has every message that there is.
+    pub is_whole: bool,
+    /// While it is filled: how many of the older messages it has...
+    pub done: u64,
+    /// ...of how many.
+    pub total: u64,
+    /// Why it does not move: a stable code.
+    pub(crate) failure: Option<&'static str>,
+    /// When it had all changes last.
+    pub(crate) in_step: Option<Instant>,
+    /// When it was committed last.
+    committed: Option<Instant>,
+}
+
+impl Shared {
+    fn opened(&self) -> Option<Arc<Opened>> {
+        self.opened.read().clone()
+    }
+
+    fn put(&self, opened: Option<Arc<Opened>>) {
+        *self.opened.write() = opened;
+    }
+
+    /// Has the index made anew.
+    fn distrust(&self) {
+        self.distrusted.store(true, Ordering::Release);
+    }
+}
+
+impl SearchIndex {
+    /// The index in the data directory `data`, which is not opened yet.
+    #[must_use]
+    pub fn new(data: &Path, cluster: [u8; 16], files: Derived, is_kept: bool) -> Self {
+        Self(Arc::new(Shared {
+            folder: Folder::new(data),
+            cluster: HEXLOWER.encode(&cluster),
+            is_kept,
+            heard: Heard::default(),
+            opened: RwLock::default(),
+            distrusted: AtomicBool::new(false),
+            standing: Mutex::default(),
+            names: NameBook::default(),
+            attachments: Attachments::new(files),
+        }))
+    }
+
+    /// The state is at this index of the log. Called once, before anything is followed.
+    pub fn start_from(&self, index: u64) {
+        self.0.heard.start_from(index);
+    }
+
+    /// Reads the names of people and channels.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn learn(&self, view: &impl View) -> Result<(), ViewError> {
+        self.0.names.learn(view)
+    }
+
+    /// The names of people and channels.
+    #[must_use]
+    pub fn names(&self) -> &NameBook {
+        &self.0.names
+    }
+
+    /// Notes what has changed, up to this index of the log. Called by the apply thread, on a standby too.
+    pub fn follow(&self, events: &[Published], to: u64) {
+        if self.0.is_kept {
+            self.0.heard.follow(events, to);
+        }
+        self.0.names.follow(events);
+    }
+
+    /// How the index stands.
+    #[must_use]
+    pub fn standing(&self) -> Standing {
+        *self.0.standing.lock()
+    }
+
+    /// Whether there is an index of messages at all.
+    #[must_use]
+    pub fn is_kept(&self) -> bool {
+        self.0.is_kept
+    }
+
+    /// Keeps the index up to date until `shutdown`.
+    pub async fn run(self, (node, work): (Node, WorkBoard), shutdown: CancellationToken) {
+        if !self.0.is_kept {
+            return self.remove().await;
+        }
+        let reading = self.0.attachments.keep_reading(|| self.0.heard.wake());
+        tokio::select! {
+            () = Keeper::new(self.0.clone(), node, work).run(shutdown) => {}
+            () = reading => {}
+        }
+    }
+
+    /// An index that nobody looks after would keep the words of deleted messages for ever.
+    async fn remove(self) {
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || self.0.folder.empty()).await {
+            tracing::warn!(%error, "the search index is switched off, but still on the disk");
+        }
+    }
+}

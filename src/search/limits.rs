@@ -1,0 +1,61 @@
+//! The limits of this crate, each with its unit and reason, and the shared ones.
+
+pub use holdfast_limits::*;
+
+// ---- what is asked ----
+
+/// Whole terms that the index is asked for. The others are only checked in the messages that it proposes.
+pub const SEARCH_TERMS_MAX: usize = 64;
+/// The same for prefixes, each of which reads up to [`SEARCH_BEGINNING_WORDS_MAX`] words side by side.
+pub const SEARCH_PREFIXES_MAX: usize = 6;
+/// Letters of a word that the index keeps together; a longer one, such as a key or an address, becomes several. Every dictionary word
+/// is shorter, and 10 million messages have fewer terms.
+pub const SEARCH_WORD_CHARS_MAX: usize = 64;
+/// People or channels that `from:` and `in:` may mean at once, when what was typed is only a part of their names.
+pub const SEARCH_MEANT_MAX: usize = 200;
+/// Messages that are read for one page. Mostly as many as are shown; more when the terms of a long search stand apart in many texts, or
+/// much was edited lately.
+pub const SEARCH_ROWS_READ_MAX: usize = 1_000;
+/// Text that is searched for one page; then the page ends with a cursor. The longest page of the largest messages fits.
+pub const SEARCH_TEXT_BYTES_MAX: usize = 4 << 20;
+/// So many bytes of a file's text count as one of those when they are only loaded.
+pub const SEARCH_LOADED_BYTES_PER_BYTE: usize = 16;
+/// Messages that a search passes over in one part of the index before it asks whether the others have newer ones.
+pub const SEARCH_STRIDE_MESSAGES: usize = 16;
+/// Places in one message that are marked: more than anybody looks at.
+pub const SEARCH_HIGHLIGHTS_MAX: usize = 50;
+
+// ---- how the index is written ----
+
+/// Time between two commits of the index, in milliseconds. Each one costs about 40 ms and 20 small writes to the disk; a new message is found
+/// after this at the latest.
+pub const SEARCH_COMMIT_EVERY_MS: u64 = 1_000;
+/// Changed messages that wait for the index in memory (32 bytes each). Beyond that it reads from the log what has changed.
+pub const SEARCH_WAITING_MAX: usize = 500_000;
+/// Records of the log that are looked through at once for changed messages.
+pub const SEARCH_LOG_RECORDS: u64 = 50_000;
+/// Records without a message after which the index notes how far it is all the same: the log must still have what follows.
+pub const SEARCH_POSITION_RECORDS: u64 = 5_000;
+/// How long the index is filled from old messages before it takes the new ones, in milliseconds: they are found meanwhile, too.
+pub const SEARCH_FILL_MS: u64 = 1_000;
+/// Memory in which the index gathers texts before they go to the disk; the least that the library takes, and enough for a second.
+pub const SEARCH_BUFFER_BYTES: usize = 15_000_000;
+/// Words that begin in the same way and are read side by side in one part of the index: about 2 KB each.
+pub const SEARCH_BEGINNING_WORDS_MAX: usize = 4_096;
+/// How far the index steps back (`nice`): while chat needs the whole machine it only just goes on, and catches up afterwards.
+pub const SEARCH_NICE: i32 = 19;
+/// Messages in a part of the index that is still merged with others. A merge takes about 55 bytes of memory for each.
+pub const SEARCH_MERGE_MESSAGES_MAX: usize = 2_000_000;
+/// How long the index waits after a failure, in milliseconds: a full disk has room again only after somebody has made some.
+pub const SEARCH_RETRY_MS: u64 = 5_000;
+/// Failures one after the other, with room on the disk, after which the index is made anew.
+pub const SEARCH_FAILURES_MAX: u32 = 5;
+/// The hour, by the clock of the machine, at which words of edited and deleted messages leave the disk: nobody searches then.
+pub const SEARCH_SWEEP_HOUR: i8 = 3;
+
+// ---- measuring it ----
+
+/// Files that wait to be read for the search, some 100 bytes each; others are found by their names.
+pub const SEARCH_FILES_WAITING_MAX: usize = 100_000;
+/// How often it is tried to read a file that is not here yet, a second apart: a standby has a message before its file.
+pub const SEARCH_FILE_TRIES_MAX: u32 = 600;

@@ -1,0 +1,10 @@
+//! What people and the operator ask for, whichever way it came: who asks, which command it is, what the log keeps of
+//! who asked, and how a refusal is told. `api`, `realtime` and `web` stand on it; it must know nothing of them.
+
+mod caller;
+mod error;
+pub mod import;
+pub mod messages;
+
+pub use caller::Caller;
+pub use error::{ApiError, Problem};

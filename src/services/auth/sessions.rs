@@ -1,0 +1,113 @@
+//! Who sends this request: from a bearer token to a session and its user. Reads the applied state only.
+
+use std::sync::Arc;
+
+use data_encoding::HEXLOWER;
+use holdfast_base::tokens::{TokenKind, check_token_form, token_hash};
+use holdfast_core::chat::bots::{NEVER_MS, with_rights};
+use holdfast_core::chat::factors;
+use holdfast_core::ids::{SessionId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, Role};
+use holdfast_core::view::{View, ViewError, ViewExt};
+
+/// A signed-in user and the session.
+#[derive(Clone, Debug)]
+pub struct Identity {
+    /// The user.
+    pub user: Arc<rows::User>,
+    /// The session.
+    pub session: Arc<rows::Session>,
+    /// The role demands a second factor, and there is none yet.
+    pub needs_factor: bool,
+}
+
+/// Why a token does not sign anybody in.
+#[derive(Debug)]
+pub enum AuthError {
+    /// No such token: never valid, or its session was ended.
+    Unauthenticated,
+    /// The session is too old.
+    Expired,
+    /// The account is disabled.
+    Disabled,
+    /// The state cannot be read.
+    State(ViewError),
+}
+
+impl From<ViewError> for AuthError {
+    fn from(error: ViewError) -> Self {
+        Self::State(error)
+    }
+}
+
+/// Finds the session of a bearer token at `now_ms` (Unix milliseconds).
+///
+/// # Errors
+/// [`AuthError`]; a token of the wrong form is `Unauthenticated` without a look at the state.
+pub fn authenticate(view: &impl View, token: &str, now_ms: u64) -> Result<Identity, AuthError> {
+    check_token_form(TokenKind::Session, token).map_err(|_| AuthError::Unauthenticated)?;
+    let reference = view.row::<rows::Reference>(Key::SessionToken(token_hash(token)))?;
+    let reference = reference.ok_or(AuthError::Unauthenticated)?;
+    signed_in(view, SessionId(reference.id), now_ms)
+}
+
+/// Who a session is, as long as it counts.
+fn signed_in(view: &impl View, id: SessionId, now_ms: u64) -> Result<Identity, AuthError> {
+    let session = view.row::<rows::Session>(Key::Session(id))?;
+    // Whoever has the topic of a phone could work out its ticket.
+    let session = session.filter(|session| !session.is_phone()).ok_or(AuthError::Unauthenticated)?;
+    if now_ms >= session.expires_ms {
+        return Err(AuthError::Expired);
+    }
+    let user = view.row::<rows::User>(Key::User(UserId(session.user)))?.ok_or(AuthError::Unauthenticated)?;
+    if user.disabled {
+        return Err(AuthError::Disabled);
+    }
+    // Whoever is no bot any more signs in like everybody.
+    if session.expires_ms == NEVER_MS && user.role() != Role::Bot {
+        return Err(AuthError::Unauthenticated);
+    }
+    if session.expires_ms == NEVER_MS
+        && let Some(bot) = view.row::<rows::Bot>(Key::Bot(UserId(user.id)))?
+        && !holdfast_core::chat::sponsors::is_admin(view, bot.creator)?
+    {
+        return Err(AuthError::Unauthenticated);
+    }
+    Ok(Identity { needs_factor: factors::is_needed(view, &user)?, user: with_rights(view, user)?, session })
+}
+
+/// The BLAKE3 key-derivation context of tickets. Changing it would end those that are in use.
+const TICKET_CONTEXT: &str = "holdfast 2026-12 file ticket";
+
+/// A ticket of a session: it reads files, and nothing else. Browsers load pictures and films by addresses, which carry no token; the
+/// ticket stands in them. Both nodes of a pair know it, and it ends with the session.
+#[must_use]
+pub fn ticket(session: &rows::Session) -> String {
+    format!("{:x}-{}", session.id, HEXLOWER.encode(&seal(session)))
+}
+
+fn seal(session: &rows::Session) -> [u8; 32] {
+    blake3::derive_key(TICKET_CONTEXT, &session.token_hash)
+}
+
+/// Finds the session of a ticket.
+///
+/// # Errors
+/// [`AuthError`].
+pub fn by_ticket(view: &impl View, ticket: &str, now_ms: u64) -> Result<Identity, AuthError> {
+    let (id, sealed) = ticket.split_once('-').ok_or(AuthError::Unauthenticated)?;
+    let id = u64::from_str_radix(id, 16).map_err(|_| AuthError::Unauthenticated)?;
+    let sealed: [u8; 32] = HEXLOWER
+        .decode(sealed.as_bytes())
+        .ok()
+        .and_then(|bytes| bytes.try_into().ok())
+        .ok_or(AuthError::Unauthenticated)?;
+    let identity = signed_in(view, SessionId(id), now_ms)?;
+    // Hashes compare in constant time.
+    if blake3::Hash::from(sealed) == blake3::Hash::from(seal(&identity.session)) {
+        Ok(identity)
+    } else {
+        Err(AuthError::Unauthenticated)
+    }
+}

@@ -1,0 +1,24 @@
+//! The company's directories: LDAP and OpenID Connect. They are asked outside the log, and only what follows enters it.
+//!
+//! - No password leaves without TLS, or to another server than the settings name. None of the company's is kept.
+//! - A directory that is sick disables nobody, and keeps no local account out.
+//! - Nothing is ever written to one.
+
+mod dn;
+mod id_token;
+mod ldap;
+mod people;
+mod plan;
+pub mod preview;
+pub mod provider;
+pub mod settings;
+pub(crate) mod sign_in;
+mod sync;
+mod trouble;
+mod watch;
+mod wire;
+
+pub use people::{Candidate, Person};
+pub use sync::Directories;
+pub use trouble::{Cause, Trouble};
+pub use watch::DirectoryState;

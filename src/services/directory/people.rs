@@ -1,0 +1,141 @@
+//! People and groups as any directory tells of them, and what follows for an account. Pure.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use holdfast_core::chat::forms;
+use holdfast_core::rows::{self, DirectoryKind, DirectorySettings, Role, Told};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use super::dn;
+use crate::limits::{DISPLAY_NAME_CHARS_MAX, USERNAME_CHARS_MAX};
+
+/// Somebody of a directory.
+#[derive(Clone, Debug, Default)]
+pub struct Person {
+    /// What stays when all names change.
+    pub(crate) id: Bytes,
+    /// The sign-in name there.
+    pub(crate) name: String,
+    /// The name that others see.
+    pub display_name: String,
+    pub(super) mail: String,
+    pub(super) disabled: bool,
+    /// The groups that the person is in, also through others, as they are compared.
+    pub(super) groups: BTreeSet<Arc<str>>,
+}
+
+/// A person of a directory beside an account that may be the same person's.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+pub struct Candidate {
+    /// The sign-in name in the directory; of an OpenID provider the subject.
+    pub(crate) person: String,
+    /// What the directory calls the person.
+    display_name: String,
+    /// The sign-in name of the account.
+    pub(crate) account: String,
+    /// What the account is called.
+    account_display_name: String,
+}
+
+impl Person {
+    /// The sign-in name as it can be here: `Sean O'Brien` is `sean.obrien`, and a domain behind it goes.
+    pub(super) fn username(&self) -> Option<String> {
+        let name = self.name.split('@').next()?;
+        forms::username(name).ok().or_else(|| {
+            let joined = name.split_whitespace().collect::<Vec<_>>().join(".");
+            let fitting = joined.chars().filter(|c| c.is_alphanumeric() || matches!(c, '.' | '_' | '-'));
+            forms::username(&fitting.skip_while(|c| !c.is_alphanumeric()).take(USERNAME_CHARS_MAX).collect::<String>())
+                .ok()
+        })
+    }
+
+    /// Whether the person is in the group that may sign in.
+    pub(super) fn is_allowed(&self, settings: &DirectorySettings) -> bool {
+        settings.sign_in_group.is_empty() || self.groups.contains(settings.sign_in_group.as_str())
+    }
+
+    /// What follows for the account; none: no name is left for one. `settings` are [`comparable`].
+    pub(super) fn told(&self, settings: &DirectorySettings) -> Option<Told> {
+        let username = self.username()?;
+        let rules = settings.groups.iter().filter(|rule| self.groups.contains(rule.group.as_str()));
+        let channels: BTreeSet<u64> = rules.clone().flat_map(|rule| rule.channel_ids.iter().copied()).collect();
+        let shown: String = self.display_name.chars().take(DISPLAY_NAME_CHARS_MAX).collect();
+        Some(Told {
+            display_name: forms::display_name(&shown).unwrap_or_else(|_| username.clone()),
+            username,
+            role: rules.filter_map(|rule| rule.role).max().unwrap_or(Role::Member.into()),
+            channels: channels.into_iter().collect(),
+            out: false,
+            mail: crate::notifications::smtp::address(&self.mail)
+                .map(|address| address.to_string())
+                .unwrap_or_default(),
+        })
+    }
+
+    /// The person, known as `person`, beside an account.
+    pub(crate) fn beside(&self, person: &str, account: &rows::User) -> Candidate {
+        Candidate {
+            person: person.to_owned(),
+            display_name: self.display_name.clone(),
+            account: account.username.clone(),
+            account_display_name: account.display_name.clone(),
+        }
+    }
+}
+
+/// The settings with the names of groups as they are compared.
+pub(super) fn comparable(settings: &DirectorySettings) -> DirectorySettings {
+    let mut new = settings.clone();
+    if settings.kind() != DirectoryKind::Oidc {
+        let names = new.groups.iter_mut().map(|rule| &mut rule.group).chain([&mut new.sign_in_group]);
+        names.for_each(|name| *name = dn::form(name));
+    }
+    new
+}
+
+/// The groups that the settings name.
+pub(super) fn named_groups(settings: &DirectorySettings) -> impl Iterator<Item = &str> {
+    settings
+        .groups
+        .iter()
+        .map(|rule| rule.group.as_str())
+        .chain([settings.sign_in_group.as_str()])
+        .filter(|name| !name.is_empty())
+}
+
+/// The groups that each member is in directly.
+#[derive(Default)]
+pub(super) struct Memberships(pub(super) HashMap<String, Vec<Arc<str>>>);
+
+impl Memberships {
+    /// All groups of somebody who is known by these names. Groups may be within each other, in a circle too.
+    pub(super) fn of<'a>(&'a self, names: impl IntoIterator<Item = &'a str>) -> BTreeSet<Arc<str>> {
+        let (mut all, mut ahead) = (BTreeSet::new(), Vec::from_iter(names));
+        while let Some(member) = ahead.pop() {
+            ahead.extend(
+                self.0
+                    .get(member)
+                    .into_iter()
+                    .flatten()
+                    .filter(|group| all.insert((*group).clone()))
+                    .map(|group| &**group),
+            );
+        }
+        all
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_of_directories_become_sign_in_names() {
+        let here = |name: &str| Person { name: name.to_owned(), ..Person::default() }.username().unwrap_or_default();
+        let there = ["Sean O'Brien", "Zhang.Wei@corp.example", "张 伟", "_svc$", "ＬＩ", "$"];
+        assert_eq!(there.map(here), ["sean.obrien", "zhang.wei", "张.伟", "svc", "li", ""]);
+    }
+}

@@ -1,0 +1,231 @@
+//! What would happen with a directory, and which accounts could be whose. Must never change anything.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::Instant;
+
+use axum::http::StatusCode;
+use holdfast_core::chat::links;
+use holdfast_core::command::Linking;
+use holdfast_core::ids::UserId;
+use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_core::rows::{self, Directory, Role, Told};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::ldap::Reading;
+use super::people::comparable;
+use super::plan::{Known, plan};
+use super::{Candidate, Directories, Person, Trouble, provider};
+use crate::actions::ApiError;
+use crate::limits;
+
+/// What would happen. Of an OpenID provider only the trouble is known beforehand.
+#[derive(Default, Serialize, ToSchema)]
+pub struct DirectoryTest {
+    /// Why it cannot be used.
+    trouble: Option<Trouble>,
+    /// How long the test took.
+    took_ms: u64,
+    /// How many people it has.
+    people: usize,
+    /// How many of them could sign in.
+    allowed: usize,
+    /// Ten of these.
+    sample: Vec<TestedPerson>,
+    /// Its groups, the largest first.
+    groups: Vec<TestedGroup>,
+    /// Who would get which account if they were linked by name.
+    links: Vec<Candidate>,
+    /// Some of those who could not sign in; first those for whom something can be done.
+    left_out: Vec<LeftOut>,
+    /// How many they are.
+    left_out_count: usize,
+    /// Accounts that would be disabled.
+    would_disable: Vec<String>,
+}
+
+/// The account that somebody would have.
+#[derive(Serialize, ToSchema)]
+struct TestedPerson {
+    username: String,
+    display_name: String,
+    role: Role,
+    groups: Vec<String>,
+}
+
+/// A group, with how many people are in it, also through other groups.
+#[derive(Serialize, ToSchema)]
+struct TestedGroup {
+    dn: String,
+    name: String,
+    people: usize,
+}
+
+/// Somebody who could not sign in.
+#[derive(Serialize, ToSchema)]
+struct LeftOut {
+    person: String,
+    #[schema(inline)]
+    reason: Reason,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum Reason {
+    NameTaken,
+    NameTwice,
+    NoName,
+    NoId,
+    NotInGroup,
+    Disabled,
+}
+
+/// That an account is somebody's.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LinkPair {
+    /// The sign-in name in the directory; of an OpenID provider the subject.
+    person: String,
+    /// The sign-in name of the account.
+    account: String,
+}
+
+/// What becomes of somebody.
+enum Fate {
+    In(Told),
+    /// An ordinary local account has the name.
+    Linkable(Arc<rows::User>),
+    Out(Reason),
+}
+
+impl Directories {
+    fn fates<'a>(&self, directory: &Directory, people: &'a [Person]) -> Result<Vec<(&'a Person, Fate)>, ApiError> {
+        let (view, settings) = (self.node.projection(), comparable(&directory.settings));
+        let told: Vec<_> = people.iter().map(|person| person.told(&settings)).collect();
+        let mut bearers: HashMap<String, usize> = HashMap::new();
+        told.iter().flatten().for_each(|told| *bearers.entry(told.username.clone()).or_default() += 1);
+        let fate = |person: &Person, told: Option<Told>| -> Result<Fate, ApiError> {
+            Ok(match told {
+                _ if person.disabled => Fate::Out(Reason::Disabled),
+                _ if !person.is_allowed(&settings) => Fate::Out(Reason::NotInGroup),
+                _ if person.id.is_empty() => Fate::Out(Reason::NoId),
+                None => Fate::Out(Reason::NoName),
+                Some(told) if links::account(view, directory.id, &person.id)?.is_some() => Fate::In(told),
+                Some(told) if bearers[&told.username] > 1 => Fate::Out(Reason::NameTwice),
+                Some(told) => match self.names.find(view, &told.username)? {
+                    None => Fate::In(told),
+                    Some(user) if matches!(user.role(), Role::Bot | Role::Admin | Role::Owner) => {
+                        Fate::Out(Reason::NameTaken)
+                    }
+                    Some(user) if links::of(view, UserId(user.id))?.is_some() => Fate::Out(Reason::NameTaken),
+                    Some(user) => Fate::Linkable(user),
+                },
+            })
+        };
+        people.iter().zip(told).map(|(person, told)| Ok((person, fate(person, told)?))).collect()
+    }
+
+    /// Tries a directory, which need not be stored.
+    pub async fn test(&self, directory: Directory) -> Result<DirectoryTest, ApiError> {
+        let begun = Instant::now();
+        let test = if directory.is_provider() {
+            DirectoryTest { trouble: Box::pin(provider::check(&directory)).await.err(), ..DirectoryTest::default() }
+        } else {
+            let (links, reading) = self.read(&directory, true).await?;
+            let reading = reading.unwrap_or_else(|trouble| Reading { doubt: Some(trouble), ..Reading::default() });
+            let judge = move |this: &Self| {
+                let plan = plan(
+                    &directory.settings,
+                    &reading,
+                    &Known { links: &links, missing: &BTreeSet::new(), confirmed: None },
+                );
+                let out = plan.changes.iter().filter(|change| change.told.out).map(|change| UserId(change.user));
+                Ok(DirectoryTest {
+                    would_disable: this.usernames(out.chain(plan.missing).collect())?,
+                    ..this.tell_of(&directory, &reading)?
+                })
+            };
+            self.aside(judge).await?
+        };
+        Ok(DirectoryTest { took_ms: begun.elapsed().as_millis() as u64, ..test })
+    }
+
+    fn tell_of(&self, directory: &Directory, reading: &Reading) -> Result<DirectoryTest, ApiError> {
+        let mut test =
+            DirectoryTest { trouble: reading.doubt.clone(), people: reading.people.len(), ..DirectoryTest::default() };
+        let mut sizes: HashMap<&str, usize> = HashMap::new();
+        for (person, fate) in self.fates(directory, &reading.people)? {
+            person.groups.iter().for_each(|group| *sizes.entry(group).or_default() += 1);
+            match fate {
+                Fate::In(told) if test.sample.len() < limits::DIRECTORY_SAMPLE_PEOPLE => {
+                    let groups =
+                        person.groups.iter().filter_map(|group| Some(reading.groups.get(group)?.1.clone())).collect();
+                    test.sample.push(TestedPerson {
+                        role: told.role(),
+                        username: told.username,
+                        display_name: told.display_name,
+                        groups,
+                    });
+                }
+                Fate::In(_) => {}
+                Fate::Linkable(user) => test.links.push(person.beside(&person.name, &user)),
+                Fate::Out(reason) => {
+                    let name = if person.name.is_empty() { &person.display_name } else { &person.name };
+                    test.left_out.push(LeftOut { person: name.clone(), reason });
+                }
+            }
+        }
+        (test.left_out_count, test.allowed) = (test.left_out.len(), test.people - test.left_out.len());
+        test.left_out.sort_by_key(|one| one.reason);
+        test.left_out.truncate(limits::DIRECTORY_LISTED_MAX);
+        for (key, (dn, name)) in &reading.groups {
+            test.groups.push(TestedGroup {
+                dn: dn.clone(),
+                name: name.clone(),
+                people: sizes.get(&**key).copied().unwrap_or(0),
+            });
+        }
+        test.groups.sort_by_key(|group| std::cmp::Reverse(group.people));
+        test.groups.truncate(limits::DIRECTORY_GROUPS_LISTED_MAX);
+        Ok(test)
+    }
+
+    /// The links that an admin asks for; without `pairs`: by name.
+    pub async fn links(
+        &self,
+        directory: Arc<Directory>,
+        pairs: Option<Vec<LinkPair>>,
+    ) -> Result<Vec<(Linking, Candidate)>, ApiError> {
+        let people: Vec<Person> = if directory.is_provider() {
+            let subjects: BTreeSet<&str> = pairs.iter().flatten().map(|pair| pair.person.trim()).collect();
+            subjects.into_iter().map(|subject| provider::subject(&directory, subject)).collect()
+        } else {
+            self.read(&directory, false).await?.1.map_err(Trouble::explained)?.people
+        };
+        let link = |person: &Person, user: &rows::User| {
+            (Linking { user: user.id, person: person.id.clone() }, person.beside(&person.name, user))
+        };
+        self.aside(move |this| {
+            let Some(pairs) = pairs else {
+                let linkable =
+                    |(person, fate)| if let Fate::Linkable(user) = fate { Some(link(person, &user)) } else { None };
+                return Ok(this.fates(&directory, &people)?.into_iter().filter_map(linkable).collect());
+            };
+            let mut named: HashMap<String, Vec<&Person>> = HashMap::new();
+            for person in people.iter().filter(|person| !person.id.is_empty()) {
+                named.entry(person.name.to_lowercase()).or_default().push(person);
+            }
+            let one = |pair: &LinkPair| {
+                let Some([person]) = named.get(&pair.person.trim().to_lowercase()).map(Vec::as_slice) else {
+                    let title = "No directory user has this name, or several do.";
+                    return Err(ApiError::new(StatusCode::NOT_FOUND, "person_not_found", title));
+                };
+                let user = this.names.find(this.node.projection(), &pair.account)?;
+                Ok(link(person, &*user.ok_or(Refusal::from(RefusalCode::UserNotFound))?))
+            };
+            pairs.iter().map(one).collect()
+        })
+        .await
+    }
+}

@@ -1,0 +1,190 @@
+//! A sign-in with the name and password of an LDAP directory: the service account finds exactly one person, as whom one bind is tried.
+//!
+//! Must never be the try that locks an account: anybody can type at our page, and the lock would count for the person's computer too.
+
+use std::sync::Arc;
+
+use futures_util::FutureExt as _;
+use futures_util::future::join_all;
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::directories;
+use holdfast_core::ids::UserId;
+use holdfast_core::rows::{Directory, DirectoryKind, DirectorySettings, Link};
+use ldap3::LdapResult;
+
+use super::trouble::Denial;
+use super::watch::{Visit, Watch};
+use super::wire::{self, Entry, PASSWORD_POLICY, Search, Wire};
+use super::{Cause, Directories, Person, Trouble, dn, ldap};
+use crate::actions::ApiError;
+use crate::limits;
+
+/// Somebody who has the name that was typed.
+pub struct Found {
+    directory: Arc<Directory>,
+    visit: Visit,
+    wire: Wire,
+    entry: Entry,
+    is_one_of_several: bool,
+}
+
+impl Found {
+    /// The name under which tries are counted: one for all spellings that the directory takes.
+    pub fn counted_as(&self) -> String {
+        format!("{} {}", self.directory.id, self.entry.dn)
+    }
+}
+
+/// The filter for whom a directory knows by what was typed; none: another domain is meant.
+fn named(settings: &DirectorySettings, typed: &str) -> Option<String> {
+    let is_own = |domain: &str| settings.domains.contains(&domain.to_lowercase());
+    let called = |name: &str| dn::equal(&settings.username_attribute, name.as_bytes());
+    if let Some((domain, name)) = typed.split_once('\\') {
+        return (is_own(domain) && !name.is_empty()).then(|| called(name));
+    }
+    let mut ways = called(typed);
+    if let Some((name, domain)) = typed.rsplit_once('@') {
+        ways.extend((is_own(domain) && !name.is_empty()).then(|| called(name)));
+        ways.extend(
+            (settings.kind() == DirectoryKind::ActiveDirectory)
+                .then(|| dn::equal("userPrincipalName", typed.as_bytes())),
+        );
+    }
+    Some(ways)
+}
+
+impl Directories {
+    /// Who is meant by a name that no local account has. `link`: that of the account which has it.
+    pub async fn find(&self, typed: &str, link: Option<&Link>) -> Result<Option<Found>, ApiError> {
+        let typed = holdfast_base::input::half_width(typed).trim().to_owned();
+        let mut all = directories::all(self.node.projection())?;
+        all.retain(|one| !one.is_provider() && link.is_none_or(|link| link.directory == one.id));
+        let Some(first) = all.first().filter(|_| (1..=limits::USERNAME_BYTES_TYPED_MAX).contains(&typed.len())) else {
+            return Ok(None);
+        };
+        let (mut found, mut trouble) = (Vec::new(), None);
+        for answer in join_all(all.iter().map(|one| self.find_in(one, &typed, link).boxed())).await {
+            match answer {
+                Ok(one) => found.extend(one),
+                Err(why) => trouble = Some(why),
+            }
+        }
+        match (found.pop(), trouble) {
+            (Some(one), _) if one.is_one_of_several || !found.is_empty() => Err(Denial::Ambiguous.into()),
+            (Some(one), _) => Ok(Some(one)),
+            (None, Some(trouble)) => Err(trouble.into()),
+            (None, None) => {
+                let most = (first.settings.tries, first.settings.tries_minutes);
+                let taken = self.strangers.take(typed.to_lowercase().as_bytes(), most, now_ms());
+                taken.map(|()| None).map_err(|seconds| Denial::Locked(Some(seconds)).into())
+            }
+        }
+    }
+
+    async fn find_in(
+        &self,
+        directory: &Arc<Directory>,
+        typed: &str,
+        link: Option<&Link>,
+    ) -> Result<Option<Found>, Trouble> {
+        let settings = &directory.settings;
+        let Some(mut ways) = named(settings, typed) else { return Ok(None) };
+        ways.extend(link.map(|link| dn::equal(&settings.id_attribute, &link.person)));
+        let visit = self.watch(directory.id).visit().await?;
+        let look = async {
+            let mut wire = Wire::open(directory, limits::DIRECTORY_SIGN_IN_BYTES_MAX).await?;
+            let filter = format!("(&{}(|{ways}))", settings.people_filter);
+            let found = wire
+                .all(Search { base: &settings.base, filter: Some(&filter), attributes: &ldap::attributes(settings) })
+                .await?;
+            Ok((wire, found))
+        };
+        let (wire, mut found) = visit.run(look.boxed()).await?;
+        let is_linked = |entry: &Entry| link.is_some_and(|link| link.person == entry.bytes(&settings.id_attribute));
+        if found.iter().any(is_linked) {
+            found.retain(is_linked);
+        }
+        let (directory, is_one_of_several) = (Arc::clone(directory), found.len() > 1);
+        Ok(found.pop().map(|entry| Found { directory, visit, wire, entry, is_one_of_several }))
+    }
+
+    /// The account of somebody, if this is the password.
+    pub async fn prove(&self, found: Found, password: &str) -> Result<UserId, ApiError> {
+        let Found { directory, visit, wire, entry, .. } = found;
+        let person = visit.run(bind(wire, (&directory.settings, &visit.watch), &entry, password).boxed()).await??;
+        drop(visit);
+        self.account(&directory, &person, &person.name).await
+    }
+}
+
+async fn bind(
+    mut wire: Wire,
+    (settings, watch): (&DirectorySettings, &Watch),
+    entry: &Entry,
+    password: &str,
+) -> Result<Result<Person, Denial>, Trouble> {
+    // While the connection is still the service account's.
+    let mut person =
+        Person { groups: ldap::groups_of(&mut wire, settings, entry).await?, ..ldap::person(settings, entry) };
+    ldap::mark_disabled(&mut wire, settings, &entry.dn, std::slice::from_mut(&mut person)).await?;
+    let whose = entry.dn.as_bytes();
+    let _turn = watch.turn(whose).await;
+    let by_domain =
+        if settings.kind() == DirectoryKind::ActiveDirectory { tries_left(&mut wire, entry).await? } else { None };
+    if let Err(seconds) =
+        by_domain.unwrap_or_else(|| watch.tries.take(whose, (settings.tries, settings.tries_minutes), now_ms()))
+    {
+        return Ok(Err(Denial::Locked(Some(seconds))));
+    }
+    let denial = wire.bind(&entry.dn, password).await.and_then(|result| denial(&result));
+    match denial {
+        Ok(None) => watch.tries.forget(whose),
+        Ok(Some(Denial::Wrong)) => {}
+        _ => watch.tries.give_back(whose),
+    }
+    Ok(denial?.or(person.disabled.then_some(Denial::Disabled)).map_or(Ok(person), Err))
+}
+
+/// Whether Active Directory bears one more wrong password, or in how many seconds. None: it does not say.
+async fn tries_left(wire: &mut Wire, entry: &Entry) -> Result<Option<Result<(), u64>>, Trouble> {
+    let attributes = &["lockoutThreshold", "lockOutObservationWindow"];
+    let domain = match wire.all(Search { base: &dn::root(&entry.dn), filter: None, attributes }).await {
+        Err(trouble) if trouble.code == Cause::BaseMissing => None,
+        found => found?.pop(),
+    };
+    let attributes = &["badPwdCount", "badPasswordTime", "msDS-ResultantPSO"];
+    let now = wire.all(Search { base: &entry.dn, filter: None, attributes }).await?.pop();
+    // A policy of the person's own is not for service accounts to read.
+    Ok(domain.zip(now.filter(|now| now.bytes("msDS-ResultantPSO").is_empty())).and_then(|(domain, now)| {
+        let (most, wrong) = (domain.number("lockoutThreshold")?, now.number("badPwdCount")?);
+        let forgotten_ms =
+            ldap::unix_ms(now.number("badPasswordTime")?) - domain.number("lockOutObservationWindow")? / 10_000;
+        let left_ms = u64::try_from(forgotten_ms).unwrap_or(0).saturating_sub(now_ms());
+        Some(if most > 0 && wrong > 0 && most - wrong < 2 && left_ms > 0 {
+            Err(left_ms.div_ceil(1_000))
+        } else {
+            Ok(())
+        })
+    }))
+}
+
+/// Why a bind does not count. Active Directory and 389 say it in their texts, OpenLDAP in a control.
+fn denial(result: &LdapResult) -> Result<Option<Denial>, Trouble> {
+    let policy = result.ctrls.iter().find(|control| control.1.ctype == PASSWORD_POLICY);
+    let policy = policy.and_then(|control| match wire::part(control.1.val.as_deref()?)?.0 {
+        warned @ [0xa0, ..] => wire::part(warned)?.1.last(),
+        error => error.last(),
+    });
+    let says = |texts: &[&str]| texts.iter().any(|text| result.text.contains(text));
+    Ok(match (result.rc, policy) {
+        (_, Some(0 | 2)) => Some(Denial::Expired),
+        (_, Some(1)) | (19, _) => Some(Denial::Locked(None)),
+        (0, _) => None,
+        (49, _) if says(&["data 532", "data 773", "password expired"]) => Some(Denial::Expired),
+        (49, _) if says(&["data 533", "data 701"]) => Some(Denial::Disabled),
+        (49, _) if says(&["data 530", "data 531"]) => Some(Denial::NotAllowed),
+        (49 | 53, _) if says(&["data 775", "Too many failed logins"]) => Some(Denial::Locked(None)),
+        (32 | 48..=50 | 53, _) => Some(Denial::Wrong),
+        _ => return Err(Cause::Broken.of(wire::said(result))),
+    })
+}

@@ -1,0 +1,258 @@
+//! Keeps accounts as their directories say: the active node reads them, a standby only tries whether it could.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::FutureExt as _;
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::{directories, links};
+use holdfast_core::command::{Actor, Command, EnterByDirectory, Envelope, Retold, SyncDirectory};
+use holdfast_core::ids::UserId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, Directory, Link};
+use holdfast_core::view::ViewExt as _;
+use holdfast_replication::{PairHandle, Question};
+use holdfast_store::node::{Node, Role};
+use parking_lot::Mutex;
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+
+use super::ldap::{self, Reading};
+use super::people::comparable;
+use super::plan::{Known, plan};
+use super::trouble::Denial;
+use super::watch::Watch;
+use super::wire::Wire;
+use super::{Candidate, DirectoryState, Person, Trouble, provider};
+use crate::actions::ApiError;
+use crate::auth::names::SignInNames;
+use crate::limits;
+
+/// The accounts of a directory.
+pub(super) type Links = Vec<(UserId, Arc<Link>)>;
+
+/// The directories at work. Clones share them.
+#[derive(Clone)]
+pub struct Directories {
+    pub(super) node: Node,
+    pub(super) names: SignInNames,
+    watches: Arc<Mutex<HashMap<u64, Arc<Watch>>>>,
+    /// Tries with names that no directory has: they end as those with other names do.
+    pub(super) strangers: Arc<crate::auth::tries::Tries>,
+}
+
+impl Directories {
+    /// The directories of a node, none of them contacted yet.
+    pub fn new(node: Node, names: SignInNames) -> Self {
+        Self { node, names, watches: Arc::default(), strangers: Arc::default() }
+    }
+
+    pub(super) fn watch(&self, id: u64) -> Arc<Watch> {
+        Arc::clone(self.watches.lock().entry(id).or_default())
+    }
+
+    /// How a directory was last.
+    pub fn state(&self, id: u64) -> DirectoryState {
+        self.watch(id).state.lock().clone()
+    }
+
+    /// These people have accounts now, which are to follow the directory at once.
+    pub fn linked(&self, id: u64, people: &[Candidate]) {
+        let watch = self.watch(id);
+        watch.state.lock().waiting.retain(|waiting| people.iter().all(|one| one.person != waiting.person));
+        *watch.due.lock() = None;
+    }
+
+    /// Asks each directory when it is due, for ever.
+    pub async fn keep(&self, pair: &PairHandle) {
+        let mut at_work = JoinSet::new();
+        for second in 1_u64.. {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            while at_work.try_join_next().is_some() {}
+            // A state that cannot be read stops the node by itself.
+            let all = directories::all(self.node.projection()).unwrap_or_default();
+            self.watches.lock().retain(|id, _| all.iter().any(|one| one.id == *id));
+            for directory in all.iter().filter(|one| self.is_due(one)) {
+                let (this, directory) = (self.clone(), Arc::clone(directory));
+                // What the log does not take now is found again the next time.
+                at_work.spawn(async move { drop(this.sync(&directory, None).await) }.boxed());
+            }
+            if !all.is_empty() && second.is_multiple_of(limits::DIRECTORY_STANDBY_ASKED_SECONDS) {
+                self.hear_standby(pair).await;
+            }
+        }
+    }
+
+    fn is_due(&self, directory: &Directory) -> bool {
+        let (watch, is_active) = (self.watch(directory.id), self.node.role() == Role::Active);
+        let every =
+            directory.settings.sync_seconds.min(if is_active { u32::MAX } else { limits::DIRECTORY_STANDBY_SECONDS });
+        let is_fresh = watch.due.lock().is_some_and(|(at, version, was_active)| {
+            (version, was_active) == (directory.version, is_active) && at.elapsed().as_secs() < every.into()
+        });
+        !is_fresh && watch.missing.try_lock().is_ok()
+    }
+
+    async fn hear_standby(&self, pair: &PairHandle) {
+        let mut told = serde_json::Value::Null;
+        if let Some(standby) = pair.other_data().filter(|_| self.node.role() == Role::Active)
+            && let Ok(answer) = pair.ask(standby, Question::of_node("/api/v1/admin/directories".to_owned())).await
+        {
+            told = serde_json::from_slice(&answer.body).unwrap_or_default();
+        }
+        for (id, watch) in &*self.watches.lock() {
+            let id = id.to_string();
+            let same = told["items"].as_array().and_then(|all| all.iter().find(|one| one["id"] == id));
+            watch.state.lock().standby_trouble =
+                same.and_then(|one| serde_json::from_value(one["state"]["trouble"].clone()).ok());
+        }
+    }
+
+    /// Asks a directory now. `confirmed`: an admin says that so many have left. Its trouble is no error, but part of its state.
+    pub async fn sync(&self, directory: &Directory, confirmed: Option<usize>) -> Result<(), ApiError> {
+        let (watch, is_active) = (self.watch(directory.id), self.node.role() == Role::Active);
+        let mut missing = watch.missing.lock().await;
+        *watch.due.lock() = Some((Instant::now(), directory.version, is_active));
+        let before = std::mem::take(&mut *missing);
+        let mut new = DirectoryState::default();
+        if directory.is_provider() {
+            new.trouble = provider::check(directory).boxed().await.err();
+        } else if is_active {
+            (new, *missing) = self.follow(directory, before, confirmed).boxed().await?;
+        } else {
+            new.trouble = Wire::open(directory, limits::DIRECTORY_SIGN_IN_BYTES_MAX).boxed().await.err();
+        }
+        let (mut state, name) = (watch.state.lock(), &directory.settings.name);
+        match (&mut new.trouble, &state.trouble) {
+            (Some(new), Some(old)) if new.code == old.code => new.since_ms = old.since_ms,
+            (Some(new), _) => tracing::warn!(name, why = new.detail, "a directory cannot be used"),
+            (None, Some(_)) => tracing::info!(name, "a directory can be used again"),
+            (None, None) => {}
+        }
+        let DirectoryState { standby_trouble, waiting, .. } = std::mem::take(&mut *state);
+        *state = DirectoryState { checked_ms: now_ms(), standby_trouble, waiting, ..new };
+        Ok(())
+    }
+
+    /// Goes through many people, on a thread where nobody waits.
+    pub(super) async fn aside<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> Result<T, ApiError> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let this = self.clone();
+        tokio::task::spawn_blocking(move || work(&this)).await.map_err(ApiError::internal)?
+    }
+
+    /// The accounts of a directory, and what it says after that.
+    pub(super) async fn read(
+        &self,
+        directory: &Directory,
+        all_groups: bool,
+    ) -> Result<(Links, Result<Reading, Trouble>), ApiError> {
+        let id = directory.id;
+        let links = self.aside(move |this| Ok(links::of_directory(this.node.projection(), id)?)).await?;
+        let known: Vec<_> =
+            links.iter().filter(|(_, link)| !link.told.out).map(|(_, link)| link.person.clone()).collect();
+        Ok((links, ldap::read(directory, &known, all_groups).await))
+    }
+
+    async fn follow(
+        &self,
+        directory: &Directory,
+        missing: BTreeSet<UserId>,
+        confirmed: Option<usize>,
+    ) -> Result<(DirectoryState, BTreeSet<UserId>), ApiError> {
+        let (links, reading) = self.read(directory, false).await?;
+        let reading = reading.unwrap_or_else(|trouble| Reading { doubt: Some(trouble), ..Reading::default() });
+        let settings = directory.settings.clone();
+        let think = move |this: &Self| {
+            let mut plan = plan(&settings, &reading, &Known { links: &links, missing: &missing, confirmed });
+            plan.changes = this.possible(plan.changes)?;
+            let state = DirectoryState {
+                people: reading.people.len(),
+                trouble: reading.doubt,
+                held: this.usernames(plan.missing.iter().copied().filter(|_| plan.is_held).collect())?,
+                moved: this.usernames(std::mem::take(&mut plan.moved))?,
+                ..DirectoryState::default()
+            };
+            Ok((state, plan))
+        };
+        let (state, plan) = self.aside(think).await?;
+        // What was read by settings that an admin has taken back does not count.
+        if directories::one(self.node.projection(), directory.id)?.version == directory.version {
+            self.tell(directory.id, &plan.changes).await?;
+        }
+        Ok((state, plan.missing))
+    }
+
+    pub(super) fn usernames(&self, users: Vec<UserId>) -> Result<Vec<String>, ApiError> {
+        let name =
+            |id| Ok(self.node.projection().row::<rows::User>(Key::User(id))?.unwrap_or_default().username.clone());
+        users.into_iter().map(name).collect()
+    }
+
+    /// The changes without new names that are one with another account's.
+    fn possible(&self, changes: Vec<Retold>) -> Result<Vec<Retold>, ApiError> {
+        let (view, mut left) = (self.node.projection(), Vec::new());
+        for mut change in changes {
+            let Some(link) = links::of(view, UserId(change.user))? else { continue };
+            if self.names.find(view, &change.told.username)?.is_some_and(|other| other.id != change.user) {
+                change.told.username.clone_from(&link.told.username);
+            }
+            left.extend((change.told != link.told).then_some(change));
+        }
+        Ok(left)
+    }
+
+    async fn tell(&self, directory: u64, changes: &[Retold]) -> Result<(), ApiError> {
+        // Each channel that somebody joins is a change too.
+        let widest = changes.iter().map(|change| change.told.channels.len()).max().unwrap_or(0);
+        for some in changes.chunks(limits::DIRECTORY_CHANGES_MAX.div_ceil(widest + 1)) {
+            self.propose(Command::SyncDirectory(SyncDirectory { directory, people: some.to_vec() })).await?;
+        }
+        Ok(())
+    }
+
+    async fn propose(&self, command: Command) -> Result<(), ApiError> {
+        let envelope = Envelope { actor: Some(Actor::system()), command: Some(command) };
+        Ok(self.node.propose(&envelope).await?.outcome.map(drop)?)
+    }
+
+    /// The account of somebody for whom a directory has just vouched, and whom it knows as `known_as`; made, if there is none.
+    pub(super) async fn account(
+        &self,
+        directory: &Directory,
+        person: &Person,
+        known_as: &str,
+    ) -> Result<UserId, ApiError> {
+        let (view, settings) = (self.node.projection(), comparable(&directory.settings));
+        let told = person.told(&settings).filter(|_| person.is_allowed(&settings) && !person.id.is_empty());
+        let told = told.ok_or(Denial::NotAllowed)?;
+        let claimed = self.names.claim(view, &told.username).await?;
+        if let Some(user) = links::account(view, directory.id, &person.id)? {
+            // One person's groups may be missing because the directory is sick: where it is read whole, that decides.
+            if let Some(link) = links::of(view, user)?.filter(|link| link.told.out || directory.is_provider()) {
+                self.tell(directory.id, &self.possible(vec![Retold { user: user.0, version: link.version, told }])?)
+                    .await?;
+            }
+            return Ok(user);
+        }
+        if claimed.is_none() {
+            let waits = person.beside(known_as, &self.names.find(view, &told.username)?.unwrap_or_default());
+            let watch = self.watch(directory.id);
+            let waiting = &mut watch.state.lock().waiting;
+            if !waiting.contains(&waits) && waiting.len() < limits::DIRECTORY_LISTED_MAX {
+                waiting.push(waits);
+            }
+            return Err(Denial::NameTaken.into());
+        }
+        self.propose(Command::EnterByDirectory(EnterByDirectory {
+            directory: directory.id,
+            person: person.id.clone(),
+            told,
+        }))
+        .await?;
+        links::account(view, directory.id, &person.id)?.ok_or_else(ApiError::login_failed)
+    }
+}

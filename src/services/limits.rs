@@ -1,0 +1,263 @@
+//! The limits of this crate, each with its unit and reason, and the shared ones.
+
+pub use holdfast_limits::*;
+
+// ---- Operations: configuration, TLS, authentication, blobs, disk, logging, command line ----
+
+/// KiB of memory for one password hash (19 MiB, the OWASP minimum for argon2id with two passes).
+pub const PASSWORD_HASH_MEMORY_KIB: u32 = 19 * 1024;
+/// Passes of a password hash over its memory.
+pub const PASSWORD_HASH_PASSES: u32 = 2;
+/// Lanes of a password hash: one, so that one login takes one core.
+pub const PASSWORD_HASH_LANES: u32 = 1;
+/// Password hashes computed at once: 2 × 19 MiB, and a login storm leaves the other cores to the chat.
+pub const PASSWORD_HASH_CONCURRENCY: usize = 2;
+/// Logins that wait for a hash. At 30 ms a hash and two at once, the last waits a second; beyond that: busy.
+pub const PASSWORD_HASH_WAITING_MAX: usize = 64;
+/// Seconds a client is told to wait when the hash queue is full.
+pub const PASSWORD_BUSY_RETRY_AFTER_SECONDS: u64 = 2;
+/// Seconds of that rate which a rested user may use up at once: a bot that catches up, somebody who pastes and deletes.
+pub const SENDS_BURST_SECONDS: u32 = 30;
+/// Users whose rate is remembered: about 2 MiB. Only those count who sent in the last seconds.
+pub const SENDS_BUCKETS_MAX: usize = 100_000;
+/// Wrong set-up tokens before the link locks until the operator prints it again.
+pub const SETUP_WRONG_TRIES_MAX: u32 = 10;
+
+// ---- realtime ----
+
+/// Bytes of frames that may wait for one reader. A reader who is further behind is faster with a fresh page.
+pub const SESSION_QUEUE_BYTES_MAX: usize = 4 << 20;
+/// What a waiting frame costs beside its bytes: counted, so that many tiny frames are bounded too.
+pub const SESSION_FRAME_OVERHEAD_BYTES: usize = 64;
+/// Bytes of the latest events kept for clients that were away: a minute at a thousand messages a second, hours in a
+/// normal day.
+pub const EVENT_RING_BYTES_MAX: usize = 32 << 20;
+/// The usual size of an event's JSON: the first guess of a buffer, not a bound.
+pub const EVENT_BYTES_TYPICAL: usize = 512;
+/// A request on the WebSocket: a message of the full length, escaped in the worst way (`\u0001`), and its frame.
+pub const WS_MESSAGE_BYTES_MAX: usize = 6 * MESSAGE_BYTES_MAX + 1_024;
+/// Requests of one connection that may be unanswered. Less than [`SENT_RING`], so that all of them can be sent again
+/// and be recognised.
+pub const WS_UNANSWERED_MAX: u32 = 64;
+/// How long a new connection may take to say `hello`.
+pub const WS_HELLO_SECONDS_MAX: u64 = 10;
+/// How long a closing connection may take to read its last frames.
+pub const WS_CLOSE_SECONDS_MAX: u64 = 3;
+/// How long the server waits, after its close frame, for the peer to end its side: some round trips, and short enough that
+/// peers who are gone do not hold up a server that stops.
+pub const WS_LINGER_MS_MAX: u64 = 500;
+/// For how long a client may say nothing, not even a pong.
+pub const WS_SILENT_SECONDS_MAX: u64 = 75;
+/// Channels in which one user's read mark may move in one second.
+pub const READ_MARKS_PER_USER_MAX: usize = 500;
+
+// ---- audit ----
+
+/// Audit records that are sent to the syslog server over one connection.
+pub const SYSLOG_BATCH_RECORDS: usize = 500;
+/// Bytes of one syslog message: RFC 5425 recommends that receivers take 8,192, and rsyslog takes 8,096 by default.
+pub const SYSLOG_MESSAGE_BYTES_MAX: usize = 8_000;
+/// How long one connection to the syslog server may take.
+pub const SYSLOG_SECONDS_MAX: u64 = 20;
+/// Before a syslog server that failed is tried again.
+pub const SYSLOG_RETRY_SECONDS: u64 = 5;
+/// Between two messages with the log's chain hash.
+pub const SYSLOG_CHAIN_SECONDS: u64 = 60;
+
+// ---- files ----
+
+/// Uploads of one person that are not complete yet.
+pub const UPLOADS_PER_USER_MAX: usize = 100;
+/// Pieces of an upload that wait for the disk: 1 MiB in memory, whatever the file has.
+pub const UPLOAD_PIECES_MAX: usize = 4;
+/// How long a piece of an upload is gathered before what there is of it is written, in milliseconds: a break loses no more.
+pub const UPLOAD_GATHER_MS: u64 = 20;
+/// Uploads whose hash goes on in memory (2 KiB each); others are read again at their end.
+pub const UPLOAD_HASHERS_MAX: usize = 1_000;
+/// After so many hours without a byte an upload is forgotten: a weekend, and the day after.
+pub const UPLOAD_IDLE_HOURS: u64 = 72;
+/// For so many hours a complete upload can be sent, and be sent again after a lost answer.
+pub const UPLOAD_DONE_HOURS: u64 = 24;
+/// For so many hours a content stays that nothing refers to: longer than an upload can still be sent.
+pub const FILE_KEEP_HOURS: u64 = 25;
+/// Between two looks for contents that nothing refers to.
+pub const FILE_SWEEP_SECONDS: u64 = 3_600;
+/// How long a virus scanner may take for one file; clamd itself gives up after two minutes.
+pub const SCAN_SECONDS_MAX: u64 = 300;
+/// Bytes of its answer: one line.
+pub const SCAN_ANSWER_BYTES_MAX: u64 = 4_096;
+/// Files with a virus that administrators are shown; the log has all.
+pub const SCAN_CAUGHT_MAX: usize = 20;
+/// Contents that are looked at in one go.
+pub const FILE_SWEEP_PAGE: usize = 4_096;
+/// Uploads of one user that were not sent yet, complete or not.
+pub const UPLOADS_UNSENT_MAX: usize = 200;
+
+// ---- marks ----
+
+/// Sessions in a channel that are told at once how far somebody has read: in larger ones whoever wants to know asks.
+pub const READ_BY_TOLD_SESSIONS_MAX: usize = 50;
+
+// ---- notifications ----
+
+/// Connections to one topic; one more ends the oldest, which a phone that changed its network has left behind.
+pub const PHONE_CONNECTIONS_MAX: usize = 2;
+/// Topics of one connection.
+pub const PHONE_TOPICS_MAX: usize = 8;
+/// Messages that a phone is told one by one when they come together; more are one summary.
+pub const PHONE_NOTICES_MAX: usize = 50;
+/// What is noted for a phone between two looks; after more, it looks at everything.
+pub const PHONE_NEWS_MAX: usize = 256;
+/// The least time between two looks for one phone.
+pub const PHONE_PAUSE_MS: u64 = 100;
+/// The same while something is held back.
+pub const PHONE_HOLD_PAUSE_MS: u64 = 1_000;
+/// The same after a look at everything that a flood has caused.
+pub const PHONE_SUMMARY_PAUSE_MS: u64 = 5_000;
+/// Silence in a stream of lines: the app gives up after 77 s, proxies after 60.
+pub const PHONE_KEEPALIVE_SECONDS: u64 = 55;
+/// Silence on a WebSocket before the server asks: the app does by itself every 180 s. Twice as much ends it.
+pub const PHONE_PING_SECONDS: u64 = 200;
+/// How long a phone may take to accept what is written.
+pub const PHONE_WRITE_SECONDS: u64 = 20;
+/// So long after reading or writing, somebody with an open page counts as being there...
+pub const PHONE_ACTIVE_MS: u64 = 60_000;
+/// ...and has so long to read a message before the phone rings.
+pub const PHONE_HOLD_MS: u64 = 15_000;
+/// A conversation in which nothing was said for so long is not looked at.
+pub const NOTICE_AGE_MS_MAX: u64 = 30 * 86_400_000;
+/// People of an OpenID provider, which does not tell who has left, are notified for so long after a sign-in.
+pub const NOTICE_PROVIDER_MS_MAX: u64 = 7 * 86_400_000;
+/// Of the text of a message.
+pub const NOTICE_CHARS_MAX: usize = 200;
+/// Conversations that a summary names.
+pub const NOTICE_CONVERSATIONS_MAX: usize = 20;
+/// Messages of one conversation in a mail.
+pub const MAIL_MESSAGES_SHOWN: usize = 3;
+/// How long a message is unread before a mail, unless an admin says otherwise.
+pub const MAIL_AFTER_SECONDS: u32 = 600;
+/// So many times as long passes between two mails to one person.
+pub const MAIL_PAUSE_TIMES: u64 = 6;
+/// How long the mail server may be silent.
+pub const MAIL_STEP_SECONDS: u64 = 30;
+/// Mails of one connection: servers end long ones.
+pub const MAIL_PER_CONNECTION_MAX: usize = 20;
+
+// ---- outgoing webhooks ----
+
+/// An address: the ones of chat services have some 200 characters.
+pub const OUTGOING_URL_BYTES_MAX: usize = 2_000;
+/// How long finding and reaching a receiver may take.
+pub const OUTGOING_CONNECT_SECONDS: u64 = 5;
+/// What is read of an answer: a text for people, or nothing.
+pub const OUTGOING_ANSWER_BYTES_MAX: usize = 64 << 10;
+/// How long somebody waits for the answer to a command.
+pub const SLASH_ANSWER_SECONDS: u64 = 8;
+
+// ---- people ----
+
+/// People of one import. What takes time is hashing their passwords: 30 ms each and two at once make 8 seconds for 500 people. With the
+/// longest names there are, so many still fit into one entry of the log.
+pub const IMPORT_PEOPLE_MAX: usize = 1_000;
+/// Problems of an import that are named: after so many the file is another one.
+pub const IMPORT_PROBLEMS_MAX: usize = 1_000;
+
+// ---- shares ----
+
+/// Reading requests at once. A large answer keeps its place until it is written, so this bounds memory too.
+pub const SHARE_READS_MAX: usize = 4;
+/// Writing requests at once: half of the queue for password hashes, and 1 MiB each at most.
+pub const SHARE_WRITES_MAX: usize = 32;
+/// Threads for long reads of the state and for password hashes: on two cores one stays free.
+pub const SHARE_THREADS_MAX: usize = 1;
+/// TLS handshakes at once: a quarter of all.
+pub const SHARE_HANDSHAKES_MAX: usize = 128;
+/// Unanswered changes over all WebSockets: a sixteenth of the proposal queue.
+pub const SHARE_UNANSWERED_MAX: u32 = 1_024;
+/// "Typing" notices of one user that are passed on each second; the web client sends one every few seconds.
+pub const TYPING_PER_SECOND_MAX: u32 = 20;
+/// Request bodies and WebSocket messages up to this size are not paced.
+pub const UNPACED_BYTES_MAX: u64 = 4 << 10;
+/// Larger ones are taken at this rate, except uploads and administration.
+pub const SHARE_BYTES_PER_SECOND: u64 = 4_000_000;
+/// A long read that queued behind one of the same user waits this many times as long as that one took: a quarter of a core is left to a flood.
+pub const SHARE_REST_FACTOR: u32 = 3;
+/// The longest pause for a body, or between two long reads, in milliseconds.
+pub const SHARE_PAUSE_MS_MAX: u64 = 250;
+
+// ---- sign-in ----
+
+/// Servers of one directory: one more is tried each second, within one step.
+pub const DIRECTORY_URLS_MAX: usize = 4;
+/// Groups that give a role or channels, and channels that they give in all.
+pub const DIRECTORY_RULES_MAX: usize = 200;
+/// A filter, a distinguished name, the id of a person.
+pub const DIRECTORY_TEXT_BYTES_MAX: usize = 2_048;
+/// People, and groups, that are read of one directory.
+pub const DIRECTORY_ENTRIES_MAX: usize = 50_000;
+/// Entries of one page: the usual limit of OpenLDAP, half of that of Windows.
+pub const DIRECTORY_PAGE_ENTRIES: i32 = 500;
+/// Alternatives in one filter.
+pub const DIRECTORY_FILTER_TERMS: usize = 100;
+/// How long a directory may be silent.
+pub const DIRECTORY_STEP_SECONDS: u64 = 5;
+/// How long somebody who signs in waits for it in all.
+pub const DIRECTORY_SIGN_IN_SECONDS: u64 = 8;
+/// How long reading all of it may take: less than a request.
+pub const DIRECTORY_READ_SECONDS: u64 = 50;
+/// Sign-ins that talk to one directory at once.
+pub const DIRECTORY_EXCHANGES_MAX: usize = 32;
+/// After so many in a row only one sign-in at a time waits for it.
+pub const DIRECTORY_TIMEOUTS_MAX: u32 = 3;
+/// Memory for its answers in one sign-in: some thousand groups.
+pub const DIRECTORY_SIGN_IN_BYTES_MAX: usize = 2 << 20;
+/// The same in reading all of it, of which a part is held at a time.
+pub const DIRECTORY_READ_BYTES_MAX: usize = 256 << 20;
+/// The same of one entry: a group of everybody.
+pub const DIRECTORY_ANSWER_BYTES_MAX: usize = 12 << 20;
+/// Parts within parts of an answer. LDAP needs six, and the library reads them by recursion.
+pub const DIRECTORY_ANSWER_DEPTH_MAX: usize = 16;
+/// When more accounts than this, and more than a tenth, are missing, an admin has to confirm it.
+pub const DIRECTORY_GONE_AT_ONCE: usize = 5;
+/// People who are listed as left out, or as waiting for an admin.
+pub const DIRECTORY_LISTED_MAX: usize = 200;
+/// Groups that a test lists.
+pub const DIRECTORY_GROUPS_LISTED_MAX: usize = 2_000;
+/// People whom a test shows.
+pub const DIRECTORY_SAMPLE_PEOPLE: usize = 10;
+/// How often a standby tries a directory, at least.
+pub const DIRECTORY_STANDBY_SECONDS: u32 = 600;
+/// How often the active node asks what came of that.
+pub const DIRECTORY_STANDBY_ASKED_SECONDS: u64 = 10;
+/// How far the clock of an OpenID provider may be off: closed networks have no common time.
+pub const PROVIDER_CLOCK_SECONDS: u64 = 600;
+/// How far a phone's clock is looked for, in steps of 30 s.
+pub const FACTOR_CLOCK_STEPS: u64 = 20;
+/// Recovery codes of one person.
+pub const FACTOR_RECOVERY_CODES: usize = 10;
+/// Wrong codes of one person...
+pub const FACTOR_TRIES: u32 = 10;
+/// ...within so long.
+pub const FACTOR_TRIES_MINUTES: u32 = 30;
+/// People whose wrong tries are remembered.
+pub const TRIES_COUNTED_MAX: usize = 100_000;
+/// How soon after the last time a sign-in may have a directory read before it is due.
+pub const DIRECTORY_REST_MS: u64 = 60_000;
+
+// ---- webhooks ----
+
+/// Levels of JSON that are kept. A Feishu card with columns in columns has about 15.
+pub const WEBHOOK_JSON_DEPTH_MAX: usize = 32;
+/// JSON values that are kept of a post, at about 64 bytes each: enough for 1 MiB of alerts or of GitLab jobs.
+pub const WEBHOOK_JSON_VALUES_MAX: usize = 120_000;
+/// The last of those go to fields of objects only: the fields that identify a form may follow a long array.
+pub const WEBHOOK_JSON_VALUES_RESERVED: usize = 20_000;
+/// How many values an object counts as beside its fields: even a small one allocates a whole tree node.
+pub const WEBHOOK_JSON_OBJECT_VALUES: usize = 10;
+/// Where a string, and text that is being put together, is cut. More than a message, as markup is still to be removed.
+pub const WEBHOOK_TEXT_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
+/// Posts that a webhook may make each second, and [`SENDS_BURST_SECONDS`](SENDS_BURST_SECONDS) times as many at once: what comes
+/// faster is read by nobody, and hides what people write.
+pub const WEBHOOK_POSTS_PER_SECOND: u32 = 2;
+/// Between two notes that a bot's token is in use: whoever looks wants to know the day, and each note is a record of the log.
+pub const BOT_NOTED_MS: u64 = 3_600_000;

@@ -1,0 +1,256 @@
+//! What one topic is told, as the events of ntfy. One notification stands for a conversation, and goes when nothing waits there.
+//!
+//! The id of a notification is that of its message, and the id of everything else begins with the last of these: whichever the app
+//! comes back with, at whichever node, says what it has missed. The app shows no id twice.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::notices::phone_rules;
+use holdfast_core::ids::{ChannelId, SessionId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, Shows};
+use holdfast_core::view::{View, ViewError, ViewExt as _};
+use holdfast_store::node::Role;
+use serde_json::{Value, json};
+
+use super::Notifier;
+use super::phones::{Bell, Ear};
+use super::waiting::{Note, Talk, followed, is_resting};
+use super::words::{Words, by_talk, link};
+use crate::limits;
+
+/// From where on a phone wants to be told.
+#[derive(Clone, Copy)]
+pub enum Since {
+    /// What comes from now on.
+    Now,
+    /// What waits behind this message, but nothing from before the phone was set up.
+    Mark(u64),
+}
+
+impl Since {
+    /// The app says `none` until it has got something: then it has missed all.
+    pub fn read(text: &str) -> Self {
+        Self::Mark(text.split('-').next().and_then(|mark| mark.parse().ok()).unwrap_or(0))
+    }
+}
+
+/// See the module.
+pub(super) struct Feed {
+    by: Notifier,
+    topic: String,
+    ear: Arc<Ear>,
+    /// The last message that was told.
+    mark: u64,
+    skips_old: bool,
+    /// Everything has to be looked at, and not only the news.
+    is_behind: bool,
+    /// Messages that are held back.
+    held: Vec<(ChannelId, u64)>,
+    /// Until when; 0: none are.
+    held_until_ms: u64,
+    /// The message that each notification shows.
+    shown: BTreeMap<ChannelId, u64>,
+    /// Those of them that one summary stands for.
+    summed: BTreeSet<ChannelId>,
+}
+
+impl Drop for Feed {
+    fn drop(&mut self) {
+        self.by.phones.leave(&self.ear);
+    }
+}
+
+/// What came of a look.
+#[derive(Default)]
+pub(super) struct Look {
+    pub(super) events: Vec<Value>,
+    /// Something is held back for so long.
+    pub(super) again_ms: Option<u64>,
+    pub(super) is_flood: bool,
+    pub(super) is_over: bool,
+}
+
+impl Feed {
+    pub(super) fn new(by: Notifier, (topic, session): (&str, &rows::Session), since: Since, bell: Arc<Bell>) -> Self {
+        let ear = Arc::new(Ear {
+            user: UserId(session.user),
+            session: SessionId(session.id),
+            news: Default::default(),
+            bell,
+        });
+        let (mark, skips_old) =
+            if let Since::Mark(mark) = since { (mark.max(session.id), false) } else { (session.id, true) };
+        Self {
+            by,
+            topic: topic.to_owned(),
+            ear,
+            mark,
+            skips_old,
+            is_behind: true,
+            held: Vec::new(),
+            held_until_ms: 0,
+            shown: BTreeMap::new(),
+            summed: BTreeSet::new(),
+        }
+    }
+
+    /// From now on it hears what happens.
+    pub(super) fn listen(&self) {
+        self.by.phones.join(&self.ear);
+    }
+
+    /// Whether the next look goes through all conversations.
+    pub(super) fn has_much_to_do(&self) -> bool {
+        self.is_behind || self.ear.news.lock().is_flood
+    }
+
+    /// An event that is no notification.
+    pub(super) fn event(&self, kind: &str) -> Value {
+        json!({"id": format!("{}-{}", self.mark, now_ms()), "time": now_ms() / 1_000, "event": kind, "topic": self.topic})
+    }
+
+    /// Adds what there is to tell.
+    pub(super) fn look(&mut self, look: &mut Look) -> Result<(), ViewError> {
+        let (node, user, now_ms) = (self.by.node.clone(), self.ear.user, now_ms());
+        let view: &dyn View = node.projection();
+        let (rules, news) = (phone_rules(view)?, std::mem::take(&mut *self.ear.news.lock()));
+        look.is_over |= !rules.on || view.get(&Key::Session(self.ear.session))?.is_none();
+        look.is_flood |= news.is_flood;
+        if std::mem::take(&mut self.skips_old) {
+            self.mark = self.catch_up(view, now_ms)?.iter().map(Note::mark).fold(self.mark, u64::max);
+        }
+        self.is_behind |= news.is_flood;
+        let lacks_factor = view
+            .row::<rows::User>(Key::User(user))?
+            .map(|row| holdfast_core::chat::factors::is_needed(view, &row))
+            .transpose()?;
+        if look.is_over || lacks_factor == Some(true) || node.role() != Role::Active || is_resting(view, user, now_ms)?
+        {
+            self.is_behind = true;
+            return Ok(());
+        }
+        let (is_at_page, mut touched) = (self.is_at_page(now_ms), news.touched);
+        self.held.extend(news.messages);
+        if self.held_until_ms == 0 && (news.is_flood || !self.held.is_empty()) {
+            self.held_until_ms = now_ms + limits::PHONE_HOLD_MS;
+        }
+        // Most of what comes for somebody at a page is read there: it is not even looked at before its time.
+        let mut notes = Vec::new();
+        if !is_at_page || !(now_ms + 1..=now_ms + limits::PHONE_HOLD_MS).contains(&self.held_until_ms) {
+            let was_behind = self.is_behind;
+            notes = self.gather(view, now_ms)?;
+            touched.extend(self.shown.keys().filter(|_| was_behind));
+            self.held_until_ms = if is_at_page { self.hold_back(&mut notes, now_ms) } else { 0 };
+        }
+        if self.held.len() > limits::PHONE_NEWS_MAX {
+            (self.is_behind, self.held) = (true, Vec::new());
+        }
+        look.again_ms = look.again_ms.into_iter().chain(self.held_until_ms.checked_sub(now_ms)).min();
+        for talk in touched {
+            look.events.extend(self.settle(view, talk)?);
+        }
+        if !notes.is_empty() {
+            look.events.extend(self.tell(&Words::new(view, user, rules.shows())?, notes)?);
+        }
+        Ok(())
+    }
+
+    /// The messages that wait and were not told, in order.
+    fn gather(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
+        let mut notes = if self.is_behind { self.catch_up(view, now_ms)? } else { Vec::new() };
+        for (talk, seq) in std::mem::take(&mut self.held) {
+            notes.extend(self.note(view, talk, seq)?);
+        }
+        notes.retain(|note| note.waits() && self.shown.get(&note.talk.id).is_none_or(|shown| *shown < note.seq));
+        notes.sort_by_key(|note| (note.mark(), note.talk.id));
+        notes.dedup_by_key(|note| note.row.id);
+        Ok(notes)
+    }
+
+    fn note(&self, view: &dyn View, talk: ChannelId, seq: u64) -> Result<Option<Note>, ViewError> {
+        Talk::of(view, self.ear.user, talk)?.map_or(Ok(None), |talk| talk.note(view, seq))
+    }
+
+    /// What is behind the mark; and learns what the phone may show from before.
+    fn catch_up(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
+        let (talks, mut missed) = (Talk::all(view, self.ear.user)?, Vec::new());
+        self.by.phones.hear(self.ear.user, talks.iter().filter(|talk| talk.is_loud).map(|talk| talk.id));
+        // Also those of a muted channel: no event names them when it is muted no more.
+        self.by.phones.hear(self.ear.user, followed(view, self.ear.user)?);
+        for talk in talks {
+            for note in talk.notes(view, self.mark, now_ms)? {
+                if note.mark() > self.mark {
+                    missed.push(note);
+                } else if note.mark() > self.ear.session.0 {
+                    self.shown.insert(talk.id, note.seq);
+                }
+            }
+        }
+        self.is_behind = false;
+        Ok(missed)
+    }
+
+    /// Takes a notification away when its message waits no more.
+    fn settle(&mut self, view: &dyn View, talk: ChannelId) -> Result<Vec<Value>, ViewError> {
+        let Some(seq) = self.shown.get(&talk) else { return Ok(Vec::new()) };
+        let kind = match self.note(view, talk, *seq)? {
+            Some(note) if note.waits() => return Ok(Vec::new()),
+            Some(note) if note.row.deleted_ms == 0 => "message_clear",
+            // Out of the app's list, too.
+            _ => "message_delete",
+        };
+        self.shown.remove(&talk);
+        let summary = (self.summed.remove(&talk) && self.summed.is_empty()).then(|| "summary".to_owned());
+        let over = |which: String| {
+            let mut event = self.event(kind);
+            event["sequence_id"] = which.into();
+            event
+        };
+        Ok([format!("c{talk}")].into_iter().chain(summary).map(over).collect())
+    }
+
+    fn is_at_page(&self, now_ms: u64) -> bool {
+        let is_lately = |at_ms: u64| now_ms.abs_diff(at_ms) < limits::PHONE_ACTIVE_MS;
+        self.by.phones.active_ms(self.ear.user).is_some_and(is_lately) && self.by.hub.is_online(self.ear.user)
+    }
+
+    /// Keeps those that the person has had no time to read, and says until when.
+    fn hold_back(&mut self, notes: &mut Vec<Note>, now_ms: u64) -> u64 {
+        let is_fresh = |note: &Note| now_ms.abs_diff(note.arrived_ms()) < limits::PHONE_HOLD_MS;
+        let fresh = notes.split_off(notes.iter().position(is_fresh).unwrap_or(notes.len()));
+        self.held = fresh.iter().map(|note| (note.talk.id, note.seq)).collect();
+        fresh.first().map_or(0, |first| first.arrived_ms() + limits::PHONE_HOLD_MS)
+    }
+
+    fn tell(&mut self, words: &Words<'_>, mut notes: Vec<Note>) -> Result<Vec<Value>, ViewError> {
+        self.shown.extend(notes.iter().map(|note| (note.talk.id, note.seq)));
+        self.mark = notes.iter().map(Note::mark).fold(self.mark, u64::max);
+        let (topic, site) = (&self.topic, &*self.by.site);
+        if notes.len() <= limits::PHONE_NOTICES_MAX {
+            let one = |note: &Note| {
+                Ok(json!({
+                    "id": note.mark().to_string(), "time": note.arrived_ms() / 1_000, "event": "message", "topic": topic,
+                    "sequence_id": format!("c{}", note.talk.id), "title": words.title(note)?, "message": words.line(note)?,
+                    "priority": if note.is_personal { 4 } else { 3 }, "click": link(site, note),
+                }))
+            };
+            return notes.iter().map(one).collect();
+        }
+        self.summed.extend(notes.iter().map(|note| note.talk.id));
+        let mut lines = vec![words.count(notes.len())];
+        if words.shows != Shows::Nothing {
+            lines = by_talk(&mut notes)
+                .into_iter()
+                .take(limits::NOTICE_CONVERSATIONS_MAX)
+                .map(|notes| words.heading(notes))
+                .collect::<Result<_, ViewError>>()?;
+        }
+        Ok(vec![json!({
+            "id": self.mark.to_string(), "time": now_ms() / 1_000, "event": "message", "topic": topic, "sequence_id": "summary",
+            "title": words.organisation, "message": lines.join("\n"), "priority": 3, "click": site,
+        })])
+    }
+}

@@ -1,0 +1,217 @@
+//! Mail for whoever has no phone connected: a summary of what has waited for some minutes. The log notes how far each person was told, so
+//! a mail that is not taken now is made anew later, also by the other node. A crash before that note sends one twice.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::{links, notices, users};
+use holdfast_core::command::{Actor, Command, Envelope, NoteMail};
+use holdfast_core::ids::UserId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, MailRules, MailSettings, Mailed, Role};
+use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
+use holdfast_store::node;
+use lettre::Address;
+use parking_lot::Mutex;
+use serde::Serialize;
+use tokio::runtime::Handle;
+use utoipa::ToSchema;
+
+use super::Notifier;
+use super::letter::Letter;
+use super::smtp::{Cause, MailTrouble, Smtp, address};
+use super::waiting::{Note, Talk, is_resting};
+use super::words::Words;
+use crate::actions::ApiError;
+use crate::limits::{MAIL_PAUSE_TIMES, MAIL_PER_CONNECTION_MAX};
+
+/// An address to which mail may go.
+pub fn allowed(settings: &MailSettings, typed: &str) -> Option<Address> {
+    address(typed).filter(|address| {
+        settings.domains.is_empty() || settings.domains.iter().any(|domain| domain == address.domain())
+    })
+}
+
+/// Where somebody's mail goes: where the person says, or the directory, or the sign-in name.
+pub fn address_of(view: &dyn View, settings: &MailSettings, user: &rows::User) -> Result<Option<Address>, ViewError> {
+    let by_name = settings.domains.first().filter(|_| settings.by_username && user.role() >= Role::Member);
+    let ways = [
+        Some(notices::wishes(view, UserId(user.id))?.mail_address.clone()),
+        links::of(view, UserId(user.id))?.map(|link| link.told.mail.clone()),
+        by_name.map(|domain| format!("{}@{domain}", user.username)),
+    ];
+    Ok(ways.into_iter().flatten().find(|text| !text.is_empty()).and_then(|text| allowed(settings, &text)))
+}
+
+/// The same of somebody who gets mail.
+fn receiving(
+    view: &dyn View,
+    settings: &MailSettings,
+    id: UserId,
+) -> Result<Option<(Arc<rows::User>, Address)>, ViewError> {
+    let Some(user) = view.row::<rows::User>(Key::User(id))? else { return Ok(None) };
+    let gets = settings.on && !user.disabled && user.role() != Role::Bot && !notices::wishes(view, id)?.mail_off;
+    Ok(address_of(view, settings, &user)?.filter(|_| gets).map(|address| (user, address)))
+}
+
+/// The last mail to somebody, which the mail server did not take.
+#[derive(Serialize, ToSchema)]
+pub struct RefusedMail {
+    /// The recipient's sign-in name.
+    pub username: String,
+    address: String,
+    at_ms: u64,
+    answer: String,
+}
+
+/// When a mail was last taken, and who still has an address that was refused.
+pub fn outcomes(view: &dyn View) -> Result<(Option<u64>, Vec<RefusedMail>), ViewError> {
+    let (rules, mut last_ms, mut refused) = (notices::mail_rules(view)?, None, Vec::new());
+    for (key, row) in
+        view.rows::<Mailed>(Key::Mailed(UserId(0))..=Key::Mailed(UserId(u64::MAX)), Direction::Up, usize::MAX)?
+    {
+        let Mailed { at_ms, address, refusal: answer, .. } = Arc::unwrap_or_clone(row);
+        if answer.is_empty() {
+            last_ms = last_ms.max(Some(at_ms));
+        } else if let Key::Mailed(id) = key
+            && let Some((user, now)) = receiving(view, &rules.settings, id)?
+            && now.to_string() == address
+        {
+            refused.push(RefusedMail { username: user.username.clone(), address, at_ms, answer });
+        }
+    }
+    Ok((last_ms, refused))
+}
+
+/// Talks to the mail server on a thread for which the end of the process does not wait.
+async fn apart<T: Send + 'static>(work: impl FnOnce() -> Result<T, ApiError> + Send + 'static) -> Result<T, ApiError> {
+    let (tell, told) = tokio::sync::oneshot::channel();
+    std::thread::Builder::new()
+        .name("mail".to_owned())
+        .spawn(move || drop(tell.send(work())))
+        .map_err(ApiError::internal)?;
+    told.await.map_err(ApiError::internal)?
+}
+
+/// Sends the mails of this node.
+#[derive(Default)]
+pub struct Mailer {
+    trouble: Mutex<Option<MailTrouble>>,
+}
+
+impl Mailer {
+    /// Why mails that are due were not taken.
+    pub fn trouble(&self) -> Option<MailTrouble> {
+        self.trouble.lock().clone()
+    }
+
+    /// Sends what is due, for ever. The first round waits too: after a start or a failover phones need a moment to come back.
+    pub async fn keep(&self, node: &node::Node, notifier: impl Fn() -> Notifier) {
+        let mut rested_seconds = 0;
+        loop {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            rested_seconds += 1;
+            let rules = notices::mail_rules(node.projection()).unwrap_or_default();
+            if !rules.settings.on || node.role() != node::Role::Active {
+                (rested_seconds, *self.trouble.lock()) = (0, None);
+            } else if rested_seconds >= rules.settings.after_seconds / 5 {
+                rested_seconds = 0;
+                let (by, runtime) = (notifier(), Handle::current());
+                // The log takes nothing just now: the next round goes on.
+                let Ok(new) = apart(move || by.round(&rules, &runtime)).await else { continue };
+                let mut trouble = self.trouble.lock();
+                if let (Some(new), None) = (&new, &*trouble) {
+                    tracing::warn!(why = new.detail, "the mail server does not take mails");
+                }
+                *trouble = new.map(|new| MailTrouble { since_ms: trouble.as_ref().unwrap_or(&new).since_ms, ..new });
+            }
+        }
+    }
+}
+
+impl Notifier {
+    /// Sends a mail that says that mail works.
+    pub async fn try_mail(
+        self,
+        rules: MailRules,
+        (user, to): (UserId, Address),
+    ) -> Result<Option<MailTrouble>, ApiError> {
+        apart(move || {
+            let words = Words::new(self.node.projection(), user, rules.settings.shows())?;
+            let works = words.say("Mail from the chat works", "聊天系统的邮件发送正常");
+            let (subject, text) = (format!("[{}] {works}", words.organisation), format!("{works}\r\n{}", self.site));
+            let mut letter = Some(Letter { id: format!("test.{}", now_ms()), subject, text });
+            Ok(Smtp::open(&rules, &self.site).and_then(|mut smtp| smtp.send(&to, &mut || letter.take())?).err())
+        })
+        .await
+    }
+
+    /// The mail that is due for somebody, with where it goes and the last message that it tells of.
+    fn due(&self, rules: &MailRules, user: UserId) -> Result<Option<(Address, u64, Letter)>, ViewError> {
+        let (view, now_ms, after_ms) =
+            (self.node.projection(), now_ms(), u64::from(rules.settings.after_seconds) * 1_000);
+        let Some((_, to)) = receiving(view, &rules.settings, user)? else { return Ok(None) };
+        let last = view.row::<Mailed>(Key::Mailed(user))?.unwrap_or_default();
+        let is_soon = last.address == to.to_string() && now_ms.abs_diff(last.at_ms) < after_ms * MAIL_PAUSE_TIMES;
+        if is_soon || self.phones.active_ms(user).is_some() || is_resting(view, user, now_ms)? {
+            return Ok(None);
+        }
+        let (since, mut notes) = (last.mark.max(rules.since), Vec::new());
+        for talk in Talk::all(view, user)? {
+            notes.extend(talk.waiting(view, since, now_ms)?);
+        }
+        // Of a flood only the latest are seen, and they never get old.
+        if notes.len() <= crate::limits::PHONE_NOTICES_MAX
+            && notes.iter().all(|note| note.arrived_ms() + after_ms > now_ms)
+        {
+            return Ok(None);
+        }
+        let (mark, words) =
+            (notes.iter().map(Note::mark).fold(since, u64::max), Words::new(view, user, rules.settings.shows())?);
+        Ok(Some((to, mark, Letter::summary(format!("{user}.{mark}"), &words, &self.site, &mut notes)?)))
+    }
+
+    /// Goes through everybody. Gives why some mails have to wait.
+    fn round(&self, rules: &MailRules, runtime: &Handle) -> Result<Option<MailTrouble>, ApiError> {
+        let (view, mut kept, mut deferred) = (self.node.projection(), None, None);
+        for user in users::all(view)? {
+            let Some((to, ..)) = self.due(rules, UserId(user.id))? else { continue };
+            // A mail that cannot be noted would be sent in every round.
+            if self.node.role() != node::Role::Active
+                || !self.node.accepting()
+                || notices::mail_rules(view)?.version != rules.version
+            {
+                break;
+            }
+            let mut told = None;
+            // Anew: the server may have been slow, and the person have read something or left a channel.
+            let mut write = || {
+                let (_, mark, letter) = self.due(rules, UserId(user.id)).ok()??;
+                told = Some(mark);
+                Some(letter)
+            };
+            let open = kept.take().map_or_else(|| Smtp::open(rules, &self.site).map(|smtp| (smtp, 1)), Ok);
+            let refusal =
+                match open.and_then(|(mut smtp, count)| Ok(smtp.send(&to, &mut write)?.map(|()| (smtp, count + 1)))) {
+                    Err(trouble) => return Ok(Some(trouble)),
+                    Ok(Err(trouble)) if trouble.code == Cause::Deferred => {
+                        deferred = Some(trouble);
+                        continue;
+                    }
+                    Ok(Err(trouble)) => trouble.detail,
+                    Ok(Ok(_)) if told.is_none() => continue,
+                    Ok(Ok(open)) => {
+                        kept = Some(open).filter(|(_, count)| *count <= MAIL_PER_CONNECTION_MAX);
+                        String::new()
+                    }
+                };
+            // What did not leave because the address was refused is told with the next mail.
+            let before = view.row::<Mailed>(Key::Mailed(UserId(user.id)))?.map_or(0, |last| last.mark);
+            let mailed = Mailed { mark: told.unwrap_or(before), at_ms: now_ms(), address: to.to_string(), refusal };
+            let command = Some(Command::NoteMail(NoteMail { user: user.id, mailed }));
+            runtime.block_on(self.node.propose(&Envelope { actor: Some(Actor::system()), command }))?.outcome?;
+        }
+        Ok(deferred)
+    }
+}

@@ -1,0 +1,30 @@
+//! Tells people of messages while no page is open: on a phone, by the subscribe side of ntfy, or by mail.
+//!
+//! - Nothing is queued. What somebody is told is read from the state when it leaves, with the rights of that moment; so it is the same
+//!   after a restart and on the other node.
+//! - A topic is a secret that may only listen. It is in no log line.
+
+mod feed;
+mod letter;
+pub mod line;
+pub mod mail;
+mod phones;
+pub mod smtp;
+mod waiting;
+mod words;
+
+pub use feed::Since;
+pub use phones::Phones;
+
+/// What phones and mail work with.
+#[derive(Clone)]
+pub struct Notifier {
+    /// Has the messages and settings.
+    pub node: holdfast_store::node::Node,
+    /// Knows who is online.
+    pub hub: crate::realtime::Hub,
+    /// The connected phones.
+    pub phones: Phones,
+    /// What links begin with.
+    pub site: std::sync::Arc<str>,
+}

@@ -1,0 +1,193 @@
+//! The phones that listen at this node. The apply thread tells each where to look, never what it will find; a message that notifies no
+//! phone costs two look-ups.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use holdfast_base::clock::now_ms;
+use holdfast_core::event::{Event, Message};
+use holdfast_core::ids::{ChannelId, SessionId, UserId};
+use holdfast_core::rows::{Everybody, NotifyLevel};
+use holdfast_store::node::Published;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+
+use crate::limits::{PHONE_CONNECTIONS_MAX, PHONE_NEWS_MAX};
+
+/// What has happened for a phone since it last looked.
+#[derive(Default)]
+pub(super) struct News {
+    /// Messages that may notify it.
+    pub(super) messages: Vec<(ChannelId, u64)>,
+    /// Conversations whose notification may be over.
+    pub(super) touched: BTreeSet<ChannelId>,
+    /// More than can be noted.
+    pub(super) is_flood: bool,
+}
+
+/// One connection to one topic.
+pub(super) struct Ear {
+    pub(super) user: UserId,
+    pub(super) session: SessionId,
+    pub(super) news: Mutex<News>,
+    pub(super) bell: Arc<Bell>,
+}
+
+/// Wakes a connection, or ends it.
+#[derive(Default)]
+pub(super) struct Bell {
+    pub(super) rings: Notify,
+    pub(super) ends: Notify,
+}
+
+#[derive(Default)]
+struct Person {
+    ears: Vec<Arc<Ear>>,
+    /// The conversations of which every message may notify.
+    loud: BTreeSet<ChannelId>,
+    /// When the person last read or wrote.
+    active_ms: u64,
+}
+
+impl Person {
+    /// Tells of a new message, or of something else in a conversation.
+    fn tell(&self, talk: ChannelId, seq: Option<u64>) {
+        for ear in &self.ears {
+            let mut news = ear.news.lock();
+            match seq {
+                _ if news.is_flood => continue,
+                _ if news.messages.len() + news.touched.len() >= PHONE_NEWS_MAX => news.is_flood = true,
+                Some(seq) => news.messages.push((talk, seq)),
+                None => drop(news.touched.insert(talk)),
+            }
+            ear.bell.rings.notify_one();
+        }
+    }
+}
+
+#[derive(Default)]
+struct State {
+    people: HashMap<UserId, Person>,
+    /// The other way round than [`Person::loud`].
+    loud: BTreeSet<(ChannelId, UserId)>,
+    /// When each phone was last connected.
+    left_ms: HashMap<SessionId, u64>,
+}
+
+impl State {
+    fn tell(&self, user: UserId, talk: ChannelId, seq: Option<u64>) {
+        self.people.get(&user).into_iter().for_each(|person| person.tell(talk, seq));
+    }
+
+    fn hear(&mut self, user: UserId, talk: ChannelId) {
+        if self.people.get_mut(&user).is_some_and(|person| person.loud.insert(talk)) {
+            self.loud.insert((talk, user));
+        }
+    }
+
+    fn has_read(&mut self, user: UserId, talk: ChannelId, at_ms: u64) {
+        if let Some(person) = self.people.get_mut(&user) {
+            person.active_ms = at_ms;
+            person.tell(talk, None);
+        }
+    }
+
+    fn arrives(&self, message: &Message) {
+        let (talk, seq) = (message.channel_id, Some(message.seq));
+        if message.receipt.is_some() || message.everybody == Some(Everybody::All) {
+            return self.people.values().for_each(|person| person.tell(talk, seq));
+        }
+        let loud = self.loud.range((talk, UserId(0))..=(talk, UserId(u64::MAX))).map(|(_, user)| *user);
+        loud.chain(message.mentions.iter().map(|called| called.user_id)).for_each(|user| self.tell(user, talk, seq));
+    }
+
+    fn follow(&mut self, Published { event, at_ms, .. }: &Published) {
+        match event {
+            Event::MessageCreated { message } => {
+                self.has_read(message.sender_id, message.channel_id, *at_ms);
+                self.arrives(message);
+            }
+            Event::MessageUpdated { message } if message.deleted_ms.is_some() => {
+                self.people.values().for_each(|person| person.tell(message.channel_id, None));
+            }
+            Event::Read { channel_id, user_id, .. } | Event::MessageConfirmed { channel_id, user_id, .. } => {
+                self.has_read(*user_id, *channel_id, *at_ms);
+            }
+            Event::MemberRemoved { channel_id, user_id } => self.tell(*user_id, *channel_id, None),
+            Event::ChannelCreated { user, entry }
+                if entry.member.as_ref().is_some_and(|own| own.notify == NotifyLevel::All) =>
+            {
+                self.hear(*user, entry.channel.id);
+            }
+            Event::FollowingUpdated { user, thread_id: talk, .. }
+            | Event::MembershipUpdated { user, channel_id: talk, .. } => {
+                self.hear(*user, *talk);
+                self.tell(*user, *talk, None);
+            }
+            Event::SessionEnded { user, session } => {
+                let ears = self.people.get(user).into_iter().flat_map(|person| &person.ears);
+                ears.filter(|ear| ear.session == *session).for_each(|ear| ear.bell.ends.notify_one());
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The phones of this node. Clones share them.
+#[derive(Clone, Default)]
+pub struct Phones(Arc<Mutex<State>>);
+
+impl Phones {
+    /// Called by the apply thread, on a standby too.
+    pub fn follow(&self, events: &[Published]) {
+        let mut state = self.0.lock();
+        if !state.people.is_empty() {
+            events.iter().for_each(|published| state.follow(published));
+        }
+    }
+
+    pub(super) fn join(&self, ear: &Arc<Ear>) {
+        let mut state = self.0.lock();
+        let ears = &mut state.people.entry(ear.user).or_default().ears;
+        ears.push(Arc::clone(ear));
+        let same = ears.iter().rev().filter(|other| other.session == ear.session);
+        same.skip(PHONE_CONNECTIONS_MAX).for_each(|old| old.bell.ends.notify_one());
+    }
+
+    pub(super) fn hear(&self, user: UserId, talks: impl Iterator<Item = ChannelId>) {
+        let mut state = self.0.lock();
+        talks.for_each(|talk| state.hear(user, talk));
+    }
+
+    pub(super) fn leave(&self, ear: &Arc<Ear>) {
+        let state = &mut *self.0.lock();
+        state.left_ms.insert(ear.session, now_ms());
+        let Some(person) = state.people.get_mut(&ear.user) else { return };
+        person.ears.retain(|other| !Arc::ptr_eq(other, ear));
+        if person.ears.is_empty() {
+            for talk in state.people.remove(&ear.user).unwrap_or_default().loud {
+                state.loud.remove(&(talk, ear.user));
+            }
+        }
+    }
+
+    /// Has phones look again, as something has changed that no event tells of: those of one person, or all.
+    pub fn wake(&self, whose: Option<UserId>) {
+        let state = self.0.lock();
+        let ears = state.people.values().flat_map(|person| &person.ears);
+        ears.filter(|ear| whose.is_none_or(|user| user == ear.user)).for_each(|ear| ear.bell.rings.notify_one());
+    }
+
+    /// When somebody last read or wrote; none: no phone of the person is connected.
+    pub(super) fn active_ms(&self, user: UserId) -> Option<u64> {
+        self.0.lock().people.get(&user).map(|person| person.active_ms)
+    }
+
+    /// Whether a phone is connected, and when it last was.
+    pub fn heard(&self, user: UserId, session: SessionId) -> (bool, Option<u64>) {
+        let state = self.0.lock();
+        let is_there =
+            state.people.get(&user).is_some_and(|person| person.ears.iter().any(|ear| ear.session == session));
+        (is_there, if is_there { Some(now_ms()) } else { state.left_ms.get(&session).copied() })
+    }
+}

@@ -1,0 +1,90 @@
+//! What a notification says: in the reader's language, and no more than the organisation lets out of the chat.
+
+use holdfast_core::chat::groups;
+use holdfast_core::ids::UserId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, ChannelKind, Shows};
+use holdfast_core::view::{View, ViewError, ViewExt as _};
+
+use super::waiting::Note;
+use crate::limits::{NOTICE_CHARS_MAX, PHONE_NOTICES_MAX};
+use crate::outgoing_webhooks::sender_name;
+
+/// Speaks to one person.
+pub(super) struct Words<'a> {
+    view: &'a dyn View,
+    pub(super) shows: Shows,
+    pub(super) organisation: String,
+    is_chinese: bool,
+}
+
+impl<'a> Words<'a> {
+    pub(super) fn new(view: &'a dyn View, user: UserId, shows: Shows) -> Result<Self, ViewError> {
+        let settings = view.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
+        let user = view.row::<rows::User>(Key::User(user))?.unwrap_or_default();
+        let locale = if user.locale.is_empty() { &settings.default_locale } else { &user.locale };
+        Ok(Self { view, shows, organisation: settings.organisation.clone(), is_chinese: locale == "zh-CN" })
+    }
+
+    pub(super) const fn say(&self, english: &'static str, chinese: &'static str) -> &'static str {
+        if self.is_chinese { chinese } else { english }
+    }
+
+    /// Where a message is.
+    pub(super) fn title(&self, note: &Note) -> Result<String, ViewError> {
+        let name = match (self.shows, note.talk.channel.kind()) {
+            (Shows::Nothing, _) => return Ok(self.organisation.clone()),
+            (_, ChannelKind::Direct) => sender_name(self.view, UserId(note.row.sender))?,
+            _ => groups::title(self.view, &note.talk.channel)?,
+        };
+        Ok(if note.talk.root.is_some() { name + self.say(" (thread)", "（话题）") } else { name })
+    }
+
+    /// A message on one line.
+    pub(super) fn line(&self, note: &Note) -> Result<String, ViewError> {
+        let new = self.say("New message", "新消息");
+        let text = match self.shows {
+            Shows::Nothing => return Ok(new.to_owned()),
+            Shows::Sender => new.to_owned(),
+            Shows::Text if note.row.body.is_empty() => {
+                let files = self.view.row::<rows::Files>(Key::Files(note.talk.id, note.seq))?.unwrap_or_default();
+                shortened(&files.files.iter().map(|file| format!("[{}] ", file.name)).collect::<String>())
+            }
+            Shows::Text => shortened(&note.row.body),
+        };
+        let asks = if note.asks { self.say("[Please confirm] ", "[请确认] ") } else { "" };
+        Ok(format!("{asks}{}{}{text}", sender_name(self.view, UserId(note.row.sender))?, self.say(": ", "：")))
+    }
+
+    /// A conversation in a summary, with how many of its messages wait: at least one.
+    pub(super) fn heading(&self, notes: &[Note]) -> Result<String, ViewError> {
+        Ok(format!("{}{}{}", self.title(&notes[0])?, self.say(": ", "："), self.count(notes.len())))
+    }
+
+    /// How many there are.
+    pub(super) fn count(&self, count: usize) -> String {
+        let unit = self.say(if count == 1 { "new message" } else { "new messages" }, "条新消息");
+        format!("{}{} {unit}", count.min(PHONE_NOTICES_MAX), if count > PHONE_NOTICES_MAX { "+" } else { "" })
+    }
+}
+
+fn shortened(text: &str) -> String {
+    let mut chars =
+        text.split_whitespace().flat_map(|word| [" ", word]).skip(1).flat_map(str::chars).filter(|c| !c.is_control());
+    let beginning: String = chars.by_ref().take(NOTICE_CHARS_MAX).collect();
+    beginning + chars.next().map_or("", |_| "…")
+}
+
+/// Where the web client shows a message.
+pub(super) fn link(site: &str, Note { talk, seq, .. }: &Note) -> String {
+    let place = talk.root.map_or_else(|| seq.to_string(), |root| format!("{root}&panel=thread-{root}-{seq}"));
+    format!("{site}/c/{}?m={place}", talk.channel.id)
+}
+
+/// Messages by their conversations, the latest conversation first.
+pub(super) fn by_talk(notes: &mut [Note]) -> Vec<&[Note]> {
+    notes.sort_by_key(|note| (note.talk.id, note.seq));
+    let mut talks: Vec<_> = notes.chunk_by(|one, next| one.talk.id == next.talk.id).collect();
+    talks.sort_by_key(|notes| std::cmp::Reverse(notes.last().map(Note::mark)));
+    talks
+}

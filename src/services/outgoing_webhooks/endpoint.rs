@@ -1,0 +1,207 @@
+//! Requests to one configured URL: an outgoing webhook, a slash command or an identity provider.
+//!
+//! Only addresses that an administrator has allowed are connected to. Connecting, and the response's time and size, have limits.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use holdfast_base::http::{Client, ClientOptions, HttpError, RequestBody, full_body};
+use holdfast_core::rows::AddressRules;
+use http_body_util::{BodyExt as _, Limited};
+use hyper::Request;
+use hyper::header::{CONTENT_TYPE, HOST, RETRY_AFTER, USER_AGENT};
+use hyper::http::request::Builder;
+use parking_lot::Mutex;
+use rustls::ClientConfig;
+use tokio::time::timeout;
+
+use super::{Allowed, Signed};
+use crate::limits::{
+    OUTGOING_ANSWER_BYTES_MAX, OUTGOING_CONNECT_SECONDS, OUTGOING_URL_BYTES_MAX, SLASH_ANSWER_SECONDS,
+};
+
+/// Why there was no answer. The codes are shown and stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trouble {
+    /// No administrator has allowed it.
+    NotAllowed,
+    /// The name leads nowhere.
+    Unknown,
+    /// Nobody takes the connection.
+    Unreachable,
+    /// The certificate is not believed.
+    Certificate,
+    /// It took too long.
+    Silent,
+    /// The connection broke, or what came is no HTTP, or too much of it.
+    Broken,
+}
+
+impl Trouble {
+    /// The stable code.
+    pub const fn code(self) -> &'static str {
+        match self {
+            Self::NotAllowed => "not_allowed",
+            Self::Unknown => "unknown_host",
+            Self::Unreachable => "unreachable",
+            Self::Certificate => "certificate",
+            Self::Silent => "timeout",
+            Self::Broken => "broken",
+        }
+    }
+}
+
+/// What was answered.
+#[derive(Debug)]
+pub struct Answer {
+    /// The HTTP status.
+    pub status: u16,
+    /// How long the receiver wants to be left alone, in seconds.
+    pub retry_after: Option<u64>,
+    /// Empty if the header is missing.
+    pub content_type: String,
+    /// At most [`OUTGOING_ANSWER_BYTES_MAX`] bytes.
+    pub body: Bytes,
+}
+
+/// Whether this can be posted to at all: `http` or `https`, a host, and no password in it.
+pub fn is_address(text: &str) -> bool {
+    Place::read(text).is_some()
+}
+
+/// An address in its parts.
+struct Place {
+    host: String,
+    port: u16,
+    tls: bool,
+    authority: String,
+    target: String,
+}
+
+impl Place {
+    fn read(text: &str) -> Option<Self> {
+        let url = url::Url::parse(text).ok().filter(|_| text.len() <= OUTGOING_URL_BYTES_MAX)?;
+        let tls = match url.scheme() {
+            "https" => true,
+            "http" => false,
+            _ => return None,
+        };
+        let plain = url.username().is_empty() && url.password().is_none();
+        let written = url.host_str().filter(|host| plain && !host.is_empty())?;
+        let port = url.port_or_known_default()?;
+        let authority = url.port().map_or_else(|| written.to_owned(), |port| format!("{written}:{port}"));
+        let query = url.query().map_or_else(String::new, |query| format!("?{query}"));
+        let host = written.trim_matches(['[', ']']).to_owned();
+        Some(Self { host, port, tls, authority, target: format!("{}{query}", url.path()) })
+    }
+}
+
+/// TLS as the machine and an administrator trust it. Reading the machine's authorities takes a while, so it is kept for some minutes.
+fn trust(ca_pem: &str) -> Result<Arc<ClientConfig>, Trouble> {
+    type Kept = Option<(String, Instant, Arc<ClientConfig>)>;
+    static KEPT: Mutex<Kept> = Mutex::new(None);
+    const KEPT_FOR: Duration = Duration::from_secs(300);
+    let mut kept = KEPT.lock();
+    if let Some((pem, since, config)) = &*kept
+        && pem == ca_pem
+        && since.elapsed() < KEPT_FOR
+    {
+        return Ok(Arc::clone(config));
+    }
+    let config = Arc::new(holdfast_base::tls::trust::tls_config(ca_pem).map_err(|_| Trouble::Certificate)?);
+    *kept = Some((ca_pem.to_owned(), Instant::now(), Arc::clone(&config)));
+    Ok(config)
+}
+
+/// The way to one address.
+pub struct Line {
+    place: Place,
+    client: Client,
+}
+
+impl Line {
+    /// The way to `url`, as far as these rules allow it.
+    pub fn new(url: &str, rules: &AddressRules) -> Result<Self, Trouble> {
+        let place = Place::read(url).ok_or(Trouble::Unknown)?;
+        let (allowed, host, port) = (Allowed::read(&rules.allowed), place.host.clone(), place.port);
+        let client = Client::new(ClientOptions {
+            host: host.clone(),
+            port,
+            tls: place.tls.then(|| trust(&rules.ca_pem)).transpose()?,
+            address_filter: Some(Box::new(move |address| allowed.allows((&host, port), address))),
+            connect_timeout: Duration::from_secs(OUTGOING_CONNECT_SECONDS),
+            idle_max: 1,
+        });
+        Ok(Self { place, client })
+    }
+
+    /// Posts a single time, while somebody waits for the answer.
+    pub async fn ask((url, rules): (&str, &AddressRules), signed: &Signed, body: &Bytes) -> Result<Answer, Trouble> {
+        Self::new(url, rules)?.post(signed, body, SLASH_ANSWER_SECONDS).await
+    }
+
+    /// Posts JSON and waits for the answer, all of it for at most so many seconds.
+    pub async fn post(&self, signed: &Signed, body: &Bytes, seconds: u64) -> Result<Answer, Trouble> {
+        let request = Request::builder()
+            .method("POST")
+            .header(CONTENT_TYPE, "application/json")
+            .header("webhook-id", &signed.id)
+            .header("webhook-timestamp", &signed.timestamp)
+            .header("webhook-signature", &signed.signature);
+        self.send(request, body.clone(), seconds).await
+    }
+
+    /// The same with any method and headers.
+    pub(crate) async fn send(&self, request: Builder, body: Bytes, seconds: u64) -> Result<Answer, Trouble> {
+        let request = request
+            .uri(&self.place.target)
+            .header(HOST, &self.place.authority)
+            .header(USER_AGENT, concat!("Holdfast/", env!("CARGO_PKG_VERSION")));
+        let request = request.body(full_body(body)).map_err(|_| Trouble::Unknown)?;
+        timeout(Duration::from_secs(seconds), self.exchange(request)).await.unwrap_or(Err(Trouble::Silent))
+    }
+
+    async fn exchange(&self, request: Request<RequestBody>) -> Result<Answer, Trouble> {
+        let response = self.client.send(request).await.map_err(|error| {
+            // The URL's path may hold a secret.
+            tracing::debug!(server = self.place.authority, %error, "an outgoing request failed");
+            match error {
+                HttpError::Resolve(_) => Trouble::Unknown,
+                HttpError::NotAllowed => Trouble::NotAllowed,
+                HttpError::Connect(_) => Trouble::Unreachable,
+                HttpError::Timeout => Trouble::Silent,
+                HttpError::Certificate(_) => Trouble::Certificate,
+                HttpError::Protocol(_) => Trouble::Broken,
+            }
+        })?;
+        let (parts, body) = response.into_parts();
+        let header = |name| parts.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
+        let (retry_after, content_type) = (header(RETRY_AFTER).parse().ok(), header(CONTENT_TYPE).to_owned());
+        let body = Limited::new(body, OUTGOING_ANSWER_BYTES_MAX).collect().await.map_err(|_| Trouble::Broken)?;
+        Ok(Answer { status: parts.status.as_u16(), retry_after, content_type, body: body.to_bytes() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_addresses_of_web_servers_without_passwords_are_taken() {
+        let place = Place::read("https://CI.example/hooks/1?key=a%20b#x").unwrap();
+        assert_eq!((place.host.as_str(), place.port, place.authority.as_str()), ("ci.example", 443, "ci.example"));
+        assert_eq!(place.target, "/hooks/1?key=a%20b");
+        let place = Place::read("http://[fd00::1]:8080").unwrap();
+        assert_eq!(
+            (place.host.as_str(), place.authority.as_str(), place.target.as_str()),
+            ("fd00::1", "[fd00::1]:8080", "/")
+        );
+        assert_eq!(Place::read("http://0x7f.1/").unwrap().host, "127.0.0.1", "as it is connected to");
+        for wrong in
+            ["", "ci.example", "ftp://ci.example", "https://anna:x@ci.example", "https://", "file:///etc/passwd"]
+        {
+            assert!(!is_address(wrong), "{wrong}");
+        }
+    }
+}

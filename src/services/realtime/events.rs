@@ -1,0 +1,122 @@
+//! Events as clients get them: the JSON of each, as a whole frame, and their description with one example each.
+
+use bytes::{BufMut, Bytes, BytesMut};
+use holdfast_base::websocket_frame;
+use holdfast_core::event::Event;
+use holdfast_core::ids::{ChannelId, UserId};
+use serde::Serialize;
+use utoipa::openapi::schema::{OneOfBuilder, Schema};
+use utoipa::openapi::{Ref, RefOr};
+use utoipa::{PartialSchema, ToSchema};
+
+use crate::limits;
+
+/// One frame of each event, a line each, as a server sent it.
+const EXAMPLES: &str = include_str!("events.jsonl");
+
+/// An event of the log, with its position there.
+#[derive(Serialize, ToSchema)]
+pub(super) struct DurableEvent<'a> {
+    #[serde(flatten)]
+    pub(super) event: &'a Event,
+    /// Its position in the log, for `hello` after a broken connection. It never falls.
+    #[schema(value_type = String)]
+    #[serde(serialize_with = "position_text")]
+    pub(super) pos: u64,
+}
+
+/// What passes: it is in no log and is not sent again, so it has no position.
+#[derive(Serialize, ToSchema)]
+#[serde(tag = "event")]
+pub(super) enum PassingEvent {
+    /// Somebody else types.
+    #[serde(rename = "typing")]
+    Typing {
+        /// Where.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// Who.
+        #[schema(value_type = String)]
+        user_id: UserId,
+    },
+    /// Somebody else has read so far, in a direct conversation or another small one.
+    #[serde(rename = "read_by")]
+    ReadBy {
+        /// Where.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// Who.
+        #[schema(value_type = String)]
+        user_id: UserId,
+        /// The newest `seq` read.
+        read_seq: u64,
+    },
+    /// A program answers a slash command, later than at once, and only to whoever has used it.
+    #[serde(rename = "command.answered")]
+    Answered {
+        /// Where it was used: the channel or the thread.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// Which, with its `/`.
+        command: String,
+        /// Markdown.
+        text: String,
+    },
+    /// People came or went.
+    #[serde(rename = "presence")]
+    Presence {
+        /// Who came.
+        #[schema(value_type = Vec<String>)]
+        online: Vec<UserId>,
+        /// Who went.
+        #[schema(value_type = Vec<String>)]
+        offline: Vec<UserId>,
+    },
+}
+
+/// The description of all that a WebSocket carries beside answers.
+pub struct LiveEvent;
+
+impl PartialSchema for LiveEvent {
+    fn schema() -> RefOr<Schema> {
+        let examples = EXAMPLES.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap_or_default());
+        OneOfBuilder::new()
+            .description(Some("What the WebSocket carries beside answers. Ignore events that you do not know."))
+            .item(Ref::from_schema_name(DurableEvent::name()))
+            .item(Ref::from_schema_name(PassingEvent::name()))
+            .examples(examples)
+            .into()
+    }
+}
+
+impl ToSchema for LiveEvent {
+    fn schemas(schemas: &mut Vec<(String, RefOr<Schema>)>) {
+        schemas.push((DurableEvent::name().into_owned(), DurableEvent::schema()));
+        schemas.push((PassingEvent::name().into_owned(), PassingEvent::schema()));
+        DurableEvent::schemas(schemas);
+        PassingEvent::schemas(schemas);
+    }
+}
+
+/// A position in its JSON form: a string, as JavaScript's numbers cannot hold 64 bits.
+pub(super) fn position_text<S: serde::Serializer>(pos: &u64, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(pos)
+}
+
+/// Encodes one event.
+pub(super) fn encode_event(event: &Event, told: u64) -> Bytes {
+    encode(&DurableEvent { event, pos: told })
+}
+
+/// A complete text frame with a value's JSON.
+pub(super) fn encode(value: &impl Serialize) -> Bytes {
+    let mut payload = Vec::with_capacity(limits::EVENT_BYTES_TYPICAL);
+    write_json(&mut payload, value);
+    let mut bytes = BytesMut::with_capacity(payload.len() + websocket_frame::HEADER_BYTES_MAX);
+    websocket_frame::encode_text(&mut bytes, &payload);
+    bytes.freeze()
+}
+
+pub(super) fn write_json(out: &mut Vec<u8>, value: &impl Serialize) {
+    serde_json::to_writer(out.writer(), value).expect("our own shapes have string keys, and a Vec takes every write");
+}

@@ -1,0 +1,400 @@
+//! One WebSocket session: `hello`, then requests in and events out until one side ends it.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
+use std::task::Waker;
+use std::time::{Duration, Instant};
+
+use bytes::{Bytes, BytesMut};
+use holdfast_base::clock::now_ms;
+use holdfast_base::websocket_frame::{self, Incoming};
+use holdfast_core::access;
+use holdfast_core::chat::bots::NEVER_MS;
+use holdfast_core::command::Command;
+use holdfast_core::ids::{ChannelId, SessionId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, Role};
+use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_replication::Face;
+use holdfast_store::node::{Answer, AnswerSink, Node, ProposeError, ReplyTo, Role as NodeRole};
+use parking_lot::Mutex;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use super::hub::{Hub, Joining};
+use super::outbox::{CloseReason, Outbox};
+use super::protocol::{self, Empty, HelloBody, Op, PosBody};
+use super::read_marks::ReadMarks;
+use super::socket::{Socket, Step};
+use crate::actions::{ApiError, Caller, messages};
+use crate::auth::names::SignInNames;
+use crate::auth::send_limit::SendLimiter;
+use crate::auth::shares::{Party, Share, Shares};
+use crate::auth::{Identity, authenticate};
+
+use crate::limits;
+
+/// What every session works with.
+#[derive(Clone)]
+pub struct SessionContext {
+    /// What each user may take of the server.
+    pub shares: Shares,
+    /// The node.
+    pub node: Node,
+    /// The hub.
+    pub hub: Hub,
+    /// The read marks.
+    pub read_marks: ReadMarks,
+    /// What clients are told of the pair.
+    pub face: Face,
+    /// Whom texts call.
+    pub names: SignInNames,
+    /// How much each user may have written.
+    pub sends: Arc<SendLimiter>,
+}
+
+/// A new connection.
+pub struct Arrival {
+    /// The bearer token of the upgrade request, if it had one.
+    pub token: Option<String>,
+    /// Where it came from.
+    pub address: IpAddr,
+}
+
+/// The part of a session that the hub and the node's threads see.
+pub(super) struct Session {
+    /// Of a bot with a token: the admin who issued it.
+    pub(super) sponsor: Option<UserId>,
+    /// The user's share of the server.
+    share: Arc<Share>,
+    pub(super) user: UserId,
+    pub(super) session: SessionId,
+    address: IpAddr,
+    /// When the session ends, in Unix milliseconds.
+    pub(super) expires_ms: u64,
+    /// Sees only what concerns its channels; follows the user's role.
+    guest: AtomicBool,
+    /// Hears what concerns those who administer; likewise.
+    admin: AtomicBool,
+    pub(super) outbox: Outbox,
+    /// In order: some people are in thousands.
+    channels: Mutex<Vec<ChannelId>>,
+    unanswered: AtomicU32,
+    started: Instant,
+    /// When the client was last heard, in seconds after `started`.
+    heard_seconds: AtomicU64,
+}
+
+impl Session {
+    fn new(identity: &Identity, address: IpAddr, (share, sponsor): (Arc<Share>, Option<UserId>)) -> Self {
+        Self {
+            share,
+            sponsor,
+            user: UserId(identity.user.id),
+            session: SessionId(identity.session.id),
+            address,
+            expires_ms: identity.session.expires_ms,
+            guest: AtomicBool::new(identity.user.role() == Role::Guest),
+            admin: AtomicBool::new(identity.user.role() >= Role::Admin),
+            outbox: Outbox::default(),
+            channels: Mutex::default(),
+            unanswered: AtomicU32::new(0),
+            started: Instant::now(),
+            heard_seconds: AtomicU64::new(0),
+        }
+    }
+
+    /// Whether the user is a guest.
+    pub(super) fn is_guest(&self) -> bool {
+        self.guest.load(Ordering::Relaxed)
+    }
+
+    /// Whether the user administers.
+    pub(super) fn is_admin(&self) -> bool {
+        self.admin.load(Ordering::Relaxed)
+    }
+
+    /// Follows a change of the user's role.
+    pub(super) fn set_role(&self, role: Role) {
+        // A bot with a token has the rights of a guest, whatever its account says.
+        let role = if self.sponsor.is_some() { Role::Guest } else { role };
+        self.guest.store(role == Role::Guest, Ordering::Relaxed);
+        self.admin.store(role >= Role::Admin, Ordering::Relaxed);
+    }
+
+    /// Notes the first channels, in order.
+    pub(super) fn subscribe_all(&self, channels: &[ChannelId]) {
+        channels.clone_into(&mut self.channels.lock());
+    }
+
+    /// Notes a channel; false when it was known.
+    pub(super) fn subscribe(&self, channel: ChannelId) -> bool {
+        let mut channels = self.channels.lock();
+        let place = channels.binary_search(&channel);
+        if let Err(at) = place {
+            channels.insert(at, channel);
+        }
+        place.is_err()
+    }
+
+    /// Forgets a channel.
+    pub(super) fn unsubscribe(&self, channel: ChannelId) {
+        let mut channels = self.channels.lock();
+        if let Ok(at) = channels.binary_search(&channel) {
+            channels.remove(at);
+        }
+    }
+
+    fn heard(&self) {
+        self.heard_seconds.store(self.started.elapsed().as_secs(), Ordering::Relaxed);
+    }
+
+    /// For how long the client has said nothing, in seconds.
+    pub(super) fn silent_seconds(&self, now: Instant) -> u64 {
+        let heard = self.started + Duration::from_secs(self.heard_seconds.load(Ordering::Relaxed));
+        now.saturating_duration_since(heard).as_secs()
+    }
+}
+
+impl AnswerSink for Session {
+    fn answer(&self, tag: &str, result: Result<&Answer, &ProposeError>) -> Option<Waker> {
+        self.unanswered.fetch_sub(1, Ordering::Relaxed);
+        self.share.unanswered.fetch_sub(1, Ordering::Relaxed);
+        self.outbox.push(protocol::answer(tag, result))
+    }
+}
+
+/// Serves a connection to its end.
+pub async fn serve<S: AsyncRead + AsyncWrite + Unpin>(context: SessionContext, stream: S, arrival: Arrival) {
+    let mut socket = Socket::new(stream);
+    let patience = Duration::from_secs(limits::WS_HELLO_SECONDS_MAX);
+    let greeted = match tokio::time::timeout(patience, greet(&context, &mut socket, arrival)).await {
+        Ok(greeted) => greeted,
+        Err(_) => Err(CloseReason::HelloTimeout),
+    };
+    match greeted {
+        Ok(session) => {
+            let reason = converse(&context, &mut socket, &session).await;
+            let channels = std::mem::take(&mut *session.channels.lock());
+            context.hub.leave(&session, channels);
+            socket.close(reason).await;
+        }
+        Err(reason) => socket.close(reason).await,
+    }
+}
+
+/// Waits for `hello` and connects the session to the hub.
+async fn greet<S: AsyncRead + AsyncWrite + Unpin>(
+    context: &SessionContext,
+    socket: &mut Socket<S>,
+    arrival: Arrival,
+) -> Result<Arc<Session>, CloseReason> {
+    let text = first_message(socket).await?;
+    let refuse = |socket: &mut Socket<S>, id: Option<&str>, error: &ApiError, reason| {
+        socket.push(protocol::error(id, error));
+        Err(reason)
+    };
+    let (id, op) = match protocol::parse(&text) {
+        Ok(request) => request,
+        Err(m) => return refuse(socket, m.id.as_deref(), &m.error, CloseReason::Protocol),
+    };
+    let Op::Hello { token, pos } = op else {
+        let error = ApiError::invalid_body("the first request must be `hello`".to_owned());
+        return refuse(socket, Some(&id), &error, CloseReason::Protocol);
+    };
+    if context.node.role() != NodeRole::Active {
+        let error = ApiError::from(&ProposeError::NotActive).with_nodes(&context.face);
+        return refuse(socket, Some(&id), &error, CloseReason::NotActive);
+    }
+    let Some(token) = token.or(arrival.token) else {
+        return refuse(socket, Some(&id), &ApiError::unauthenticated(), CloseReason::Unauthenticated);
+    };
+    let identity = match authenticate(context.node.projection(), &token, now_ms()) {
+        Ok(identity) => identity,
+        Err(error) => return refuse(socket, Some(&id), &error.into(), CloseReason::Unauthenticated),
+    };
+    if let Err(error) = ApiError::unless_ready(&identity) {
+        return refuse(socket, Some(&id), &error, CloseReason::Unauthenticated);
+    }
+    let user = UserId(identity.user.id);
+
+    if context.hub.sockets_of(user) >= limits::SHARE_SOCKETS_MAX {
+        let title = "You have 2,500 open WebSockets: close some first.";
+        let error = ApiError::new(axum::http::StatusCode::TOO_MANY_REQUESTS, "too_many_sockets", title);
+        return refuse(socket, Some(&id), &error, CloseReason::TooMany);
+    }
+    let bot = context.node.projection().row::<rows::Bot>(Key::Bot(user)).map_err(|_| CloseReason::ShuttingDown)?;
+    let sponsor = bot.filter(|_| identity.session.expires_ms == NEVER_MS).map(|bot| UserId(bot.creator));
+    let session = Arc::new(Session::new(&identity, arrival.address, (context.shares.of(Party::User(user.0)), sponsor)));
+    join(context, &session, (&id, pos)).await.map_err(|error| {
+        tracing::error!(%error, "a session could not be opened");
+        CloseReason::ShuttingDown
+    })?;
+    // Until it had joined, the hub could not tell it of a revoked token or another role.
+    match authenticate(context.node.projection(), &token, now_ms()) {
+        Ok(now) => session.set_role(now.user.role()),
+        Err(_) => session.outbox.close(CloseReason::Unauthenticated),
+    }
+    Ok(session)
+}
+
+/// Connects a session: the answer to `hello` comes first, then what it missed, then what happens.
+async fn join(context: &SessionContext, session: &Arc<Session>, hello: (&str, Option<u64>)) -> Result<(), ViewError> {
+    let (id, since) = hello;
+    let (node, user, moves) = (context.node.clone(), session.user, context.hub.moves());
+    let mut channels = own_channels(node.projection(), user, limits::PAGE_CHUNK_ROWS)?;
+    if channels.len() == limits::PAGE_CHUNK_ROWS {
+        // Perhaps thousands: they are read where nobody else waits.
+        let all = tokio::task::spawn_blocking(move || own_channels(node.projection(), user, usize::MAX)).await;
+        channels = all.map_err(|error| ViewError(error.to_string()))??;
+    }
+    let greeting = |pos, resumed| {
+        let (user_id, session_id) = (session.user, session.session);
+        protocol::ok(id, HelloBody { user_id, session_id, pos, resumed, addresses: &context.face.nodes() })
+    };
+    let read_again = || own_channels(context.node.projection(), user, usize::MAX);
+    context.hub.join(&Joining {
+        session,
+        since,
+        channels: &channels,
+        moves,
+        read_again: &read_again,
+        greeting: &greeting,
+    })
+}
+
+/// The channels of a user, in order, or the first of them.
+fn own_channels(view: &impl View, user: UserId, limit: usize) -> Result<Vec<ChannelId>, ViewError> {
+    let range = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
+    let rows = view.rows::<rows::Membership>(range, Direction::Up, limit)?;
+    Ok(rows.into_iter().filter_map(|(key, _)| if let Key::Membership(_, id) = key { Some(id) } else { None }).collect())
+}
+
+/// The first text message of a connection. What comes before it is answered as later, and what comes with it is left for later.
+async fn first_message<S: AsyncRead + AsyncWrite + Unpin>(socket: &mut Socket<S>) -> Result<Bytes, CloseReason> {
+    // Nobody has anything for this connection yet.
+    let nobody = Outbox::default();
+    loop {
+        match socket.decode() {
+            Ok(None) => match std::future::poll_fn(|cx| socket.poll_step(cx, &nobody)).await {
+                Step::Input => {}
+                Step::Close(reason) => return Err(reason),
+                Step::Gone => return Err(CloseReason::Gone),
+            },
+            // Whoever sends many and reads nothing gets an answer to some (RFC 6455, 5.5.3).
+            Ok(Some(Incoming::Ping(payload))) if socket.waiting() < limits::WS_UNANSWERED_MAX as usize => {
+                socket.push(pong(&payload));
+            }
+            Ok(Some(Incoming::Ping(_) | Incoming::Pong(_))) => {}
+            Ok(Some(Incoming::Text(text))) => return Ok(text),
+            Ok(Some(Incoming::Binary(_))) => return Err(CloseReason::Protocol),
+            Ok(Some(Incoming::Close { .. })) => return Err(CloseReason::Gone),
+            Err(error) => return Err(CloseReason::Frame(error.close_code())),
+        }
+    }
+}
+
+fn pong(payload: &[u8]) -> Bytes {
+    let mut pong = BytesMut::new();
+    websocket_frame::encode_pong(&mut pong, payload);
+    pong.freeze()
+}
+
+/// Requests in, events out, until the end; returns why it ended.
+async fn converse<S: AsyncRead + AsyncWrite + Unpin>(
+    context: &SessionContext,
+    socket: &mut Socket<S>,
+    session: &Arc<Session>,
+) -> CloseReason {
+    loop {
+        // First what is there: a client need not wait for the answer to `hello` before it asks for more.
+        loop {
+            match socket.decode() {
+                Ok(None) => break,
+                Ok(Some(Incoming::Text(text))) => {
+                    session.share.pace(text.len() as u64).await;
+                    request(context, session, &text);
+                }
+                Ok(Some(Incoming::Ping(payload))) => drop(session.outbox.push(pong(&payload))),
+                Ok(Some(Incoming::Pong(_))) => {}
+                Ok(Some(Incoming::Binary(_))) => return CloseReason::Protocol,
+                Ok(Some(Incoming::Close { .. })) => return CloseReason::Gone,
+                Err(error) => return CloseReason::Frame(error.close_code()),
+            }
+        }
+        match std::future::poll_fn(|cx| socket.poll_step(cx, &session.outbox)).await {
+            Step::Input => session.heard(),
+            Step::Close(reason) => return reason,
+            Step::Gone => return CloseReason::Gone,
+        }
+    }
+}
+
+/// Carries out one request.
+fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
+    // The connection's own task is awake: its waker is not registered, so nothing of these pushes needs a wake.
+    let say = |frame: Bytes| drop(session.outbox.push(frame));
+    let (id, op) = match protocol::parse(text) {
+        Ok(request) => request,
+        Err(malformed) => {
+            say(protocol::error(malformed.id.as_deref(), &malformed.error));
+            if malformed.id.is_none() {
+                session.outbox.close(CloseReason::Protocol); // after the error has been written
+            }
+            return;
+        }
+    };
+    match op {
+        Op::Hello { .. } => say(protocol::error(Some(&id), &ApiError::invalid_body("already greeted".to_owned()))),
+        Op::Ping => say(protocol::ok(&id, PosBody { pos: context.hub.pos() })),
+        Op::Read { channel, seq } => {
+            context.read_marks.note(session.user, channel, seq);
+            say(protocol::ok(&id, Empty {}));
+        }
+        Op::Typing { channel } => {
+            // In a thread those hear it who are in its channel.
+            let heard_in = access::stream(context.node.projection(), channel).map(|found| ChannelId(found.channel.id));
+            if let Ok(heard_in) = heard_in
+                && session.channels.lock().binary_search(&heard_in).is_ok()
+            {
+                context.hub.typing((heard_in, channel), session.user);
+            }
+            say(protocol::ok(&id, Empty {}));
+        }
+        Op::Send { channel, client_id, body } => {
+            let extras = messages::calling(messages::calls(&context.names, &context.node, &body));
+            propose(context, session, (id, messages::send((channel, client_id), (body, Vec::new()), extras)));
+        }
+        Op::Edit { channel, seq, version, body } => {
+            let calls = messages::calls_anew((&context.names, &context.node), (channel, seq), &body);
+            propose(context, session, (id, messages::edit((channel, seq), version, (body, calls))));
+        }
+        Op::Delete { channel, seq, version } => {
+            propose(context, session, (id, messages::delete(channel, seq, version)));
+        }
+    }
+}
+
+/// Proposes a change; the answer comes through the session's queue.
+fn propose(context: &SessionContext, session: &Arc<Session>, request: (Box<str>, Command)) {
+    let (id, command) = request;
+    let pace = (context.hub.messages_per_minute(), now_ms());
+    let is_message = matches!(command, Command::SendMessage(_));
+    let taken = if is_message { context.sends.take_message(session.user, pace) } else { Ok(()) };
+    if let Err(seconds) = taken.and_then(|()| context.sends.take(session.user, pace.1)) {
+        drop(session.outbox.push(protocol::error(Some(&id), &ApiError::too_many_changes(seconds))));
+        return;
+    }
+    let of_user = session.share.unanswered.fetch_add(1, Ordering::Relaxed);
+    if session.unanswered.fetch_add(1, Ordering::Relaxed) >= limits::WS_UNANSWERED_MAX
+        || of_user >= limits::SHARE_UNANSWERED_MAX
+    {
+        session.answer(&id, Err(&ProposeError::Busy));
+        return;
+    }
+    let caller = Caller::signed_in(session.user, session.session, session.address);
+    let reply = ReplyTo::Sink { sink: session.clone(), tag: id.clone() };
+    if let Err(error) = context.node.propose_into(&caller.asks(command), reply) {
+        session.answer(&id, Err(&error));
+    }
+}

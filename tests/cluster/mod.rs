@@ -1,0 +1,27 @@
+//! The pair as people meet it: real processes on loopback, killed, stopped, woken, cut off from each other, while somebody
+//! goes on sending. In the end everything acknowledged is there exactly once, and both nodes are equal.
+//!
+//! - `HOLDFAST_FAILOVER_ROUNDS=n`: how often the active node is killed in the long test (default 5).
+//! - `HOLDFAST_PAUSE_SECONDS=n`: how long the active node is paused (default: somewhat longer than anything waits).
+
+mod backups;
+mod certificates;
+mod clients;
+mod damage;
+mod elsewhere;
+mod failover;
+mod file_copies;
+mod file_faults;
+mod files;
+mod insight;
+mod join;
+mod marks;
+mod members;
+mod outgoing;
+mod pause;
+mod search;
+mod switchover;
+mod syslog;
+mod trimmed;
+mod webhooks;
+mod witness;

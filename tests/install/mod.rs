@@ -1,0 +1,95 @@
+//! The offline installation, as people do it: the tarball is unpacked on fresh machines without a network, and `install.sh` run.
+//!
+//! Needs root, systemd-nspawn and roots of Debian 12 and 13 (`make install-roots`).
+
+mod life;
+mod machine;
+mod pair;
+mod refusals;
+mod takeover;
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use machine::Machine;
+
+/// Where the archive is unpacked on a machine.
+const FOLDER: &str = "/opt/stick";
+
+fn source() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Packs a program; gives the bytes of the archive. `from` is a copy of the project, or the project.
+fn pack(from: &Path, program: &Path, out: &Path) {
+    let mut command = Command::new(from.join("packaging/tarball.sh"));
+    command.arg(program).arg(out).env("SOURCE_DATE_EPOCH", "1797552000").env("HOLDFAST_BUILD", "0123456789ab");
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+}
+
+/// A folder with the archive of the tested program and what the tests bring along; packed once a run.
+fn stick() -> PathBuf {
+    let stick = Path::new(env!("CARGO_TARGET_TMPDIR")).join("install-stick");
+    fs::create_dir_all(&stick).unwrap();
+    let lock = File::create(stick.join("lock")).unwrap();
+    lock.lock().unwrap();
+    let run = std::env::var("NEXTEST_RUN_ID").unwrap_or_else(|_| std::process::id().to_string());
+    if fs::read_to_string(stick.join("run")).ok().as_ref() != Some(&run) {
+        let program = stick.join("holdfast");
+        // As it is released: without what only a debugger reads.
+        let stripped = Command::new("strip").arg("-o").arg(&program).arg(env!("CARGO_BIN_EXE_holdfast")).status();
+        assert!(stripped.unwrap().success(), "strip fails");
+        pack(source(), &program, &stick.join("holdfast.tar.gz"));
+        for file in ["tests/install/other-version.sh", "installer/hooks/virtual-ip"] {
+            let file = source().join(file);
+            fs::copy(&file, stick.join(file.file_name().unwrap())).unwrap();
+        }
+        fs::write(stick.join("run"), run).unwrap();
+    }
+    stick
+}
+
+/// A fresh machine with the unpacked archive in `FOLDER`.
+fn machine(suite: &str) -> Machine {
+    if let Some(obstacle) = machine::obstacle() {
+        panic!("{obstacle}");
+    }
+    let machine = Machine::start(suite, &stick());
+    machine.ok(&format!("mkdir {FOLDER} && tar -xzf /mnt/stick/holdfast.tar.gz -C {FOLDER} --strip-components=1"));
+    machine
+}
+
+#[test]
+fn packages_go_in_and_out_and_leave_the_data() {
+    if let Some(obstacle) = machine::obstacle() {
+        panic!("{obstacle}");
+    }
+    let mut check = Command::new(source().join("packaging/dist/check.sh"));
+    let output = check.arg(stick().join("holdfast")).arg(machine::roots().join("bookworm")).output().unwrap();
+    let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{said}");
+}
+
+#[test]
+fn the_same_program_gives_the_same_archive_in_any_folder() {
+    let scratch = tempfile::tempdir().unwrap();
+    let program = scratch.path().join("program");
+    fs::write(&program, "#!/bin/sh\necho 'holdfast 1.2.3 (abcdefabcdef)'\n").unwrap();
+    let copy = scratch.path().join("a copy");
+    let script = "chmod 0700 program && mkdir 'a copy' && umask 077 && cp -R \"$0/packaging\" \"$0/installer\" \"$0/docs\" \"$0/LICENSE\" 'a copy'";
+    let copied = Command::new("sh").args(["-c", script]).arg(source()).current_dir(scratch.path()).status();
+    assert!(copied.unwrap().success());
+    let (one, other) = (scratch.path().join("one.tar.gz"), scratch.path().join("other.tar.gz"));
+    pack(source(), &program, &one);
+    pack(&copy, &program, &other);
+    assert!(fs::read(&one).unwrap() == fs::read(&other).unwrap(), "the archives differ");
+    let listed = Command::new("tar").arg("-tzf").arg(&one).output().unwrap();
+    let listed = String::from_utf8(listed.stdout).unwrap();
+    for file in ["bin/holdfast", "install.sh", "holdfast.service", "holdfast-update.path", "holdfast-update.service"] {
+        assert!(listed.contains(&format!("holdfast-1.2.3/{file}\n")), "{file} is missing:\n{listed}");
+    }
+    let version = Command::new("tar").arg("-xOzf").arg(&one).arg("holdfast-1.2.3/VERSION").output().unwrap();
+    assert_eq!(String::from_utf8(version.stdout).unwrap(), "version=1.2.3\nbuild=0123456789ab\nreleased=2026-12-18\n");
+}

@@ -1,0 +1,6 @@
+//! Phones and mail, with other people's programs: `curl` and aiontfy listen, Postfix takes the mails (needs root), Python reads them.
+
+mod mail;
+mod pair;
+mod phone;
+mod phones;

@@ -1,0 +1,18 @@
+//! The server from outside and in simulation. Needs no daemon; `tests/README.md` has the tiers.
+
+#![allow(
+    clippy::unwrap_used,
+    clippy::print_stderr,
+    clippy::print_stdout,
+    reason = "tests fail by panicking and print why"
+)]
+
+mod api;
+mod appliance;
+mod cluster;
+mod crash;
+mod media;
+mod restore;
+mod sim;
+mod support;
+mod upgrade;

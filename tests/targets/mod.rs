@@ -1,0 +1,11 @@
+//! Backup targets against real servers: one suite over all kinds, and what goes wrong with each.
+
+mod alerts;
+mod common;
+mod cycle;
+mod faults;
+mod odd;
+mod probes;
+mod servers;
+mod stick;
+mod suite;

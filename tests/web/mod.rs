@@ -1,0 +1,374 @@
+//! Runs the browser scripts of this folder against the program; the head of each says what it tries. Most get a server that is not set
+//! up yet, which is restarted when they ask. `failover.mjs` gets a pair, whose active node is killed, started again and switched over.
+//! `console.mjs` and `data-safety.mjs` start their machines themselves.
+
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+
+/// How long the whole conversation may take on a busy machine.
+const PATIENCE: Duration = Duration::from_secs(900);
+/// How long a start or an end may take.
+const START_PATIENCE: Duration = Duration::from_secs(60);
+
+/// The server; killed when dropped.
+struct Server {
+    child: Child,
+    data: PathBuf,
+    listen: String,
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_holdfast");
+
+fn spawn(data: &Path, listen: &str) -> Child {
+    let mut command = Command::new(PROGRAM);
+    command.arg("serve").arg("--data").arg(data).args(["--listen", listen]);
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap()
+}
+
+impl Server {
+    fn start(data: PathBuf) -> Self {
+        let child = spawn(&data, "127.0.0.1:0");
+        let mut server = Self { child, data, listen: String::new() };
+        let url = server.url();
+        server.listen = url.trim_start_matches("https://").to_owned();
+        server
+    }
+
+    /// Where it listens, once it does.
+    fn url(&self) -> String {
+        let address = self.data.join("run/address");
+        wait("the server listens", || std::fs::read_to_string(&address).ok().filter(|url| url.ends_with('\n')))
+            .trim()
+            .to_owned()
+    }
+
+    fn restart(&mut self) {
+        self.child.kill().unwrap();
+        self.child.wait().unwrap();
+        std::fs::remove_file(self.data.join("run/address")).unwrap();
+        self.child = spawn(&self.data, &self.listen);
+        self.url();
+    }
+
+    fn setup_link(&self) -> String {
+        let output = Command::new(PROGRAM)
+            .args(["init", "--link", "--json", "--data"])
+            .arg(&self.data)
+            .env("HOLDFAST_SERVER_LISTEN", &self.listen)
+            .output()
+            .unwrap();
+        let told: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        told["setup_link"].as_str().unwrap().to_owned()
+    }
+}
+
+fn wait<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + START_PATIENCE;
+    loop {
+        if let Some(found) = look() {
+            return found;
+        }
+        assert!(Instant::now() < deadline, "not within {START_PATIENCE:?}: {what}");
+        std::thread::sleep(Duration::from_millis(20));
+    }
+}
+
+/// Runs a script of this folder to its end; `meanwhile` is called again and again until then.
+fn run_script(name: &str, variables: &[(&str, &str)], mut meanwhile: impl FnMut()) {
+    let output = tempfile::NamedTempFile::new().unwrap();
+    let told = || std::fs::read_to_string(output.path()).unwrap();
+    let mut script = Command::new("node")
+        .arg("--test")
+        .arg(format!("tests/web/{name}"))
+        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .envs(variables.iter().copied())
+        // node's runner refuses to run inside another one's environment.
+        .env_remove("NODE_TEST_CONTEXT")
+        .stdin(Stdio::null())
+        .stdout(output.reopen().unwrap())
+        .stderr(Stdio::inherit())
+        .spawn()
+        .unwrap();
+    let deadline = Instant::now() + PATIENCE;
+    let status = loop {
+        meanwhile();
+        if let Some(status) = script.try_wait().unwrap() {
+            break status;
+        }
+        if Instant::now() > deadline {
+            script.kill().unwrap();
+            script.wait().unwrap();
+            panic!("the browsers took more than {PATIENCE:?}:\n{}", told());
+        }
+        std::thread::sleep(Duration::from_millis(50));
+    };
+    let told = told();
+    // From the step that failed: a long log may be cut.
+    assert!(status.success(), "{}", &told[told.find("\nnot ok").unwrap_or(0)..]);
+    assert!(told.contains("# fail 0") || told.contains("ℹ fail 0"), "{told}");
+    assert!(!told.contains("# skipped 1") && !told.contains("ℹ skipped 1"), "a step was skipped:\n{told}");
+}
+
+/// Runs a script against a server of its own that is not set up yet, and restarts it when the script asks for that.
+fn with_a_server(script: &str, also: &[(&str, &str)]) {
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let mut server = Server::start(scratch.path().join("data"));
+    let restart = scratch.path().join("restart");
+    let variables = [
+        ("HOLDFAST_URL", format!("https://{}", server.listen)),
+        ("HOLDFAST_SETUP_LINK", server.setup_link()),
+        ("HOLDFAST_RESTART_FILE", restart.display().to_string()),
+    ];
+    let variables: Vec<_> =
+        variables.iter().map(|(name, value)| (*name, value.as_str())).chain(also.iter().copied()).collect();
+    run_script(script, &variables, || {
+        if restart.exists() {
+            std::fs::remove_file(&restart).unwrap();
+            server.restart();
+        }
+    });
+}
+
+#[test]
+fn two_browsers_chat_in_both_languages() {
+    with_a_server("chat.mjs", &[]);
+}
+
+#[test]
+fn the_first_day_at_a_desk_in_english() {
+    with_a_server("first-day.mjs", &[("HOLDFAST_OWNER", "en-GB 1440")]);
+}
+
+#[test]
+fn the_first_day_on_a_phone_in_chinese() {
+    with_a_server("first-day.mjs", &[("HOLDFAST_OWNER", "zh-CN 390")]);
+}
+
+#[test]
+fn conversations_show_what_was_written_and_what_is_new() {
+    with_a_server("timeline.mjs", &[]);
+}
+
+#[test]
+fn files_are_sent_and_looked_at() {
+    with_a_server("files.mjs", &[]);
+}
+
+#[test]
+fn the_search_finds_messages_people_and_channels() {
+    with_a_server("search.mjs", &[]);
+}
+
+#[test]
+fn people_and_channels_have_pictures() {
+    with_a_server("pictures.mjs", &[]);
+}
+
+#[test]
+fn people_have_cards_and_say_what_they_do() {
+    with_a_server("cards.mjs", &[]);
+}
+
+#[test]
+fn people_arrange_their_conversations() {
+    with_a_server("sidebar.mjs", &[]);
+}
+
+#[test]
+fn several_people_have_a_conversation() {
+    with_a_server("groups.mjs", &[]);
+}
+
+#[test]
+fn people_report_messages_and_keep_the_peace() {
+    with_a_server("moderation.mjs", &[]);
+}
+
+#[test]
+fn people_react_pin_and_save() {
+    with_a_server("reactions.mjs", &[]);
+}
+
+#[test]
+fn people_quote_call_and_confirm() {
+    with_a_server("answers.mjs", &[]);
+}
+
+#[test]
+fn people_reply_in_threads() {
+    with_a_server("threads.mjs", &[]);
+}
+
+#[test]
+fn drafts_and_threads_are_the_same_on_all_devices() {
+    with_a_server("drafts.mjs", &[]);
+}
+
+#[test]
+fn a_phone_in_chinese_has_room_for_it_all() {
+    with_a_server("phone.mjs", &[]);
+}
+
+#[test]
+fn programs_write_by_webhooks() {
+    with_a_server("webhooks.mjs", &[]);
+}
+
+#[test]
+fn a_phone_is_notified_and_mail_is_set_up() {
+    with_a_server("phones.mjs", &[]);
+}
+
+#[test]
+fn programs_hear_what_happens_and_answer_commands() {
+    with_a_server("programs.mjs", &[]);
+}
+
+#[test]
+fn people_sign_in_by_directory_and_with_a_second_factor() {
+    with_a_server("sign-in.mjs", &[]);
+}
+
+#[test]
+fn people_write_and_read_as_they_like() {
+    with_a_server("writing.mjs", &[]);
+}
+
+#[test]
+fn the_keyboard_alone_does_it_all_in_english() {
+    with_a_server("keyboard.mjs", &[("HOLDFAST_LANGUAGE", "en")]);
+}
+
+#[test]
+fn the_keyboard_alone_does_it_all_in_chinese() {
+    with_a_server("keyboard.mjs", &[("HOLDFAST_LANGUAGE", "zh-CN")]);
+}
+
+/// A port that nobody listens on at this moment: the addresses of a pair are fixed before its nodes start.
+fn free_port() -> u16 {
+    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
+}
+
+/// Two paired nodes.
+struct Pair {
+    nodes: [Server; 2],
+    active: usize,
+}
+
+/// The answer of one of the program's other commands.
+fn command(data: &Path, arguments: &[&str]) -> serde_json::Value {
+    let output = Command::new(PROGRAM).args(arguments).arg("--json").arg("--data").arg(data).output().unwrap();
+    let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success(), "{arguments:?}: {out}{err}");
+    serde_json::from_str(&out).unwrap()
+}
+
+impl Pair {
+    fn start(scratch: &Path) -> Self {
+        let [first, second] = ["first", "second"].map(|name| Self::prepare(&scratch.join(name)));
+        let first = Self::serve(first);
+        let made = command(&first.data, &["pair", "invite"]);
+        command(&second.0, &["pair", "join", "--yes", made["invitation"].as_str().unwrap()]);
+        let pair = Self { nodes: [first, Self::serve(second)], active: 0 };
+        pair.wait_until_protected();
+        pair
+    }
+
+    /// A data directory, and the address that the node in it will have.
+    fn prepare(data: &Path) -> (PathBuf, String) {
+        use std::os::unix::fs::DirBuilderExt as _;
+        std::fs::DirBuilder::new().mode(0o700).create(data).unwrap();
+        let listen = format!("127.0.0.1:{}", free_port());
+        let config = format!(
+            "[server]\nlisten = \"{listen}\"\npublic_url = \"https://{listen}\"\n[pair]\nlisten = \"127.0.0.1:{}\"\n",
+            free_port()
+        );
+        std::fs::write(data.join("holdfast.toml"), config).unwrap();
+        (data.to_owned(), listen)
+    }
+
+    fn serve((data, listen): (PathBuf, String)) -> Server {
+        let server = Server { child: spawn(&data, &listen), data, listen };
+        server.url();
+        server
+    }
+
+    fn wait_until_protected(&self) {
+        let status = || command(&self.nodes[self.active].data, &["status"])["pair"]["protected"].as_bool();
+        wait("both nodes have everything", || status().filter(|protected| *protected));
+    }
+
+    /// Does what the script asks for.
+    fn grant(&mut self, wish: &str) {
+        match wish.trim() {
+            "kill" => {
+                self.wait_until_protected();
+                self.nodes[self.active].child.kill().unwrap();
+                self.nodes[self.active].child.wait().unwrap();
+                self.active = 1 - self.active;
+            }
+            "start" => {
+                self.nodes[1 - self.active].restart();
+                self.wait_until_protected();
+            }
+            "switch" => {
+                command(&self.nodes[self.active].data, &["switchover"]);
+                self.active = 1 - self.active;
+            }
+            other => panic!("not a wish: {other}"),
+        }
+    }
+}
+
+#[test]
+fn pages_follow_the_active_node() {
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let mut pair = Pair::start(scratch.path());
+    let wishes = scratch.path().join("wish");
+    let [first, second] = pair.nodes.each_ref().map(|node| format!("https://{}", node.listen));
+    let link = pair.nodes[0].setup_link();
+    let variables = [
+        ("HOLDFAST_URL", first.as_str()),
+        ("HOLDFAST_OTHER_URL", &second),
+        ("HOLDFAST_SETUP_LINK", &link),
+        ("HOLDFAST_PAIR_FILE", wishes.to_str().unwrap()),
+    ];
+    run_script("failover.mjs", &variables, || {
+        if let Ok(wish) = std::fs::read_to_string(&wishes) {
+            pair.grant(&wish);
+            std::fs::remove_file(&wishes).unwrap();
+        }
+    });
+}
+
+#[test]
+fn an_administrator_makes_a_pair_with_backups_in_the_browser() {
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let ports = std::array::from_fn::<_, 5, _>(|_| free_port().to_string()).join(" ");
+    let variables = [
+        ("HOLDFAST_PROGRAM", PROGRAM),
+        ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
+        ("HOLDFAST_PORTS", &ports),
+    ];
+    run_script("console.mjs", &variables, || {});
+}
+
+#[test]
+fn administrators_keep_files_safe_and_the_audit_log_complete() {
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let ports = std::array::from_fn::<_, 4, _>(|_| free_port().to_string()).join(" ");
+    let variables = [
+        ("HOLDFAST_PROGRAM", PROGRAM),
+        ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
+        ("HOLDFAST_PORTS", &ports),
+    ];
+    run_script("data-safety.mjs", &variables, || {});
+}
