@@ -177,6 +177,11 @@ fn announce(service: &Service, output: &Output) -> Result<(), CliError> {
     let setup = token.as_ref().map(|token| SetupLink::url(url, token));
     let fingerprint = service.fingerprint();
     let mut text = format!("Holdfast {} is running: {url}\n", env!("CARGO_PKG_VERSION"));
+    if cfg!(debug_assertions) {
+        text.push_str(
+            "This is a development build, many times slower than a release. `make build` builds one for real use.\n",
+        );
+    }
     if let Some(fingerprint) = &fingerprint {
         text.push_str(&format!("Certificate fingerprint (SHA-256): {fingerprint}\n"));
     }

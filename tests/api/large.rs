@@ -1,4 +1,4 @@
-//! How long the lists of a large company take to open, and whether large conversations are as quick as small ones. Not for every day: `HOLDFAST_PROGRAM=… cargo nextest run --test api --run-ignored
+//! How long the lists of a large company take to open, and whether large conversations are as quick as small ones. Not for every day: `HOLDFAST_PROGRAM=… cargo nextest run --test server --run-ignored
 //! only large --no-capture`, with the path of a release.
 
 use std::collections::BTreeSet;

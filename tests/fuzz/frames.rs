@@ -1,6 +1,6 @@
 //! WebSocket frames: the result does not depend on how the bytes are split, and no message exceeds the limit.
 
-#[path = "../../src/realtime/frame.rs"]
+#[path = "../../src/base/websocket_frame.rs"]
 mod frame;
 
 use bytes::BytesMut;

@@ -1,6 +1,6 @@
 //! Fuzz targets for the parsers of outside input. `HOLDFAST_FUZZ` names the target; `run.sh` builds and runs all of them.
 //!
-//! The parsers are included by path, under the module names that they have in the server.
+//! The parsers are included by path, and this crate takes the names of the crates that they import.
 
 #![no_main]
 #![allow(
@@ -12,14 +12,16 @@
 
 use std::sync::LazyLock;
 
-mod core;
-#[path = "../../src"]
-mod server {
-    pub(crate) mod limits;
-    pub(crate) mod posted;
-    pub(crate) mod typed;
-}
-use server::{limits, posted, typed};
+extern crate self as holdfast_base;
+extern crate self as holdfast_core;
+
+#[path = "../../src/services/incoming_webhooks/mod.rs"]
+mod incoming_webhooks;
+#[path = "../../src/base/input/mod.rs"]
+mod input;
+mod limits;
+#[path = "../../src/core/text.rs"]
+mod text;
 
 mod frames;
 mod pdf;

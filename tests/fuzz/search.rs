@@ -15,7 +15,7 @@ use matcher::Matcher;
 use query::Query;
 use units::Units;
 
-use crate::typed::{calls, day};
+use crate::input::{calls, day};
 
 pub(crate) fn run(input: &[u8]) {
     let input = String::from_utf8_lossy(input);

@@ -9,11 +9,11 @@ from pathlib import Path
 
 MEDIA = Path("tests/fixtures/media")
 SOURCES = {
-    "webhooks": ["src/posted/*.rs"],
-    "search": ["src/search/language.rs", "src/search/units.rs", "src/typed/day.rs"],
+    "webhooks": ["src/services/incoming_webhooks/*.rs"],
+    "search": ["src/search/language.rs", "src/search/units.rs", "src/base/input/day.rs"],
     "pdf": ["src/media/text/pdf.rs", "src/media/text/font.rs", "src/media/text/cmap.rs"],
-    "spreadsheets": ["src/typed/table.rs", "src/typed/workbook.rs", "src/typed/shown.rs"],
-    "frames": ["src/realtime/frame_tests.rs"],
+    "spreadsheets": ["src/base/input/table.rs", "src/base/input/workbook.rs", "src/base/input/shown.rs"],
+    "frames": ["src/base/websocket_frame/tests.rs"],
 }
 
 

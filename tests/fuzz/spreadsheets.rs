@@ -4,7 +4,7 @@
 use std::io::{Cursor, Write as _};
 
 use crate::limits;
-use crate::typed::table;
+use crate::input::table;
 
 const RELATIONS: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
 

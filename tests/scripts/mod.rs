@@ -1,5 +1,5 @@
 //! Golden scripts of the rules: text commands in, the full trace out (outcome, events with their audience, rows with
-//! before and after, audit records). A script holds both; `UPDATE_GOLDEN=1 cargo test --test scripts` rewrites the
+//! before and after, audit records). A script holds both; `UPDATE_GOLDEN=1 cargo test --test rules scripts::` rewrites the
 //! traces, and the diff is the review. Nothing here may depend on the clock, on randomness or on the order of tests.
 //!
 //! A line that begins with `>` is a command with its full trace below it; `:` prints the outcome alone; `#` is a remark.

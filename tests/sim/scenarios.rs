@@ -35,7 +35,7 @@ fn seeds(scenario: Scenario, part: u64, usual: u64) {
         simulated_ms += report.simulated_ms;
         if !report.violations.is_empty() {
             eprintln!("{}\nseed {seed}, digest {}: {:#?}", tail(&report), report.digest, report.violations);
-            eprintln!("again: HOLDFAST_SIM_SEED={seed} cargo nextest run --test sim {} --no-capture", scenario.name);
+            eprintln!("again: HOLDFAST_SIM_SEED={seed} cargo nextest run --test server {} --no-capture", scenario.name);
             failed.push(seed);
         }
     }

@@ -1,5 +1,5 @@
 //! What the stock tools make of a repository: `age`, `zstd`, `b3sum`, `jq`, `xxd` and `openssl`, as an operator has them. These
-//! tests need them and fail without; `make test` installs them.
+//! tests need them and fail without; `make test-full` installs them.
 
 use std::fs::File;
 use std::process::{Command, Stdio};

@@ -25,7 +25,7 @@ use super::identity::{Fingerprint, fingerprint};
 pub enum PeerTls {
     /// By certificates of the pair's CA: the only way outside of simulations.
     Certificates(Arc<PeerCertificates>),
-    /// Not at all; the peer is whom it says it is. For simulated networks in tests, nowhere else (`tests/tidy.rs` looks).
+    /// Not at all; the peer is whom it says it is. For simulated networks in tests, nowhere else (`tests/tidy` looks).
     Plain(SharedAllowed),
 }
 

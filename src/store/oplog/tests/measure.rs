@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use super::*;
 
-/// `CARGO_PROFILE_DEV_OPT_LEVEL=3 cargo test --lib oplog::tests::measure -- --ignored --nocapture`
+/// `CARGO_PROFILE_DEV_OPT_LEVEL=3 cargo test -p holdfast-store oplog::tests::measure -- --ignored --nocapture`
 #[test]
 #[ignore = "prints figures; asserts no speed"]
 fn measure_shipping() {
