@@ -61,16 +61,14 @@ impl Service {
     /// # Errors
     /// [`ServiceError`], with what to do about it.
     pub(crate) async fn open(options: ServiceOptions) -> Result<Self, ServiceError> {
-        let data = options.dir.root().to_owned();
-        let metrics = Metrics::install().map_err(failed)?;
+        let (data, metrics) = (options.dir.root().to_owned(), Metrics::install().map_err(failed)?);
         let listen = listen(&options).await?;
         let reach = reach_of(&options, listen.local_addr().map_err(failed)?);
         let place = place_of(&options.dir)?;
         let (cluster, rejoined) = (place.cluster, settle_log(place.clone()).await?);
         let tls = open_tls(&options, &reach)?;
-
-        let client_url = reach.of_node().to_string();
-        let (face, hub) = (Face::alone(client_url.clone()), Hub::default());
+        let (client_url, hub) = (reach.of_node().to_string(), Hub::default());
+        let face = Face::alone(client_url.clone());
         let pair = PairService::open(pair_options(&options, (place, client_url), (&hub, &face))).map_err(failed)?;
         let blobs = pair.blobs().clone();
         let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
@@ -80,9 +78,7 @@ impl Service {
         let (runtime, pair) = pair.with_node(node.clone()).map_err(failed)?;
         let backups = open_backups(&options, (&node, &pair), blobs.clone())?;
         let pair_thread = runtime.spawn().map_err(failed)?;
-        if lone {
-            node.watch_role().wait_for(|role| *role == Role::Active).await.map_err(failed)?;
-        }
+        wait_until_ready(&node, lone).await?;
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined));
         let (site, admission) = (options.dir.identity().site, admission(&options));
         let updates = updates(&options, (&node, &pair, &backups));
@@ -134,6 +130,14 @@ impl Service {
         let local = bind_socket(&options.dir.admin_socket())?;
         Ok(Self { app, listen, local, data, site, admission, pair_thread, _lock: options.lock })
     }
+}
+
+/// A node without a peer serves only once it is active.
+async fn wait_until_ready(node: &Node, lone: bool) -> Result<(), ServiceError> {
+    if lone {
+        node.watch_role().wait_for(|role| *role == Role::Active).await.map_err(failed)?;
+    }
+    Ok(())
 }
 
 fn updates(options: &ServiceOptions, (node, pair, backups): (&Node, &PairHandle, &BackupService)) -> Updates {

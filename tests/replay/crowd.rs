@@ -157,9 +157,9 @@ impl Crowd {
             let about = (pick(&self.users, step.a), pick(&self.channels, step.a));
             let actor = self.actor(Step { what: 15, ..step }, view);
             return vec![match step.what {
-                u8::MAX if step.c >= 128 => crate::replay::safety::command(step, actor, about),
-                u8::MAX => crate::replay::notices::command(step, actor, about.0),
-                _ => crate::replay::sign_in::command(step, actor, about, view),
+                u8::MAX if step.c >= 128 => super::safety::command(step, actor, about),
+                u8::MAX => super::notices::command(step, actor, about.0),
+                _ => super::sign_in::command(step, actor, about, view),
             }];
         }
         let actor = self.actor(step, view);
@@ -183,8 +183,8 @@ impl Crowd {
         let planner = match commands.as_slice() {
             // What somebody has put off is nobody else's, but now and then somebody tries.
             [Command::EndPlan(c)] if step.a & 3 > 0 => Self::planner(c.plan, view),
-            [Command::CloseReport(c)] if step.a & 3 > 0 => crate::replay::decency::reporter(c.report, view),
-            [Command::SuspendMember(c)] if step.a & 3 > 0 => crate::replay::decency::manager(c.channel, view),
+            [Command::CloseReport(c)] if step.a & 3 > 0 => super::decency::reporter(c.report, view),
+            [Command::SuspendMember(c)] if step.a & 3 > 0 => super::decency::manager(c.channel, view),
             _ => None,
         };
         let actor = if restored { Actor::system() } else { planner.unwrap_or(actor) };
@@ -286,9 +286,7 @@ impl Crowd {
                 body: Self::body(step),
                 calls: (step.c & 3 == 1).then(|| self.calls(step)),
             }),
-            12 if step.c & 1 == 0 => {
-                crate::replay::decency::command(step, (channel, seq), (pick(&self.users, step.c), view))
-            }
+            12 if step.c & 1 == 0 => super::decency::command(step, (channel, seq), (pick(&self.users, step.c), view)),
             11 | 12 => Command::DeleteMessage(DeleteMessage { channel, seq, version }),
             13 if step.b & 3 == 0 => Command::OpenThread(OpenThread { channel, seq }),
             13 if step.b & 3 == 1 => {
@@ -552,14 +550,12 @@ impl Crowd {
         let backup = || "20270115T080000Z-00000000000000000300".to_owned();
         match step.what % KINDS {
             43 if step.c & 3 == 0 => self.manager(step, view),
-            43 if step.c & 3 == 1 => crate::replay::cards::command(step, pick(&self.users, step.a), view),
+            43 if step.c & 3 == 1 => super::cards::command(step, pick(&self.users, step.a), view),
             43 if step.c & 3 == 2 => self.sidebar(step, view),
             43 => Self::backups(step, view),
-            48 if step.a & 1 == 0 => crate::replay::outgoing::command(
-                step,
-                (pick(&self.channels, step.a), pick(&self.programs, step.c)),
-                view,
-            ),
+            48 if step.a & 1 == 0 => {
+                super::outgoing::command(step, (pick(&self.channels, step.a), pick(&self.programs, step.c)), view)
+            }
             44 if step.c & 1 == 0 => {
                 let target = if step.a > 8 { "disk" } else { "No name" }.to_owned();
                 Command::NoteBackup(NoteBackup { what: i32::from(step.b % 9), target, text: backup() })
@@ -624,7 +620,7 @@ impl Crowd {
     fn sidebar(&self, step: Step, view: &dyn View) -> Command {
         let (channels, user) =
             ((0..step.b & 3).map(|at| pick(&self.channels, step.a ^ at)), self.actor(step, view).user);
-        crate::replay::cards::sidebar(step, (user, &channels.collect::<Vec<_>>()), view)
+        super::cards::sidebar(step, (user, &channels.collect::<Vec<_>>()), view)
     }
 
     /// A manager for a channel that may have one: mostly somebody who is in it.

@@ -18,6 +18,7 @@ const LICENCES: &[&str] = &[
     "ISC",
     "MIT",
     "MIT-0",
+    "PSF-2.0",
     "Unicode-3.0",
     "Unlicense",
     "Zlib",

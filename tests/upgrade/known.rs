@@ -178,6 +178,9 @@ fn acts_in(dir: &Path, found: &mut BTreeSet<String>) {
             acts_in(&path, found);
             continue;
         }
+        if path.extension().is_none_or(|extension| extension != "rs") {
+            continue;
+        }
         let source = std::fs::read_to_string(&path).unwrap();
         let code = source.split("#[cfg(test)]\nmod ").next().unwrap();
         let word = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');

@@ -285,7 +285,7 @@ mod tests {
 
     #[test]
     fn every_code_stands_in_the_list_for_translators() {
-        let (list, rest) = include_str!("finding.rs").split_once("pub(crate) enum FindingCode {").unwrap();
+        let (list, rest) = include_str!("finding.rs").split_once("enum FindingCode {").unwrap();
         let variants: Vec<&str> =
             rest.split_once("\n}").unwrap().0.lines().filter_map(|line| line.trim().strip_suffix(',')).collect();
         assert_eq!(variants.len(), FindingCode::WriteCutOff as usize + 1);

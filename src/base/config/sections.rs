@@ -5,6 +5,7 @@ use crate::limits::{
     CONNECTIONS_MAX, DISK_RESERVE_BYTES_DEFAULT, DISK_RESERVE_PERCENT_DEFAULT, HOOK_TIMEOUT_SECONDS_DEFAULT,
     LOG_FILES_MAX_DEFAULT, LOGIN_ACCOUNT_BURST, LOGIN_ADDRESS_BURST, PASSWORD_CHARS_MIN, SENDS_PER_SECOND_DEFAULT,
 };
+use crate::ops::disk::DiskReserve;
 use crate::ops::logging::LogFormat;
 
 config_section! {
@@ -136,5 +137,11 @@ config_section! {
         /// A file with the private key that drills use to decrypt backups, readable only by the server's user. Keep it on a
         /// standby, or on no server at all: anyone who has it can read all backups.
         drill_key: Option<String> = None, example "/etc/holdfast/drill-key.txt",
+    }
+}
+
+impl From<&StorageConfig> for DiskReserve {
+    fn from(config: &StorageConfig) -> Self {
+        DiskReserve { bytes: config.disk_reserve_mib.saturating_mul(1024 * 1024), percent: config.disk_reserve_percent }
     }
 }

@@ -8246,6 +8246,7 @@ export interface components {
             answer: string;
             /** Format: int64 */
             at_ms: number;
+            /** @description The recipient's sign-in name. */
             username: string;
         };
         /** @description A message that somebody has reported. */
