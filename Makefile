@@ -126,13 +126,13 @@ ROLLING := test(/^upgrade::rolling::/)
 test: ui nextest ## Run the quick tests: no root, no system packages
 	@command -v python3 >/dev/null || { echo "python3 is missing: some tests run it"; exit 1; }
 	cd web-ui && npm test && npm run size
-	$(NEXTEST) --profile quick
+	HOLDFAST_TEST_TIER=quick $(NEXTEST) --profile quick
 	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked"; exit 1; }
 
 test-full: root test ## Run all tests: also browsers, namespaces, the installer and real servers. Needs root; installs Debian packages
 	@$(MAKE) --no-print-directory chromium network archivers backup-servers packers install-roots
 	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
-	  $(NEXTEST) --profile full --ignore-default-filter -E 'not default() and not $(ROLLING)'
+	  $(NEXTEST) --profile quick --test-threads 3 --ignore-default-filter -E 'not default() and not $(ROLLING)'
 
 .PHONY: root
 root:

@@ -12,7 +12,7 @@ impl SmallDisk {
     /// Mounts one, which needs root.
     pub(crate) fn mount(mib: u32) -> Self {
         assert_ne!(
-            std::env::var("NEXTEST_PROFILE").as_deref(),
+            std::env::var("HOLDFAST_TEST_TIER").as_deref(),
             Ok("quick"),
             "list tests that need root in .config/nextest.toml"
         );
