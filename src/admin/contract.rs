@@ -8,7 +8,6 @@ use utoipa::openapi::schema::{ArrayItems, Object, ObjectBuilder, Schema, SchemaF
 use utoipa::openapi::security::{HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::openapi::{OpenApi, RefOr, Required};
 use utoipa::{PartialSchema as _, ToSchema as _};
-use utoipa_axum::router::OpenApiRouter;
 
 use crate::limits;
 
@@ -162,8 +161,8 @@ fn apply(bound: &Bound, schema: &mut Schema) {
 /// does not build the description at run time.
 #[must_use]
 pub fn openapi() -> utoipa::openapi::OpenApi {
-    let mut api = OpenApiRouter::new().nest("/api/v1", holdfast_api::routes::router(true)).into_openapi();
-    api.merge(OpenApiRouter::new().nest("/api/v1", crate::routes::router(true)).into_openapi());
+    let routes = holdfast_api::routes::openapi().merge_from(crate::routes::router::<true>().into_openapi());
+    let mut api = OpenApi::default().nest("/api/v1", routes);
     api.info = utoipa::openapi::InfoBuilder::new()
         .title("Holdfast")
         .version("v1")

@@ -39,9 +39,9 @@ pub struct Routers {
 #[must_use]
 pub fn routers(state: &AdminState, web: &WebClient) -> Routers {
     let app = &state.app;
-    let chat = Router::new().nest("/api/v1", holdfast_api::routes::router(false).into());
+    let chat = Router::new().nest("/api/v1", holdfast_api::routes::router());
     let chat = chat.merge(holdfast_api::routes::undescribed()).with_state(app.clone());
-    let admin = Router::new().nest("/api/v1", routes::router(false).into()).merge(undescribed(web));
+    let admin = Router::new().nest("/api/v1", routes::router::<false>().into()).merge(undescribed(web));
     let shared = chat.merge(admin).method_not_allowed_fallback(method_not_allowed);
 
     let (serve, client_app) = (web.serve, app.clone());

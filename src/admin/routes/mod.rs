@@ -14,27 +14,27 @@ use utoipa_axum::router::OpenApiRouter;
 use crate::AdminState;
 
 /// The admin routes below `/api/v1` that OpenAPI describes.
-pub(crate) fn router(described: bool) -> OpenApiRouter<AdminState> {
-    every_node_router(described)
-        .merge(backup::router(described))
-        .merge(first_run::router(described))
-        .merge(monitoring::router(described))
-        .merge(organisation::router(described))
-        .merge(replication::router(described))
-        .merge(system::router(described))
+pub(crate) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
+    every_node_router::<DESCRIBED>()
+        .merge(backup::router::<DESCRIBED>())
+        .merge(first_run::router::<DESCRIBED>())
+        .merge(monitoring::router::<DESCRIBED>())
+        .merge(organisation::router::<DESCRIBED>())
+        .merge(replication::router::<DESCRIBED>())
+        .merge(system::router::<DESCRIBED>())
 }
 
 /// The routes that a standby serves in full: those about the pair itself, and about what each node has of its own.
-fn every_node_router(described: bool) -> OpenApiRouter<AdminState> {
-    replication::every_node_router(described)
-        .merge(monitoring::every_node_router(described))
-        .merge(system::every_node_router(described))
+fn every_node_router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
+    replication::every_node_router::<DESCRIBED>()
+        .merge(monitoring::every_node_router::<DESCRIBED>())
+        .merge(system::every_node_router::<DESCRIBED>())
 }
 
 /// Whether a node that is not active serves this route also where it changes something. `path` is the matched one.
 pub(crate) fn is_of_every_node(path: &str) -> bool {
     static PATHS: LazyLock<Vec<String>> = LazyLock::new(|| {
-        let described = every_node_router(false).into_openapi().paths.paths;
+        let described = every_node_router::<false>().into_openapi().paths.paths;
         described.into_keys().map(|path| format!("/api/v1{path}")).collect()
     });
     PATHS.iter().any(|known| known == path)
@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn a_standby_carries_out_what_is_about_the_pair_or_its_own_log_and_nothing_else() {
-        let all = router(false).into_openapi().paths.paths.into_keys().map(|path| format!("/api/v1{path}"));
+        let all = router::<false>().into_openapi().paths.paths.into_keys().map(|path| format!("/api/v1{path}"));
         let answered: Vec<String> = all.filter(|path| is_of_every_node(path)).collect();
         let own = [
             "files/check",

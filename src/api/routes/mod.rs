@@ -23,11 +23,12 @@ use crate::App;
 /// Where each upload is, below its id.
 pub(crate) const UPLOADS: &str = "/api/v1/files/uploads/";
 
-/// The handlers of one path. Building their OpenAPI description takes time, so a starting server passes `false` and gets none.
+/// The handlers of one path. Their OpenAPI description is built only where the caller's `DESCRIBED` is true: the server
+/// never builds it, so the linker drops that code before it is optimised a second time.
 #[macro_export]
 macro_rules! routes {
-    ($described:expr; $($file:ident::$handler:ident),+) => {
-        if $described {
+    ($($file:ident::$handler:ident),+) => {
+        if DESCRIBED {
             utoipa_axum::routes!($($file::$handler),+)
         } else {
             let mut bare = utoipa_axum::router::UtoipaMethodRouter::default();
@@ -48,18 +49,27 @@ pub fn add_path(paths: &mut Paths, path: String, methods: &[HttpMethod]) -> Meth
     filters.reduce(MethodFilter::or).expect("a handler has a method")
 }
 
-/// The routes below `/api/v1` that OpenAPI describes.
+/// The routes below `/api/v1` that OpenAPI describes. Not generic, so that they are compiled with this crate.
+pub fn router() -> Router<App> {
+    all::<false>().into()
+}
+
+/// The description of those routes.
 #[must_use]
-pub fn router(described: bool) -> OpenApiRouter<App> {
+pub fn openapi() -> utoipa::openapi::OpenApi {
+    all::<true>().into_openapi()
+}
+
+fn all<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .merge(attachments::router(described))
-        .merge(conversations::router(described))
-        .merge(instance::router(described))
-        .merge(integrations::router(described))
-        .merge(messaging::router(described))
-        .merge(moderation::router(described))
-        .merge(notifications::router(described))
-        .merge(people::router(described))
+        .merge(attachments::router::<DESCRIBED>())
+        .merge(conversations::router::<DESCRIBED>())
+        .merge(instance::router::<DESCRIBED>())
+        .merge(integrations::router::<DESCRIBED>())
+        .merge(messaging::router::<DESCRIBED>())
+        .merge(moderation::router::<DESCRIBED>())
+        .merge(notifications::router::<DESCRIBED>())
+        .merge(people::router::<DESCRIBED>())
 }
 
 /// The routes that OpenAPI does not describe: the WebSocket, incoming webhooks and the topics that phones subscribe to.

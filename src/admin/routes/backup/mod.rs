@@ -11,26 +11,26 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::AdminState;
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<AdminState> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
     OpenApiRouter::new()
-        .routes(routes!(described; backups::status))
-        .routes(routes!(described; backups::settings, backups::update_settings))
-        .routes(routes!(described; backups::put_target, backups::remove_target))
-        .routes(routes!(described; backups::test_target))
-        .routes(routes!(described; backups::list))
-        .routes(routes!(described; backups::drills))
-        .routes(routes!(described; backups::drill))
-        .routes(routes!(described; backups::pin, backups::unpin))
-        .routes(routes!(described; backups::jobs, backups::start))
-        .routes(routes!(described; backups::job, backups::cancel))
-        .routes(routes!(described; backups::pause))
-        .routes(routes!(described; backups::resume))
-        .routes(routes!(described; restores::look, restores::begin, restores::cancel))
-        .routes(routes!(described; restores::checklist))
-        .routes(routes!(described; restores::dismiss_task))
-        .routes(routes!(described; backup_previews::schedule))
-        .routes(routes!(described; backup_previews::retention))
-        .routes(routes!(described; server_restore::look))
-        .routes(routes!(described; server_restore::job, server_restore::begin, server_restore::cancel))
+        .routes(routes!(backups::status))
+        .routes(routes!(backups::settings, backups::update_settings))
+        .routes(routes!(backups::put_target, backups::remove_target))
+        .routes(routes!(backups::test_target))
+        .routes(routes!(backups::list))
+        .routes(routes!(backups::drills))
+        .routes(routes!(backups::drill))
+        .routes(routes!(backups::pin, backups::unpin))
+        .routes(routes!(backups::jobs, backups::start))
+        .routes(routes!(backups::job, backups::cancel))
+        .routes(routes!(backups::pause))
+        .routes(routes!(backups::resume))
+        .routes(routes!(restores::look, restores::begin, restores::cancel))
+        .routes(routes!(restores::checklist))
+        .routes(routes!(restores::dismiss_task))
+        .routes(routes!(backup_previews::schedule))
+        .routes(routes!(backup_previews::retention))
+        .routes(routes!(server_restore::look))
+        .routes(routes!(server_restore::job, server_restore::begin, server_restore::cancel))
 }

@@ -8,14 +8,14 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::AdminState;
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<AdminState> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
     OpenApiRouter::new()
-        .routes(routes!(described; setup::set_up))
-        .routes(routes!(described; setup::check))
-        .routes(routes!(described; setup::address))
-        .routes(routes!(described; setup_restore::look))
-        .routes(routes!(described; setup_restore::begin))
-        .routes(routes!(described; setup_restore::job))
-        .routes(routes!(described; setup_restore::cancel))
+        .routes(routes!(setup::set_up))
+        .routes(routes!(setup::check))
+        .routes(routes!(setup::address))
+        .routes(routes!(setup_restore::look))
+        .routes(routes!(setup_restore::begin))
+        .routes(routes!(setup_restore::job))
+        .routes(routes!(setup_restore::cancel))
 }

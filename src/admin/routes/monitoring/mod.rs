@@ -14,19 +14,19 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::AdminState;
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<AdminState> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
     OpenApiRouter::new()
-        .routes(routes!(described; overview::one))
-        .routes(routes!(described; statistics::one))
-        .routes(routes!(described; logs::list))
-        .routes(routes!(described; work::list))
-        .routes(routes!(described; doctor::report))
-        .routes(routes!(described; doctor::configuration))
-        .routes(routes!(described; support::bundle))
+        .routes(routes!(overview::one))
+        .routes(routes!(statistics::one))
+        .routes(routes!(logs::list))
+        .routes(routes!(work::list))
+        .routes(routes!(doctor::report))
+        .routes(routes!(doctor::configuration))
+        .routes(routes!(support::bundle))
 }
 
 /// The routes of this area that a standby also serves when they change something.
-pub(super) fn every_node_router(described: bool) -> OpenApiRouter<AdminState> {
-    OpenApiRouter::new().routes(routes!(described; log_check::look, log_check::begin))
+pub(super) fn every_node_router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
+    OpenApiRouter::new().routes(routes!(log_check::look, log_check::begin))
 }

@@ -8,21 +8,21 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::AdminState;
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<AdminState> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
     OpenApiRouter::new()
-        .routes(routes!(described; conflicts::list))
-        .routes(routes!(described; conflicts::one))
-        .routes(routes!(described; conflicts::resolve))
-        .routes(routes!(described; pair::one, pair::update))
+        .routes(routes!(conflicts::list))
+        .routes(routes!(conflicts::one))
+        .routes(routes!(conflicts::resolve))
+        .routes(routes!(pair::one, pair::update))
 }
 
 /// The routes of this area that a standby also serves when they change something.
-pub(super) fn every_node_router(described: bool) -> OpenApiRouter<AdminState> {
+pub(super) fn every_node_router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
     OpenApiRouter::new()
-        .routes(routes!(described; pair::invite))
-        .routes(routes!(described; pair::remove))
-        .routes(routes!(described; pair::switchover))
-        .routes(routes!(described; pair::promotion, pair::promote))
-        .routes(routes!(described; pair::rescue))
+        .routes(routes!(pair::invite))
+        .routes(routes!(pair::remove))
+        .routes(routes!(pair::switchover))
+        .routes(routes!(pair::promotion, pair::promote))
+        .routes(routes!(pair::rescue))
 }

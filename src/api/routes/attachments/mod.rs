@@ -9,19 +9,19 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{App, routes};
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<App> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(described; uploads::begin))
-        .routes(routes!(described; uploads::one, uploads::append, uploads::remove))
-        .routes(routes!(described; files::ticket))
-        .routes(routes!(described; files::content))
-        .routes(routes!(described; files::allowed, files::update))
-        .routes(routes!(described; file_lists::of_channel))
-        .routes(routes!(described; file_lists::own))
-        .routes(routes!(described; file_lists::own_usage))
-        .routes(routes!(described; file_lists::usage))
-        .routes(routes!(described; pictures::one))
-        .routes(routes!(described; pictures::set_of_user, pictures::remove_of_user))
-        .routes(routes!(described; pictures::set_of_channel, pictures::remove_of_channel))
+        .routes(routes!(uploads::begin))
+        .routes(routes!(uploads::one, uploads::append, uploads::remove))
+        .routes(routes!(files::ticket))
+        .routes(routes!(files::content))
+        .routes(routes!(files::allowed, files::update))
+        .routes(routes!(file_lists::of_channel))
+        .routes(routes!(file_lists::own))
+        .routes(routes!(file_lists::own_usage))
+        .routes(routes!(file_lists::usage))
+        .routes(routes!(pictures::one))
+        .routes(routes!(pictures::set_of_user, pictures::remove_of_user))
+        .routes(routes!(pictures::set_of_channel, pictures::remove_of_channel))
 }

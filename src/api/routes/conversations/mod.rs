@@ -12,19 +12,19 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{App, routes};
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<App> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(described; channels::own, channels::create))
-        .routes(routes!(described; channels::browse))
-        .routes(routes!(described; channels::direct))
-        .routes(routes!(described; channels::one, channels::update))
-        .routes(routes!(described; members::list))
-        .routes(routes!(described; members::put, members::remove))
-        .routes(routes!(described; members::membership))
-        .routes(routes!(described; read_marks::list))
-        .routes(routes!(described; sidebar::one, sidebar::arrange))
-        .routes(routes!(described; sidebar::unread))
-        .routes(routes!(described; sidebar::mark_unread, sidebar::forget_unread))
-        .routes(routes!(described; groups::open))
+        .routes(routes!(channels::own, channels::create))
+        .routes(routes!(channels::browse))
+        .routes(routes!(channels::direct))
+        .routes(routes!(channels::one, channels::update))
+        .routes(routes!(members::list))
+        .routes(routes!(members::put, members::remove))
+        .routes(routes!(members::membership))
+        .routes(routes!(read_marks::list))
+        .routes(routes!(sidebar::one, sidebar::arrange))
+        .routes(routes!(sidebar::unread))
+        .routes(routes!(sidebar::mark_unread, sidebar::forget_unread))
+        .routes(routes!(groups::open))
 }

@@ -8,11 +8,11 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{App, routes};
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<App> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(described; server::server))
-        .routes(routes!(described; server::ca))
-        .routes(routes!(described; server::presence))
-        .routes(routes!(described; welcome::one, welcome::update))
+        .routes(routes!(server::server))
+        .routes(routes!(server::ca))
+        .routes(routes!(server::presence))
+        .routes(routes!(welcome::one, welcome::update))
 }

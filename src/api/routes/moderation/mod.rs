@@ -7,15 +7,15 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{App, routes};
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<App> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(described; reports::report))
-        .routes(routes!(described; reports::list))
-        .routes(routes!(described; reports::decide))
-        .routes(routes!(described; reports::close))
-        .routes(routes!(described; reports::news))
-        .routes(routes!(described; suspensions::list))
-        .routes(routes!(described; suspensions::put, suspensions::end))
-        .routes(routes!(described; suspensions::slow_mode))
+        .routes(routes!(reports::report))
+        .routes(routes!(reports::list))
+        .routes(routes!(reports::decide))
+        .routes(routes!(reports::close))
+        .routes(routes!(reports::news))
+        .routes(routes!(suspensions::list))
+        .routes(routes!(suspensions::put, suspensions::end))
+        .routes(routes!(suspensions::slow_mode))
 }

@@ -7,11 +7,11 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{App, routes};
 
-/// The routes of this area, with their OpenAPI description if `described`.
-pub(super) fn router(described: bool) -> OpenApiRouter<App> {
+/// The routes of this area, with their OpenAPI description if `DESCRIBED`.
+pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(described; phones::own, phones::wish))
-        .routes(routes!(described; phones::add))
-        .routes(routes!(described; phones::download))
-        .routes(routes!(described; phones::list, phones::update))
+        .routes(routes!(phones::own, phones::wish))
+        .routes(routes!(phones::add))
+        .routes(routes!(phones::download))
+        .routes(routes!(phones::list, phones::update))
 }
