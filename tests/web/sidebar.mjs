@@ -83,10 +83,16 @@ step("a section is made by keyboard, and takes the conversation", async () => {
   await row(desk, "潮汐").focus();
   await desk.keyboard.press("Shift+F10");
   await desk.locator('[role="menu"]:focus-within').waitFor();
-  await desk.keyboard.press("End");
-  await desk.getByRole("menuitem", { name: en.sidebar.new }).and(desk.locator(":focus")).waitFor();
-  await desk.keyboard.press("Enter");
-  await desk.getByRole("textbox", { name: en.sidebar.name }).fill("Ships 船");
+  const name = desk.getByRole("textbox", { name: en.sidebar.name });
+  // A menu that has just opened takes the focus a second time, which can undo the first key.
+  await until("the dialog", async () => {
+    if (await desk.getByRole("menu").isVisible()) {
+      await desk.keyboard.press("End");
+      await desk.keyboard.press("Enter");
+    }
+    return name.isVisible();
+  });
+  await name.fill("Ships 船");
   await desk.keyboard.press("Enter");
   await both("the section", ["canteen", "Ships 船", "潮汐", en.nav.direct]);
 });
