@@ -256,7 +256,7 @@ pub const WEBHOOK_JSON_VALUES_RESERVED: usize = 20_000;
 pub const WEBHOOK_JSON_OBJECT_VALUES: usize = 10;
 /// Where a string, and text that is being put together, is cut. More than a message, as markup is still to be removed.
 pub const WEBHOOK_TEXT_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
-/// Posts that a webhook may make each second, and [`SENDS_BURST_SECONDS`](SENDS_BURST_SECONDS) times as many at once: what comes
+/// Posts that a webhook may make each second, and [`SENDS_BURST_SECONDS`] times as many at once: what comes
 /// faster is read by nobody, and hides what people write.
 pub const WEBHOOK_POSTS_PER_SECOND: u32 = 2;
 /// Between two notes that a bot's token is in use: whoever looks wants to know the day, and each note is a record of the log.
