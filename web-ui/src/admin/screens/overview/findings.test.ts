@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import en from "../../../i18n/locales/en.overview.json";
 import { FINDINGS, titleNames } from "./findings";
 
-const SERVER = readFileSync(join(import.meta.dirname, "../../../../../src/api/overview/finding.rs"), "utf8");
+const SERVER = readFileSync(join(import.meta.dirname, "../../../../../src/admin/overview/finding.rs"), "utf8");
 
 test("every finding of the server has texts and leads to a page", () => {
   const variants = SERVER.split("enum FindingCode {")[1]?.split("\n}")[0] ?? "";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import en from "../../../i18n/locales/en.security.json";
 import { ACTS, countOf, isRedacted, KINDS, variant } from "./acts";
 
-const SERVER = readFileSync(join(import.meta.dirname, "../../../../../src/api/routes/audit.rs"), "utf8");
+const SERVER = readFileSync(join(import.meta.dirname, "../../../../../src/admin/routes/organisation/audit.rs"), "utf8");
 const listed = (name: string) =>
   [...(SERVER.split(`const ${name}: &[&str] =`)[1]?.split("];")[0] ?? "").matchAll(/"(.*?)"/g)].map(
     (found) => found[1],
