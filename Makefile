@@ -132,7 +132,7 @@ test: ui nextest ## Run the quick tests: no root, no system packages
 test-full: root test ## Run all tests: also browsers, namespaces, the installer and real servers. Needs root; installs Debian packages
 	@$(MAKE) --no-print-directory chromium network archivers backup-servers packers install-roots
 	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
-	  $(NEXTEST) --profile quick --test-threads 3 --ignore-default-filter -E 'not default() and not $(ROLLING)'
+	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING)'
 
 .PHONY: root
 root:

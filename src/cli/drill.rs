@@ -49,7 +49,8 @@ pub(crate) fn run(_global: &Global, args: &DrillArgs, output: &Output) -> Result
             keys,
             signer: args.from.signer.clone(),
             backup: args.backup.clone(),
-            scratch: scratch.join("holdfast-drill"),
+            // The temporary folder is shared, and another user cannot enter what this one leaves.
+            scratch: scratch.join(format!("holdfast-drill-{}", rustix::process::geteuid().as_raw())),
         };
         let report = drill::run(&options, None, &|at: Progress| progress.say(at), cancel).map_err(|e| refused(&e))?;
         if let Some(path) = &args.report {

@@ -212,10 +212,14 @@ impl Writing {
     /// Writes every part of the index anew that still has words of deleted messages. Returns how many those were.
     pub(super) fn sweep(&mut self) -> Result<u64, SearchError> {
         let mut removed = 0;
-        for segment in self.opened.index.searchable_segment_metas()? {
-            if segment.has_deletes() {
-                removed += u64::from(segment.num_deleted_docs());
-                self.writer.merge(&[segment.id()]).wait()?;
+        let index = &self.opened.index;
+        while let Some(segment) = index.searchable_segment_metas()?.into_iter().find(tantivy::SegmentMeta::has_deletes)
+        {
+            match self.writer.merge(&[segment.id()]).wait() {
+                Ok(_) => removed += u64::from(segment.num_deleted_docs()),
+                // A background merge has replaced it meanwhile. The next round sees what that left.
+                Err(_) if !index.searchable_segment_ids()?.contains(&segment.id()) => {}
+                Err(error) => return Err(error.into()),
             }
         }
         self.opened.reload()?;
