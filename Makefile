@@ -122,6 +122,8 @@ install-roots:
 NEXTEST := cargo nextest run --locked --workspace --no-fail-fast
 # These need the binary of a released version: see `test-release`.
 ROLLING := test(/^upgrade::rolling::/)
+# These are part of `verify`.
+LINTS := (binary(tidy) and test(/^dependencies::/))
 
 test: ui nextest ## Run the quick tests: no root, no system packages
 	@command -v python3 >/dev/null || { echo "python3 is missing: some tests run it"; exit 1; }
@@ -129,12 +131,13 @@ test: ui nextest ## Run the quick tests: no root, no system packages
 	HOLDFAST_TEST_TIER=quick $(NEXTEST) --profile quick
 	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked"; exit 1; }
 
-test-full: root test ## Run all tests: also browsers, namespaces, the installer and real servers. Needs root; installs Debian packages
-	@$(MAKE) --no-print-directory chromium network archivers backup-servers packers install-roots
+test-full: root test test-packages ## Run all tests: also browsers, namespaces, the installer and real servers. Needs root; installs Debian packages
 	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
-	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING)'
+	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING) and not $(LINTS)'
 
-.PHONY: root
+.PHONY: test-packages root
+test-packages: root chromium network archivers backup-servers packers install-roots
+
 root:
 	@[ "$$(id -u)" = 0 ] || { echo "this needs root: it mounts disks, makes network namespaces and installs packages"; exit 1; }
 
