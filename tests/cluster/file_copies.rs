@@ -120,7 +120,11 @@ async fn a_deletion_cures_the_full_disks_of_both_nodes() {
     owner.api.delete_version(&format!("{path}/1"), 1).await.expect(200);
     is("protected", true).await;
     assert!(!stored_at(active.data(), &film).exists() && !stored_at(standby.data(), &film).exists());
-    owner.say(&channel, "there is room again").await;
+    // Each node measures its disk once a second, so the standby may notice first.
+    until("the same node accepts writes", async || {
+        (owner.api.post(&path, json!({"client_id": client_id(), "body": "x"})).await.status == 201).then_some(())
+    })
+    .await;
     standby.stop().await;
     active.stop().await;
 }
