@@ -116,6 +116,11 @@ async fn who_has_read_confirmed_and_written_what_before() {
         (items.as_array().unwrap().iter().filter(|one| one["read_seq"] == 1).count() == 2).then_some(())
     })
     .await;
+    let members = owner.api.get(&marks).await.expect(200)["items"].clone();
+    let joined_before = |one: &serde_json::Value| {
+        (1..=seen["created_ms"].as_u64().unwrap()).contains(&one["joined_ms"].as_u64().unwrap())
+    };
+    assert!(members.as_array().unwrap().iter().all(joined_before), "{members}");
     owner.api.patch("/settings/chat", 1, json!({"read_marks_hidden": true})).await.expect(200);
     owner.api.get(&marks).await.refused(409, "read_marks_hidden");
 

@@ -1,5 +1,5 @@
 // How far others have read. In small conversations the server tells it at once; in others it is asked now and then while somebody looks.
-import { useEffect, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import { toApiError } from "../api/errors";
 import type { Message } from "../api/types";
 import { isWatched } from "../chat/attention";
@@ -10,6 +10,8 @@ export type Reading = ReadonlyMap<string, number> | null;
 
 const ASK_PAUSE_MS = 15_000;
 const known = new Map<string, Reading>();
+/** By conversation and member, in Unix milliseconds. */
+const joinTimes = new Map<string, ReadonlyMap<string, number>>();
 const listeners = new Set<() => void>();
 
 function put(channelId: string, reading: Reading): void {
@@ -25,14 +27,27 @@ export function hasRead(channelId: string, userId: string, seq: number): void {
 
 const ask = (channelId: string) =>
   calls.readMarks(channelId).then(
-    ({ items }) => put(channelId, new Map(items.map((one) => [one.user_id, one.read_seq]))),
+    ({ items }) => {
+      joinTimes.set(channelId, new Map(items.map((one) => [one.user_id, one.joined_ms])));
+      put(channelId, new Map(items.map((one) => [one.user_id, one.read_seq])));
+    },
     (cause) => {
       if (toApiError(cause).code === "read_marks_hidden") put(channelId, null);
     },
   );
 
-/** How far the members of a conversation have read, kept up to date until all of them have read this message. */
-export function useReading({ channel_id: id, seq }: Pick<Message, "channel_id" | "seq">): Reading {
+/** Leaves out members who joined after `sentMs`: their read position starts at the end of the conversation. */
+export function withoutLaterMembers(
+  reading: Reading,
+  joinedMs: ReadonlyMap<string, number> | undefined,
+  sentMs: number,
+): Reading {
+  return reading && new Map([...reading].filter(([user]) => (joinedMs?.get(user) ?? 0) <= sentMs));
+}
+
+/** How far the recipients of a message have read, kept up to date until all of them have read it. */
+export function useReading(message: Pick<Message, "channel_id" | "seq" | "created_ms">): Reading {
+  const { channel_id: id, seq, created_ms: sentMs } = message;
   const [reading, setReading] = useState<Reading>(known.get(id) ?? null);
   useEffect(() => {
     const hear = () => setReading(known.get(id) ?? null);
@@ -49,5 +64,5 @@ export function useReading({ channel_id: id, seq }: Pick<Message, "channel_id" |
       clearInterval(timer);
     };
   }, [id, seq]);
-  return reading;
+  return useMemo(() => withoutLaterMembers(reading, joinTimes.get(id), sentMs), [reading, id, sentMs]);
 }

@@ -24,6 +24,8 @@ pub(crate) struct ReadSoFar {
     user_id: UserId,
     /// The newest `seq` read.
     read_seq: u64,
+    /// When the member joined, in Unix milliseconds. Earlier messages count as read, whether or not the member saw them.
+    joined_ms: u64,
 }
 
 /// How far each member has read. It is told in channels of up to 1,000 members, and unless the organisation hides it.
@@ -45,10 +47,10 @@ pub(crate) async fn list(
         let view = app.node.projection();
         let members = Key::Member(channel, UserId(0))..=Key::Member(channel, UserId(u64::MAX));
         let mut items = Vec::new();
-        for (key, _) in view.rows::<rows::Member>(members, Direction::Up, usize::MAX)? {
+        for (key, member) in view.rows::<rows::Member>(members, Direction::Up, usize::MAX)? {
             let Key::Member(_, user_id) = key else { continue };
             let side = view.row::<rows::Membership>(Key::Membership(user_id, channel))?;
-            items.extend(side.map(|row| ReadSoFar { user_id, read_seq: row.read_seq }));
+            items.extend(side.map(|row| ReadSoFar { user_id, read_seq: row.read_seq, joined_ms: member.joined_ms }));
         }
         Ok(List { items })
     };
