@@ -146,7 +146,7 @@ impl Report {
 fn check_configuration(warnings: &[String]) -> Check {
     const NAME: &str = "configuration";
     if warnings.is_empty() {
-        return Check::ok(NAME, "understood");
+        return Check::ok(NAME, "valid");
     }
     Check::warn(NAME, warnings.join("; "), "Correct the name, or ignore this if another program sets the variable.")
 }
@@ -168,7 +168,7 @@ fn check_data_dir(data: &Path) -> Check {
             format!("{shown} has no node.toml"),
             format!("Make one with: holdfast init --data {shown}"),
         ),
-        Err(error) => Check::fail(NAME, error.to_string(), "See the sentence before; nothing was changed."),
+        Err(error) => Check::fail(NAME, error.to_string(), "Nothing was changed."),
     }
 }
 
@@ -196,11 +196,11 @@ fn check_permissions(data: &Path) -> Check {
 /// The search index of a server that runs; nobody waits for it, so nobody else would say that it stands still.
 fn check_search(data: &Path, now_ms: u64) -> Check {
     const NAME: &str = "search";
-    let Some(trouble) = Trouble::read(data, now_ms) else { return Check::ok(NAME, "nothing is in its way") };
+    let Some(trouble) = Trouble::read(data, now_ms) else { return Check::ok(NAME, "no problems") };
     let since = i64::try_from(trouble.since_ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
     let found = format!("messages since {} are not found: {}", since.unwrap_or_default(), trouble.why);
     let advice = "Make room if the disk is full. Otherwise stop the server, delete search/ in the data directory and start it: the index is \
-                  made anew.";
+                  rebuilt.";
     Check::warn(NAME, found, advice)
 }
 
@@ -360,8 +360,8 @@ fn check_port(listen: SocketAddr, running: bool) -> Check {
     match TcpListener::bind(listen) {
         Ok(_) if running => Check::warn(
             NAME,
-            format!("{listen} is free though a server is running"),
-            "It listens elsewhere: look at its configuration.",
+            format!("{listen} is free although a server is running"),
+            "It listens on another address: check its configuration.",
         ),
         Ok(_) => Check::ok(NAME, format!("{listen} is free")),
         Err(error) if error.kind() == io::ErrorKind::AddrInUse && running => {

@@ -1,11 +1,13 @@
 //! `holdfast doctor`: looks for what would go wrong later.
 
-use std::path::PathBuf;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use holdfast_admin::doctor::{Patient, Report, examine_all};
 use holdfast_base::config::Config;
 use holdfast_base::ops::check::Verdict;
+use holdfast_base::ops::lockfile;
 use hyper::Method;
 
 use super::admin_client::AdminClient;
@@ -30,16 +32,23 @@ pub struct DoctorArgs {
 /// Runs it.
 pub(crate) fn run(global: &Global, args: &DoctorArgs, output: &Output) -> Result<(), CliError> {
     let loaded = load_config(&global.data, args.config.as_deref(), no_flags())?;
+    let configured = loaded.config.listen_address().map_err(CliError::usage)?;
     let patient = Patient {
         data: &global.data,
         loaded: &loaded,
-        listen: loaded.config.listen_address().map_err(CliError::usage)?,
+        listen: running_address(&global.data).unwrap_or(configured),
         people_host: people_host(global, &loaded.config),
         log_time_ms: None,
     };
     let report = examine_all(patient).map_err(CliError::failed)?;
     output.show(&report, &text(&report))?;
     if report.verdict == Verdict::Fail { Err(CliError::Reported) } else { Ok(()) }
+}
+
+/// The address of the server that is running on this data directory, if any.
+fn running_address(data: &Path) -> Option<SocketAddr> {
+    lockfile::holder(data).ok()??;
+    std::fs::read_to_string(crate::server::listen_file(data)).ok()?.parse().ok()
 }
 
 /// The host that people type: as configured, else one that the running server misses in its certificate.

@@ -17,6 +17,11 @@ pub(crate) fn file(data: &Path) -> PathBuf {
     data.join("run").join("urls")
 }
 
+/// Where a running server writes the address that it listens on: `--listen` may differ from the configuration.
+pub(crate) fn listen_file(data: &Path) -> PathBuf {
+    data.join("run").join("listen")
+}
+
 /// Where `pair join --public-url` keeps the address that people type for this node: it counts as if it were configured, as long as
 /// the configuration has none.
 pub(crate) fn joined_file(data: &Path) -> PathBuf {
@@ -31,8 +36,10 @@ pub(super) fn joined(data: &Path) -> Option<WebAddress> {
 /// Writes them down. Only commands of the operator read it, and they do without.
 pub(super) fn write(app: &AdminState) {
     let text: String = app.reach.urls().iter().map(|url| format!("{url}\n")).collect();
-    if let Err(error) = write_private(&file(&app.data), text.as_bytes()) {
-        tracing::warn!(%error, "the addresses that people use could not be written to run/urls");
+    let written = write_private(&file(&app.data), text.as_bytes())
+        .and_then(|()| write_private(&listen_file(&app.data), app.reach.listen().to_string().as_bytes()));
+    if let Err(error) = written {
+        tracing::warn!(%error, "the server's addresses could not be written to run/");
     }
 }
 

@@ -21,7 +21,7 @@ use holdfast_base::ops::lockfile::DataLock;
 use holdfast_base::tls::ServerTls;
 use tokio::net::{TcpListener, UnixListener};
 
-pub(crate) use addresses::{file as addresses_file, joined_file};
+pub(crate) use addresses::{file as addresses_file, joined_file, listen_file};
 pub(crate) use options::{PairSide, ServiceOptions};
 pub(crate) use witness::serve_witness;
 

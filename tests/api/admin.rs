@@ -407,6 +407,8 @@ async fn doctor_and_the_example_configuration_are_right_about_a_healthy_server()
     let failed: Vec<&Value> =
         checks["checks"].as_array().unwrap().iter().filter(|check| check["verdict"] == "fail").collect();
     assert!(failed.iter().all(|check| check["name"] == "disk" || check["name"] == "fsync"), "{failed:?}");
+    let port = checks["checks"].as_array().unwrap().iter().find(|check| check["name"] == "port").unwrap();
+    assert_eq!(port["verdict"], "ok", "the server listens where --listen says: {port}");
     server.stop().await;
     let example = Command::new(&["config", "example"]).run().await;
     let text = example.expect(0).stdout.clone();
