@@ -43,21 +43,21 @@ pub struct UpdateArgs {
 #[derive(Clone, Debug, Subcommand)]
 enum UpdateCommand {
     /// Show the running version, any pending update and the check results
+    #[command(visible_alias = "status")]
     Look(LookArgs),
     /// Install a release file: check, back up, switch, and roll back automatically if the server does not become ready
     Apply(ApplyArgs),
     /// Accept the running version: enables all its new features and rules out a rollback
     Accept,
     /// Roll back to the previous version
+    #[command(visible_alias = "rollback")]
     Back(BackArgs),
     /// Run the update steps that need root; started by holdfast-update.service
     #[command(hide = true)]
     Switch,
     /// Generate a release signing key
-    #[command(hide = true)]
     Keygen(KeygenArgs),
     /// Sign a release in place
-    #[command(hide = true)]
     Sign(SignArgs),
 }
 
@@ -114,12 +114,19 @@ pub(crate) fn run(global: &Global, args: &UpdateArgs, output: &Output) -> Result
     let client = AdminClient::new(&global.data);
     let post = |route: &str| client.request_blocking(Method::POST, &format!("{ROUTE}/{route}"), None);
     match &args.command {
-        UpdateCommand::Look(LookArgs { mirror: true }) => shown(&post("look")?, output),
-        UpdateCommand::Look(_) => shown(&client.request_blocking(Method::GET, ROUTE, None)?, output),
+        UpdateCommand::Look(LookArgs { mirror: true }) => {
+            let view = post("look")?;
+            let note = if view["offered"].is_null() { " The mirror has no newer version." } else { "" };
+            output.show(&view, &format!("{}{note}", text(&view)))
+        }
+        UpdateCommand::Look(_) => {
+            let view = client.request_blocking(Method::GET, ROUTE, None)?;
+            output.show(&view, &text(&view))
+        }
         UpdateCommand::Apply(apply) => apply_file((&client, global), apply, output),
         UpdateCommand::Accept => {
             let view = post("accept")?;
-            output.show(&view, &format!("Version {} stays.", view["version"].as_str().unwrap_or_default()))
+            output.show(&view, &format!("Accepted version {}.", view["version"].as_str().unwrap_or_default()))
         }
         UpdateCommand::Back(back) => go_back(&client, back, output),
         UpdateCommand::Switch => switch(output),
@@ -130,34 +137,30 @@ pub(crate) fn run(global: &Global, args: &UpdateArgs, output: &Output) -> Result
         }
         UpdateCommand::Sign(signing) => {
             sign(&signing.file, &signing.keys).map_err(CliError::failed)?;
-            output.show(&json!({ "signed": signing.file }), &format!("{} is signed.", signing.file.display()))
+            output.show(&json!({ "signed": signing.file }), &format!("Signed {}.", signing.file.display()))
         }
     }
-}
-
-fn shown(view: &Value, output: &Output) -> Result<(), CliError> {
-    output.show(view, &text(view))
 }
 
 /// How updates stand, for people.
 fn text(view: &Value) -> String {
     let part = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let mut text = format!("Holdfast {} runs", part(&view["version"]));
+    let mut text = format!("Running version: {}", part(&view["version"]));
     text.push_str(match view["installed"].as_str() {
         Some("managed") => ".\n",
-        Some("package") => ". It came from a package: install the new package to update it.\n",
-        _ => ". It was copied by hand: replace the file to update it, or install it once with install.sh.\n",
+        Some("package") => ". Installed from a package: install the new package to update.\n",
+        _ => ". Installed manually: replace the binary to update, or run install.sh once.\n",
     });
     if let Some(before) = view["before"].as_str() {
         text.push_str(&format!(
-            "Version {before} can come back: holdfast update back. Content? holdfast update accept.\n"
+            "Keep it with `holdfast update accept`, or roll back to {before} with `holdfast update back`.\n"
         ));
     }
     if let Some(run) = view["run"].as_object() {
         let state = match run["state"].as_str() {
-            Some("running") => "is under way",
-            Some("done") => "is done",
-            Some("went_back") => "went back by itself",
+            Some("running") => "is in progress",
+            Some("done") => "succeeded",
+            Some("went_back") => "was rolled back",
             _ => "failed",
         };
         text.push_str(&format!("The update from {} to {} {state}", part(&run["from"]), part(&run["to"])));
@@ -165,18 +168,16 @@ fn text(view: &Value) -> String {
             run["error"]["text"].as_str().map(|why| format!(": {}", why.trim_end_matches('.'))).unwrap_or_default();
         text.push_str(&format!("{why}.\n"));
         text.push_str(match run["system"].as_str() {
-            Some("waits") => "The new system that came with it is tried when this machine restarts.\n",
-            Some(_) => {
-                "The new system that came with it could not be written: journalctl -u holdfast-update says why.\n"
-            }
+            Some("waits") => "Its new operating system starts at the next reboot.\n",
+            Some(_) => "Its new operating system could not be written: see journalctl -u holdfast-update.\n",
             None => "",
         });
     }
     let Some(offered) = view["offered"].as_object() else {
-        text.push_str("No version waits to be installed.");
+        text.push_str("No update is pending.");
         return text;
     };
-    text.push_str(&format!("\nVersion {} waits to be installed:\n", part(&offered["version"])));
+    text.push_str(&format!("\nPending update: {}\n", part(&offered["version"])));
     for check in offered["checks"].as_array().into_iter().flatten() {
         let mark = if check["ok"] == true { "ok" } else { "NO" };
         text.push_str(&format!("  {mark}  {:<10} {}\n", part(&check["code"]), part(&check["text"])));
@@ -189,12 +190,12 @@ fn managed() -> Result<Places, CliError> {
     match Installed::of_this_program() {
         Installed::Managed(places) => Ok(places),
         Installed::Package => Err(CliError::failed(
-            "this program came from a package. Install the new one with the package manager: apt install ./holdfast_VERSION_amd64.deb, or \
-             dnf install ./holdfast-VERSION.x86_64.rpm",
+            "Holdfast was installed from a package. Change the version with the package manager: apt install ./FILE.deb, or \
+             dnf install ./FILE.rpm",
         )),
         Installed::ByHand => Err(CliError::failed(
-            "this program was copied by hand. Unpack the file, stop the server, put bin/holdfast in the place of the old program and start \
-             it. Or run install.sh from the unpacked folder once: then updates work here, with a way back",
+            "Holdfast was installed manually. To change the version, stop the server, replace the binary and start it again. Or \
+             run install.sh once to enable updates and rollback",
         )),
     }
 }
@@ -204,7 +205,7 @@ fn confirmed(question: &str, yes: bool) -> Result<(), CliError> {
         return Ok(());
     }
     if !io::stdin().is_terminal() {
-        return Err(CliError::usage("there is nobody to ask: say --yes"));
+        return Err(CliError::usage("confirmation needs a terminal: add --yes"));
     }
     let mut out = io::stderr().lock();
     write!(out, "{question} [yes/no] ").and_then(|()| out.flush()).map_err(CliError::failed)?;
@@ -226,7 +227,7 @@ fn apply_file((client, global): (&AdminClient, &Global), args: &ApplyArgs, outpu
     if now["run"]["state"] == "running" {
         let to = now["run"]["to"].as_str().unwrap_or_default();
         return Err(CliError::failed(format!(
-            "the update to {to} is under way: wait for its end (holdfast update look)"
+            "the update to {to} is in progress: wait until it finishes (holdfast update look)"
         )));
     }
     lay_down(&args.file, &places, &global.data)
@@ -250,7 +251,7 @@ fn go_back(client: &AdminClient, args: &BackArgs, output: &Output) -> Result<(),
     let places = managed()?;
     let view = client.request_blocking(Method::GET, ROUTE, None)?;
     if let Some(before) = view["before"].as_str() {
-        confirmed(&format!("Go back to version {before} now?"), args.yes)?;
+        confirmed(&format!("Roll back to version {before} now?"), args.yes)?;
     }
     let begun = client.request_blocking(Method::POST, &format!("{ROUTE}/back"), None)?;
     follow((client, &places), &begun, output)
@@ -293,9 +294,12 @@ fn follow((client, places): (&AdminClient, &Places), begun: &Value, output: &Out
             let to = run["to"].as_str().unwrap_or_default();
             if run["state"] == "done" {
                 let can_go_back = places.state().is_some_and(|state| state.way_back.is_some());
-                let next =
-                    if can_go_back { " Content? holdfast update accept. Not? holdfast update back." } else { "" };
-                return output.show(&run, &format!("Version {to} runs.{next}"));
+                let next = if can_go_back {
+                    " Keep it with `holdfast update accept`, or roll back with `holdfast update back`."
+                } else {
+                    ""
+                };
+                return output.show(&run, &format!("Version {to} is running.{next}"));
             }
             let why = run["error"]["text"].as_str().unwrap_or("it failed");
             return Err(CliError::failed(why));
@@ -322,12 +326,12 @@ fn start_helper() -> Result<Child, CliError> {
 fn words(step: &str, run: &Value) -> String {
     let part = |name: &str| run[name].as_str().unwrap_or_default().to_owned();
     match step {
-        "checking" => "looking at the file and the pair".to_owned(),
-        "backing_up" => "making a backup".to_owned(),
-        "installing" => format!("putting version {} in its place", part("to")),
+        "checking" => "checking the file and the pair".to_owned(),
+        "backing_up" => "backing up".to_owned(),
+        "installing" => format!("installing version {}", part("to")),
         "switching" => "restarting the server".to_owned(),
         "watching" => format!("waiting until version {} is ready", part("to")),
-        "going_back" => format!("it does not get ready: starting version {} again", part("from")),
+        "going_back" => format!("it did not become ready: rolling back to {}", part("from")),
         other => other.to_owned(),
     }
 }
@@ -349,7 +353,7 @@ fn switch(output: &Output) -> Result<(), CliError> {
     let tell = |run: &Run| tracing::info!(step = ?run.step, from = run.from, to = run.to, "the update goes on");
     let helper = Helper::begin(Hands { answers: &answers, tell: &tell, pause: &pause }).map_err(CliError::failed)?;
     match helper.work() {
-        None => output.show(&json!({}), "Nothing is wanted."),
+        None => output.show(&json!({}), "No update is requested."),
         Some(run) => {
             let why = run.error.as_ref().map(|trouble| format!(": {}", trouble.text)).unwrap_or_default();
             output.show(&run, &format!("From {} to {}: {:?}{why}", run.from, run.to, run.state))

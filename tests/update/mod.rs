@@ -35,7 +35,7 @@ async fn a_new_version_is_installed_and_the_one_before_can_come_back() {
     let refused = machine.holdfast(&["update", "apply", file, "--yes"]).await;
     assert!(refused.expect(1).stderr.contains("update_no_backup"), "{refused:?}");
     let done = machine.holdfast(&["update", "apply", file, "--yes", "--without-backup"]).await;
-    assert!(done.expect(0).stdout.contains("0.2.0 runs"), "{done:?}");
+    assert!(done.expect(0).stdout.contains("0.2.0 is running"), "{done:?}");
     let view = machine.runs("0.2.0").await;
     assert_eq!(
         (&view["before"], &view["accepted"], &view["offered"]),
@@ -54,7 +54,7 @@ async fn a_new_version_is_installed_and_the_one_before_can_come_back() {
     })
     .await;
 
-    machine.holdfast(&["update", "back", "--yes"]).await.expect(0);
+    machine.holdfast(&["update", "rollback", "--yes"]).await.expect(0);
     let view = machine.runs(FIRST).await;
     assert_eq!((&view["before"], &view["accepted"]), (&json!(null), &json!(true)), "{view}");
 
@@ -171,7 +171,7 @@ async fn a_version_that_does_not_start_is_left_again() {
     let machine = Machine::start().await;
     let bundle = machine.release_of("0.2.0", Path::new("/bin/false")).await;
     let back = machine.holdfast(&["update", "apply", bundle.to_str().unwrap(), "--yes", "--without-backup"]).await;
-    assert!(back.expect(1).stderr.contains("0.2.0 did not get ready"), "{back:?}");
+    assert!(back.expect(1).stderr.contains("0.2.0 did not become ready"), "{back:?}");
     assert_eq!(machine.current(), FIRST);
     let view = machine.runs(FIRST).await;
     assert_eq!((&view["run"]["state"], &view["before"]), (&json!("went_back"), &json!(null)), "{view}");

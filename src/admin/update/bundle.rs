@@ -64,14 +64,23 @@ impl Bundle {
             }
         })?;
         let [version, next_keys] = texts;
-        let release =
-            Release::parse(&version).ok_or_else(|| damaged("its file VERSION does not say which version it is"))?;
+        let release = Release::parse(&version).ok_or_else(|| damaged("it has no valid VERSION file"))?;
         fits_here(&head)?;
         if Keys::parse(&next_keys).is_none() {
-            return Err(damaged("it does not say who may sign the next one (update-keys)"));
+            return Err(damaged("it has no update-keys file with a valid key"));
         }
         Ok(Self { release, signed_by, bytes, unpacked })
     }
+}
+
+/// Checks that an unsigned file is a release archive, for any architecture.
+pub(super) fn check_layout(file: &mut File) -> Result<(), Trouble> {
+    let mut has_program = false;
+    each(file, |path, _| {
+        has_program |= path == Path::new(PROGRAM);
+        Ok(())
+    })?;
+    if has_program { Ok(()) } else { Err(damaged(format!("it has no {PROGRAM}"))) }
 }
 
 /// Whether a program is for this kind of machine, from its first 20 bytes (ELF: the class at 4, the machine at 18).

@@ -124,12 +124,12 @@ impl Updates {
         let text = match &self.installed {
             Installed::Managed(places) => return Ok(places),
             Installed::Package => {
-                "this program came from a package: install the new package with the package manager (apt install ./FILE.deb, dnf install \
+                "Holdfast was installed from a package: install the new package with the package manager (apt install ./FILE.deb, dnf install \
                  ./FILE.rpm)"
             }
             Installed::ByHand => {
-                "this program was copied by hand: stop the server, put the new file in its place and start it; or install it once with \
-                 install.sh of the archive, then updates work here"
+                "Holdfast was installed manually: stop the server, replace the binary and start it again, or run install.sh once \
+                 to enable updates and rollback"
             }
         };
         Err(Trouble::new("update_not_managed", text))
@@ -205,8 +205,8 @@ impl Updates {
         let (places, mirror) = (self.places()?.clone(), self.parts.mirror.clone());
         self.is_free()?;
         if mirror.is_empty() {
-            let text = "no place for new versions is set: name a folder or an address inside your network as update.mirror in the \
-                        configuration, or upload a bundle";
+            let text = "no mirror is configured: set update.mirror to a directory or a URL in your network, or upload a release \
+                        file";
             return Err(Trouble::new("update_mirror", text));
         }
         let own = self.own.version.clone();
@@ -217,7 +217,7 @@ impl Updates {
     fn is_free(&self) -> Result<(), Trouble> {
         match self.latest(self.state().as_ref()) {
             Some(run) if run.state == RunState::Running => {
-                let text = format!("the update to {} is under way: wait for its end", run.to);
+                let text = format!("the update to {} is in progress: wait until it finishes", run.to);
                 Err(Trouble::new("update_running", text))
             }
             _ => Ok(()),
@@ -251,7 +251,8 @@ impl Updates {
         if free >= needed {
             return Ok(format!("{} MiB are free, {} are needed", mib(free), mib(needed)));
         }
-        let text = format!("{} needs {} MiB, and {} are free: make room", folder.display(), mib(needed), mib(free));
+        let text =
+            format!("{} needs {} MiB, and {} are free: free some space", folder.display(), mib(needed), mib(free));
         Err(Trouble::new("update_no_room", text))
     }
 
@@ -259,10 +260,10 @@ impl Updates {
         let (own, new) = (&self.own.version, &release.version);
         match release.against(own) {
             std::cmp::Ordering::Greater => Ok(format!("{new} is newer than {own}")),
-            std::cmp::Ordering::Equal => Err(Trouble::new("update_same", format!("version {own} runs already"))),
+            std::cmp::Ordering::Equal => Err(Trouble::new("update_same", format!("version {own} is already running"))),
             std::cmp::Ordering::Less => {
                 let text = format!(
-                    "{new} is older than {own}: it may not understand what was written since. Allow a downgrade if you mean it"
+                    "{new} is older than {own}: it may be unable to read newer data. Allow a downgrade to install it anyway"
                 );
                 Err(Trouble::new("update_older", text))
             }
@@ -276,27 +277,26 @@ impl Updates {
 
     fn backup(&self, pair: &PairNow) -> Result<String, Trouble> {
         if pair.other.is_some() && self.parts.node.role() != Role::Active {
-            return Ok("the active node has everything that is here".to_owned());
+            return Ok("not needed: the active node has all data".to_owned());
         }
         match self.targets().as_slice() {
             [] => {
-                let text =
-                    "there is no place for backups, so none can be made before: set one up, or go on without a backup";
+                let text = "there is no backup target: add one, or update without a backup";
                 Err(Trouble::new("update_no_backup", text))
             }
-            targets => Ok(format!("a backup is made first: {}", targets.join(", "))),
+            targets => Ok(format!("a backup runs first: {}", targets.join(", "))),
         }
     }
 
     /// On a pair the standby comes first.
     fn turn(&self, release: &Release, pair: &PairNow) -> Result<String, Trouble> {
-        let Some(other) = pair.other else { return Ok("this server is alone".to_owned()) };
+        let Some(other) = pair.other else { return Ok("this is a single server".to_owned()) };
         if self.parts.node.role() != Role::Active {
-            return Ok("this is the standby, which comes first".to_owned());
+            return Ok("this is the standby, which is updated first".to_owned());
         }
         if !pair.protected {
             let text = format!(
-                "the standby is not in step, so nobody could take over ({}): wait until the pair is protected",
+                "the standby is not in sync and could not take over ({}): wait until the pair is protected",
                 pair.summary
             );
             return Err(Trouble::new("update_pair_not_in_step", text));
@@ -306,7 +306,7 @@ impl Updates {
                 Ok(format!("the standby runs {} and takes over", peer.version))
             }
             known => {
-                let runs = known.map_or_else(|| "a version that is not known".to_owned(), |peer| peer.version.clone());
+                let runs = known.map_or_else(|| "an unknown version".to_owned(), |peer| peer.version.clone());
                 let text = format!("the standby (node {other}) runs {runs}: update it first, then this node");
                 Err(Trouble::new("update_standby_first", text))
             }
@@ -326,7 +326,7 @@ impl Updates {
         });
         let (bundle, checked) = looked.await.map_err(|error| Trouble::new("update_failed", error.to_string()))??;
         if bundle.release.version != wish.version {
-            let text = format!("version {} waits to be installed, not {:?}", bundle.release.version, wish.version);
+            let text = format!("the pending version is {}, not {:?}", bundle.release.version, wish.version);
             return Err(Trouble::new("update_not_offered", text).into());
         }
         let without = wish.without_backup;
@@ -465,7 +465,7 @@ impl Updates {
         self.change(|run| run.step = Step::Installing);
         let text = serde_json::to_vec(&wanted).map_err(|error| Trouble::new("update_failed", error.to_string()))?;
         let written = create_private_dir(&places.meeting()).and_then(|()| write_private(&places.wanted(), &text));
-        written.map_err(|error| Trouble::of_io("what is wanted cannot be written", &error))?;
+        written.map_err(|error| Trouble::of_io("the update request cannot be written", &error))?;
         for _ in 0..HELPER_SECONDS_MAX * 1_000 / LOOK.as_millis() as u64 {
             if places.state().is_some_and(|state| state.run.started_ms == wanted.started_ms) {
                 // From now on the helper says how it stands.
@@ -475,7 +475,7 @@ impl Updates {
             tokio::time::sleep(LOOK).await;
         }
         drop(files::remove(&places.wanted()));
-        let text = "the helper that installs new versions does not start; nothing was changed. Look at it on the machine: systemctl status \
+        let text = "the update service did not start; nothing was changed. Check it on the server: systemctl status \
                     holdfast-update.path holdfast-update.service";
         Err(Trouble::new("update_helper_silent", text))
     }

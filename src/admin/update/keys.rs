@@ -51,12 +51,12 @@ impl Keys {
         let by = found.map_err(|error| {
             // With a cause: there is no signature to look at. Without: it fits none of the keys.
             let text = if std::error::Error::source(&error).is_some() {
-                "the file has no signature at its end: the copy is not complete, or it is no bundle of Holdfast. Copy it again".to_owned()
+                "the file has no signature: the copy is incomplete, or it is not a signed Holdfast release. Copy it again".to_owned()
             } else {
                 let names: Vec<&str> = self.0.iter().map(|(name, _)| name.as_str()).collect();
                 format!(
-                    "the file is not signed by a key that this server knows ({}): it was changed on its way, or somebody else made it. Get \
-                     it again from where Holdfast came from",
+                    "the file is not signed by a key that this server trusts ({}): it was modified, or comes from another source. Get \
+                     it again from your supplier",
                     names.join(", ")
                 )
             };
@@ -101,8 +101,11 @@ pub fn sign(file: &Path, keys: &[std::path::PathBuf]) -> Result<(), String> {
     let public: Vec<VerifyingKey> = keys.iter().map(SigningKey::verifying_key).collect();
     let signed = verify::verify_tar(&mut input, &public, Some(CONTEXT));
     if signed.as_ref().map_or_else(|error| std::error::Error::source(error).is_none(), |_| true) {
-        return Err(format!("{} is signed already: sign a fresh one, with all keys at once", file.display()));
+        return Err(format!("{} is already signed: sign an unsigned copy, with all keys at once", file.display()));
     }
+    super::bundle::check_layout(&mut input).map_err(|_| {
+        format!("{} is not a release archive: a .tar.gz with one directory that holds bin/holdfast", file.display())
+    })?;
     input.rewind().map_err(wrong)?;
     let mut name = file.as_os_str().to_owned();
     name.push(".signed");
@@ -117,6 +120,16 @@ pub fn sign(file: &Path, keys: &[std::path::PathBuf]) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_release_archive_is_signed() {
+        let dir = tempfile::tempdir().unwrap();
+        let (key, file) = (dir.path().join("key"), dir.path().join("notes.txt"));
+        make_key("release", &key).unwrap();
+        std::fs::write(&file, "notes").unwrap();
+        assert!(sign(&file, &[key]).unwrap_err().contains("not a release archive"));
+        assert_eq!(std::fs::read_to_string(&file).unwrap(), "notes");
+    }
 
     #[test]
     fn a_list_without_a_usable_key_is_none() {

@@ -6,7 +6,7 @@
 use std::io::Read as _;
 use std::path::Path;
 
-use holdfast_backup::target::{Patience, Target, WebdavSettings};
+use holdfast_backup::target::{Patience, Target, TargetError, WebdavSettings};
 
 use super::limits::TEXT_BYTES_MAX;
 use super::offer::Upload;
@@ -25,7 +25,7 @@ const MANIFEST_BYTES_MAX: u64 = 1 << 20;
 const PIECE_BYTES: usize = 256 << 10;
 
 fn failed(mirror: &str, why: impl std::fmt::Display) -> Trouble {
-    Trouble::new("update_mirror", format!("{mirror} (update.mirror) does not give a new version: {why}"))
+    Trouble::new("update_mirror", format!("{mirror} (update.mirror): {why}"))
 }
 
 /// Fetches the newest bundle, if it is newer than `own`. Called from a thread that may block, within a runtime.
@@ -43,17 +43,20 @@ pub(super) fn look(mirror: &str, places: &Places, own: &str) -> Result<(), Troub
     };
     let target = target.map_err(|error| failed(error.to_string()))?;
     let name = match read_text(&target, MANIFEST, MANIFEST_BYTES_MAX) {
-        Ok(manifest) => newest_listed(&manifest, mirror),
-        Err(_) if is_folder => read_name(&target).or_else(|_| newest(Path::new(mirror))),
-        Err(_) => read_name(&target),
+        Ok(Some(manifest)) => newest_listed(&manifest, mirror),
+        _ if is_folder => read_name(&target).or_else(|_| newest(Path::new(mirror))),
+        _ => read_name(&target),
     };
     let name = name.map_err(failed)?;
-    let release =
-        release_of(&name).ok_or_else(|| failed(format!("{name:?} is not called as a bundle for this machine")))?;
+    let release = release_of(&name)
+        .ok_or_else(|| failed(format!("{name:?} is not the name of a release file for this machine")))?;
     if !release.against(own).is_gt() {
         return Ok(());
     }
-    let mut source = target.open(&name).map_err(|error| failed(error.to_string()))?;
+    let mut source = target.open(&name).map_err(|error| match error {
+        TargetError::NotFound(_) => failed(format!("{name} was not found")),
+        other => failed(other.to_string()),
+    })?;
     let (mut upload, mut piece) = (Upload::begin(places)?, vec![0; PIECE_BYTES]);
     loop {
         let read = source.read(&mut piece).map_err(|error| failed(error.to_string()))?;
@@ -64,24 +67,33 @@ pub(super) fn look(mirror: &str, places: &Places, own: &str) -> Result<(), Troub
     }
 }
 
-/// A text file of the mirror, without the byte order mark that an editor may have added.
-fn read_text(target: &Target, name: &str, bytes_max: u64) -> Result<String, String> {
+/// A text file of the mirror, without the byte order mark that an editor may have added. `None` if it does not exist.
+fn read_text(target: &Target, name: &str, bytes_max: u64) -> Result<Option<String>, String> {
     let mut bytes = Vec::new();
-    let source = target.open(name).map_err(|error| error.to_string())?;
+    let source = match target.open(name) {
+        Err(TargetError::NotFound(_)) => return Ok(None),
+        opened => opened.map_err(|error| error.to_string())?,
+    };
     source.take(bytes_max).read_to_end(&mut bytes).map_err(|error| error.to_string())?;
-    Ok(encoding_rs::UTF_8.decode(&bytes).0.into_owned())
+    Ok(Some(encoding_rs::UTF_8.decode(&bytes).0.into_owned()))
 }
 
 /// The name of the newest bundle for this machine in a manifest. It must be a file of the mirror itself.
 fn newest_listed(manifest: &str, mirror: &str) -> Result<String, String> {
     let base = format!("{}/", mirror.trim_end_matches('/'));
-    let releases = parse_manifest(manifest, &format!("{base}{MANIFEST}"))
-        .map_err(|error| format!("its {MANIFEST} is invalid: {error}"))?;
+    let document: serde_json::Value =
+        serde_json::from_str(manifest).map_err(|error| format!("its {MANIFEST} is not valid JSON: {error}"))?;
+    if document["schema"] != 1 {
+        return Err(format!("its {MANIFEST} must have \"schema\": 1"));
+    }
+    let releases = parse_manifest(manifest, &format!("{base}{MANIFEST}")).map_err(|_| {
+        format!("its {MANIFEST} must have a list \"releases\", each with a \"version\" and \"assets\" with a \"name\" and a \"url\"")
+    })?;
     let bundles = releases.iter().flat_map(|release| release.assets());
     let bundles = bundles.filter_map(|asset| Some((release_of(asset.name())?, asset)));
-    let (_, asset) = bundles
-        .max_by(|(one, _), (other, _)| one.against(&other.version))
-        .ok_or_else(|| format!("its {MANIFEST} lists no file holdfast-VERSION{}", ending()))?;
+    let (_, asset) = bundles.max_by(|(one, _), (other, _)| one.against(&other.version)).ok_or_else(|| {
+        format!("its {MANIFEST} lists no file holdfast-VERSION{} under a version of the form 1.2.3", ending())
+    })?;
     if asset.download_url().strip_prefix(&base) != Some(asset.name()) {
         return Err(format!("its {MANIFEST} points outside the mirror: the url of {0} must be \"{0}\"", asset.name()));
     }
@@ -90,13 +102,13 @@ fn newest_listed(manifest: &str, mirror: &str) -> Result<String, String> {
 
 /// What the file `latest` says.
 fn read_name(target: &Target) -> Result<String, String> {
-    let text = read_text(target, LATEST, TEXT_BYTES_MAX)?;
+    let text = read_text(target, LATEST, TEXT_BYTES_MAX)?.ok_or("it has neither manifest.json nor a file `latest`")?;
     let name = text.trim();
     let is_name = !name.is_empty() && !name.contains(['/', '\n']) && name != "..";
     if is_name {
         Ok(name.to_owned())
     } else {
-        Err("its file `latest` must have the name of a bundle, and nothing else".to_owned())
+        Err("its file `latest` must contain only the name of a release file".to_owned())
     }
 }
 
@@ -139,7 +151,7 @@ mod tests {
         }
         std::fs::write(dir.path().join("notes.txt"), "").unwrap();
         assert_eq!(newest(dir.path()).unwrap(), format!("holdfast-0.10.0{}", ending()));
-        assert!(read_name(&target).is_err());
+        assert!(read_name(&target).unwrap_err().contains("neither"));
         std::fs::write(dir.path().join(LATEST), "holdfast-0.2.0.tar.gz\r\n").unwrap();
         assert_eq!(read_name(&target).unwrap(), "holdfast-0.2.0.tar.gz");
         std::fs::write(dir.path().join(LATEST), "../secret").unwrap();
@@ -164,6 +176,12 @@ mod tests {
             assert!(listed(outside).unwrap_err().contains("outside the mirror"), "{outside}");
         }
         assert!(newest_listed(r#"{"schema": 1, "releases": []}"#, mirror).unwrap_err().contains("lists no file"));
-        assert!(newest_listed("<html>", mirror).unwrap_err().contains("is invalid"));
+        for (manifest, cause) in [
+            ("<html>", "not valid JSON"),
+            (r#"{"schema": 2}"#, "\"schema\": 1"),
+            (r#"{"schema": 1, "releases": [{}]}"#, "\"version\""),
+        ] {
+            assert!(newest_listed(manifest, mirror).unwrap_err().contains(cause), "{manifest}");
+        }
     }
 }

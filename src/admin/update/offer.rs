@@ -26,7 +26,7 @@ pub(super) struct Offer(Mutex<Option<(Stamp, Result<Bundle, Trouble>)>>);
 impl Offer {
     /// The bundle that waits. Reads all of it when it was not looked at yet.
     pub(super) fn look(&self, places: &Places) -> Result<Bundle, Trouble> {
-        let none = |_| Trouble::new("update_not_offered", "no version waits to be installed: upload a bundle first");
+        let none = |_| Trouble::new("update_not_offered", "no update is pending: upload a release file first");
         let mut file = open_plain(&places.bundle()).map_err(none)?;
         let found = file.metadata().map_err(none)?;
         let stamp = (found.ino(), found.len(), found.mtime(), found.mtime_nsec());

@@ -47,7 +47,7 @@ impl Trouble {
 
     /// There is nothing to go back to.
     pub(crate) fn no_way_back() -> Self {
-        let text = "there is no version to which one could go back: none was replaced, or somebody was content with the new one";
+        let text = "no update was installed, or the last one was accepted";
         Self::new("update_no_way_back", text)
     }
 
@@ -59,7 +59,7 @@ impl Trouble {
     /// The machine did not do something that belongs to an update. A full disk has a code of its own.
     pub(crate) fn of_io(doing: &str, error: &std::io::Error) -> Self {
         if matches!(error.kind(), std::io::ErrorKind::StorageFull | std::io::ErrorKind::QuotaExceeded) {
-            let text = format!("{doing}: the disk is full; nothing was changed. Make room and try again");
+            let text = format!("{doing}: the disk is full; nothing was changed. Free some space and try again");
             return Self::new("update_no_room", text);
         }
         Self::new("update_failed", format!("{doing}: {error}"))

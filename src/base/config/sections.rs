@@ -50,7 +50,7 @@ config_section! {
 config_section! {
     /// What is written to the log files in the data directory, and to standard error.
     pub struct LoggingConfig in "logging" {
-        /// Level (error, warn, info, debug, trace), or directives such as "info,holdfast::oplog=debug".
+        /// Level (error, warn, info, debug, trace), or directives such as "info,holdfast::api=debug".
         level: String = "info".to_owned(),
         /// Format of the log files: "text" or "json".
         format: LogFormat = LogFormat::Text,

@@ -23,7 +23,19 @@ impl From<Trouble> for ApiError {
             "update_signature" | "update_bundle_damaged" | "update_other_machine" => StatusCode::UNPROCESSABLE_ENTITY,
             _ => StatusCode::CONFLICT,
         };
-        Self::new(status, trouble.known_code(), "This version cannot be installed now.").with_detail(trouble.text)
+        let title = match trouble.known_code() {
+            "update_mirror" => "The update mirror could not be read.",
+            "update_not_managed" => "Updates require an installation made with install.sh.",
+            "update_no_way_back" => "There is no version to roll back to.",
+            "update_not_offered" => "There is no such pending update.",
+            "update_running" => "An update is already running.",
+            "update_keys_missing" => "No update key is installed.",
+            "update_signature" => "The signature of the release file is invalid.",
+            "update_bundle_damaged" | "update_bundle_too_large" => "The release file is invalid.",
+            "update_failed" | "update_helper_silent" | "update_not_ready" => "The update failed.",
+            _ => "This version cannot be installed now.",
+        };
+        Self::new(status, trouble.known_code(), title).with_detail(trouble.text)
     }
 }
 

@@ -52,7 +52,7 @@ impl<'a> Helper<'a> {
     /// [`Trouble`] when this is not root, or nothing that could be updated.
     pub fn begin(hands: Hands<'a>) -> Result<Self, Trouble> {
         let Installed::Managed(places) = Installed::of_this_program() else {
-            let text = "this program is not below /opt/holdfast, where the installer puts it";
+            let text = "this binary is not in /opt/holdfast, where install.sh puts it";
             return Err(Trouble::new("update_not_managed", text));
         };
         let versions = Versions::lock(places.programs())?;
@@ -178,9 +178,8 @@ impl<'a> Helper<'a> {
         state.run.step = Step::Watching;
         self.write(state);
         self.watch(&state.release).err().map(|why| {
-            let text = format!(
-                "version {to} did not get ready: {why}. The log of the service tells more: journalctl -u holdfast"
-            );
+            let text =
+                format!("version {to} did not become ready: {why}. See the service's log: journalctl -u holdfast");
             Trouble::new("update_not_ready", text)
         })
     }
@@ -198,7 +197,7 @@ impl<'a> Helper<'a> {
         if let Err(why) = pointed.map_err(|trouble| trouble.text).and_then(|()| self.watch(&release)) {
             state.run.state = RunState::Failed;
             let before = state.run.error.take().map(|trouble| trouble.text).unwrap_or_default();
-            let text = format!("{before}. Version {from} was started again and does not get ready either: {why}");
+            let text = format!("{before}. Version {from} was started again and did not become ready either: {why}");
             state.run.error = Some(Trouble::new("update_not_ready", text));
         } else {
             self.keep(&from, &state);

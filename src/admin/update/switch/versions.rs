@@ -83,7 +83,7 @@ impl Versions {
             std::cmp::Ordering::Greater => {}
             std::cmp::Ordering::Less if wanted.allow_downgrade => {}
             std::cmp::Ordering::Less => return Err(Trouble::new("update_older", "the file has an older version")),
-            std::cmp::Ordering::Equal => return Err(Trouble::new("update_same", "this version runs already")),
+            std::cmp::Ordering::Equal => return Err(Trouble::new("update_same", "this version is already running")),
         }
         let (unpacked, place) = (self.folder.join(INCOMING).join("version"), self.folder.join(&release.version));
         bundle::unpack(&self.folder.join(INCOMING).join("bundle"), &unpacked)?;
