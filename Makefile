@@ -20,10 +20,10 @@ SEEDS ?= 5000
 
 .PHONY: help build dev run dist dist-twice packers test test-full test-release verify fix screens bench fuzz crash sim ui tools nextest chromium network archivers backup-servers clean
 
-help: ## Show this list
+help: ## List the available targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
 
-tools: ## Check that the tools to build with are there
+tools: ## Check the build prerequisites
 	@command -v cargo >/dev/null || { echo "cargo is missing: install Rust 1.95 or later (package rustup or rustc, or rustup.rs), then try again"; exit 1; }
 	@command -v cc >/dev/null || { echo "a C compiler is missing: apt-get install gcc libc6-dev"; exit 1; }
 	@command -v node >/dev/null || { echo "node is missing: install Node.js 20.19 or later with npm"; exit 1; }
@@ -38,15 +38,15 @@ $(UI_DIST): $(UI_STAMP) $(UI_SOURCES)
 
 ui: tools $(UI_DIST)
 
-build: ui ## Build the static release binary with the web client in it
+build: ui ## Build the static release binary with the embedded web client
 	cargo build --release --locked
 	@ls -l $(BINARY)
 
 # Naming a test makes Cargo choose the same features as for `make test`, so that the two share every compiled crate.
-dev: ui ## Build the development binary: quick to build, slow to run
+dev: ui ## Build the debug binary (fast build, unoptimised)
 	cargo build --locked --workspace --bin holdfast --test tidy
 
-run: dev ## Start a development server on https://127.0.0.1:8443 with its data in ./data
+run: dev ## Run a development server on https://127.0.0.1:8443 with data in ./data
 	$(DEV_BINARY) serve --data $(DATA) --listen $(LISTEN)
 
 nextest:
@@ -125,13 +125,13 @@ ROLLING := test(/^upgrade::rolling::/)
 # These are part of `verify`.
 LINTS := (binary(tidy) and test(/^dependencies::/))
 
-test: ui nextest ## Run the quick tests: no root, no system packages
+test: ui nextest ## Run the quick tests (no root or system packages needed)
 	@command -v python3 >/dev/null || { echo "python3 is missing: some tests run it"; exit 1; }
 	cd web-ui && npm test && npm run size
 	HOLDFAST_TEST_TIER=quick $(NEXTEST) --profile quick
 	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked"; exit 1; }
 
-test-full: root test test-packages ## Run all tests: also browsers, namespaces, the installer and real servers. Needs root; installs Debian packages
+test-full: root test test-packages ## Run all tests, including browser, network and installer tests (needs root; installs Debian packages)
 	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
 	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING) and not $(LINTS)'
 
@@ -141,24 +141,24 @@ test-packages: root chromium network archivers backup-servers packers install-ro
 root:
 	@[ "$$(id -u)" = 0 ] || { echo "this needs root: it mounts disks, makes network namespaces and installs packages"; exit 1; }
 
-verify: ui ## Check format, lints, documentation, and the client's lints and types; edits nothing
+verify: ui ## Check formatting, lints, rustdoc, dependencies and TypeScript types
 	cargo fmt --all --check
 	cargo clippy --locked --workspace --all-targets -- -D warnings
 	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
 	cargo test --locked --workspace --quiet --test tidy dependencies::
 	cd web-ui && npm run check
 
-fix: tools $(UI_STAMP) ## Apply automatic fixes: format, lints, the OpenAPI contract
+fix: tools $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the OpenAPI document and client types
 	cargo fmt --all
 	cargo clippy --fix --allow-dirty --allow-staged --workspace --all-targets
 	UPDATE_OPENAPI=1 cargo test --quiet --workspace --test server the_contract_changes
 	cd web-ui && npm run generate && npm run fix
 
-screens: build chromium ## Take a picture of every page, in both languages and themes, into target/screens
+screens: build chromium ## Save screenshots of all pages, in both languages and themes, to target/screens
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/screens.mjs
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/chat-screens.mjs
 
-bench: build ## Measure this machine: every scenario of docs/PERFORMANCE.md at its full size (hours of disk and CPU: see there)
+bench: build ## Run all benchmarks of docs/PERFORMANCE.md at full size (takes hours)
 	$(BINARY) bench send --no-tls --seconds $(SECONDS_EACH)
 	$(BINARY) bench send --seconds $(SECONDS_EACH)
 	$(BINARY) bench send --phones 1000 --seconds $(SECONDS_EACH)
@@ -177,13 +177,13 @@ bench: build ## Measure this machine: every scenario of docs/PERFORMANCE.md at i
 	$(BINARY) bench failover --rounds 20 --fault switchover
 	$(BINARY) bench backup --seconds $(SECONDS_EACH) --messages 10000000 --file-bytes 10000000000
 
-fuzz: ## Fuzz the parsers of outside input for ten minutes each, under a memory cap (needs cargo-fuzz)
+fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo-fuzz)
 	tests/fuzz/run.sh
 
-crash: ## Kill the server ROUNDS times under load and check every acknowledged message (long)
+crash: ## Run ROUNDS crash-recovery rounds under load (slow)
 	HOLDFAST_CRASH_ROUNDS=$(ROUNDS) HOLDFAST_CRASH_SEED=$(SEED) $(NEXTEST) --test server -E 'test(/^crash::/)' --no-capture
 
-sim: ## Run SEEDS seeds of the pair on a simulated network and clock; SEED=n runs one and prints what happened (long)
+sim: ## Run SEEDS failover simulations; SEED=n replays one with a trace (slow)
 	HOLDFAST_SIM_SEEDS=$(SEEDS) HOLDFAST_SIM_SEED=$(SEED) $(NEXTEST) --cargo-profile test-release --test server -E 'test(/^sim::/)' --no-capture
 
 # The released version that pairs are upgraded from, and where it is built.
@@ -197,10 +197,10 @@ $(RELEASED_TREE)/target/$(TRIPLE)/release/holdfast:
 	$(MAKE) -C $(RELEASED_TREE) build CARGO_TARGET_DIR=$(RELEASED_TREE)/target
 
 .PHONY: upgrade-test
-upgrade-test: tools $(UI_DIST) $(HOLDFAST_OLD_BINARY) ## Upgrade pairs of the released program: HOLDFAST_OLD_BINARY, or else commit or tag RELEASED, built in a worktree of its own
+upgrade-test: tools $(UI_DIST) $(HOLDFAST_OLD_BINARY) ## Test upgrades from the last release (RELEASED or HOLDFAST_OLD_BINARY) to the debug binary
 	HOLDFAST_OLD_BINARY=$(abspath $(HOLDFAST_OLD_BINARY)) $(NEXTEST) --test server -E 'test(/^upgrade::/)'
 
-test-release: build ## Before a release: build the release binary, and upgrade pairs of the last release to it
+test-release: build ## Build the release binary and run upgrade-test with it
 	HOLDFAST_PROGRAM=$(abspath $(BINARY)) $(MAKE) --no-print-directory upgrade-test
 
 packers:
@@ -209,22 +209,22 @@ packers:
 	  apt-get update -qq && apt-get install -y -qq rpm dpkg lintian mmdebstrap || { echo "install them: apt-get install rpm dpkg lintian mmdebstrap"; exit 1; }; }
 
 # KEY=FILE signs it. As root it makes the ISO, too, and SOURCES=no leaves out the disc with that one's sources (1 GB from Debian).
-dist: ui packers ## Make everything that somebody without internet gets, into target/dist: tarball, packages, ISO, sources, SBOM, licences
+dist: ui packers ## Build the release artefacts in target/dist: tarball, packages, ISO, sources, SBOM, licences
 	packaging/dist/build.sh
 	packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/dist
 
-dist-twice: ui ## Build the release program in two new folders and compare the bytes (long)
+dist-twice: ui ## Check that the release build is reproducible (slow)
 	packaging/dist/twice.sh
 
 # The appliance. HOLDFAST names the program or the tarball to put in; without it the release build is.
 ISO := $(TARGET_DIR)/appliance/holdfast.iso
 
 .PHONY: iso test-appliance
-iso: $(if $(HOLDFAST),,build) ## Build the ISO that installs a whole machine: target/appliance/holdfast.iso
+iso: $(if $(HOLDFAST),,build) ## Build the appliance installer, target/appliance/holdfast.iso
 	@mkdir -p $(dir $(ISO))
 	installer/iso/build.sh $(or $(HOLDFAST),$(BINARY)) $(ISO)
 
-test-appliance: iso ## Boot the ISO in virtual machines: install by BIOS, UEFI and Secure Boot, update, make a pair (long)
+test-appliance: iso ## Test the ISO in virtual machines: BIOS, UEFI, Secure Boot, updates, pairing (slow)
 	@{ command -v qemu-system-x86_64 && command -v swtpm && command -v mcopy && command -v mkfs.vfat && command -v ip && command -v openssl \
 	  && [ -e /usr/share/OVMF/OVMF_CODE_4M.secboot.fd ]; } >/dev/null || { \
 	  echo "qemu, ovmf, swtpm, mtools, dosfstools, iproute2 or openssl is missing: trying apt-get"; \
@@ -232,6 +232,6 @@ test-appliance: iso ## Boot the ISO in virtual machines: install by BIOS, UEFI a
 	  || { echo "install them: apt-get install qemu-system-x86 ovmf swtpm mtools dosfstools iproute2 openssl"; exit 1; }; }
 	python3 installer/iso/test/appliance.py $(ISO) $(PARTS)
 
-clean: ## Remove what was built; never touches data
+clean: ## Remove build output and node_modules; keep the data directory
 	cargo clean
 	rm -rf web-ui/dist web-ui/node_modules
