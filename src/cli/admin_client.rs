@@ -64,7 +64,7 @@ pub struct Problem {
 
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let title = if self.title.is_empty() { "the server refused" } else { &self.title };
+        let title = if self.title.is_empty() { "the server rejected the request" } else { &self.title };
         if !self.detail.is_empty() && self.detail != self.title {
             write!(f, "{}: {}", title.trim_end_matches('.'), self.detail)?;
         } else {
@@ -88,11 +88,11 @@ impl fmt::Display for AdminError {
                 write!(f, "no server is running on this data directory: start it with holdfast serve --data {data}")
             }
             AdminError::Forbidden { socket } => {
-                write!(f, "this user may not open {}: run the command as the server's user", socket.display())
+                write!(f, "permission denied for {}: run the command as the server's user", socket.display())
             }
             AdminError::Problem(problem) => write!(f, "{problem}"),
             AdminError::Broken { socket, reason } => {
-                write!(f, "the server on {} did not answer properly: {reason}; see its log", socket.display())
+                write!(f, "the server on {} sent an invalid response: {reason}; see its log", socket.display())
             }
         }
     }
@@ -140,7 +140,7 @@ impl AdminClient {
         let limit = Duration::from_secs(ADMIN_REQUEST_TIMEOUT_SECONDS);
         match tokio::time::timeout(limit, self.exchange(method, path, json)).await {
             Ok(answer) => answer,
-            Err(_) => Err(self.broken(format!("no answer within {ADMIN_REQUEST_TIMEOUT_SECONDS} s"))),
+            Err(_) => Err(self.broken(format!("no response within {ADMIN_REQUEST_TIMEOUT_SECONDS} s"))),
         }
     }
 
@@ -167,7 +167,7 @@ impl AdminClient {
     ) -> Result<(), CliError> {
         let pieces = async {
             let limit = Duration::from_secs(ADMIN_REQUEST_TIMEOUT_SECONDS);
-            let silent = |_| self.broken(format!("nothing came for {ADMIN_REQUEST_TIMEOUT_SECONDS} s"));
+            let silent = |_| self.broken(format!("no data received for {ADMIN_REQUEST_TIMEOUT_SECONDS} s"));
             let answer = tokio::time::timeout(limit, self.open(Method::GET, path, None)).await.map_err(silent)??;
             if !answer.status().is_success() {
                 return self.whole(answer).await.map(drop).map_err(CliError::from);

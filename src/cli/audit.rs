@@ -40,7 +40,7 @@ pub struct ExportArgs {
     #[arg(long, value_name = "NAME")]
     pub actor: Option<String>,
     /// Only this action, such as user.create; user. matches every action with that prefix
-    #[arg(long, value_name = "ACT")]
+    #[arg(long, value_name = "ACTION")]
     pub action: Option<String>,
     /// Only actions on this kind of record, such as channel
     #[arg(long, value_name = "KIND")]

@@ -8,7 +8,7 @@ use super::{CliError, Output};
 /// What to measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Scenario {
-    /// Estimate how many users this machine supports, and why (takes a minute)
+    /// Estimate how many users this machine supports, and what limits it (takes a minute)
     People,
     /// Durable sends: pairs of clients, each send waits for its acknowledgement
     Send,

@@ -74,7 +74,7 @@ fn show(global: &Global, args: &ShowArgs, output: &Output) -> Result<(), CliErro
 }
 
 fn text(configuration: &Value, runs: bool) -> String {
-    let whose = if runs { "The running server has these settings" } else { "A start would have these settings" };
+    let whose = if runs { "Settings of the running server" } else { "Settings for the next start" };
     let file = configuration["file"].as_str().map_or("without a file".to_owned(), |file| format!("from {file}"));
     let part = |entry: &Value, name: &str| entry[name].as_str().unwrap_or_default().to_owned();
     let row = |entry: &Value| {
@@ -95,7 +95,7 @@ mod tests {
         let entry = |key: &str, source_name: Value| json!({ "section": "server", "key": key, "value": "1", "source": "default", "source_name": source_name });
         let shown = json!({ "file": null, "entries": [entry("a", Value::Null), entry("b", json!("--b"))] });
         let text = text(&shown, false);
-        assert!(text.starts_with("A start would have these settings, without a file."), "{text}");
+        assert!(text.starts_with("Settings for the next start, without a file."), "{text}");
         assert!(text.ends_with("server.a  1      default\nserver.b  1      --b\n"), "{text}");
     }
 }

@@ -83,7 +83,7 @@ struct Named {
 
 #[derive(Clone, Debug, Args)]
 struct Given {
-    /// The settings file, as printed by `example` and `show`
+    /// The settings file, as printed by `example` and `show`; `test` also accepts a directory's name
     file: PathBuf,
     /// The company's CA certificate, PEM or DER
     #[arg(long, value_name = "FILE")]
@@ -122,7 +122,7 @@ pub(crate) fn run(global: &Global, args: &DirectoryArgs, output: &Output) -> Res
             as_file(&serde_json::from_value(server.named(&which.name)?["settings"].take()).map_err(CliError::failed)?)?
         }
         DirectoryCommand::List => told(server.ask(Method::GET, "", None)?, |all| match items(&all["items"]) {
-            [] => "There is no directory. `holdfast directory --help` shows how to add one.".to_owned(),
+            [] => "There is no directory yet. `holdfast directory --help` shows how to add one.".to_owned(),
             all => all.iter().map(state).collect(),
         }),
         DirectoryCommand::Test(given) => server.test(given)?,
@@ -162,8 +162,8 @@ impl Server {
             |one: &&Value| one["id"] == name || text(&one["settings"]["name"]).to_lowercase() == name.to_lowercase();
         match items(&all["items"]).iter().filter(is_it).collect::<Vec<_>>()[..] {
             [one] => Ok(one.clone()),
-            [] => Err(CliError::failed(format!("no directory is called {name}: `holdfast directory list` shows them"))),
-            _ => Err(CliError::failed(format!("several directories are called {name}: use the id"))),
+            [] => Err(CliError::failed(format!("unknown directory {name}: `holdfast directory list` shows them"))),
+            _ => Err(CliError::failed(format!("several directories are named {name}: use the ID"))),
         }
     }
 
@@ -198,11 +198,11 @@ impl Server {
         let names = text(&items(&accounts["items"]).iter().map(|user| user["username"].clone()).collect());
         if !force && !names.is_empty() {
             return Err(CliError::failed(format!(
-                "these accounts would have no way in: {names}\n--force removes it all the same"
+                "these accounts could no longer sign in: {names}\n--force removes it anyway"
             )));
         }
         self.ask(Method::DELETE, &format!("{place}?force={force}"), None)?;
-        Ok((accounts, format!("{name} is removed.")))
+        Ok((accounts, format!("Removed {name}.")))
     }
 }
 
@@ -286,25 +286,25 @@ fn section(title: &str, list: &Value, columns: &[&str]) -> String {
 fn state(directory: &Value) -> String {
     let (settings, state) = (&directory["settings"], &directory["state"]);
     let how = match (&state["trouble"], &state["people"]) {
-        _ if state["checked_ms"] == 0 => "not asked yet".to_owned(),
-        (Value::Null, people) if *people == 0 => "it answers".to_owned(),
+        _ if state["checked_ms"] == 0 => "not checked yet".to_owned(),
+        (Value::Null, people) if *people == 0 => "reachable".to_owned(),
         (Value::Null, people) => format!("{people} people"),
         (trouble, _) => text(&trouble["detail"]),
     };
     let held = format!("  missing, and disabled only by `sync --confirm {}`: ", items(&state["held"]).len());
     [
         format!("{} ({}, id {}): {how}\n", text(&settings["name"]), text(&settings["urls"]), text(&directory["id"])),
-        line("  at the standby: ", &state["standby_trouble"]["detail"]),
+        line("  on the standby: ", &state["standby_trouble"]["detail"]),
         line(&held, &state["held"]),
-        line("  outside the base: ", &state["moved"]),
-        section("Could not get in, as an account has their name:\n", &state["waiting"], CANDIDATE),
+        line("  outside the search base: ", &state["moved"]),
+        section("Cannot sign in, because an account already has their username:\n", &state["waiting"], CANDIDATE),
     ]
     .concat()
 }
 
 fn tested(test: &Value) -> String {
     let summary = match (&test["trouble"], &test["people"]) {
-        (Value::Null, people) if *people == 0 => "It answers.".to_owned(),
+        (Value::Null, people) if *people == 0 => "Connection succeeded.".to_owned(),
         (Value::Null, people) => {
             format!("{people} people, read in {} ms; {} could sign in.", test["took_ms"], test["allowed"])
         }
@@ -312,10 +312,10 @@ fn tested(test: &Value) -> String {
     };
     [
         summary + "\n",
-        section("Some of them:\n", &test["sample"], &["username", "role", "groups", "display_name"]),
+        section("Sample:\n", &test["sample"], &["username", "role", "groups", "display_name"]),
         section("Groups:\n", &test["groups"], &["people", "name", "dn"]),
         section("`link --by-name` would link:\n", &test["links"], CANDIDATE),
-        section(&format!("Left out: {}\n", test["left_out_count"]), &test["left_out"], &["reason", "person"]),
+        section(&format!("Skipped: {}\n", test["left_out_count"]), &test["left_out"], &["reason", "person"]),
         line("\nWould be disabled: ", &test["would_disable"]),
     ]
     .concat()

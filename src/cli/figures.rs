@@ -46,7 +46,7 @@ fn text(figures: &Figures, hours: u64) -> String {
         let known: Vec<&FigurePoint> = known.collect();
         text.push_str(&format!("node {}\n", series.member));
         if known.is_empty() {
-            text.push_str("no figures yet: they are taken once a minute\n\n");
+            text.push_str("no statistics yet: they are recorded once a minute\n\n");
             continue;
         }
         let heads = ["FROM", "MESSAGES", "ONLINE", "SYNC", "BEHIND", "DISK", "MEMORY", "DATA"];
@@ -123,6 +123,6 @@ mod tests {
         assert!(rows.len() <= 3 + ROWS_MAX as usize + 3, "{text}");
         let first: Vec<&str> = rows[2].split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
         assert_eq!(first[1..], ["120", "49", "1.5 ms", "-", "40 GB of 100 GB", "90 MB", "-"], "{text}");
-        assert!(text.contains("node 2\nno figures yet"), "{text}");
+        assert!(text.contains("node 2\nno statistics yet"), "{text}");
     }
 }

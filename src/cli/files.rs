@@ -113,7 +113,7 @@ fn missing_text(stored: &Value) -> String {
 fn list(client: &AdminClient, output: &Output) -> Result<(), CliError> {
     let stored = client.request_blocking(Method::GET, FILES, None)?;
     let mut text = file_table(&files_in(&stored["largest"]));
-    text.push_str(&format!("\nDeleted and still on the disk: {}\n", amount(&stored["deleted"])));
+    text.push_str(&format!("\nDeleted but not yet purged: {}\n", amount(&stored["deleted"])));
     if stored["missing_count"] != 0 {
         text.push_str(&format!("\n{}", missing_text(&stored)));
     }
@@ -126,9 +126,7 @@ fn find(client: &AdminClient, ids: &[String]) -> Result<Vec<StoredFile>, CliErro
     let listed = [files_in(&stored["largest"]), files_in(&stored["missing"])].concat();
     let one = |id: &String| {
         let found = listed.iter().find(|file| id.len() >= 12 && file.id.starts_with(&id.to_lowercase()));
-        found
-            .cloned()
-            .ok_or_else(|| CliError::failed(format!("{id} is none of the ids that `holdfast files list` shows")))
+        found.cloned().ok_or_else(|| CliError::failed(format!("unknown file ID {id}: see `holdfast files list`")))
     };
     ids.iter().map(one).collect()
 }

@@ -24,7 +24,7 @@ Examples:
   holdfast init --data /srv/holdfast
       create the directory and print the link
   holdfast init --data /srv/holdfast --link
-      print the link again, or a new one if it is locked")]
+      print the link again, or a new one if too many wrong tokens locked it")]
 pub struct InitArgs {
     /// Only print the setup link of an existing data directory
     #[arg(long)]
@@ -94,10 +94,10 @@ fn text(data: &DataDir, link: Option<(&str, &[String])>, running: bool) -> Strin
     let root = data.root().display();
     let mut text = String::new();
     if data.created_now() {
-        text.push_str(&format!("Data directory made: {root}\n"));
+        text.push_str(&format!("Created data directory: {root}\n"));
     }
     let Some((url, urls)) = link else {
-        text.push_str("The set-up was already completed; nothing to do.\n");
+        text.push_str("Setup is already complete; nothing to do.\n");
         return text;
     };
     if !running {

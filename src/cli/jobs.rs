@@ -25,7 +25,7 @@ pub(crate) fn run(global: &Global, _args: &JobsArgs, output: &Output) -> Result<
 }
 
 fn text(work: &Value) -> String {
-    let mut rows = vec![["WORK", "STATE", "ABOUT", "WHEN", "OUTCOME"].map(str::to_owned).to_vec()];
+    let mut rows = vec![["JOB", "STATE", "TARGET", "WHEN", "OUTCOME"].map(str::to_owned).to_vec()];
     rows.extend(work["items"].as_array().into_iter().flatten().map(row));
     output::table(&rows)
 }
@@ -69,7 +69,7 @@ mod tests {
             { "name": "log_reading", "state": "idle", "next_ms": 1_795_267_800_000_u64, "outcome": null },
         ]);
         let text = text(&json!({ "items": items }));
-        assert!(text.contains("backup       running 45 %  disk   since 2026-11-21 13:30:00Z"), "{text}");
-        assert!(text.contains("log_reading  idle                 next 2026-11-21 13:30:00Z"), "{text}");
+        assert!(text.contains("backup       running 45 %  disk    since 2026-11-21 13:30:00Z"), "{text}");
+        assert!(text.contains("log_reading  idle                  next 2026-11-21 13:30:00Z"), "{text}");
     }
 }

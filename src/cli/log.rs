@@ -49,6 +49,7 @@ are kept: the next start reapplies them and marks their messages as late.
 
 Example:
   holdfast log mend --data /srv/holdfast")]
+    #[command(visible_alias = "repair")]
     Mend(MendArgs),
 
     /// Print the chain hash after a record, to compare it with a copy
@@ -85,7 +86,7 @@ pub struct DumpArgs {
 pub(crate) fn run(global: &Global, args: &LogArgs, output: &Output) -> Result<(), CliError> {
     let dir = global.data.join("log");
     if !dir.is_dir() {
-        return Err(CliError::failed(format!("there is no log in {}; is --data right?", global.data.display())));
+        return Err(CliError::failed(format!("there is no log in {}; check --data", global.data.display())));
     }
     match &args.command {
         LogCommand::Verify => verify(&dir, output),
@@ -105,19 +106,18 @@ fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliErro
         execution: Execution::Threads,
     };
     let Some(loss) = Loss::of(&place).map_err(CliError::failed)? else {
-        let text = "Nothing has to be given up: the state has every record that is damaged. Start the server.";
+        let text = "No repair is needed: the state already includes every damaged record. Start the server.";
         return output.show(&json!({ "lost": [], "kept": 0 }), text);
     };
-    let mut text = "These records are lost for good:\n\n".to_owned();
+    let mut text = "These records are permanently lost:\n\n".to_owned();
     loss.gaps.iter().for_each(|gap| text.push_str(&format!("  {gap}\n")));
-    text.push_str(&format!("\n{} records behind them are kept, and put back by the next start.", loss.kept));
+    text.push_str(&format!("\n{} later records are kept and will be reapplied at the next start.", loss.kept));
     if loss.has_other {
         text.push_str(
-            "\n\nTHIS NODE BELONGS TO A PAIR. The other node probably has everything: start that one instead, and go on here \
-             only if it is gone for ever.",
+            "\n\nTHIS NODE BELONGS TO A PAIR. The other node probably has everything: start that one instead, and continue here only if it is permanently lost.",
         );
     }
-    if !args.yes && !confirmed(&format!("{text}\n\nGive them up?"))? {
+    if !args.yes && !confirmed(&format!("{text}\n\nDiscard the lost records?"))? {
         return Err(CliError::failed("nothing was done"));
     }
     loss.accept(&place).map_err(CliError::failed)?;
@@ -147,11 +147,14 @@ fn verify(dir: &std::path::Path, output: &Output) -> Result<(), CliError> {
         text.push_str(&format!("DAMAGED  {place}: {}\n", damage.what));
     }
     if let Some(tail) = torn {
-        text.push_str(&format!("{} bytes of an unfinished write at the end: the next start cuts them\n", tail.bytes));
+        text.push_str(&format!(
+            "{} bytes of an unfinished write at the end: the next start truncates them\n",
+            tail.bytes
+        ));
     }
     text.push_str(&format!(
         "{}: {} records in {} segments, {} bytes, chain hash {}",
-        if report.is_clean() { "The log is whole" } else { "The log is damaged" },
+        if report.is_clean() { "The log is intact" } else { "The log is damaged" },
         report.entries,
         report.segments,
         report.bytes,
@@ -159,8 +162,7 @@ fn verify(dir: &std::path::Path, output: &Output) -> Result<(), CliError> {
     ));
     if !report.is_clean() {
         text.push_str(
-            "\n`holdfast log dump` prints all records that can still be read. In a pair the damaged node, as the standby, is \
-             filled again from the active one by itself. A node alone goes on as long as its state has what is missing here: \
+            "\n`holdfast log dump` prints all records that can still be read. In a pair, the damaged node resyncs from the active node automatically once it is the standby. A single node keeps running as long as its state includes the missing records: \
              make a full backup now (`holdfast backup now --full`), or restore one (`holdfast restore`).",
         );
     }
@@ -169,7 +171,8 @@ fn verify(dir: &std::path::Path, output: &Output) -> Result<(), CliError> {
 }
 
 fn chain(dir: &std::path::Path, index: u64, output: &Output) -> Result<(), CliError> {
-    let absent = || format!("record {index} is not in the log, or is behind damage; see `holdfast log verify --json`");
+    let absent =
+        || format!("record {index} is not in the log, or follows a damaged record; see `holdfast log verify --json`");
     let hash =
         oplog::chain_hash_after(dir, index).map_err(CliError::failed)?.ok_or_else(|| CliError::failed(absent()))?;
     let chain = data_encoding::HEXLOWER.encode(&hash);

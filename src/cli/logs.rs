@@ -62,7 +62,7 @@ pub(crate) fn run(global: &Global, args: &LogsArgs, output: &Output) -> Result<(
     let ended = runtime.block_on(show(&AdminClient::new(&global.data), args, output));
     ended.map_err(|error| match error {
         Ended::Asking(error @ AdminError::NotRunning { .. }) => {
-            CliError::failed(format!("{error}; what it wrote is in {}", global.data.join("logs").display()))
+            CliError::failed(format!("{error}; its log files are in {}", global.data.join("logs").display()))
         }
         Ended::Asking(error) => error.into(),
         Ended::Other(error) => error,
@@ -100,7 +100,7 @@ async fn show(client: &AdminClient, args: &LogsArgs, output: &Output) -> Result<
 
 fn read(answer: Value) -> Result<Answer, CliError> {
     serde_json::from_value(answer)
-        .map_err(|error| CliError::failed(format!("the server's answer is not understood: {error}")))
+        .map_err(|error| CliError::failed(format!("invalid response from the server: {error}")))
 }
 
 #[cfg(test)]

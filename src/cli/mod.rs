@@ -88,10 +88,11 @@ pub enum Command {
     /// Show the status of the running server
     Status(status::StatusArgs),
     /// Show statistics: write volume, users online and disk usage
+    #[command(visible_alias = "stats")]
     Figures(figures::FiguresArgs),
     /// Manage the pair: invite a standby or a witness, join, leave
     Pair(pair::PairArgs),
-    /// Switch over to the standby (planned)
+    /// Make the standby active, for example before maintenance
     Switchover(promote::SwitchoverArgs),
     /// Force this node to become active without an election
     Promote(promote::PromoteArgs),
@@ -190,7 +191,7 @@ fn as_owner(data: &Path) -> Result<(), CliError> {
     let Some(owner) = Owner::other_than_root(data) else { return Ok(()) };
     owner
         .take_on(data)
-        .map_err(|error| CliError::failed(format!("cannot give {} to its owner: {error}", data.display())))
+        .map_err(|error| CliError::failed(format!("cannot change the owner of {}: {error}", data.display())))
 }
 
 /// The wall clock in milliseconds since the Unix epoch; 0 when it is set before 1970.

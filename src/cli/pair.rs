@@ -27,11 +27,11 @@ use crate::server::joined_file;
 A pair is two data nodes. A witness on any third machine casts the deciding
 vote and stores no data.
 
-  1. on the first machine:   holdfast pair invite --data /srv/holdfast
-  2. on the second machine:  holdfast pair join --data /srv/holdfast BLOB
-                             holdfast serve --data /srv/holdfast
-  3. on a third machine:     holdfast witness --data /srv/witness --join BLOB
-                             (BLOB from `holdfast pair invite --witness`)
+  1. first machine:   holdfast pair invite --data /srv/holdfast
+  2. second machine:  holdfast pair join --data /srv/holdfast INVITATION
+                      holdfast serve --data /srv/holdfast
+  3. third machine:   holdfast witness --data /srv/witness --join INVITATION
+                      (INVITATION from `holdfast pair invite --witness`)
 
 `holdfast status` then shows whether the pair is protected.")]
 pub struct PairArgs {
@@ -74,7 +74,7 @@ pub(super) struct Applying {
 #[derive(Clone, Debug, Args)]
 struct JoinArgs {
     /// The invitation that `holdfast pair invite` printed on the other machine
-    #[arg(value_name = "BLOB")]
+    #[arg(value_name = "INVITATION")]
     invitation: String,
     #[command(flatten)]
     applying: Applying,
@@ -118,7 +118,7 @@ struct SetArgs {
     /// Without a witness: how long the active node may be silent before the standby promotes itself
     #[arg(long, value_name = "MS")]
     promote_after_ms: Option<u32>,
-    /// Use no command above this feature level; 0 for no limit
+    /// Highest feature level to use, so that a rollback stays possible; 0 for no limit
     #[arg(long, value_name = "LEVEL")]
     level_held: Option<u32>,
 }
@@ -142,8 +142,7 @@ fn make_invitation(global: &Global, args: &InviteArgs, output: &Output) -> Resul
     let text = |key: &str| made.get(key).and_then(Value::as_str).unwrap_or_default().to_owned();
     let command = if args.witness { "holdfast witness --data DIR --join" } else { "holdfast pair join --data DIR" };
     let shown = format!(
-        "On the other machine, within 15 minutes:\n\n  {command} {}\n\nIt will show this fingerprint; it must be the \
-         same:\n\n  {}\n",
+        "On the other machine, within 15 minutes:\n\n  {command} {}\n\nCheck that it shows this fingerprint:\n\n  {}\n",
         text("invitation"),
         text("ca_fingerprint")
     );
@@ -157,7 +156,7 @@ pub(super) fn accepted(text: &str, kind: PairMemberKind, yes: bool) -> Result<In
         return Ok(invitation);
     }
     let question = format!(
-        "The pair's fingerprint:\n\n  {}\n\nIs it the one that the other machine shows?",
+        "The pair's fingerprint:\n\n  {}\n\nDoes it match the one on the other machine?",
         invitation.ca_fingerprint_text()
     );
     if confirmed(&question)? { Ok(invitation) } else { Err(CliError::failed("nothing was done")) }
@@ -166,7 +165,9 @@ pub(super) fn accepted(text: &str, kind: PairMemberKind, yes: bool) -> Result<In
 /// Asks a question that has to be answered with "yes".
 pub(super) fn confirmed(question: &str) -> Result<bool, CliError> {
     if !io::stdin().is_terminal() {
-        return Err(CliError::usage("there is nobody to ask: say --yes after you have compared it"));
+        return Err(CliError::usage(
+            "cannot ask for confirmation without a terminal: check the details, then pass --yes",
+        ));
     }
     let mut out = io::stderr().lock();
     write!(out, "{question} [yes/no] ").and_then(|()| out.flush()).map_err(CliError::failed)?;
@@ -209,7 +210,7 @@ fn join_pair(global: &Global, args: &JoinArgs, output: &Output) -> Result<(), Cl
     drop(lock);
     let state = json!({ "member": membership.member, "data": dir.root(), "client_url": applicant.client_url });
     let text = format!(
-        "This machine is member {} of the pair. Start it; it then fetches everything by itself:\n\n  holdfast serve --data {}\n",
+        "This machine is member {} of the pair. Start it; it then syncs automatically:\n\n  holdfast serve --data {}\n",
         membership.member,
         dir.root().display()
     );
@@ -235,7 +236,7 @@ pub(super) fn peer_addresses(
         socket.local_addr().ok().map(|own| std::net::SocketAddr::new(own.ip(), listen.port()).to_string())
     };
     let found = invitation.addresses.iter().find_map(towards);
-    let hint = "say in pair.addresses of the configuration file where the others reach this machine";
+    let hint = "set pair.addresses in the configuration file to this machine's address";
     found.map(|address| vec![address]).ok_or_else(|| CliError::failed(hint))
 }
 
@@ -252,7 +253,7 @@ fn client_url(config: &Config, (asked, addresses): (Option<&str>, &[String])) ->
 
 fn remove(global: &Global, args: &LeaveArgs, output: &Output) -> Result<(), CliError> {
     let who = args.member.map_or_else(|| "the other data node".to_owned(), |member| format!("member {member}"));
-    if !args.yes && !confirmed(&format!("Remove {who} from the pair for ever?"))? {
+    if !args.yes && !confirmed(&format!("Permanently remove {who} from the pair?"))? {
         return Err(CliError::failed("nothing was done"));
     }
     let body = json!({ "member": args.member });
@@ -260,10 +261,7 @@ fn remove(global: &Global, args: &LeaveArgs, output: &Output) -> Result<(), CliE
     let path = if args.force { "/admin/v1/pair/remove?force=true" } else { "/admin/v1/pair/remove" };
     let answer = post_when_files_are_copied(&client, path, &body)?;
     let member = answer.get("member").and_then(Value::as_u64).unwrap_or(0);
-    output.show(
-        &answer,
-        &format!("Member {member} is not in the pair any more. Its machine keeps its data; it can join again."),
-    )
+    output.show(&answer, &format!("Member {member} was removed from the pair. It keeps its data and can join again."))
 }
 
 /// Posts a request, and repeats it with a progress line as long as the nodes are copying files.

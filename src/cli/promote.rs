@@ -53,7 +53,7 @@ pub(crate) fn promote(global: &Global, args: &PromoteArgs, output: &Output) -> R
     let report = client.request_blocking(Method::GET, PROMOTION, None)?;
     let text = report.get("text").and_then(Value::as_str).unwrap_or_default().to_owned();
     if !args.force {
-        return output.show(&report, &format!("{text}\nTo go ahead: holdfast promote --force"));
+        return output.show(&report, &format!("{text}\nTo continue: holdfast promote --force"));
     }
     if !args.yes && !confirmed(&format!("{text}\n\nMake this node active?"))? {
         return Err(CliError::failed("nothing was done"));

@@ -65,7 +65,7 @@ impl Place {
             }
             (None, Some(file)) => read(file, |name| std::env::var(name).ok())?,
             (None, None) => {
-                return Err(CliError::usage("say where the backups are: --from DIR, or --target-file FILE"));
+                return Err(CliError::usage("specify the backup location: --from DIR, or --target-file FILE"));
             }
         };
         target::open(&settings).map_err(|error| failed(&error))
@@ -212,9 +212,9 @@ pub(super) fn text_of(path: &Path) -> Result<String, CliError> {
     let mut bytes = Vec::new();
     file.take(BACKUP_TARGET_FILE_BYTES_MAX + 1).read_to_end(&mut bytes).map_err(|error| cannot(&error))?;
     if bytes.len() as u64 > BACKUP_TARGET_FILE_BYTES_MAX {
-        return Err(cannot(&format!("it has more than {BACKUP_TARGET_FILE_BYTES_MAX} bytes")));
+        return Err(cannot(&format!("it is larger than {BACKUP_TARGET_FILE_BYTES_MAX} bytes")));
     }
-    input::text_of(&bytes).ok_or_else(|| cannot(&"it is no text"))
+    input::text_of(&bytes).ok_or_else(|| cannot(&"it is not UTF-8 text"))
 }
 
 /// The one secret in a file.

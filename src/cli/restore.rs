@@ -216,14 +216,14 @@ impl Said {
 
     pub(super) fn say(&self, at: restore::Progress) {
         let text = match at.stage {
-            Stage::Checking => "checking what there is".to_owned(),
+            Stage::Checking => "checking the backups".to_owned(),
             Stage::Reading => {
                 let mb = |bytes: u64| bytes as f64 / 1e6;
                 let speed = mb(at.bytes_done) / self.started.elapsed().as_secs_f64().max(0.001);
                 format!("{:.0} of {:.0} MB read, {speed:.0} MB/s", mb(at.bytes_done), mb(at.bytes_total))
             }
             Stage::Opening => "applying the log and comparing".to_owned(),
-            Stage::Placing => "giving the directory its place".to_owned(),
+            Stage::Placing => "moving the directory into place".to_owned(),
         };
         let (lines, stage) = &mut *self.lines.lock();
         // The last stages may take minutes, of which nothing more is told.
@@ -274,9 +274,8 @@ fn live(global: &Global, args: &RestoreArgs, output: &Output) -> Result<(), CliE
     }
     let report = &job["report"];
     let mut shown = format!(
-        "{} {} of {} messages as of {} (backup {})\n  {} had that text already, {} have a newer one that stands, {} are not \
-         there\n",
-        if args.dry_run { "Would put back" } else { "Put back" },
+        "{} {} of {} messages as of {} (backup {})\n  {} unchanged, {} keep a newer edit, {} not found\n",
+        if args.dry_run { "Would restore" } else { "Restored" },
         report["restored"],
         report["found"],
         time(report["at_ms"].as_u64().unwrap_or(0)),
@@ -287,7 +286,7 @@ fn live(global: &Global, args: &RestoreArgs, output: &Output) -> Result<(), CliE
     );
     for problem in report["problems"].as_array().into_iter().flatten() {
         let text = |key: &str| problem[key].as_str().unwrap_or_default();
-        let outcome = if problem["restored"] == true { "comes back incomplete" } else { "cannot come back" };
+        let outcome = if problem["restored"] == true { "is only partly restorable" } else { "cannot be restored" };
         shown.push_str(&format!("  message {} {outcome}: {}\n", text("message_id"), text("detail")));
     }
     output.show(report, &shown)
@@ -350,8 +349,8 @@ fn preview_text(preview: &RestorePreview) -> String {
         if preview.encrypted { ", encrypted" } else { "" }
     ));
     match preview.estimate_ms {
-        Some(ms) => text.push_str(&format!("  about {} s, as the last drill took\n", ms.div_ceil(1_000))),
-        None => text.push_str("  how long it takes is not known: no drill was stored here yet\n"),
+        Some(ms) => text.push_str(&format!("  about {} s, based on the last drill\n", ms.div_ceil(1_000))),
+        None => text.push_str("  duration unknown: this target has no drill report yet\n"),
     }
     for warning in &preview.warnings {
         text.push_str(&format!("\nWarning: {warning}\n"));
@@ -377,7 +376,7 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
         report.took_ms as f64 / 1e3
     );
     if let Some(aside) = &report.moved_aside {
-        text.push_str(&format!("What was there before is now {}\n", aside.display()));
+        text.push_str(&format!("The previous data was moved to {}\n", aside.display()));
     }
     if report.files_missing > 0 {
         let files = super::output::counted(report.files_missing, "file");
@@ -385,7 +384,7 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
         report.missing_names.iter().for_each(|name| text.push_str(&format!("  {name}\n")));
     }
     text.push_str(&format!(
-        "\nStart the server:  holdfast serve --data {}\nEverybody signs in again.\n",
+        "\nStart the server:  holdfast serve --data {}\nAll users must sign in again.\n",
         options.destination.display()
     ));
     if !report.checklist.is_empty() {

@@ -95,7 +95,7 @@ pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<
     })
     .map_err(CliError::failed)?;
     if full {
-        tracing::error!("the data disk is full: this start uses the last room that was kept for it; make room");
+        tracing::error!("the data disk is full: starting with the last reserved space; free up disk space");
     }
     for warning in &loaded.warnings {
         tracing::warn!("{warning}");
@@ -121,7 +121,7 @@ pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<
 /// What was restored from the set-up page, or into a server in use, takes its place before anything is opened.
 fn restored(dir: DataDir) -> Result<DataDir, CliError> {
     let Some(aside) = first_run::take_place(dir.root(), now_ms()).map_err(CliError::failed)? else { return Ok(dir) };
-    tracing::info!(before = %aside.display(), "what was restored has taken its place; what was here before is moved aside");
+    tracing::info!(before = %aside.display(), "restored data is in place; the previous data was moved aside");
     DataDir::open(dir.root()).map_err(CliError::failed)
 }
 
@@ -133,7 +133,7 @@ fn start_again() -> CliError {
     let name = arguments.next().unwrap_or_default();
     // The very file that runs, also when a newer one lies at its path by now.
     let error = std::process::Command::new("/proc/self/exe").arg0(name).args(arguments).exec();
-    CliError::failed(format!("the server could not start itself again: {error}; start it by hand"))
+    CliError::failed(format!("the server could not restart: {error}; start it manually"))
 }
 
 async fn serve(options: ServiceOptions, output: &Output) -> Result<Ended, CliError> {
@@ -186,11 +186,11 @@ fn announce(service: &Service, output: &Output) -> Result<(), CliError> {
         text.push_str(&format!("Certificate fingerprint (SHA-256): {fingerprint}\n"));
     }
     if let Some(fingerprint) = service.ca_fingerprint() {
-        text.push_str(&format!("Own CA fingerprint (SHA-256):      {fingerprint}\n"));
+        text.push_str(&format!("Built-in CA fingerprint (SHA-256): {fingerprint}\n"));
     }
     if let Some(link) = &setup {
         text.push_str(&format!(
-            "\nOpen this link once to name your organisation and make its owner:\n\n  {link}\n{}\n\
+            "\nOpen this link to set up your organisation and owner account:\n\n  {link}\n{}\n\
              `holdfast init --link` prints it again.\n",
             other_ways(&urls)
         ));
@@ -205,7 +205,7 @@ fn announce(service: &Service, output: &Output) -> Result<(), CliError> {
 pub(super) fn other_ways(urls: &[String]) -> String {
     match urls.get(1..).unwrap_or_default() {
         [] => String::new(),
-        others => format!("\nFrom another network it begins with {}\n", others.join(" or ")),
+        others => format!("\nFrom another network, start the link with {}\n", others.join(" or ")),
     }
 }
 

@@ -34,7 +34,7 @@ pub(crate) fn run(global: &Global, args: &SupportArgs, output: &Output) -> Resul
     let shown = args.out.display();
     // Before the work, so that nobody waits for nothing.
     let mut file = create_private_file(&args.out).map_err(|error| match error.kind() {
-        std::io::ErrorKind::AlreadyExists => CliError::failed(format!("{shown} is there already: choose another name")),
+        std::io::ErrorKind::AlreadyExists => CliError::failed(format!("{shown} already exists: choose another name")),
         _ => CliError::failed(format!("{shown} cannot be written: {error}")),
     })?;
     let made = match AdminClient::new(&global.data).get_bytes_blocking("/api/v1/admin/support") {
@@ -47,9 +47,8 @@ pub(crate) fn run(global: &Global, args: &SupportArgs, output: &Output) -> Resul
         Ok((bytes.len(), runs))
     });
     let (bytes, runs) = written.inspect_err(|_| drop(std::fs::remove_file(&args.out)))?;
-    let from = if runs { "" } else { "No server is running: it has what the data directory tells.\n" };
-    let text =
-        format!("{shown} is written. {from}Look through it before you pass it on: logs may name people and addresses.");
+    let from = if runs { "" } else { "No server is running: the bundle contains only offline checks.\n" };
+    let text = format!("Created {shown}. {from}Review it before sharing: logs may contain names and addresses.");
     output.show(&json!({ "file": args.out, "bytes": bytes, "server_runs": runs }), &text)
 }
 
@@ -66,7 +65,7 @@ fn without_server(global: &Global) -> Result<Vec<u8>, CliError> {
             let patient = Patient { data: &global.data, loaded: &loaded, listen, people_host: None, log_time_ms: None };
             match examine_all(patient) {
                 Ok(report) => parts.push((Item::Doctor, json!(report))),
-                Err(error) => missing.push_str(&format!("The doctor could not look: {error}\n")),
+                Err(error) => missing.push_str(&format!("The doctor checks could not run: {error}\n")),
             }
             parts.push((Item::Configuration, json!({ "file": loaded.file, "entries": loaded.settings })));
         }
@@ -106,7 +105,7 @@ mod tests {
         }
         assert!(!names.contains("missing.txt"));
         let again = run(&global, &args, &Output::new(false)).unwrap_err().to_string();
-        assert!(again.contains("is there already"), "{again}");
+        assert!(again.contains("already exists"), "{again}");
         assert_eq!(std::fs::read(&args.out).unwrap(), bytes);
 
         std::fs::write(global.data.join("holdfast.toml"), "[sever]\n").unwrap();

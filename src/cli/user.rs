@@ -47,7 +47,7 @@ Examples:
     List,
     /// Import users from a .csv, .xlsx, .xls or .ods file
     #[command(after_help = "\
-The header rows name the columns: name, user name, role, password, or 姓名,
+The header row names the columns: name, username, role, password, or 姓名,
 用户名, 角色, 密码. Users without a password get a generated one, which is
 printed once. If any row has an error, no users are added.
 
@@ -154,7 +154,7 @@ pub(crate) fn run(global: &Global, args: &UserArgs, output: &Output) -> Result<(
         UserCommand::Disable(disable) => {
             let action = if disable.undo { "enable" } else { "disable" };
             let answer = post(&user_path(&disable.name, action), &json!({}))?;
-            let state = if disable.undo { "may sign in again" } else { "is shut out" };
+            let state = if disable.undo { "is enabled" } else { "is disabled" };
             output.show(&answer, &format!("User {} {state}.", disable.name))
         }
         UserCommand::List => {
@@ -166,7 +166,7 @@ pub(crate) fn run(global: &Global, args: &UserArgs, output: &Output) -> Result<(
             take_away(&client, name, "second-factor")?;
             output.show(
                 &json!({ "name": name }),
-                &format!("User {name} signs in without a code, and can set up a new second factor."),
+                &format!("User {name} can sign in without a code and set up two-factor authentication again."),
             )
         }
     }
@@ -177,8 +177,7 @@ pub(super) fn take_away(client: &AdminClient, name: &str, part: &str) -> Result<
     let all = client.request_blocking(Method::GET, USERS_PATH, None)?;
     let called = |name: &str| all["users"].as_array()?.iter().find(|user| user["name"] == name)?["id"].as_str();
     let id = called(name).or_else(|| called(&holdfast_core::text::sign_in_name(name)));
-    let id =
-        id.ok_or_else(|| CliError::failed(format!("no user is called {name}: `holdfast user list` shows them")))?;
+    let id = id.ok_or_else(|| CliError::failed(format!("unknown user {name}: `holdfast user list` shows them")))?;
     Ok(client.request_blocking(Method::DELETE, &format!("/api/v1/users/{id}/{part}"), None).map(drop)?)
 }
 
@@ -206,7 +205,9 @@ pub(super) fn read_password(from_stdin: bool) -> Result<Option<String>, CliError
         return Ok(None);
     }
     if io::stdin().is_terminal() {
-        return Err(CliError::usage("--password-stdin reads a pipe or a file, so that nothing shows on the screen"));
+        return Err(CliError::usage(
+            "--password-stdin needs a pipe or a file, so that the password is not shown on screen",
+        ));
     }
     first_line(&mut io::stdin().lock()).map(Some)
 }
@@ -219,7 +220,7 @@ fn first_line(input: &mut impl BufRead) -> Result<String, CliError> {
     if bytes.starts_with(&[0xff, 0xfe]) && bytes.len() % 2 == 1 {
         bytes.push(0);
     }
-    let line = text_of(&bytes).ok_or_else(|| CliError::usage("standard input is no text"))?;
+    let line = text_of(&bytes).ok_or_else(|| CliError::usage("standard input is not UTF-8 text"))?;
     let password = line.trim_end_matches(['\r', '\n']);
     if password.is_empty() {
         Err(CliError::usage("the first line of standard input is empty"))
@@ -237,7 +238,7 @@ fn with_password(done: &str, answer: &Value) -> String {
 
 fn list(answer: &Value) -> String {
     let cell = |user: &Value, key: &str| user.get(key).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let mut rows = vec![vec!["NAME".to_owned(), "ROLE".to_owned(), "STATE".to_owned(), "SHOWN AS".to_owned()]];
+    let mut rows = vec![vec!["NAME".to_owned(), "ROLE".to_owned(), "STATE".to_owned(), "DISPLAY NAME".to_owned()]];
     for user in answer.get("users").and_then(Value::as_array).into_iter().flatten() {
         let disabled = user.get("disabled").and_then(Value::as_bool).unwrap_or(false);
         let state = if disabled { "disabled" } else { "active" };
@@ -291,6 +292,6 @@ mod tests {
     fn users_are_listed_in_columns() {
         let answer =
             json!({ "users": [{ "name": "lilei", "role": "owner", "disabled": true, "display_name": "李雷" }] });
-        assert_eq!(list(&answer), "NAME   ROLE   STATE     SHOWN AS\nlilei  owner  disabled  李雷\n");
+        assert_eq!(list(&answer), "NAME   ROLE   STATE     DISPLAY NAME\nlilei  owner  disabled  李雷\n");
     }
 }

@@ -26,13 +26,14 @@ machine that both data nodes can reach. With a witness, a pair never
 acknowledges two diverging histories, and failover takes two seconds.
 
 Examples:
-  holdfast witness --data /srv/witness --join BLOB   join, then run
-  holdfast witness --data /srv/witness               run again later (the line
-                                                     above also works)
-  holdfast status --data /srv/witness                show its status")]
+  holdfast witness --data /srv/witness --join INVITATION   join, then run
+  holdfast witness --data /srv/witness                     run again later
+  holdfast status --data /srv/witness                      show its status
+
+The first command also works for later starts.")]
 pub struct WitnessArgs {
     /// The invitation that `holdfast pair invite --witness` printed
-    #[arg(long, value_name = "BLOB")]
+    #[arg(long, value_name = "INVITATION")]
     join: Option<String>,
     /// Address and port to listen on for the data nodes
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "0.0.0.0:8444")]
@@ -115,7 +116,7 @@ fn run_locked(data: &Path, args: &WitnessArgs, output: &Output) -> Result<(), Cl
 fn load(data: &Path) -> Result<PairPki, CliError> {
     let found = PairPki::load(&data.join("pair")).map_err(CliError::failed)?;
     let missing = "this witness has not joined a pair yet: make an invitation with `holdfast pair invite --witness` on the \
-                   active node, then say --join BLOB";
+                   active node, then pass --join INVITATION";
     found.filter(|pki| pki.membership().kind == PairMemberKind::Witness).ok_or_else(|| CliError::failed(missing))
 }
 

@@ -42,7 +42,7 @@ impl DeskError {
     /// There is no pair yet.
     #[must_use]
     pub fn no_pair() -> Self {
-        Self::new("pair_none", "there is no pair yet: `holdfast pair invite` makes one")
+        Self::new("pair_none", "there is no pair yet: create one with `holdfast pair invite`")
     }
 
     pub(super) fn failed(error: impl std::fmt::Display) -> Self {
@@ -68,7 +68,7 @@ impl From<ProposeError> for DeskError {
         match error {
             ProposeError::Refused(refusal) => Self::new("pair_refused", refusal_text(&refusal)),
             ProposeError::NotActive => Self::new("not_active", "this node is not the active one: ask the other"),
-            ProposeError::Busy => Self::new("busy", "the node has too much to do right now; try again"),
+            ProposeError::Busy => Self::new("busy", "the node is busy; try again"),
             ProposeError::DiskFull => Self::new("disk_full", "the disk is nearly full"),
             ProposeError::Stopping => Self::new("shutting_down", "the node is stopping"),
             ProposeError::State(error) => Self::failed(error),
@@ -91,8 +91,7 @@ impl Desk {
 
     /// The addresses at which the others reach this node: as configured, else the one that packets leave from.
     fn own_addresses(&self) -> Result<Vec<String>, DeskError> {
-        let unknown =
-            "this machine has no network: say in pair.addresses of the configuration file where the others reach it";
+        let unknown = "this machine has no network: set pair.addresses in the configuration file to its address";
         let addresses = self.context.peer_port.addresses();
         if addresses.is_empty() { Err(DeskError::new("pair_address", unknown)) } else { Ok(addresses) }
     }
@@ -149,7 +148,7 @@ impl Desk {
                 continue; // the rules said no; they will say it again
             }
             if let Err(error) = self.update(Actor::system(), update.clone()).await {
-                tracing::warn!(%error, "what the members say of themselves could not be taken into the pair's settings");
+                tracing::warn!(%error, "cannot save the members' details in the pair's settings");
                 refused = Some(update);
             }
         }
@@ -200,8 +199,8 @@ impl Desk {
         let patience = Duration::from_millis(limits::SWITCHOVER_NOTE_MS_MAX);
         match tokio::time::timeout(patience, self.node.propose(&envelope)).await {
             Ok(Ok(_)) => {}
-            Ok(Err(error)) => tracing::warn!(?error, "a switchover could not be put into the audit trail"),
-            Err(_) => tracing::warn!("a switchover was not put into the audit trail in time"),
+            Ok(Err(error)) => tracing::warn!(?error, "a switchover could not be recorded in the audit log"),
+            Err(_) => tracing::warn!("a switchover was not recorded in the audit log in time"),
         }
     }
 
@@ -462,7 +461,7 @@ impl PairHandle {
             }
             tokio::time::sleep(Duration::from_millis(limits::SWITCHOVER_LOOK_MS)).await;
         }
-        refuse("pair_switchover_unknown", "the outcome is not known yet: look at `holdfast status` of both nodes")
+        refuse("pair_switchover_unknown", "the outcome is not known yet: check `holdfast status` on both nodes")
     }
 
     /// What `promote --force` would lose.
@@ -476,12 +475,13 @@ impl PairHandle {
         let peer_heard_ms_ago = status.peer.and_then(|peer| peer.heard_ms_ago);
         let active = status.role == Role::Active;
         let contact = match peer_heard_ms_ago {
-            Some(ms) => format!("it was last heard {} minutes ago", ms / 60_000),
-            None => "it was not heard since this node started, so how much it has acknowledged since is not known"
+            Some(ms) => format!("it last responded {} minutes ago", ms / 60_000),
+            None => "it has not responded since this node started, so how much it has acknowledged since is not known"
                 .to_owned(),
         };
         let mut text = if active {
-            "this node is active already; forced, it acknowledges alone until the other node is back".to_owned()
+            "this node is already active; with --force, it acknowledges writes alone until the other node is back"
+                .to_owned()
         } else {
             format!(
                 "the other node is known to have {records_lost} records that this one lacks, and {contact}; what it \
@@ -511,7 +511,7 @@ impl PairHandle {
         let patience = Duration::from_millis(limits::SWITCHOVER_WAIT_MS_MAX);
         match tokio::time::timeout(patience, active).await {
             Ok(Ok(_)) => Ok(()),
-            _ => Err(DeskError::new("pair_not_promoted", "this node did not become active: look at `holdfast status`")),
+            _ => Err(DeskError::new("pair_not_promoted", "this node did not become active: check `holdfast status`")),
         }
     }
 

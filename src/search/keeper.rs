@@ -186,7 +186,7 @@ impl Keeper {
                 shared.attachments.ask_again(walk::marked(&writing.opened, Mark::Unread)?);
                 return Ok(writing);
             }
-            tracing::info!("the search index does not continue the log that is here: it is made anew");
+            tracing::info!("the search index does not continue the log that is here: rebuilding it");
             shared.put(None);
             shared.folder.set_aside()?;
         }
@@ -211,7 +211,7 @@ impl Keeper {
             let first = writing.at.log_index + 1;
             let last = heard.after.min(writing.at.log_index + SEARCH_LOG_RECORDS);
             let Some(changes) = replay::changes(self.node.log(), view, (first, last))? else {
-                tracing::info!("the log does not say which messages have changed: the search index is made anew");
+                tracing::info!("the log does not say which messages have changed: rebuilding the search index");
                 self.shared.distrust();
                 return Ok(true);
             };
@@ -263,7 +263,7 @@ impl Keeper {
             && let Some((at_work, total)) = self.filling.take()
         {
             at_work.done(None);
-            tracing::info!(messages = total, "the search index has all messages");
+            tracing::info!(messages = total, "the search index is up to date");
             self.shared.folder.forget_damaged()?;
         }
         let mut standing = self.shared.standing.lock();

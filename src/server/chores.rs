@@ -52,7 +52,7 @@ async fn demand_factors(app: &App) {
     loop {
         tokio::time::sleep(Duration::from_secs(limits::WS_PING_SECONDS)).await;
         if let Err(error) = app.look(|app| Ok(app.hub.demand_factors(app.node.projection())?)).await {
-            tracing::warn!(code = error.code(), "it cannot be read who lacks a second factor");
+            tracing::warn!(code = error.code(), "cannot list the users without two-factor authentication");
         }
     }
 }
@@ -94,12 +94,12 @@ pub(super) fn watch_disk(app: &AdminState) {
         Ok(disk) => {
             if disk.accepting != app.node.accepting() {
                 if disk.accepting {
-                    tracing::info!(free_bytes = disk.free_bytes, "there is room on the disk again: writes are taken");
+                    tracing::info!(free_bytes = disk.free_bytes, "disk space is available again: accepting writes");
                 } else {
                     tracing::error!(
                         free_bytes = disk.free_bytes,
                         reserve_bytes = disk.reserve_bytes,
-                        "the data disk is nearly full: writes are refused until there is room; reads go on"
+                        "the data disk is nearly full: writes are refused until space is freed; reads still work"
                     );
                 }
             }
@@ -109,7 +109,7 @@ pub(super) fn watch_disk(app: &AdminState) {
             }
             metrics::gauge!(holdfast_base::ops::metrics::DISK_FREE_BYTES).set(disk.free_bytes as f64);
         }
-        Err(error) => tracing::warn!(%error, "cannot ask how full the data disk is"),
+        Err(error) => tracing::warn!(%error, "cannot read the data disk's usage"),
     }
 }
 
@@ -119,12 +119,12 @@ pub(super) fn reload_certificate(app: &App) {
     let at_work = app.pair.work().begin(WorkName::Certificate);
     match tls.reload(now_seconds()) {
         Ok(info) => {
-            tracing::info!(fingerprint = info.sha256_fingerprint, "the certificate files were read");
+            tracing::info!(fingerprint = info.sha256_fingerprint, "certificate files loaded");
             let until = u64::try_from(info.not_after_unix_seconds).unwrap_or(0) * 1_000;
             at_work.done(Some((until, format!("{}, valid until {}", info.subject, info.not_after))));
         }
         Err(error) => {
-            tracing::error!(%error, "the certificate could not be read or renewed; the one in use stays");
+            tracing::error!(%error, "the certificate could not be read or renewed; keeping the current one");
             at_work.failed(error.code(), error.to_string());
         }
     }

@@ -196,7 +196,7 @@ fn open_backups(
 }
 
 async fn listen(options: &ServiceOptions) -> Result<TcpListener, ServiceError> {
-    let taken = |e| ServiceError(format!("cannot listen on {}: {e}; is another program there?", options.listen));
+    let taken = |e| ServiceError(format!("cannot listen on {}: {e}; is the port already in use?", options.listen));
     TcpListener::bind(options.listen).await.map_err(taken)
 }
 
@@ -259,7 +259,7 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
 fn swept_scratch(data: &Path) -> PathBuf {
     let scratch = data.join("scratch");
     if let Err(error) = holdfast_backup::restore::live::sweep(&scratch) {
-        tracing::warn!(%error, "what an interrupted job has left could not be removed");
+        tracing::warn!(%error, "cannot remove the leftover files of an interrupted job");
     }
     scratch
 }

@@ -251,7 +251,7 @@ impl Worker {
             let Some(since) = self.progress.lock().answered(text, (taken, now)) else { return true };
             if gone || now.saturating_sub(since) > limits::OUTGOING_GIVES_UP_MS {
                 let name = self.row.spec.as_ref().map(|spec| spec.name.as_str()).unwrap_or_default();
-                tracing::warn!(name, "an outgoing webhook is switched off, as nobody takes its events");
+                tracing::warn!(name, "outgoing webhook disabled after repeated delivery failures");
                 self.progress.lock().gives_up = true;
                 return false;
             }

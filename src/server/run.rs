@@ -64,7 +64,7 @@ impl Service {
         operator_tasks.close();
         let patience = Duration::from_secs(limits::SHUTDOWN_CONNECTIONS_SECONDS_MAX);
         if tokio::time::timeout(patience, tasks.wait()).await.is_err() {
-            tracing::warn!(connections = tasks.len(), "some connections did not end in time");
+            tracing::warn!(connections = tasks.len(), "some connections did not close in time");
         }
         chores.abort();
         truth.abort();
@@ -98,11 +98,11 @@ async fn end_wanted(app: &AdminState, shutdown: &CancellationToken) -> Ended {
     tokio::select! {
         () = shutdown.cancelled() => Ended::Stopped,
         restart = app.pair.restart_wanted() => {
-            tracing::info!(?restart, "the server starts again to bring its log into line with the active node's");
+            tracing::info!(?restart, "restarting to resync the log with the active node");
             Ended::StartAgain
         }
         () = app.first_run.placed() => {
-            tracing::info!("the server starts again with what was restored");
+            tracing::info!("restarting with the restored data");
             Ended::StartAgain
         }
     }

@@ -38,7 +38,7 @@ async fn from_the_first_day_to_a_lost_disk() {
     let disk = place.path().join("disk");
     std::fs::create_dir(&disk).unwrap();
     let status = api.get("/admin/backups").await.expect(200);
-    assert!(status["summary"].as_str().unwrap().contains("no backups are made"), "{status}");
+    assert!(status["summary"].as_str().unwrap().contains("backups are not set up"), "{status}");
     api.post("/admin/backups/jobs", json!({"work": {"kind": "backup", "full": true}}))
         .await
         .refused(409, "backup_no_targets");
@@ -151,7 +151,7 @@ async fn drills_are_listed_and_exported_and_forged_reports_are_shown_as_such() {
     assert_eq!(list["backups"][0]["drilled"], false);
     for source in [&["disk"][..], &["--from", from]] {
         let listed = run(&[&["drills"], source].concat()).await;
-        assert!(listed.expect(0).stdout.contains("NOT TO BE BELIEVED"), "{listed:?}");
+        assert!(listed.expect(0).stdout.contains("UNTRUSTED"), "{listed:?}");
     }
     server.stop().await;
 }
@@ -177,7 +177,7 @@ async fn an_append_only_target_says_how_long_each_backup_stays_and_its_keeper_ta
     assert_eq!(newest["keep_reason"], "it is the newest");
     let run = async |arguments: &[&str]| server.command(&[&["backup"], arguments].concat()).run().await;
     let shown = run(&["list", "disk"]).await;
-    assert!(shown.expect(0).stdout.contains("may be removed after") && shown.stdout.contains("stays:"), "{shown:?}");
+    assert!(shown.expect(0).stdout.contains("may be removed after") && shown.stdout.contains("kept:"), "{shown:?}");
     let pruned = job(api, json!({"kind": "prune", "dry_run": false})).await;
     assert!(pruned["outcome"]["text"].as_str().unwrap().contains("by whoever runs the storage"), "{pruned}");
 
@@ -237,7 +237,7 @@ async fn what_settings_would_do_is_told_before_they_are_saved() {
     let run = async |arguments: &[&str]| server.command(&[&["backup"], arguments].concat()).run().await;
     let runs = run(&["schedule", "preview", "hourly", "--count", "2"]).await;
     assert_eq!(runs.expect(0).stdout.lines().filter(|line| line.ends_with(":00:00Z")).count(), 2, "{runs:?}");
-    assert!(run(&["schedule", "preview", "0 2 30 2 *"]).await.expect(1).stderr.contains("never comes"));
+    assert!(run(&["schedule", "preview", "0 2 30 2 *"]).await.expect(1).stderr.contains("never matches a date"));
     let shown = run(&["retention", "preview", "disk", "--keep-last", "1"]).await;
     assert!(shown.expect(0).stdout.contains("newest, last"), "{shown:?}");
     server.stop().await;
@@ -383,7 +383,7 @@ async fn the_command_line_teaches_and_does() {
     let first = run(&["now"]).await;
     assert!(first.code == Some(1) && first.stderr.contains("backup target add"), "{first:?}");
     let added = run(&["target", "add", "usb", "--directory", path]).await;
-    assert!(added.expect(0).stdout.contains("It works"), "{added:?}");
+    assert!(added.expect(0).stdout.contains("Test passed"), "{added:?}");
     run(&["set", "--full", "weekly sun 02:00", "--incremental", "hourly", "--keep-last", "5"]).await.expect(0);
     let wrong = run(&["set", "--full", "now and then"]).await;
     assert!(wrong.code == Some(1) && wrong.stderr.contains("backup_calendar_invalid"), "{wrong:?}");

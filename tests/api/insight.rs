@@ -137,7 +137,7 @@ async fn the_doctor_and_the_configuration_are_told_by_the_running_server() {
     assert_eq!(server.command(&["config", "show", "--json"]).run().await.json(), configuration);
     server.stop().await;
     let next = server.command(&["config", "show"]).run().await;
-    assert!(next.expect(0).stdout.contains("A start would have these settings"), "{next:?}");
+    assert!(next.expect(0).stdout.contains("Settings for the next start"), "{next:?}");
 }
 
 #[tokio::test]
@@ -216,7 +216,7 @@ async fn the_bundle_has_what_helps_and_no_secret_and_no_message() {
     let command = || server.command(&["support", "--out", shell.to_str().unwrap()]);
     command().run().await.expect(0);
     assert!(unpacked(&shell).keys().eq(files.keys()));
-    assert!(command().run().await.expect(1).stderr.contains("is there already"), "nothing is overwritten");
+    assert!(command().run().await.expect(1).stderr.contains("already exists"), "nothing is overwritten");
     server.stop().await;
     let alone = dir.path().join("alone.zip");
     server.command(&["support", "--out", alone.to_str().unwrap()]).run().await.expect(0);

@@ -103,7 +103,7 @@ async fn the_operator_imports_a_list_from_the_shell() {
     let signed_in = log_in(&server.api(), "lilei", report["people"][0]["password"].as_str().unwrap()).await.expect(200);
     assert_eq!((&signed_in["user"]["role"], &signed_in["user"]["display_name"]), (&json!("auditor"), &json!("李雷")));
     let again = server.command(&["user", "import", path]).run().await;
-    assert!(again.expect(1).stdout.contains("Line 2, 账号: somebody has this user name already"), "{again:?}");
+    assert!(again.expect(1).stdout.contains("Line 2, 账号: this username is taken"), "{again:?}");
     drop(owner);
     server.stop().await;
 }

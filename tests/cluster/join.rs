@@ -116,12 +116,12 @@ async fn what_cannot_join_is_told_why() {
     let good = invite(&first, false).await;
     let parsed = Invitation::parse(&good, PairMemberKind::Data, 0).unwrap();
 
-    refused(&second, "holdfast", &["no invitation into a pair"]).await;
-    refused(&second, &good[..good.len() - 3], &["cut or changed"]).await;
+    refused(&second, "holdfast", &["invalid pair invitation"]).await;
+    refused(&second, &good[..good.len() - 3], &["incomplete or was altered"]).await;
     refused(&second, &invite(&first, true).await, &["witness", "--join"]).await;
     let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as u64;
     let expired = Invitation { expires_ms: now_ms - 1, ..parsed.clone() };
-    refused(&second, &expired.to_text(), &["was valid until", "make a new one"]).await;
+    refused(&second, &expired.to_text(), &["was valid until", "create a new one"]).await;
     let mut wrong = parsed.clone();
     wrong.token[0] ^= 1;
     refused(&second, &wrong.to_text(), &["invitation"]).await;

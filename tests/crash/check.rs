@@ -130,7 +130,7 @@ impl World {
     pub(crate) fn verify_log_by_command(&self) {
         let output = holdfast(&self.data(), &["log", "verify"]);
         assert_eq!(output.status.code(), Some(0), "{}", said(&output));
-        assert!(said(&output).contains("The log is whole"), "{}", said(&output));
+        assert!(said(&output).contains("The log is intact"), "{}", said(&output));
     }
 }
 

@@ -91,19 +91,19 @@ impl LogChecks {
         let read = std::panic::AssertUnwindSafe(|| self.read(log, stop));
         // A panic must not leave a reading that seems to run for ever.
         let read =
-            std::panic::catch_unwind(read).map_err(|_| "the reading broke off; the server's log says why".to_owned());
+            std::panic::catch_unwind(read).map_err(|_| "the check was interrupted; see the server log".to_owned());
         let (whole, found) = match read.and_then(|read| read.map_err(|error| error.to_string())) {
             Ok(Some(read)) => {
                 log.damage().was_read(now_ms());
                 let found = told(&read);
                 (found.is_none(), found)
             }
-            Ok(None) => (false, Some("the reading was stopped before it had everything".to_owned())),
+            Ok(None) => (false, Some("the check was stopped before it finished".to_owned())),
             Err(why) => (false, Some(format!("the log could not be read to its end: {why}"))),
         };
         match &found {
-            None => tracing::info!("the log was read through, and is whole"),
-            Some(found) => tracing::error!("the log was read through: {found}"),
+            None => tracing::info!("log check finished: the log is intact"),
+            Some(found) => tracing::error!("log check finished: {found}"),
         }
         let mut check = self.0.lock();
         check.state = LogCheckState::Done;
@@ -134,15 +134,14 @@ fn told(read: &ReadThrough) -> Option<String> {
     if !read.damaged.is_empty() {
         let found = Found { gaps: read.damaged.clone() };
         sentences.push(format!(
-            "{found}. Check the disk. In a pair this node is filled again from the other one, as soon as it is the standby; a node alone \
-             should make a full backup now"
+            "{found}. Check the disk. In a pair, this node resyncs from the other one once it is the standby; on a single node, make a full backup now"
         ));
     }
     if let Some(first) = read.broken.first() {
         let more = read.broken.len() - 1;
         let more = if more > 0 { format!(", and at {more} more places") } else { String::new() };
         sentences.push(format!(
-            "the hash chain is broken at {}{more}: the log holds something else than this server wrote, and no disk does that. Keep a copy \
+            "the hash chain is broken at {}{more}: the log differs from what this server wrote, and a disk fault cannot explain it. Keep a copy \
              of the data directory as it is, and compare it with a backup or with the other node",
             place(first)
         ));

@@ -68,7 +68,7 @@ impl Upkeep {
         let patrol = tokio::spawn(patrol::run(self.node.log().clone(), self.work.clone(), shutdown.clone()));
         self.keep_up(shutdown).await;
         if let Err(error) = patrol.await {
-            tracing::error!(%error, "reading the log through broke off");
+            tracing::error!(%error, "log scrub was interrupted");
         }
     }
 
@@ -91,9 +91,9 @@ impl Upkeep {
             match done {
                 Ok(Ok(())) => {}
                 Ok(Err(error)) => {
-                    tracing::error!(%error, "local snapshots and the trimming of the log failed; trying again")
+                    tracing::error!(%error, "local snapshot or log trimming failed; trying again")
                 }
-                Err(error) => tracing::error!(%error, "local snapshots and the trimming of the log broke off"),
+                Err(error) => tracing::error!(%error, "local snapshot or log trimming was interrupted"),
             }
         }
     }
@@ -171,7 +171,7 @@ impl Upkeep {
             }
         };
         snapshot::write_snapshot(&hold, &self.snapshots, SnapshotInfo { site: self.site, chain }, |_| {})?;
-        tracing::info!(index, milliseconds = now_ms().saturating_sub(started), "a local snapshot was made");
+        tracing::info!(index, milliseconds = now_ms().saturating_sub(started), "local snapshot created");
         at_work.done(Some((index, format!("the state after record {index} is kept"))));
         Ok(())
     }

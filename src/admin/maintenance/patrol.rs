@@ -23,8 +23,8 @@ pub(super) async fn run(log: LogReader, work: WorkBoard, shutdown: CancellationT
         let (reader, board, stop) = (log.clone(), work.clone(), shutdown.clone());
         match tokio::task::spawn_blocking(move || read_through(&reader, &board, &stop)).await {
             Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::error!(%error, "the log could not be read through; trying again in a week"),
-            Err(error) => tracing::error!(%error, "reading the log through broke off; trying again in a week"),
+            Ok(Err(error)) => tracing::error!(%error, "log scrub failed; trying again in a week"),
+            Err(error) => tracing::error!(%error, "log scrub was interrupted; trying again in a week"),
         }
         pause = Duration::from_secs(LOG_READ_EVERY_SECONDS);
     }
@@ -38,7 +38,7 @@ fn read_through(log: &LogReader, work: &WorkBoard, stop: &CancellationToken) -> 
     if done {
         log.damage().was_read(now_ms());
         let found = log.damage().known();
-        tracing::info!(damaged = found.is_some(), "the log was read through");
+        tracing::info!(damaged = found.is_some(), "log scrub finished");
         match found {
             Some(found) => at_work.failed("log_damaged", found.to_string()),
             None => at_work.done(None),

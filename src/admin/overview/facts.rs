@@ -209,7 +209,7 @@ impl Facts {
     fn of_scans(&self) -> Vec<Finding> {
         let silent = self.scans.failure.as_ref().map(|why| {
             let text = format!(
-                "The virus scanner does not answer, so nobody can send files: {why}. Start it on this machine."
+                "The virus scanner is not responding, so files cannot be sent: {why}. Start it on this machine."
             );
             Finding::new(FindingCode::FilesNotScanned, text)
         });
@@ -217,7 +217,7 @@ impl Facts {
         let caught: Vec<_> = self.scans.caught.iter().rev().filter(|caught| caught.at_ms >= since).collect();
         let latest = caught.first().map(|latest| {
             let text = format!(
-                "{} was found in {:?}, which {} wanted to send. It was refused. Look at the computer that it came from.",
+                "{} was found in {:?}, which {} tried to send. It was rejected. Check the computer that it came from.",
                 latest.virus, latest.file, latest.sender
             );
             let names = caught.iter().map(|caught| format!("{} ({})", caught.file, caught.sender));
@@ -229,14 +229,13 @@ impl Facts {
     fn of_disk(&self) -> Option<Finding> {
         if !self.disk.accepting {
             let text = "The data disk of this machine is nearly full, so no messages are stored on it. Free space on it, for example \
-                        by removing large files on the Files page: the server goes on by itself.";
+                        by removing large files on the Files page: the server resumes automatically.";
             return Some(Finding::new(FindingCode::DiskFull, text));
         }
         let days = self.full_ms?.saturating_sub(self.now_ms) / DAY_MS;
         (days < DISK_FILLING_DAYS).then(|| {
             let text = format!(
-                "The data disk of this machine is full in about {} days if it goes on like this, and then nobody can write. Free \
-                 space on it, or put in a larger one.",
+                "The data disk of this machine will be full in about {} days at the current rate, and messages can then no longer be sent. Free up space or install a larger disk.",
                 days.max(1)
             );
             Finding::new(FindingCode::DiskFilling, text)
@@ -246,24 +245,24 @@ impl Facts {
     fn of_certificate(&self) -> Option<Finding> {
         let (info, days) = (self.certificate.as_ref()?, self.certificate_days_left()?);
         let help = if info.own_ca {
-            "Restart the server: it issues a new one by itself. If it does not, the clock of this machine may be wrong."
+            "Restart the server: it issues a new one automatically. If it does not, the clock of this machine may be wrong."
         } else {
             "Install a new one."
         };
         if days < 0 {
-            let text = format!("The certificate has ended: browsers refuse to open the server. {help}");
+            let text = format!("The certificate has expired: browsers refuse to open the server. {help}");
             return Some(Finding::new(FindingCode::CertificateExpired, text));
         }
         if days < DOCTOR_CERTIFICATE_WARN_DAYS {
             let text =
-                format!("The certificate ends in {days} days, and then browsers refuse to open the server. {help}");
+                format!("The certificate expires in {days} days, and then browsers refuse to open the server. {help}");
             return Some(Finding::new(FindingCode::CertificateEnds, text));
         }
         // The own one is issued anew for whatever leads here.
         let hosts = self.unnamed_hosts.join(" and ");
         (!info.own_ca && !hosts.is_empty()).then(|| {
             let text = format!(
-                "The certificate is not for {hosts}, which people type: browsers warn them. Install one for {hosts}."
+                "The certificate does not cover {hosts}, which people use: browsers show a warning. Install one for {hosts}."
             );
             Finding::new(FindingCode::CertificateOtherHost, text).about(self.unnamed_hosts.iter().cloned())
         })
@@ -284,17 +283,15 @@ impl Facts {
 
     fn of_backups(&self) -> Option<Finding> {
         if !self.backups.targets.iter().any(|target| target.enabled) {
-            let text = "No backups are made. If this machine is lost, so are all messages. Add a place for them on the page of the \
-                        backups.";
+            let text = "Backups are not set up. If this machine is lost, so are all messages. Add a target on the Backups page.";
             return Some(Finding::new(FindingCode::NoBackups, text));
         }
         if !self.backups.paused && self.backups.targets.iter().all(|target| !target.enabled || target.newest.is_none())
         {
-            let text = "No backup has been stored yet. The first one starts by itself; if this stays, look at the Backups page.";
+            let text = "No backup has been stored yet. The first one starts automatically; if it does not, check the Backups page.";
             return Some(Finding::new(FindingCode::BackupPending, text));
         }
-        let text =
-            "No backups are made by themselves, because somebody has paused them. Resume them when the reason is gone.";
+        let text = "Automatic backups are paused. Resume them on the Backups page.";
         self.backups.paused.then(|| Finding::new(FindingCode::BackupsPaused, text))
     }
 
@@ -302,30 +299,27 @@ impl Facts {
     fn of_records(&self) -> Vec<Finding> {
         let mut found = Vec::new();
         if self.restoring {
-            let text = "Something is restored from a backup. There is nothing to do.";
+            let text = "A restore is in progress. No action is needed.";
             found.push(Finding::new(FindingCode::Restoring, text));
         }
         if self.conflicts > 0 {
             let more = if self.conflicts == PAGE_CHUNK_ROWS { " or more" } else { "" };
             let text = format!(
-                "While the two machines could not reach each other, both changed the same things: {}{more} of these wait for your \
-                 decision. Until then what the active machine had counts.",
+                "While the two machines could not reach each other, both changed the same things: {}{more} conflicts need to be resolved. Until then, the active node's version applies.",
                 self.conflicts
             );
             found.push(Finding::new(FindingCode::ConflictsOpen, text));
         }
         found.extend(self.doubles.iter().map(|names| {
             let text = format!(
-                "The sign-in names {} count as one name now. Each account still signs in with exactly its own. Disable those that \
-                 nobody uses.",
+                "The usernames {} now count as the same name. Each account still signs in with its exact spelling. Disable the unused accounts.",
                 names.join(" and ")
             );
             Finding::new(FindingCode::NamesDouble, text).about(names.iter().cloned())
         }));
         found.extend(self.webhooks_failing.iter().map(|(names, since_ms)| {
             let text = format!(
-                "Nobody takes what these outgoing webhooks post: {}. Start the program behind each, or correct its address on the page of the \
-                 integrations; what waits is kept.",
+                "These outgoing webhooks are failing: {}. Start the receiving service, or correct its URL on the Integrations page; pending events are kept.",
                 names.join(", ")
             );
             Finding::new(FindingCode::WebhooksFailing, text).about(names.iter().cloned()).since(Some(*since_ms))

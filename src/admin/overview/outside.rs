@@ -27,8 +27,10 @@ pub(crate) fn of_directories(app: &App) -> Result<Vec<Finding>, ViewError> {
         if let Some(trouble) = trouble {
             let is_refused = trouble.code == Cause::AccountRefused;
             let code = if is_refused { FindingCode::DirectoryAccountRefused } else { FindingCode::DirectoryFailing };
-            let text =
-                format!("This machine cannot use the directory {name}; who is signed in stays so. {}", trouble.detail);
+            let text = format!(
+                "This machine cannot use the directory {name}; signed-in users stay signed in. {}",
+                trouble.detail
+            );
             found(code, text, Some(trouble.since_ms));
         } else if let Some(trouble) = standby_trouble {
             let text = format!(
@@ -58,13 +60,15 @@ pub(crate) fn of_directories(app: &App) -> Result<Vec<Finding>, ViewError> {
 /// The findings of mail.
 pub(super) fn of_mail(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
     let failing = app.mailer.trouble().map(|trouble| {
-        let text =
-            format!("The mail server does not take mails ({}). They are sent when it does again.", trouble.detail);
+        let text = format!(
+            "The mail server is not accepting email ({}). It is sent once the server recovers.",
+            trouble.detail
+        );
         Finding::new(FindingCode::MailFailing, text).since(Some(trouble.since_ms))
     });
     let (_, refused) = mail::outcomes(app.node.projection())?;
     let refused = (!refused.is_empty()).then(|| {
-        let text = "The mail server has refused the mails to some people. Its answers are on the page of the mail.";
+        let text = "The mail server rejected email to some people. Its responses are shown in the email settings.";
         Finding::new(FindingCode::MailRefused, text).about(refused.into_iter().map(|one| one.username))
     });
     Ok(failing.into_iter().chain(refused).collect())
@@ -75,7 +79,7 @@ pub(super) fn of_syslog(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
     let host = audit_log::syslog(app.node.projection())?.host.clone();
     let failing = app.syslog.error().map(|error| {
         let text = format!(
-            "The syslog server {host} does not take the audit log ({}). The records are sent when it does again.",
+            "The syslog server {host} does not take the audit log ({}). The records are sent once it recovers.",
             error.detail
         );
         Finding::new(FindingCode::SyslogFailing, text).about([&host]).since(Some(error.since_ms))

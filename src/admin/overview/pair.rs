@@ -13,11 +13,11 @@ pub(super) fn findings(pair: &PairStatus, now_ms: u64) -> Vec<Finding> {
         found.push(disk_hangs());
     }
     if pair.switchover {
-        let text = "The other machine takes over as planned. People notice nothing, and there is nothing to do.";
+        let text = "A switchover is in progress. Users are not affected, and no action is needed.";
         found.push(Finding::new(FindingCode::SwitchingOver, text));
     }
     if pair.quarantine.iter().any(|tail| tail.to_propose.is_some()) {
-        let text = "Messages that only a returned machine had are put in their places again. There is nothing to do.";
+        let text = "Messages that only the returning machine had are being recovered. No action is needed.";
         found.push(Finding::new(FindingCode::ProposingAgain, text));
     }
     found.extend(
@@ -29,8 +29,7 @@ pub(super) fn findings(pair: &PairStatus, now_ms: u64) -> Vec<Finding> {
         pair.members.iter().filter(|member| member.has_wrong_clock()).map(|member| member.name.as_str()).collect();
     if !wrong.is_empty() {
         let text = format!(
-            "The clocks of this machine and of {} differ. Messages get wrong times, and certificates may be refused. Set the \
-             wrong clock right.",
+            "The clocks of this machine and of {} differ. Messages get wrong times, and certificates may be refused. Correct the wrong clock.",
             wrong.join(" and ")
         );
         found.push(Finding::new(FindingCode::ClockDiffers, text).about(wrong));
@@ -39,8 +38,7 @@ pub(super) fn findings(pair: &PairStatus, now_ms: u64) -> Vec<Finding> {
 }
 
 fn disk_hangs() -> Finding {
-    let text = "The data disk of this machine does not answer, so nothing can be stored on it. Look at the disk and its cables, and \
-                start the server again if it stays so.";
+    let text = "The data disk of this machine does not answer, so nothing can be stored on it. Check the disk and its cables, and restart the server if the problem continues.";
     Finding::new(FindingCode::DiskHangs, text)
 }
 
@@ -62,7 +60,7 @@ fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
         PairCondition::NotTakenOver => {
             let silent = name(pair, true);
             let text = format!(
-                "{silent} is silent, and this machine has not taken over, so nobody can write. Start {silent} or mend the network. \
+                "{silent} is silent, and this machine has not taken over, so nobody can write. Start {silent} or repair the network. \
                  If it is lost, run `holdfast promote` here."
             );
             return Some(Finding::new(FindingCode::NotTakenOver, text).about([silent]));
@@ -79,18 +77,16 @@ fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
         ),
         PairCondition::MadeAnew => (
             FindingCode::PairMadeAnew,
-            "The pair was made anew without this machine, as after a restore. Run `holdfast pair invite` on the active one, stop \
+            "The pair was recreated without this machine, as after a restore. Run `holdfast pair invite` on the active one, stop \
              the server here and run `holdfast pair join`.",
         ),
         PairCondition::NoActive => (
             FindingCode::NoActive,
-            "No machine is active, so nobody can write. If this lasts longer than a minute, see whether both machines run and \
-             reach each other.",
+            "No machine is active, so nobody can write. If this lasts longer than a minute, check that both machines are running and can reach each other.",
         ),
         PairCondition::Isolated => (
             FindingCode::Isolated,
-            "This machine reaches neither the other one nor the witness, so nobody can write. Mend the network. If both others \
-             are off for good, run `holdfast promote --force` here.",
+            "This machine reaches neither the other one nor the witness, so nobody can write. Repair the network. If both others are permanently lost, run `holdfast promote --force` here.",
         ),
     };
     Some(Finding::new(code, text))
@@ -102,21 +98,20 @@ fn no_failover(pair: &PairStatus, why: NotAutomatic) -> Finding {
         NotAutomatic::PeerSilent => {
             let silent = name(pair, false);
             let text = format!(
-                "{silent} does not answer. People can work, but nobody would take over if this machine failed. See whether \
-                 {silent} runs, and whether the network works."
+                "{silent} does not answer. People can work, but there would be no failover if this machine failed. Check that {silent} is running and the network works."
             );
             Finding::new(FindingCode::StandbySilent, text).about([silent])
         }
         NotAutomatic::WitnessSilent => {
             let witness = pair.members.iter().filter(|member| member.kind == "witness");
-            let text = "The witness does not answer. People can work, but nobody would take over by itself if the active machine \
-                        failed. See whether the witness runs, and whether the network works.";
+            let text = "The witness does not answer. People can work, but there would be no automatic failover if the active machine \
+                        failed. Check that the witness is running and the network works.";
             Finding::new(FindingCode::WitnessSilent, text).about(witness.map(|member| member.name.clone()))
         }
         _ => {
             let why = pair.automatic_failover_obstacle.as_deref().unwrap_or("the other machine is not ready");
             let text = format!(
-                "People can work, but nobody would take over by itself if the active machine failed. {}",
+                "People can work, but there would be no automatic failover if the active machine failed. {}",
                 sentence(why)
             );
             Finding::new(FindingCode::NoAutomaticFailover, text)
@@ -130,7 +125,7 @@ fn copying_files(pair: &PairStatus, now_ms: u64) -> Finding {
         return exposed(pair, None, now_ms);
     }
     let text = format!(
-        "{} The pair is protected once all files are copied. There is nothing to do.",
+        "{} The pair is protected once all files are copied. No action is needed.",
         sentence(&pair.files.progress())
     );
     Finding::new(FindingCode::CopyingFiles, text).since(pair.exposed_since_ms)
@@ -139,8 +134,7 @@ fn copying_files(pair: &PairStatus, now_ms: u64) -> Finding {
 /// One machine alone has the latest messages. While the other one is there and fetches them, that passes by itself.
 fn exposed(pair: &PairStatus, why: Option<NotAutomatic>, now_ms: u64) -> Finding {
     if why == Some(NotAutomatic::NoStandby) {
-        let text =
-            "This machine is alone. If its disk fails, only backups are left. Add a standby on the page of the pair.";
+        let text = "This machine is alone. If its disk fails, only backups are left. Add a standby on the Pair page.";
         return Finding::new(FindingCode::NoStandby, text).since(pair.exposed_since_ms);
     }
     let (active, standby) = (name(pair, true), name(pair, false));
@@ -148,15 +142,13 @@ fn exposed(pair: &PairStatus, why: Option<NotAutomatic>, now_ms: u64) -> Finding
     let is_heard = why != Some(NotAutomatic::PeerSilent) && pair.peer_takes_records && pair.has_room;
     if is_heard && for_ms < CATCH_UP_SECONDS_MAX * 1_000 {
         let text = format!(
-            "{standby} is back and fetches what it missed. Until it has everything, only {active} has the latest messages. There \
-             is nothing to do."
+            "{standby} is back and fetches what it missed. Until it has everything, only {active} has the latest messages. No action is needed."
         );
         return Finding::new(FindingCode::CatchingUp, text).about([standby]).since(pair.exposed_since_ms);
     }
     let reason = pair.automatic_failover_obstacle.as_deref().map(sentence).unwrap_or_default();
     let text = format!(
-        "Only {active} has the latest messages: if its disk fails now, they are lost. {reason} See whether {standby} runs, has room \
-         on its disk and reaches {active}."
+        "Only {active} has the latest messages: if its disk fails now, they are lost. {reason} Check that {standby} is running, has free disk space and can reach {active}."
     );
     Finding::new(FindingCode::Exposed, text).about([active]).since(pair.exposed_since_ms)
 }

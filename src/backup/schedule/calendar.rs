@@ -61,12 +61,12 @@ const EXPECTED: &str = "write hourly, hourly :15, daily 02:00, weekly sun 02:00,
                         \"30 2 * * mon-fri\"";
 
 fn wrong(text: &str) -> ScheduleError {
-    ScheduleError::Calendar(format!("{text:?} is no calendar: {EXPECTED}"))
+    ScheduleError::Calendar(format!("{text:?} is not a valid schedule: {EXPECTED}"))
 }
 
 impl Field {
     fn error(self, text: &str) -> ScheduleError {
-        ScheduleError::Calendar(format!("{text:?} is no {}: {} to {}", self.name, self.low, self.high))
+        ScheduleError::Calendar(format!("{text:?} is not a valid {}: {} to {}", self.name, self.low, self.high))
     }
 
     /// `*`, `5`, `1-5`, `*/15`, `mon-fri`, and lists of these.

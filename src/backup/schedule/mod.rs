@@ -37,7 +37,7 @@ impl fmt::Display for ScheduleError {
         match self {
             Self::Calendar(why) => f.write_str(why),
             Self::TimeZone(name) => write!(f, "there is no time zone {name:?}"),
-            Self::Never(calendar) => write!(f, "{calendar:?} is a day that never comes"),
+            Self::Never(calendar) => write!(f, "{calendar:?} never matches a date"),
         }
     }
 }

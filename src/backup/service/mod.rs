@@ -184,9 +184,9 @@ impl std::fmt::Display for ServiceError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::NoTarget(name) => write!(f, "there is no backup target {name:?}"),
-            Self::Busy => f.write_str("too many backup jobs wait already"),
+            Self::Busy => f.write_str("too many backup jobs are queued"),
             Self::NoJob => f.write_str("there is no such job, or it has ended"),
-            Self::NoDrill(name) => write!(f, "there is no report of a drill {name:?} on this target"),
+            Self::NoDrill(name) => write!(f, "there is no drill report {name:?} on this target"),
             Self::Backup(error) => error.fmt(f),
             Self::Unfit(found) => f.write_str(&found.text),
             Self::State(error) => error.fmt(f),
@@ -213,7 +213,7 @@ impl BackupService {
             options,
             board,
             held: Mutex::default(),
-            duty: Mutex::new(Duty::Elsewhere("it is not known yet how the pair stands")),
+            duty: Mutex::new(Duty::Elsewhere("the pair's state is not known yet")),
             told: Mutex::default(),
             started_ms: now_ms(),
             asked_ms: AtomicU64::new(0),
@@ -414,7 +414,7 @@ impl BackupService {
                 _ = tick.tick() => {}
             }
             if let Err(error) = self.tick().await {
-                tracing::error!(%error, "the backups' settings cannot be read");
+                tracing::error!(%error, "the backup settings cannot be read");
             }
         }
         self.0.board.cancel_all();
@@ -453,7 +453,7 @@ impl BackupService {
         if before.is_here() == duty.is_here() {
             return;
         }
-        tracing::info!(here = duty.is_here(), reason = duty.reason(), "who makes the backups has changed");
+        tracing::info!(here = duty.is_here(), reason = duty.reason(), "backup node changed");
         if !duty.is_here() {
             self.0.board.cancel_automatic();
         }
@@ -520,9 +520,10 @@ impl BackupService {
     }
 
     fn carry_out(&self, job: &Job, cancel: &CancellationToken) {
-        tracing::info!(job = job.id, target = job.target, cause = job.cause, work = ?job.work, "a backup job begins");
+        tracing::info!(job = job.id, target = job.target, cause = job.cause, work = ?job.work, "backup job started");
         let ended = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| self.try_carry_out(job, cancel)));
-        let ended = ended.unwrap_or_else(|_| Ended::failed("internal", "the job broke off; see the log".to_owned()));
+        let ended = ended
+            .unwrap_or_else(|_| Ended::failed("internal", "the job was interrupted; see the server log".to_owned()));
         self.note(job, &ended);
         let (state, quiet) = (ended.state, ended.idle && job.cause == jobs::CONTINUOUS);
         match &ended.outcome.code {
@@ -533,7 +534,7 @@ impl BackupService {
                 text = ended.outcome.text,
                 "a backup job failed"
             ),
-            None => tracing::info!(job = job.id, target = job.target, text = ended.outcome.text, "a backup job ended"),
+            None => tracing::info!(job = job.id, target = job.target, text = ended.outcome.text, "backup job finished"),
         }
         self.0.board.end(job.id, (state, ended.outcome), (now_ms(), quiet));
     }

@@ -175,7 +175,7 @@ impl BackupService {
         }
         for (code, target) in before {
             if !names.contains(&(code, target.clone())) {
-                tracing::info!(alarm = code, target, "the alarm is over");
+                tracing::info!(alarm = code, target, "backup alarm cleared");
             }
         }
         ::metrics::gauge!(metrics::BACKUP_ALARMS).set(found.len() as f64);
@@ -218,7 +218,7 @@ fn of(target: &BackupTarget, held: Option<&Held>, (plan, now): (&Plan, u64)) -> 
 fn summary(settings: &Backups, targets: &[TargetStatus], (alarms, on_data_disk): (usize, bool)) -> String {
     let enabled: Vec<_> = targets.iter().filter(|target| target.enabled).collect();
     if enabled.is_empty() {
-        return "no backups are made: `holdfast backup target add` says where they go".to_owned();
+        return "backups are not set up: add a target with `holdfast backup target add`".to_owned();
     }
     let without = enabled.iter().filter(|target| target.newest.is_none()).count();
     let state = match (alarms, without) {

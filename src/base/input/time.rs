@@ -7,7 +7,7 @@ use jiff::{Timestamp, Zoned};
 
 /// What is expected, for errors.
 const FORM: &str =
-    "write it as 2026-12-18 09:30, with UTC or +08:00 behind it for another time zone than this machine's";
+    "write it as 2026-12-18 09:30, optionally followed by UTC or +08:00 (default: this machine's time zone)";
 
 /// The time zone of this machine: what its clock shows people.
 #[must_use]
@@ -48,7 +48,7 @@ fn moment_in(text: &str, machine: &TimeZone) -> Result<Timestamp, String> {
     let date = date_of(date)?;
     let time = time_of(time, half)?;
     let zone = if zone.is_empty() { machine.clone() } else { zone_of(zone)? };
-    let twice = |_| "the clocks were changed at that time: say the offset, such as +02:00, behind it".to_owned();
+    let twice = |_| "the clocks were changed at that time: add an offset, such as +02:00".to_owned();
     zone.to_ambiguous_timestamp(date.to_datetime(time)).unambiguous().map_err(twice)
 }
 

@@ -66,23 +66,21 @@ impl Item {
     /// What is in it, in English and in Chinese.
     const fn holds(self) -> [&'static str; 2] {
         match self {
-            Self::About => ["the program's version and the machine's system", "程序版本与本机系统"],
-            Self::Doctor => ["what would go wrong later, and what to do about it", "即将出现的问题与处理办法"],
-            Self::Status => {
-                ["how the server is: log, disk, certificate, notices", "服务器状态：日志、磁盘、证书、提示"]
-            }
+            Self::About => ["Holdfast version and operating system", "程序版本与本机系统"],
+            Self::Doctor => ["potential problems and how to fix them", "即将出现的问题与处理办法"],
+            Self::Status => ["server status: log, disk, certificate, notices", "服务器状态：日志、磁盘、证书、提示"],
             Self::Pair => ["the pair: its members and the links between them", "双机：各节点及其连接"],
-            Self::Backups => ["the backups: what each target holds, what is wrong", "备份：各备份目标的内容与问题"],
-            Self::BackupSettings => ["where backups go and when, without passwords", "备份目标与备份时间，不含密码"],
+            Self::Backups => ["backup status and problems for each target", "备份：各备份目标的内容与问题"],
+            Self::BackupSettings => ["backup targets and schedules, without passwords", "备份目标与备份时间，不含密码"],
             Self::Configuration => ["every setting, and where its value comes from", "全部配置项及其来源"],
-            Self::Work => ["what works in the background", "后台工作与任务"],
-            Self::LogCheck => ["whether the operation log was read through, and is whole", "操作日志的检查结果"],
+            Self::Work => ["background jobs", "后台工作与任务"],
+            Self::LogCheck => ["result of the operation log integrity check", "操作日志的检查结果"],
             Self::LogLines | Self::Log => [
-                "the latest lines that the server wrote; they may name people and addresses",
+                "recent server log lines; may contain names and addresses",
                 "服务器最近的运行日志；其中可能有用户名和地址",
             ],
-            Self::Metrics => ["figures: speed, memory, counters", "指标：速度、内存、计数"],
-            Self::Missing => ["why something is missing here", "缺少部分内容的原因"],
+            Self::Metrics => ["metrics: speed, memory, counters", "指标：速度、内存、计数"],
+            Self::Missing => ["why parts of this bundle are missing", "缺少部分内容的原因"],
         }
     }
 }
@@ -137,9 +135,9 @@ impl Bundle {
     pub fn finish(mut self) -> io::Result<Vec<u8>> {
         let version = env!("CARGO_PKG_VERSION");
         let page = format!(
-            "Holdfast {version}: what this server says about itself, for whoever helps. Made {made}.\n\
-             磐信 {version}：服务器的自述，供协助排查的人员使用。生成时间 {made}。\n\n\
-             Passwords, tokens, keys and invitation links were removed. No message is in here. Look through it before you pass it on.\n\
+            "Holdfast {version} support bundle. Created {made}.\n\
+             磐信 {version} 支持包。生成时间 {made}。\n\n\
+             Passwords, tokens, keys and invitation links were removed. The bundle contains no messages. Review it before sharing.\n\
              密码、令牌、密钥和邀请链接均已删除，不含任何消息内容。交给他人之前，请先自行查看。\n\n\
              {list}",
             made = self.made,

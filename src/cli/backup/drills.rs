@@ -66,7 +66,7 @@ pub(super) fn run(global: &Global, args: &DrillsArgs, output: &Output) -> Result
         return output.show(&json!({ "targets": all }), &shown);
     };
     let ([target], [listed]) = (targets.as_slice(), all.as_slice()) else {
-        return Err(CliError::usage("say from which target: holdfast backup drills TARGET --export FILE"));
+        return Err(CliError::usage("specify a target: holdfast backup drills TARGET --export FILE"));
     };
     let drills: Vec<Value> = array(listed, "/drills").cloned().collect();
     let name = chosen(&drills, args.report.as_deref())?;
@@ -83,14 +83,14 @@ fn chosen(drills: &[Value], wanted: Option<&str>) -> Result<String, CliError> {
     };
     let none = || match wanted {
         Some(wanted) => CliError::failed(format!("there is no report {wanted}: `holdfast backup drills` lists them")),
-        None => CliError::failed("no drill has been made there: `holdfast backup drill` makes one"),
+        None => CliError::failed("this target has no drill reports: run `holdfast backup drill`"),
     };
     found.map(str::to_owned).ok_or_else(none)
 }
 
 fn export(output: &Output, (name, file): (&str, &Path), bytes: &[u8]) -> Result<(), CliError> {
     write_private(file, bytes).map_err(|error| CliError::failed(format!("{}: {error}", file.display())))?;
-    output.show(&json!({ "report": name, "file": file }), &format!("The report {name} is in {}.", file.display()))
+    output.show(&json!({ "report": name, "file": file }), &format!("Saved report {name} to {}.", file.display()))
 }
 
 /// Drills as a table, the newest first.
@@ -98,7 +98,7 @@ fn listing(drills: &[Value]) -> String {
     if drills.is_empty() {
         return "no drills\n".to_owned();
     }
-    let mut rows = vec![["REPORT", "BACKUP", "TOOK", "CAME BACK", "SIGNED BY", "RESULT"].map(str::to_owned).to_vec()];
+    let mut rows = vec![["REPORT", "BACKUP", "TOOK", "RESTORED", "SIGNED BY", "RESULT"].map(str::to_owned).to_vec()];
     rows.extend(drills.iter().map(row));
     table(&rows)
 }
@@ -108,7 +108,7 @@ fn row(drill: &Value) -> Vec<String> {
     let doubt = text(drill, "/damaged/text");
     if !doubt.is_empty() {
         let blank = String::new;
-        return vec![name, blank(), blank(), blank(), signer, format!("NOT TO BE BELIEVED: {doubt}")];
+        return vec![name, blank(), blank(), blank(), signer, format!("UNTRUSTED: {doubt}")];
     }
     let count = |what: &str, noun: &str| crate::cli::output::counted(number(drill, &format!("/counts/{what}")), noun);
     let good = drill.get("good").and_then(Value::as_bool).unwrap_or(false);

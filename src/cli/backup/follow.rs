@@ -18,7 +18,7 @@ pub(super) fn run(
 ) -> Result<(), CliError> {
     let begun = ask(global, Method::POST, ("/jobs", Some(&json!({ "work": work, "target": target }))))?;
     if detach {
-        return output.show(&begun, "It is under way: `holdfast backup status` shows how far it is.");
+        return output.show(&begun, "The job is running: `holdfast backup status` shows its progress.");
     }
     let ids: Vec<u64> = jobs(&begun).filter_map(|job| job.get("id").and_then(Value::as_u64)).collect();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;

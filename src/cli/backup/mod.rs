@@ -271,7 +271,7 @@ pub fn run(global: &Global, args: &BackupArgs, output: &Output) -> Result<(), Cl
         BackupCommand::Unpin(args) => pin(global, (args, false), output),
         BackupCommand::Cancel(args) => {
             let job = ask(global, Method::DELETE, (&format!("/jobs/{}/cancel", args.job), None))?;
-            output.show(&job, &format!("Job {} ends.", args.job))
+            output.show(&job, &format!("Stopping job {}.", args.job))
         }
         BackupCommand::Target(args) => target::run(global, args, output),
         BackupCommand::Set(args) => settings::set(global, args, output),
@@ -280,11 +280,11 @@ pub fn run(global: &Global, args: &BackupArgs, output: &Output) -> Result<(), Cl
         BackupCommand::Pause(args) => {
             let until_ms = args.hours.map(|hours| super::now_ms().saturating_add(hours.saturating_mul(3_600_000)));
             let settings = ask(global, Method::POST, ("/pause", Some(&json!({ "until_ms": until_ms }))))?;
-            output.show(&settings, "Nothing is backed up by itself now. `holdfast backup resume` goes on.")
+            output.show(&settings, "Automatic backups are paused. Resume them with `holdfast backup resume`.")
         }
         BackupCommand::Resume => {
             let settings = ask(global, Method::POST, ("/resume", Some(&json!({}))))?;
-            output.show(&settings, "Backups go on; what was missed is made up once.")
+            output.show(&settings, "Backups resumed. Missed backups run once.")
         }
         BackupCommand::Keygen(keygen_args) => keygen(keygen_args, output),
     }
@@ -294,7 +294,7 @@ pub fn run(global: &Global, args: &BackupArgs, output: &Output) -> Result<(), Cl
 fn one_place<'a>(place: &'a Place, target: Option<&str>) -> Result<Option<&'a Place>, CliError> {
     match (place.is_given(), target) {
         (true, Some(_)) => {
-            Err(CliError::usage("name either a target of the server, or a place with --from or --target-file"))
+            Err(CliError::usage("specify either a target of the server or a location with --from or --target-file"))
         }
         (given, _) => Ok(given.then_some(place)),
     }
@@ -305,7 +305,9 @@ fn prune(global: &Global, args: &PruneArgs, output: &Output) -> Result<(), CliEr
         let keep = match args.keep_days {
             Some(days) => Keep::Days(days),
             None if args.keep.is_given() => Keep::Counts(args.keep.policy()),
-            None => return Err(CliError::usage("say what stays: --keep-last, --keep-daily, ..., or --keep-days")),
+            None => {
+                return Err(CliError::usage("specify the retention: --keep-last, --keep-daily, ..., or --keep-days"));
+            }
         };
         return offline::prune(place, (keep, args.dry_run), output);
     }
@@ -322,7 +324,8 @@ fn pin(global: &Global, (args, pinned): (&PinArgs, bool), output: &Output) -> Re
     let method = if pinned { Method::PUT } else { Method::DELETE };
     let path = format!("/targets/{}/backups/{}/pin", args.target, args.backup);
     let answer = ask(global, method, (&path, None))?;
-    let text = if pinned { "It stays until it is unpinned." } else { "The retention decides about it again." };
+    let text =
+        if pinned { "The backup is kept until it is unpinned." } else { "Retention rules apply to the backup again." };
     output.show(&answer, text)
 }
 

@@ -94,7 +94,7 @@ pub(super) fn kept(global: &Global, args: &RetentionArgs, output: &Output) -> Re
 
 /// The backups as a table, the newest first.
 fn listing(found: &Value) -> String {
-    let mut rows = vec![["NAME", "MADE", "WOULD", "WHY"].map(str::to_owned).to_vec()];
+    let mut rows = vec![["NAME", "CREATED", "ACTION", "REASON"].map(str::to_owned).to_vec()];
     for backup in array(found, "/items") {
         let stays = backup.get("keep").and_then(Value::as_bool).unwrap_or(true);
         let why: Vec<String> =
@@ -102,7 +102,7 @@ fn listing(found: &Value) -> String {
         rows.push(vec![
             text(backup, "/name").to_owned(),
             when(number(backup, "/made_ms")),
-            if stays { "stay" } else { "go" }.to_owned(),
+            if stays { "keep" } else { "delete" }.to_owned(),
             why.join(", "),
         ]);
     }
@@ -125,7 +125,7 @@ mod tests {
         };
         let lines: Vec<Vec<String>> = shown.lines().map(cells).collect();
         assert_eq!(lines[1][..2], ["b", "2026-11-21 00:00:00Z"], "{shown}");
-        assert_eq!((lines[1][3].as_str(), lines[2][2].as_str()), ("newest, needed by", "go"), "{shown}");
+        assert_eq!((lines[1][3].as_str(), lines[2][2].as_str()), ("newest, needed by", "delete"), "{shown}");
         assert_eq!(listing(&json!({ "items": [] })), "no backups\n");
     }
 }

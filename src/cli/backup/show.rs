@@ -24,7 +24,7 @@ pub(super) fn status(global: &Global, output: &Output) -> Result<(), CliError> {
         shown.push_str(&format!("They are signed by {signer}.\n"));
     }
     if status.get("paused").and_then(Value::as_bool).unwrap_or(false) {
-        shown.push_str("They are paused: `holdfast backup resume` goes on.\n");
+        shown.push_str("Backups are paused: resume them with `holdfast backup resume`.\n");
     }
     for alarm in array(&status, "/alarms") {
         shown.push_str(&format!("! {}\n  -> {}\n", text(alarm, "/text"), text(alarm, "/action")));
@@ -84,8 +84,8 @@ fn target_row(target: &Value) -> Vec<String> {
     };
     let enabled = target.get("enabled").and_then(Value::as_bool).unwrap_or(false);
     let state = match (enabled, text(target, "/error/text")) {
-        (false, _) => "switched off".to_owned(),
-        (true, "") if number(target, "/looked_ms") == 0 => "not looked at yet".to_owned(),
+        (false, _) => "disabled".to_owned(),
+        (true, "") if number(target, "/looked_ms") == 0 => "not checked yet".to_owned(),
         (true, "") => "answers".to_owned(),
         (true, error) => error.to_owned(),
     };
@@ -139,7 +139,7 @@ pub(super) fn listing(backups: &[Value]) -> String {
         notes.extend((!damaged.is_empty()).then(|| damaged.to_owned()));
         match (number(backup, "/keep_until_ms"), text(backup, "/keep_reason")) {
             (_, "") => {}
-            (0, reason) => notes.push(format!("stays: {reason}")),
+            (0, reason) => notes.push(format!("kept: {reason}")),
             (until, _) => notes.push(format!("may be removed after {}", when(until))),
         }
         rows.push(vec![

@@ -133,7 +133,7 @@ pub(super) fn run(global: &Global, args: &TargetArgs, output: &Output) -> Result
         }
         TargetCommand::Remove(args) => {
             let settings = ask(global, Method::DELETE, (&format!("/targets/{}", args.name), None))?;
-            output.show(&settings, "It is not used any more. The backups on it stay.")
+            output.show(&settings, "Target removed. Its backups are not deleted.")
         }
     }
 }
@@ -184,8 +184,8 @@ fn add(global: &Global, args: &AddArgs, output: &Output) -> Result<(), CliError>
     let settings = ask(global, Method::PUT, (&format!("/targets/{}", args.name), Some(&body)))?;
     let tested = ask(global, Method::POST, (&format!("/targets/{}/test", args.name), None));
     let shown = match tested {
-        Ok(found) => format!("{} is a target now.\n{}", args.name, findings(&found)),
-        Err(error) => format!("{} is a target now, but it does not work yet: {error}", args.name),
+        Ok(found) => format!("Saved target {}.\n{}", args.name, findings(&found)),
+        Err(error) => format!("Saved target {}, but it does not work yet: {error}", args.name),
     };
     output.show(&settings, &shown)
 }
@@ -197,7 +197,7 @@ fn findings(report: &Value) -> String {
         let mark = if text(found, "/level") == "good" { "ok" } else { "NOTE" };
         format!("  {mark:<5}{}\n", text(found, "/text"))
     };
-    format!("It works:\n{}", all.map(line).collect::<String>())
+    format!("Test passed:\n{}", all.map(line).collect::<String>())
 }
 
 fn describe(global: &Global, name: &str, output: &Output) -> Result<(), CliError> {
@@ -229,14 +229,14 @@ fn description(place: &serde_json::Map<String, Value>) -> Result<String, CliErro
     let first = if files.is_empty() {
         String::new()
     } else {
-        format!("# The secrets belong into {} beside this file, readable by you only.\n", files.join(" and "))
+        format!("# Put the secrets in {} next to this file, readable only by you.\n", files.join(" and "))
     };
     Ok(format!("{first}{body}"))
 }
 
 fn list(global: &Global, output: &Output) -> Result<(), CliError> {
     let settings = ask(global, Method::GET, ("/settings", None))?;
-    let mut rows = vec![["NAME", "KIND", "WHERE", "NOTES"].map(str::to_owned).to_vec()];
+    let mut rows = vec![["NAME", "KIND", "LOCATION", "NOTES"].map(str::to_owned).to_vec()];
     for target in settings.get("targets").and_then(Value::as_array).into_iter().flatten() {
         let kind = text(target, "/place/kind");
         let place = ["path", "endpoint", "url", "host"].map(|name| text(target, &format!("/place/{name}")));
@@ -249,7 +249,7 @@ fn list(global: &Global, output: &Output) -> Result<(), CliError> {
             (true, days) => notes.push(format!("append-only, {days} days")),
             _ => {}
         }
-        notes.extend((!is("enabled")).then(|| "switched off".to_owned()));
+        notes.extend((!is("enabled")).then(|| "disabled".to_owned()));
         rows.push(vec![text(target, "/name").to_owned(), kind.to_owned(), place.to_owned(), notes.join(", ")]);
     }
     output.show(&settings, &table(&rows))
@@ -268,7 +268,7 @@ mod tests {
         let mut names: Vec<&str> = table.keys().map(String::as_str).collect();
         names.sort_unstable();
         assert_eq!(names, ["kind", "password_file", "url", "user"], "{text}");
-        assert!(text.starts_with("# The secrets belong into password.txt"), "{text}");
+        assert!(text.starts_with("# Put the secrets in password.txt"), "{text}");
         let place = json!({ "kind": "sftp", "host": "h", "port": 22, "password_set": false, "private_key_set": true });
         let text = description(place.as_object().unwrap()).unwrap();
         assert!(text.contains("private_key_file = \"private_key.txt\"") && !text.contains("password"), "{text}");

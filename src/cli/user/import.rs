@@ -32,7 +32,9 @@ pub(super) fn run(client: &AdminClient, args: &ImportArgs, output: &Output) -> R
     file.by_ref().take(IMPORT_FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes).map_err(read)?;
     if bytes.len() > IMPORT_FILE_BYTES_MAX {
         let most = IMPORT_FILE_BYTES_MAX >> 20;
-        return Err(CliError::usage(format!("the file has more than {most} MiB: leave only the list of people in it")));
+        return Err(CliError::usage(format!(
+            "the file is larger than {most} MiB: remove everything but the user list"
+        )));
     }
     let name = args.file.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
     let body = json!({
@@ -55,14 +57,14 @@ fn told(report: &Value, dry_run: bool) -> String {
     let (people, problems) = (items("people"), items("problems"));
     if !problems.is_empty() {
         let lines: Vec<String> = problems.iter().map(problem).collect();
-        return format!("Nobody was added. Change the list and try again:\n{}", lines.join("\n"));
+        return format!("No users were added. Correct the list and try again:\n{}", lines.join("\n"));
     }
     let count = if people.len() == 1 { "1 person".to_owned() } else { format!("{} people", people.len()) };
     let (first, headings) = if dry_run {
-        (format!("{count} would be added."), vec!["NAME", "ROLE", "SHOWN AS"])
+        (format!("{count} would be added."), vec!["NAME", "ROLE", "DISPLAY NAME"])
     } else {
         let once = "The passwords are shown only now, and have to be changed at the first sign-in.";
-        (format!("{count} added. {once}"), vec!["NAME", "ROLE", "PASSWORD", "SHOWN AS"])
+        (format!("{count} added. {once}"), vec!["NAME", "ROLE", "PASSWORD", "DISPLAY NAME"])
     };
     let mut rows = vec![headings.into_iter().map(str::to_owned).collect::<Vec<_>>()];
     for person in &people {
@@ -89,26 +91,26 @@ fn problem(problem: &Value) -> String {
 
 /// What each code says, and what to do.
 const SENTENCES: &[(&str, &str)] = &[
-    ("username_taken", "somebody has this user name already; take the line out, or choose another name"),
-    ("username_twice", "the same user name stands further up"),
-    ("username_missing", "there is no user name; add a column for it"),
-    ("invalid_username", "a user name has letters, digits, dots, underscores or hyphens only"),
+    ("username_taken", "this username is taken; remove the line or choose another name"),
+    ("username_twice", "duplicate username"),
+    ("username_missing", "the username is missing; add a column for it"),
+    ("invalid_username", "a username may contain letters, digits, dots, underscores or hyphens only"),
     ("invalid_display_name", "a name has 1 to 80 characters on one line"),
     ("unknown_role", "a role is guest, bot, member, auditor, admin or owner"),
     ("role_forbidden", "only owners make administrators and owners"),
     ("password_too_short", "the password is too short"),
     ("password_too_long", "the password is too long"),
-    ("password_is_username", "the password is the user name"),
-    ("password_common", "the password is one that anybody would try first"),
+    ("password_is_username", "the password is the same as the username"),
+    ("password_common", "the password is too common"),
     ("cell_error", "the spreadsheet shows an error here instead of a value"),
     ("too_many_people", "the list is too long; split it before this line"),
-    ("no_people", "there is nobody in it"),
-    ("headings_missing", "no row names the columns; write Name and User name above them"),
-    ("file_locked", "it opens with a password only; save it without one"),
-    ("file_no_table", "it is no table; save it as .xlsx or .csv"),
-    ("file_encoding_unclear", "its letters can be read in several ways; save it as .xlsx, or as CSV UTF-8"),
+    ("no_people", "it contains no users"),
+    ("headings_missing", "no header row; add one with Name and Username"),
+    ("file_locked", "it is password-protected; save it without one"),
+    ("file_no_table", "it is not a spreadsheet; save it as .xlsx or .csv"),
+    ("file_encoding_unclear", "its text encoding is ambiguous; save it as .xlsx, or as CSV UTF-8"),
     ("file_quote_open", "a quotation mark opens here and is never closed"),
-    ("file_too_large", "it is too large; leave only the list of people in it"),
+    ("file_too_large", "it is too large; remove everything but the user list"),
     ("file_damaged", "it cannot be read; open it and save it again"),
 ];
 
@@ -123,8 +125,7 @@ mod tests {
             {"line": 0, "column": null, "code": "file_locked", "value": ""},
             {"line": 5, "column": null, "code": "something_new", "value": "x"},
         ]});
-        let expected = "Nobody was added. Change the list and try again:\n  Line 4, 账号: somebody has this user name already; \
-                        take the line out, or choose another name (olga)\n  The file: it opens with a password only; save it \
+        let expected = "No users were added. Correct the list and try again:\n  Line 4, 账号: this username is taken; remove the line or choose another name (olga)\n  The file: it is password-protected; save it \
                         without one\n  Line 5: something_new (x)";
         assert_eq!(told(&wrong, false), expected);
     }
@@ -137,7 +138,7 @@ mod tests {
         let made = told(&report("aaaaa-bbbbb".into()), false);
         assert!(made.starts_with("1 person added.") && made.contains("aaaaa-bbbbb"), "{made}");
         assert!(told(&report(Value::Null), false).contains("as in the list"));
-        let expected = "1 person would be added.\nNAME  ROLE    SHOWN AS\nada   member  Ada\n";
+        let expected = "1 person would be added.\nNAME  ROLE    DISPLAY NAME\nada   member  Ada\n";
         assert_eq!(told(&report(Value::Null), true), expected);
     }
 }

@@ -63,18 +63,18 @@ impl fmt::Display for InviteError {
         match self {
             Self::NotOne => write!(
                 f,
-                "this is no invitation into a pair; it is one line that begins with \"holdfast-pair-\", as `holdfast pair \
+                "invalid pair invitation; expected one line that begins with \"holdfast-pair-\", as `holdfast pair \
                  invite` prints it"
             ),
             Self::Damaged => {
-                write!(f, "the invitation was cut or changed when it was copied; copy the whole line again")
+                write!(f, "the invitation is incomplete or was altered; copy the whole line again")
             }
             Self::NewerFormat { found } => {
                 write!(f, "the invitation has format {found}, of a newer holdfast; install that version here first")
             }
             Self::Expired { expires_ms, now_ms } => write!(
                 f,
-                "the invitation was valid until {}, and this machine's clock shows {}; make a new one, or set the clock",
+                "the invitation was valid until {}, and this machine's clock shows {}; create a new one, or correct the clock",
                 rfc3339(*expires_ms),
                 rfc3339(*now_ms)
             ),
@@ -152,7 +152,7 @@ impl fmt::Display for JoinError {
             Self::Pki(error) => error.fmt(f),
             Self::TooSlow => write!(
                 f,
-                "the inviting side did not answer within {} s; look at its status before you try again: it may have \
+                "the inviting side did not answer within {} s; check its status before you try again: it may have \
                  admitted this machine",
                 limits::PAIR_JOIN_SECONDS_MAX
             ),

@@ -229,7 +229,7 @@ fn check(store: &dyn Store, options: &Options) -> Result<(Applied, StateHash, Op
     if !meta.boot_id.is_empty() && meta.boot_id == options.identity.boot_id {
         return Ok((applied, hash, OpenOutcome::Opened));
     }
-    tracing::info!("the machine was started since the state was written: reading all of it once");
+    tracing::info!("the machine restarted since the state was written: verifying the whole state");
     let mut found = StateHash::default();
     scan::walk(store, |key, bytes| {
         found.add(&key, bytes);

@@ -66,13 +66,13 @@ pub(crate) async fn bundle(State(app): State<AdminState>, Admin(caller): Admin) 
         bundle.finish()
     });
     let bytes = packed.await.map_err(ApiError::internal)?.map_err(ApiError::internal)?;
-    tracing::info!(user = %caller.user(), bytes = bytes.len(), "a bundle for whoever helps was made");
+    tracing::info!(user = %caller.user(), bytes = bytes.len(), "support bundle created");
     let name = format!("attachment; filename=\"holdfast-support-{member}.zip\"");
     Ok(([(header::CONTENT_TYPE, "application/zip".to_owned()), (header::CONTENT_DISPOSITION, name)], bytes))
 }
 
 /// What stands in the place of a node that was not reached.
-const NOT_REACHED: &str = "This node could not be asked. Make a bundle there as well: holdfast support --out FILE\n\
+const NOT_REACHED: &str = "This node could not be reached. Create a bundle on it as well: holdfast support --out FILE\n\
                            未能从该节点获取信息。请在该节点上也生成一份：holdfast support --out FILE\n";
 
 /// An answer as it goes into the bundle. What cannot be told says why.
