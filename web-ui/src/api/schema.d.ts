@@ -5724,6 +5724,11 @@ export interface components {
             items: {
                 /**
                  * Format: int64
+                 * @description When the member joined, in Unix milliseconds. Earlier messages count as read, whether or not the member saw them.
+                 */
+                joined_ms: number;
+                /**
+                 * Format: int64
                  * @description The newest `seq` read.
                  */
                 read_seq: number;
@@ -8222,6 +8227,11 @@ export interface components {
         };
         /** @description How far somebody has read. */
         ReadSoFar: {
+            /**
+             * Format: int64
+             * @description When the member joined, in Unix milliseconds. Earlier messages count as read, whether or not the member saw them.
+             */
+            joined_ms: number;
             /**
              * Format: int64
              * @description The newest `seq` read.
