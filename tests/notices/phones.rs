@@ -223,3 +223,20 @@ async fn an_idle_phone_is_left_in_peace() {
     owner.say(&talk, "still there").await;
     assert!(socket.next().await.unwrap().unwrap().to_string().contains("still there"));
 }
+
+#[tokio::test]
+async fn a_poll_has_no_clear_that_would_hide_a_new_message() {
+    let (server, [owner, anna], topic, talk) = office(Options::default()).await;
+    owner.say(&talk, "first").await;
+    let since = poll(&server, &topic, "all").await[0]["id"].as_str().unwrap().to_owned();
+    read(&anna, &talk, 1).await;
+    let cleared = async || poll(&server, &topic, &since).await.pop().filter(|event| event["event"] == "message_clear");
+    until("the notification is cleared", cleared).await;
+    owner.say(&talk, "second").await;
+    let events = until("the new message is told", async || {
+        Some(poll(&server, &topic, &since).await)
+            .filter(|events| events.iter().any(|event| event["event"] == "message"))
+    });
+    let events = events.await;
+    assert_eq!((events.len(), &events[0]["message"]), (1, &json!("Olga Owner: second")), "{events:?}");
+}

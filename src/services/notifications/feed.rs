@@ -149,12 +149,15 @@ impl Feed {
             (self.is_behind, self.held) = (true, Vec::new());
         }
         look.again_ms = look.again_ms.into_iter().chain(self.held_until_ms.checked_sub(now_ms)).min();
+        let mut events = Vec::new();
         for talk in touched {
-            look.events.extend(self.settle(view, talk)?);
+            events.extend(self.settle(view, talk)?);
         }
         if !notes.is_empty() {
-            look.events.extend(self.tell(&Words::new(view, user, rules.shows())?, notes)?);
+            events.extend(self.tell(&Words::new(view, user, rules.shows())?, notes)?);
         }
+        let_last_event_win(&mut events);
+        look.events.extend(events);
         Ok(())
     }
 
@@ -252,5 +255,50 @@ impl Feed {
             "id": self.mark.to_string(), "time": now_ms() / 1_000, "event": "message", "topic": topic, "sequence_id": "summary",
             "title": words.organisation, "message": lines.join("\n"), "priority": 3, "click": site,
         })])
+    }
+}
+
+/// Makes the app show the last of the events that share a `sequence_id`. At a poll it keeps only the one with the greatest `time`, and
+/// of equal ones the first. On a connection it handles them concurrently. So a clear that a new notification follows is left out, as
+/// that replaces the old one anyway, and earlier notifications get earlier times.
+fn let_last_event_win(events: &mut Vec<Value>) {
+    let mut next_times: BTreeMap<String, u64> = BTreeMap::new();
+    events.reverse();
+    events.retain_mut(|event| {
+        let sequence = event["sequence_id"].as_str().unwrap_or_default().to_owned();
+        let mut time = event["time"].as_u64().unwrap_or_default();
+        if let Some(next) = next_times.get(&sequence) {
+            if event["event"] != "message" {
+                return false;
+            }
+            time = time.min(next.saturating_sub(1));
+            event["time"] = time.into();
+        }
+        next_times.insert(sequence, time);
+        true
+    });
+    events.reverse();
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_event_of_a_sequence_has_the_greatest_time_and_no_clear_before_it() {
+        let event =
+            |(kind, sequence, time): (&str, &str, u64)| json!({"event": kind, "sequence_id": sequence, "time": time});
+        let sent = [
+            ("message_clear", "c1", 90),
+            ("message_delete", "c2", 90),
+            ("message_clear", "c3", 90),
+            ("message", "c1", 50),
+            ("message", "c2", 50),
+            ("message", "c1", 50),
+        ];
+        let mut events = sent.map(event).to_vec();
+        let_last_event_win(&mut events);
+        let kept = [("message_clear", "c3", 90), ("message", "c1", 49), ("message", "c2", 50), ("message", "c1", 50)];
+        assert_eq!(events, kept.map(event));
     }
 }
