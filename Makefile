@@ -93,7 +93,15 @@ $(SERVERS_STAMP): tests/targets/requirements.txt
 	@$(SERVERS)/bin/pip install --quiet --disable-pip-version-check --no-deps --ignore-requires-python aiontfy==0.8.6
 	@touch $@
 
-backup-servers: $(SERVERS_STAMP)
+# A small font whose Chinese characters Chromium writes into a PDF as radicals. Only unpacked: installed, it would change how pages look.
+RADICALS_FONT := $(SERVERS)/radicals.ttf
+
+$(RADICALS_FONT): $(SERVERS_STAMP)
+	@cd $(SERVERS) && { apt-get download -qq fonts-vlgothic || { apt-get update -qq && apt-get download -qq fonts-vlgothic; }; }
+	@dpkg-deb --fsys-tarfile $(SERVERS)/fonts-vlgothic_*.deb | tar -xO ./usr/share/fonts/truetype/vlgothic/VL-Gothic-Regular.ttf > $@.new
+	@rm $(SERVERS)/fonts-vlgothic_*.deb && mv $@.new $@
+
+backup-servers: $(SERVERS_STAMP) $(RADICALS_FONT)
 	@{ command -v ssh-keygen && command -v rclone && command -v prometheus-alertmanager && [ -x /usr/sbin/clamd ] && [ -x /usr/sbin/sshd ] && [ -x /usr/sbin/apache2 ] && [ -x /usr/sbin/lighttpd ] \
 	  && command -v ldapmodify && command -v oathtool && command -v curl && [ -x /usr/sbin/postfix ] && [ -x /usr/sbin/saslpasswd2 ] && [ -x /usr/sbin/slapd ] && [ -x /usr/sbin/samba ] && [ -d /usr/share/samba/setup ] \
 	  && [ -x /usr/sbin/rsyslogd ] && ls /usr/lib/*/rsyslog/lmnsd_gtls.so && [ -e /usr/lib/nginx/modules/ngx_http_dav_ext_module.so ]; } >/dev/null || { \

@@ -9,8 +9,12 @@ use holdfast_base::blobs::{BlobHash, BlobStore};
 use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, write_private};
 use serde::{Deserialize, Serialize};
 
+use crate::kind::kind_named;
 use crate::limits;
-use crate::{Looked, Media, MediaOptions, PreviewSize};
+use crate::{Kind, Looked, Media, MediaOptions, PreviewSize};
+
+/// Grows when more text is found in PDFs or documents: those read before are read again. The search's `FORMAT` must grow with it.
+const TEXT_VERSION: u32 = 1;
 
 /// What is known of a content.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,6 +28,8 @@ pub struct Known {
     /// The previews with their media types.
     previews: Vec<(PreviewSize, String)>,
     has_text: bool,
+    #[serde(default)]
+    text_version: u32,
 }
 
 /// A preview: its file and its media type.
@@ -60,7 +66,9 @@ impl Derived {
 
     /// What is known already.
     fn known(&self, hash: &BlobHash) -> Option<Known> {
-        serde_json::from_slice(&fs::read(self.path(hash, "json")).ok()?).ok()
+        let known: Known = serde_json::from_slice(&fs::read(self.path(hash, "json")).ok()?).ok()?;
+        let is_document = matches!(kind_named(&known.media_type), Kind::Pdf | Kind::Document);
+        (!is_document || known.text_version >= TEXT_VERSION).then_some(known)
     }
 
     /// What a content is: looks into it, unless somebody did before. `name` tells kinds of text apart.
@@ -90,6 +98,7 @@ impl Derived {
             placeholder: looked.placeholder.clone().unwrap_or_default(),
             previews: Vec::new(),
             has_text: looked.text.is_some(),
+            text_version: TEXT_VERSION,
         };
         for preview in &looked.previews {
             fs::rename(&preview.path, self.path(hash, &Self::end(preview.size)))?;

@@ -37,7 +37,7 @@ pub const FILE_TEXT_BYTES_MAX: usize = 1 << 20;
 pub const FILE_TEXT_READ_BYTES_MAX: u64 = 4 << 20;
 /// Bytes that one part of an office file may unpack to.
 pub const FILE_TEXT_UNPACKED_BYTES_MAX: u64 = 64 << 20;
-/// Bytes of a PDF or a spreadsheet: both are read whole.
+/// Bytes of a PDF, a spreadsheet or an RTF file: these are read whole.
 pub const FILE_TEXT_WHOLE_BYTES_MAX: u64 = 96 << 20;
 /// How deep drawings within drawings of a PDF are followed.
 pub const PDF_FORMS_DEEP_MAX: usize = 6;
@@ -47,5 +47,9 @@ pub const PDF_FORMS_MAX: usize = 20_000;
 pub const PDF_CODES_MAX: usize = 200_000;
 /// Ranges of code lengths in such a table: each character of a text is compared with all of them.
 pub const PDF_CODE_SPACES_MAX: usize = 64;
+/// Groups within groups of an RTF file: Word writes about ten.
+pub const RTF_GROUPS_DEEP_MAX: usize = 1_000;
+/// Fonts of an RTF file whose encoding is remembered: Word lists some hundred.
+pub const RTF_FONTS_MAX: usize = 10_000;
 /// Bytes of metadata that are read for the one number that is kept of them.
 pub const CLEAN_METADATA_BYTES_MAX: u64 = 1 << 20;

@@ -13,7 +13,7 @@ use super::numbers::Numbers;
 use super::units::Units;
 
 /// Grows with every change of the fields, of the units of texts and of what messages have: an index of another one is made anew.
-pub(super) const FORMAT: u32 = 2;
+pub(super) const FORMAT: u32 = 3;
 
 /// The name of our tokenizer in the schema.
 const TOKENIZER: &str = "units";

@@ -350,3 +350,25 @@ async fn a_file_that_was_not_read_before_a_restart_is_found_in_each_of_its_messa
     finds(&owner, "会议纪要", &["", ""]).await;
     server.stop().await;
 }
+
+#[tokio::test]
+async fn a_document_that_an_older_version_could_not_read_is_read_again() {
+    let mut options = Options::plain();
+    options.site.port = crate::support::server::free_port();
+    let (mut server, owner) = Server::start_set_up(options).await;
+    let channel = owner.channel("private", &[]).await;
+    let content = br"{\rtf1\ansi quarterly budget}";
+    crate::support::files::send_file(&owner, &channel, "a.rtf", content).await;
+    server.stop().await;
+    // As 0.1.0 left it. Its index is of another format, and so is rebuilt.
+    let hash = holdfast::blobs::BlobHash(blake3::hash(content).into()).to_string();
+    let known =
+        json!({"media_type": "application/rtf", "size": null, "placeholder": [], "previews": [], "has_text": false});
+    let place = server.data().join(format!("previews/{}/{hash}.json", &hash[..2]));
+    assert!(place.exists());
+    std::fs::write(place, known.to_string()).unwrap();
+    std::fs::remove_dir_all(server.data().join("search")).unwrap();
+    server.start_again().await;
+    finds(&owner, "quarterly", &[""]).await;
+    server.stop().await;
+}

@@ -49,3 +49,21 @@ async fn a_text_is_read_in_the_encodings_people_use() {
     let looked = desk.look("page.html", "<title>磐信</title><p>a&amp;b</p><script>no</script>".as_bytes()).await;
     assert_eq!(looked.text.as_deref(), Some("磐信\na&b"));
 }
+
+#[tokio::test]
+async fn a_workbook_gives_its_comments_text_boxes_and_charts() {
+    let comment = |text: &str| format!("<comment ref=\"A1\"><text><r><t>{text}</t></r></text></comment>");
+    let chart = "<c:chart><a:p><a:t>销量</a:t></a:p><c:strCache><c:v>华东</c:v><c:v>华南</c:v></c:strCache><c:v>7</c:v></c:chart>";
+    let file = std::io::Cursor::new(std::fs::read(super::stored("list.xlsx")).unwrap());
+    let mut archive = zip::ZipWriter::new_append(file).unwrap();
+    for (name, part) in [
+        ("xl/comments1.xml", format!("<comments>{}{}</comments>", comment("待核实"), comment("checked"))),
+        ("xl/drawings/drawing1.xml", "<xdr:txBody><a:p><a:r><a:t>文本框</a:t></a:r></a:p></xdr:txBody>".to_owned()),
+        ("xl/charts/chart1.xml", chart.to_owned()),
+    ] {
+        archive.start_file(name, zip::write::SimpleFileOptions::default()).unwrap();
+        std::io::Write::write_all(&mut archive, part.as_bytes()).unwrap();
+    }
+    let looked = Desk::new().look("list.xlsx", &archive.finish().unwrap().into_inner()).await;
+    assert_eq!(looked.text.as_deref(), Some("姓名 工号 4711\n待核实\nchecked\n文本框\n销量\n华东\n华南"));
+}

@@ -5,6 +5,7 @@ mod common;
 mod cycle;
 mod faults;
 mod odd;
+mod printed;
 mod probes;
 mod servers;
 mod stick;

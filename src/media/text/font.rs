@@ -283,6 +283,13 @@ fn shape_widths(font: &Dict<'_>) -> HashMap<u32, f32> {
     widths
 }
 
+/// The character that each of U+2E80 to U+2EF3 looks like: Unicode's property `Equivalent_Unified_Ideograph`. NFKC maps only two of them.
+const RADICAL_EQUIVALENTS: &str = concat!(
+    "⺀厂乛乚乙亻冂𠘨刀刂卜㔾小小兀尣尢𡯂巳幺彑彐忄心扌攵\u{2e9a}旡日月歺母民氵氺灬爫爫",
+    "丬牛犭王𤴔目示礻𥫗糹纟罓罒㓁冗𦉫羊𦍌𦍋耂肀聿肉𦥑艹艹艹虎衤覀西见角𧢲讠贝𧾷车辶辶",
+    "辶邑钅長镸长门𨸏阝雨青韦页风飞食𩙿飠饣𩠐马骨鬼鱼鸟卤麦黄黾斉齐歯齿竜龙龜亀龟",
+);
+
 /// A text with the signs that everybody types: some fonts name the parts that Chinese characters are made of instead.
 pub(super) fn as_typed(text: &str) -> Cow<'_, str> {
     let is_part = |c: char| ('\u{2e80}'..='\u{2fdf}').contains(&c);
@@ -290,8 +297,13 @@ pub(super) fn as_typed(text: &str) -> Cow<'_, str> {
         return Cow::Borrowed(text);
     }
     let typed = ComposingNormalizerBorrowed::new_nfkc();
-    let one =
-        |c: char| if is_part(c) { typed.normalize(c.encode_utf8(&mut [0; 4])).into_owned() } else { c.to_string() };
+    let one = |c: char| {
+        if !is_part(c) {
+            return c.to_string();
+        }
+        let equivalent = RADICAL_EQUIVALENTS.chars().nth(c as usize - 0x2e80);
+        equivalent.map_or_else(|| typed.normalize(c.encode_utf8(&mut [0; 4])).into_owned(), String::from)
+    };
     Cow::Owned(text.chars().map(one).collect())
 }
 
@@ -305,6 +317,7 @@ mod tests {
         assert_eq!(named.map(Option::unwrap), ["A", " ", "é", "Ü", "磐", "𠀀", "ffi", "a", "9"]);
         assert_eq!(glyph("g17"), None);
         assert_eq!(as_typed("⼯作 ㎡"), "工作 ㎡");
+        assert_eq!(as_typed("\u{2e81}\u{2ea0}\u{2ec5}\u{2ed3}\u{2ed4}\u{2eda}\u{2ef3}\u{2f00}"), "厂民见长门页龟一");
     }
 
     #[test]

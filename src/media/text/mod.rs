@@ -6,6 +6,7 @@ mod html;
 mod office;
 mod page;
 mod pdf;
+mod rtf;
 
 use std::fs::File;
 use std::io::{self, Read as _, Seek as _};
@@ -76,6 +77,7 @@ pub(super) fn read(file: &mut File, kind: Kind, media_type: &str) -> io::Result<
             }
         }
         (Kind::Document, "application/vnd.ms-excel") => office::sheets(&whole(file)?, &mut words),
+        (Kind::Document, "application/rtf") => rtf::read(&whole(file)?, &mut words),
         (Kind::Document, _) => office::read(file, &mut words),
         _ => {}
     }

@@ -26,7 +26,7 @@ pub(super) fn read(file: &mut File, words: &mut Words) {
             sheets(&bytes, words);
         }
         // Too large for a table, but its texts are in one place.
-        parts.retain(|(_, _, name)| name == SHARED && words.text.is_empty());
+        parts.retain(|(_, _, name)| name != WORKBOOK && (name != SHARED || words.text.is_empty()));
     }
     for (_, _, name) in parts {
         let Ok(part) = archive.by_name(&name) else { continue };
@@ -56,6 +56,16 @@ fn part(name: &str) -> Option<(usize, u32)> {
         "word/comments",
         "ppt/slides/slide",
         "ppt/notesSlides/notesSlide",
+        "ppt/charts/chart",
+        "ppt/diagrams/data",
+        "word/charts/chart",
+        "word/diagrams/data",
+        // Threaded comments are in these too, for older readers.
+        "xl/comments",
+        "xl/comments/comment",
+        "xl/drawings/drawing",
+        "xl/charts/chart",
+        "xl/diagrams/data",
     ];
     let stem = name.strip_suffix(".xml")?;
     PLACES.iter().enumerate().find_map(|(place, start)| {
@@ -92,6 +102,8 @@ struct Place {
     is_open_document: bool,
     in_text: u32,
     in_row: bool,
+    /// In the names of a chart's series or categories, where `v` elements have text.
+    in_labels: bool,
 }
 
 fn xml(part: impl BufRead, words: &mut Words) {
@@ -138,6 +150,8 @@ impl Place {
             ("p" | "h", true) | ("t", false) => self.in_text += 1,
             ("s" | "tab" | "line-break", true) | ("tab" | "br" | "cr", false) => words.say(" "),
             ("table-row", true) => self.in_row = true,
+            ("strCache", false) => self.in_labels = true,
+            ("v", false) if self.in_labels => self.in_text += 1,
             _ => {}
         }
     }
@@ -154,7 +168,12 @@ impl Place {
                 self.in_row = false;
                 words.end();
             }
-            ("p" | "si", false) if self.unseen == 0 => words.end(),
+            ("strCache", false) => self.in_labels = false,
+            ("v", false) if self.in_labels => {
+                self.in_text = self.in_text.saturating_sub(1);
+                words.end();
+            }
+            ("p" | "si" | "comment", false) if self.unseen == 0 => words.end(),
             _ => {}
         }
     }

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
+use encoding_rs::WINDOWS_1252;
 use hayro_syntax::Pdf;
 use hayro_syntax::content::TypedIter;
 use hayro_syntax::content::ops::TypedInstruction;
@@ -21,12 +22,44 @@ pub(super) fn read(bytes: Vec<u8>, words: &mut Words) {
     for page in pdf.pages().iter() {
         // Not by the page itself: it would keep them.
         let content = content(page.raw());
-        reader.read(&content, page.resources(), &mut Page::new(words));
-        words.end();
+        let mut text = Page::new(words);
+        reader.read(&content, page.resources(), &mut text);
+        text.finish();
+        annotations(page.raw(), words);
         if words.is_full() {
             return;
         }
     }
+}
+
+/// Takes in the values of a page's form fields and the text of its comments: ISO 32000-1, 12.5.2 and 12.7.3.
+fn annotations(page: &Dict<'_>, words: &mut Words) {
+    const HIDDEN: i32 = 1 << 1;
+    const PASSWORD: i32 = 1 << 13;
+    for annotation in page.get::<Array<'_>>("Annots").into_iter().flat_map(|all| all.iter::<Dict<'_>>()) {
+        // A field that is shown in several places has its value in their parent.
+        let field = annotation.get::<Dict<'_>>("Parent").filter(|_| !annotation.contains_key("V"));
+        let field = field.as_ref().unwrap_or(&annotation);
+        let has = |dict: &Dict<'_>, key: &str, flag: i32| dict.get::<i32>(key).is_some_and(|flags| flags & flag != 0);
+        if has(&annotation, "F", HIDDEN) || has(field, "Ff", PASSWORD) || words.is_full() {
+            continue;
+        }
+        let choices = field.get::<Array<'_>>("V").into_iter().flat_map(|all| all.iter::<Object<'_>>());
+        let values = [field.get::<Object<'_>>("V"), annotation.get::<Object<'_>>("Contents")];
+        for text in values.into_iter().flatten().chain(choices).filter_map(|value| text_string(&value)) {
+            if words.is_full() {
+                return;
+            }
+            words.say(&text);
+            words.end();
+        }
+    }
+}
+
+/// A string that is no part of a page's content. It is UTF-16 or UTF-8 after a byte order mark, and otherwise close to Latin-1.
+fn text_string(value: &Object<'_>) -> Option<String> {
+    let Object::String(text) = value else { return None };
+    Some(WINDOWS_1252.decode(text.as_bytes()).0.into_owned())
 }
 
 fn content(page: &Dict<'_>) -> Vec<u8> {
@@ -49,8 +82,25 @@ struct Reader {
 impl Reader {
     fn read(&mut self, content: &[u8], resources: &Resources<'_>, page: &mut Page<'_>) {
         let (mut saved, mut operations) = (Vec::new(), TypedIter::new(content));
+        // How many marked sequences are open, and which of them has the page's `actual_text`.
+        let (mut marked, mut replaced) = (0_usize, None);
         while let Some(operation) = operations.next() {
             match operation {
+                TypedInstruction::BeginMarkedContent(_) => marked += 1,
+                TypedInstruction::BeginMarkedContentWithProperties(begin) => {
+                    marked += 1;
+                    if let (Object::Dict(properties), None) = (begin.1, &page.actual_text) {
+                        page.actual_text = properties.get::<Object<'_>>("ActualText").as_ref().and_then(text_string);
+                        replaced = page.actual_text.is_some().then_some(marked);
+                    }
+                }
+                TypedInstruction::EndMarkedContent(_) => {
+                    if replaced.take_if(|depth| *depth == marked).is_some() {
+                        // What is left stands for a picture.
+                        page.words.say(&page.actual_text.take().unwrap_or_default());
+                    }
+                    marked = marked.saturating_sub(1);
+                }
                 TypedInstruction::SaveState(_) if saved.len() < 256 => saved.push(page.style.clone()),
                 TypedInstruction::RestoreState(_) => page.style = saved.pop().unwrap_or_default(),
                 TypedInstruction::Transform(by) => {
@@ -68,6 +118,7 @@ impl Reader {
                 return;
             }
         }
+        page.actual_text.take_if(|_| replaced.is_some());
     }
 
     fn font(&mut self, font: &Dict<'_>) -> Rc<Font> {
@@ -137,5 +188,61 @@ fn show(operation: &TypedInstruction<'_, '_>, page: &mut Page<'_>) {
             page.show(text.2.as_bytes());
         }
         _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The text of a page with this content and these annotations. In the font `/C`, codes are UTF-16.
+    fn text(content: &str, annotations: &str) -> String {
+        let fonts =
+            "/F<</Type/Font/Subtype/Type1/BaseFont/Courier>>/C<</Type/Font/Subtype/Type0/Encoding/UniGB-UCS2-H>>";
+        let objects = [
+            "<</Type/Catalog/Pages 2 0 R>>".to_owned(),
+            "<</Type/Pages/Kids[3 0 R]/Count 1>>".to_owned(),
+            format!(
+                "<</Type/Page/Parent 2 0 R/MediaBox[0 0 600 800]/Contents 4 0 R/Resources<</Font<<{fonts}>>>>/Annots[{annotations}]>>"
+            ),
+            format!("<</Length {}>>\nstream\n{content}\nendstream", content.len()),
+        ];
+        let (mut file, mut table) = ("%PDF-1.7\n".to_owned(), "xref\n0 5\n0000000000 65535 f \n".to_owned());
+        for (number, object) in (1..).zip(objects) {
+            table += &format!("{:010} 00000 n \n", file.len());
+            file += &format!("{number} 0 obj\n{object}\nendobj\n");
+        }
+        let file = format!("{file}{table}trailer\n<</Size 5/Root 1 0 R>>\nstartxref\n{}\n%%EOF", file.len());
+        let mut words = Words::default();
+        read(file.into_bytes(), &mut words);
+        words.finish().unwrap_or_default()
+    }
+
+    #[test]
+    fn actual_text_replaces_what_the_font_says() {
+        let content = "BT /F 10 Tf 50 700 Td (a) Tj /Span<</ActualText<FEFF95E8>>> BDC (x) Tj /P BMC (y) Tj EMC (z) Tj EMC (b) Tj ET";
+        assert_eq!(text(content, ""), "a门b");
+    }
+
+    #[test]
+    fn a_word_divided_at_the_end_of_a_line_is_joined() {
+        let content = r"BT /F 10 Tf 12 TL 50 700 Td (an inter-) Tj (national well-) ' (known soft\255) ' (ware in Anna-) ' (Lena) ' ET";
+        assert_eq!(text(content, ""), "an international wellknown software in Anna- Lena\nnational known");
+    }
+
+    #[test]
+    fn turned_and_vertical_chinese_stays_together() {
+        let turned = "BT /C 10 Tf 0 1 -1 0 50 100 Tm <90E8> Tj 10 0 Td <95E8> Tj 10 0 Td <610F> Tj ET";
+        assert_eq!(text(turned, ""), "部门意");
+        let columns = "BT /C 10 Tf 500 700 Td <90E8> Tj 0 -10 Td <95E8> Tj -100 10 Td <610F> Tj 0 -10 Td <89C1> Tj ET";
+        assert_eq!(text(columns, ""), "部门\n意见");
+    }
+
+    #[test]
+    fn form_fields_and_comments_are_read_unless_they_are_concealed() {
+        let annotations = "<</Subtype/Widget/V<FEFF5F204F1F>>> <</Subtype/Widget/Parent<</V[(red)(green)]>>>> \
+            <</Subtype/Widget/V/Yes>> <</Subtype/Widget/Ff 8192/V(password)>> <</Subtype/Widget/F 2/V(hidden)>> \
+            <</Subtype/Text/Contents(check this)>>";
+        assert_eq!(text("BT /F 10 Tf (Name:) Tj ET", annotations), "Name:\n张伟\nred\ngreen\ncheck this");
     }
 }
