@@ -73,6 +73,7 @@ async fn observed(app: &App, rules: RouteRules, id: String, request: Request, ne
     } else {
         tracing::debug!(id, %method, route, status, seconds, "request");
     }
+    routes::attachments::uploads::add_protocol_headers(&route, &mut response);
     let headers = response.headers_mut();
     // What the other node answered has the id under which its log tells more.
     headers.entry(REQUEST_ID).or_insert(HeaderValue::from_str(&id).unwrap_or(HeaderValue::from_static("-")));
@@ -113,7 +114,7 @@ async fn answer(app: &App, rules: RouteRules, request: Request, next: Next) -> R
 /// How long a request may take: those that bring whole files last as long as the way here needs.
 fn seconds_for(rules: RouteRules, request: &Request) -> u64 {
     match (request.method(), request.uri().path()) {
-        (&Method::PATCH, path) if path.starts_with(routes::UPLOADS) => limits::UPLOAD_SECONDS_MAX,
+        (&Method::PATCH | &Method::POST, path) if path.starts_with(routes::UPLOADS) => limits::UPLOAD_SECONDS_MAX,
         (method, path) => (rules.seconds_max)(method, path).unwrap_or(limits::HTTP_REQUEST_SECONDS_MAX),
     }
 }

@@ -83,7 +83,8 @@ async fn other_methods_are_405_in_json() {
         let known: Vec<&str> = all().iter().filter(|route| route.path == path).map(|route| route.method).collect();
         for method in ["GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "BREW"] {
             let reads = method == "GET" && ["/openapi.json", "/ws"].contains(&path);
-            if known.contains(&method) || reads {
+            let is_tus = method == "OPTIONS" && path.starts_with("/files/uploads");
+            if known.contains(&method) || reads || is_tus {
                 continue;
             }
             let answer = owner.api.send(Call::new(method, &places.fill(path, None))).await;

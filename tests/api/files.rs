@@ -240,3 +240,28 @@ async fn a_content_goes_a_day_after_the_last_message_with_it() {
     assert!(stays.exists());
     server.stop().await;
 }
+
+#[tokio::test]
+async fn tus_clients_get_the_protocols_headers_and_may_override_the_method() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let options = server.api().send(Call::new("OPTIONS", "/api/v1/files/uploads")).await;
+    assert_eq!((options.status, options.header("tus-version")), (204, "1.0.0"));
+    assert_eq!(options.header("tus-extension"), "creation,termination");
+    let place = format!("/api/v1/files/uploads/{}", begin(&owner.api, "a.txt", 10).await);
+    let post = |method: &str| Call::new("POST", &place).header("x-http-method-override", method);
+    let part = || post("PATCH").header("upload-offset", "0").raw("application/offset+octet-stream", "hello");
+    server.api().send(part()).await.refused(401, "unauthenticated");
+    for (call, status, (name, value)) in [
+        (part(), 204, ("upload-offset", "5")),
+        (post("HEAD"), 200, ("upload-offset", "5")),
+        (part(), 409, ("content-type", "application/problem+json")),
+        (post("DELETE").header("tus-resumable", "0.2.2"), 412, ("tus-version", "1.0.0")),
+        (post("PUT"), 405, ("allow", "GET,HEAD,PATCH,DELETE,OPTIONS")),
+        (post("DELETE"), 204, ("cache-control", "no-store")),
+        (Call::new("HEAD", &place), 404, ("cache-control", "no-store")),
+    ] {
+        let answer = owner.api.send(call).await;
+        assert_eq!((answer.status, answer.header("tus-resumable"), answer.header(name)), (status, "1.0.0", value));
+    }
+    server.stop().await;
+}

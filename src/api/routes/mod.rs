@@ -72,10 +72,11 @@ fn all<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .merge(people::router::<DESCRIBED>())
 }
 
-/// The routes that OpenAPI does not describe: the WebSocket, incoming webhooks and the topics that phones subscribe to.
+/// The routes that OpenAPI does not describe: the WebSocket, incoming webhooks, the topics that phones subscribe to, and parts of tus.
 pub fn undescribed() -> Router<App> {
     Router::new()
         .route("/api/v1/ws", get(instance::ws::upgrade))
         .route(hooks::ROUTE, post(hooks::post).layer(DefaultBodyLimit::disable()))
         .route(topics::ROUTE, get(topics::subscribe))
+        .merge(attachments::uploads::protocol_routes())
 }

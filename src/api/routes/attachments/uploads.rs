@@ -1,10 +1,13 @@
 //! Uploads, in the way of the tus protocol 1.0 (tus.io): whoever is interrupted asks how much has arrived, and goes on there. Its
 //! extensions `creation` and `termination` are there.
 
+use axum::Router;
 use axum::body::Body;
-use axum::extract::State;
+use axum::extract::{Request, State};
+use axum::handler::Handler as _;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use axum::routing::options;
 use holdfast_core::event::File;
 use holdfast_services::files::Files;
 use holdfast_services::files::{Upload, Wish};
@@ -17,6 +20,9 @@ use crate::{ApiError, App, Problem};
 
 const VERSION: &str = "1.0.0";
 const TUS_RESUMABLE: HeaderName = HeaderName::from_static("tus-resumable");
+const TUS_VERSION: HeaderName = HeaderName::from_static("tus-version");
+const TUS_EXTENSION: HeaderName = HeaderName::from_static("tus-extension");
+const METHOD_OVERRIDE: HeaderName = HeaderName::from_static("x-http-method-override");
 const UPLOAD_LENGTH: HeaderName = HeaderName::from_static("upload-length");
 const UPLOAD_OFFSET: HeaderName = HeaderName::from_static("upload-offset");
 const UPLOAD_METADATA: HeaderName = HeaderName::from_static("upload-metadata");
@@ -60,8 +66,44 @@ fn told(status: StatusCode, upload: Upload) -> Response {
             response.headers_mut().insert(name, value);
         }
     }
-    response.headers_mut().insert(TUS_RESUMABLE, HeaderValue::from_static(VERSION));
     response
+}
+
+/// The parts of the protocol that OpenAPI does not describe: `OPTIONS`, and `POST` in place of another method.
+pub(crate) fn protocol_routes() -> Router<App> {
+    let capabilities =
+        async || (StatusCode::NO_CONTENT, [(TUS_VERSION, VERSION), (TUS_EXTENSION, "creation,termination")]);
+    Router::new()
+        .route(UPLOADS.trim_end_matches('/'), options(capabilities))
+        .route(&format!("{UPLOADS}{{upload_id}}"), options(capabilities).post(override_method))
+}
+
+/// Answers a `POST` as the method in `X-HTTP-Method-Override`: Java's HTTP client cannot send `PATCH`.
+async fn override_method(State(app): State<App>, request: Request) -> Response {
+    let method = request.headers().get(METHOD_OVERRIDE).map(|method| method.as_bytes().to_ascii_uppercase());
+    match method.as_deref() {
+        Some(b"PATCH") => append.call(request, app).await,
+        Some(b"DELETE") => remove.call(request, app).await,
+        Some(b"HEAD" | b"GET") => one.call(request, app).await,
+        _ => ApiError::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", "Method not allowed.").into_response(),
+    }
+}
+
+/// Adds what the protocol demands of every response on an upload route, errors included.
+pub(crate) fn add_protocol_headers(route: &str, response: &mut Response) {
+    if !route.starts_with(UPLOADS.trim_end_matches('/')) {
+        return;
+    }
+    response.headers_mut().insert(TUS_RESUMABLE, HeaderValue::from_static(VERSION));
+    match response.status() {
+        StatusCode::PRECONDITION_FAILED => {
+            drop(response.headers_mut().insert(TUS_VERSION, HeaderValue::from_static(VERSION)))
+        }
+        StatusCode::METHOD_NOT_ALLOWED if route.starts_with(UPLOADS) => {
+            response.headers_mut().insert(header::ALLOW, HeaderValue::from_static("GET,HEAD,PATCH,DELETE,OPTIONS"));
+        }
+        _ => {}
+    }
 }
 
 fn wrong_header(detail: &str) -> ApiError {
@@ -116,7 +158,9 @@ pub(crate) async fn one(
     State(files): State<Files>,
     user: Authed,
     Place(id): Place<String>,
+    headers: HeaderMap,
 ) -> Result<Response, ApiError> {
+    speaks_tus(&headers)?;
     Ok(told(StatusCode::OK, files.find(user.id(), &id)?))
 }
 
@@ -148,7 +192,9 @@ pub(crate) async fn remove(
     State(files): State<Files>,
     user: Authed,
     Place(id): Place<String>,
+    headers: HeaderMap,
 ) -> Result<StatusCode, ApiError> {
+    speaks_tus(&headers)?;
     files.remove(user.id(), id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
