@@ -70,6 +70,8 @@ pub const OUTGOING_ANSWER_SECONDS: u64 = 20;
 pub const OUTGOING_PAUSE_MS: u64 = 1_000;
 /// The longest pause: whoever has repaired a receiver does not wait longer for the first event.
 pub const OUTGOING_PAUSE_MS_MAX: u64 = 300_000;
+/// The longest pause that a receiver can ask for with `Retry-After`: a daily quota is back by then.
+pub const OUTGOING_RETRY_AFTER_SECONDS_MAX: u64 = 86_400;
 /// After how long without success a webhook is switched off: a long weekend passes.
 pub const OUTGOING_GIVES_UP_MS: u64 = 4 * 86_400_000;
 /// Between two looks for new events: nobody notices it, and a look is one read.

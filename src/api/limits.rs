@@ -87,6 +87,16 @@ pub const WEBHOOK_SNIFF_BYTES_MAX: usize = 64 << 10;
 pub const WEBHOOK_INLINE_BYTES_MAX: usize = 8 << 10;
 /// Larger posts that are parsed at once, each on a thread of its own.
 pub const WEBHOOK_PARSES_AT_ONCE: usize = 1;
+/// A post with a group of alerts, which Alertmanager does not split: 8,000 alerts of 1 KiB.
+pub const ALERT_BODY_BYTES_MAX: usize = 8 << 20;
+/// Such posts above [`WEBHOOK_BODY_BYTES_MAX`] that are in memory at once, each of another webhook.
+pub const ALERT_LARGE_POSTS_MAX: usize = 2;
+/// Text that waits in the queue of one webhook: the largest group of alerts fits, and all of it is sent in about ten seconds.
+pub const ALERT_QUEUE_BYTES_MAX: usize = 16 * MESSAGE_BYTES_MAX;
+/// How long a post waits in that queue: a failover passes, and the request does not time out.
+pub const ALERT_WAIT_SECONDS_MAX: u64 = 25;
+/// How long a post of Alertmanager above the rate limit waits for others to share a message with, in milliseconds.
+pub const ALERT_GATHER_MS: u64 = 50;
 /// After how many seconds a program tries again when the server does not take anything: a failover takes two.
 pub const WEBHOOK_RETRY_SECONDS: u64 = 5;
 /// Channels that are named for a bot: as many as for an invitation.

@@ -255,9 +255,28 @@ impl Worker {
                 self.progress.lock().gives_up = true;
                 return false;
             }
-            let asked_ms = wait.unwrap_or(0).saturating_mul(1_000);
-            sleep(Duration::from_millis(pause_ms.max(asked_ms).min(limits::OUTGOING_PAUSE_MS_MAX))).await;
+            sleep(retry_delay(pause_ms, wait)).await;
             pause_ms = pause_ms.saturating_mul(2);
         }
+    }
+}
+
+/// The pause before the next attempt: the back-off, or the receiver's `Retry-After` if that is longer.
+fn retry_delay(backoff_ms: u64, retry_after_seconds: Option<u64>) -> Duration {
+    let asked = Duration::from_secs(retry_after_seconds.unwrap_or(0).min(limits::OUTGOING_RETRY_AFTER_SECONDS_MAX));
+    Duration::from_millis(backoff_ms.min(limits::OUTGOING_PAUSE_MS_MAX)).max(asked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn retry_after_extends_the_longest_backoff() {
+        let delays = [(2_000, None), (8_000, Some(1)), (u64::MAX, None), (1_000, Some(3_600)), (1_000, Some(u64::MAX))];
+        assert_eq!(
+            delays.map(|(backoff_ms, asked)| retry_delay(backoff_ms, asked).as_secs()),
+            [2, 8, 300, 3_600, 86_400]
+        );
     }
 }

@@ -149,8 +149,10 @@ pub const MAIL_PER_CONNECTION_MAX: usize = 20;
 pub const OUTGOING_URL_BYTES_MAX: usize = 2_000;
 /// How long finding and reaching a receiver may take.
 pub const OUTGOING_CONNECT_SECONDS: u64 = 5;
-/// What is read of an answer: a text for people, or nothing.
-pub const OUTGOING_ANSWER_BYTES_MAX: usize = 64 << 10;
+/// What is read of an answer: Slack's blocks, or the claims of a user in thousands of groups.
+pub const OUTGOING_ANSWER_BYTES_MAX: usize = 1 << 20;
+/// How long the body of the answer to an event is awaited. Only its status counts; reading it keeps the connection usable.
+pub const OUTGOING_DISCARD_MS: u64 = 500;
 /// How long somebody waits for the answer to a command.
 pub const SLASH_ANSWER_SECONDS: u64 = 8;
 
@@ -256,6 +258,22 @@ pub const WEBHOOK_JSON_VALUES_RESERVED: usize = 20_000;
 pub const WEBHOOK_JSON_OBJECT_VALUES: usize = 10;
 /// Where a string, and text that is being put together, is cut. More than a message, as markup is still to be removed.
 pub const WEBHOOK_TEXT_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
+/// Fields that are read of a posted form. Senders use about five.
+pub const WEBHOOK_FORM_FIELDS_MAX: usize = 100;
+/// Alerts that are read of one group: more than the largest post of Alertmanager holds. Others are counted.
+pub const ALERTS_MAX: usize = 50_000;
+/// Alerts of one group that are shown in full. Others are listed by name and place.
+pub const ALERTS_DETAILED_MAX: usize = 20;
+/// Bytes that those share equally, so that long descriptions leave room for the list.
+pub const ALERTS_DETAILED_BYTES_MAX: usize = 3 * MESSAGE_BYTES_MAX;
+/// Messages for one group: room for the names of about 5,000 alerts.
+pub const ALERT_MESSAGES_MAX: usize = 10;
+/// An alert that began this long before the latest change of its group is not news: twice Alertmanager's default `group_interval`.
+pub const ALERT_RECENT_SECONDS: i64 = 600;
+/// Bytes of an alert's name or place: a host name with a port fits.
+pub const ALERT_NAME_BYTES_MAX: usize = 300;
+/// Bytes of an alert's other labels that are kept to tell it from others.
+pub const ALERT_LABELS_BYTES_MAX: usize = 1_000;
 /// Posts that a webhook may make each second, and [`SENDS_BURST_SECONDS`] times as many at once: what comes
 /// faster is read by nobody, and hides what people write.
 pub const WEBHOOK_POSTS_PER_SECOND: u32 = 2;

@@ -44,6 +44,6 @@ mod stored_files;
 mod threads;
 mod tokens;
 mod visibility;
-mod webhooks;
+pub(crate) mod webhooks;
 mod websocket;
 mod welcome;

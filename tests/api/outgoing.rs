@@ -211,6 +211,10 @@ async fn a_program_answers_a_command_to_one_or_to_all_and_also_later() {
     assert!(body.contains("`/deploy web`") && body.ends_with("web is up"), "{body}");
     assert_eq!(owner.api.get(&format!("/users/{id}")).await.expect(200)["display_name"], "/deploy");
 
+    receiver.say("application/json", r#"{"response_type": "in_channel"}"#);
+    assert_eq!(use_it("db").await.expect(200), json!({"response_type": "in_channel", "text": null}));
+    assert!(others.event("message.created").await["message"]["body"].as_str().unwrap().ends_with("`/deploy db`"));
+
     // Later, by the address that came along, and to nobody else.
     let url = asked["data"]["response_url"].as_str().unwrap();
     let path = &url[url.find("/api/").unwrap()..];
@@ -249,5 +253,21 @@ async fn a_command_is_for_those_who_may_write_and_says_when_nobody_answers() {
     assert_eq!(use_it(&owner, &news, "deploy").await.refused(502, "command_unanswered")["detail"], "unreachable");
     owner.api.delete(&format!("/commands/{id}")).await.expect(204);
     use_it(&owner, &news, "deploy").await.refused(404, "command_not_found");
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn an_event_is_taken_by_its_status_however_long_the_answer_is() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let receiver = Receiver::start().await;
+    receiver.say("text/html", &"x".repeat(2 * holdfast::limits::OUTGOING_ANSWER_BYTES_MAX));
+    allow(&owner, &[receiver.allowed()]).await;
+    let channel = owner.channel("public", &[]).await;
+    let id = outgoing(&owner, &receiver, json!({"channel_ids": [channel]})).await;
+    owner.say(&channel, "first").await;
+    owner.say(&channel, "second").await;
+    assert_eq!(receiver.texts(2).await, ["first", "second"]);
+    assert_eq!(receiver.got().len(), 2);
+    assert_eq!(owner.api.post(&format!("/outgoing/{id}/test"), json!({})).await.expect(200)["taken"], true);
     server.stop().await;
 }

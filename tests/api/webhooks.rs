@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::{Answer, Api, Call, Options, Person, Server, Ws};
+use crate::support::{Answer, Api, Call, Options, Person, Server, Ws, until};
 
 /// Posts to an address as it is shown.
 async fn post(api: &Api, url: &str, (content_type, body): (&str, &str)) -> Answer {
@@ -155,5 +155,89 @@ async fn nobody_learns_of_a_webhook_that_is_not_for_them() {
     owner.say(&hall, "hello").await;
     let told = outside.event("message.created").await;
     assert_eq!(told["message"]["body"], "hello");
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_signed_address_works_and_a_post_for_somebody_else_is_refused_or_marked() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let mia = owner.invite("member", &[]).await;
+    let channel = owner.channel("private", &[&mia]).await;
+    let (_, url) = webhook(&owner, &channel, "CI").await;
+    let send = async |url: &str, body: Value| post(&server.api(), url, ("application/json", &body.to_string())).await;
+    let dingtalk = json!({"msgtype": "text", "text": {"content": "down"}, "at": {"isAtAll": true}});
+    send(&format!("{url}&timestamp=1766000000000&sign=%2B%2Fa%3D"), dingtalk).await.expect(200);
+    assert_eq!(mia.api.get("/mentions").await.expect(200)["items"].as_array().unwrap().len(), 1);
+    let private = send(&url, json!({"text": "your password", "channel": "@mia"})).await;
+    assert_eq!((private.status, private.text().as_str()), (403, "action_prohibited"));
+    let own = owner.api.get(&format!("/channels/{channel}")).await.expect(200);
+    let name = own.get("channel").unwrap_or(&own)["name"].as_str().unwrap();
+    for to in [name, "#hr"] {
+        assert_eq!(send(&url, json!({"text": "up", "channel": to})).await.status, 200);
+    }
+    let said = texts(&owner, &channel).await;
+    assert_eq!(said, ["@all\ndown", "up", "up\n\n⚠️ Addressed to `#hr`, but this webhook posts only to this channel."]);
+    server.stop().await;
+}
+
+pub(crate) async fn texts(person: &Person, channel: &str) -> Vec<String> {
+    person.history(channel).await.iter().map(|message| message["body"].as_str().unwrap().to_owned()).collect()
+}
+
+/// Posts 150 alerts at once as Uptime Kuma, which repeats none, and checks that all of them arrive within the rate limit.
+pub(crate) async fn monitor_storm_arrives(api: &Api, path: &str, reader: &Person, channel: &str) {
+    let before = texts(reader, channel).await.len();
+    let started = std::time::Instant::now();
+    let posts = (0..150).map(async |at| {
+        let call = Call::new("POST", path).json(&json!({"msg": format!("[host{at}] is down")}));
+        api.anonymous().send(call.header("user-agent", "Uptime-Kuma/2.0.2")).await.status
+    });
+    assert_eq!(futures_util::future::join_all(posts).await, [200; 150]);
+    let allowed = 62 + 2 * (started.elapsed().as_secs() as usize + 1);
+    let said = texts(reader, channel).await.split_off(before);
+    assert!(said.len() <= allowed, "{} messages", said.len());
+    let said = said.concat();
+    assert!((0..150).all(|at| said.matches(&format!("[host{at}]")).count() == 1), "{said}");
+}
+
+#[tokio::test]
+async fn alerts_above_the_rate_limit_share_messages_or_are_asked_for_again() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let (_, url) = webhook(&owner, &channel, "storm").await;
+    monitor_storm_arrives(&server.api(), &url[url.find("/api/").unwrap()..], &owner, &channel).await;
+    let group = json!({"alerts": [{"labels": {"alertname": "HostDown"}}]}).to_string();
+    let refused = loop {
+        let answer = post(&server.api(), &url, ("application/json", &group)).await;
+        if answer.status != 200 {
+            break answer;
+        }
+    };
+    assert_eq!(refused.status, 503, "Alertmanager does not repeat after 429");
+    server.stop().await;
+}
+
+/// Posts one group of 1,600 alerts that is larger than other posts may be, and checks that each is named.
+pub(crate) async fn large_group_arrives(api: &Api, path: &str, reader: &Person, channel: &str) {
+    let host = |at| format!("db{at:04}.example.lan");
+    let alert = |at| json!({"labels": {"alertname": "Down", "instance": host(at)}, "annotations": {"description": "x".repeat(700)}});
+    let group = json!({"alerts": (0..1_600).map(alert).collect::<Vec<_>>()}).to_string();
+    assert!(group.len() > holdfast::limits::WEBHOOK_BODY_BYTES_MAX);
+    // As Alertmanager does.
+    let repeated =
+        async || Some(post(api, path, ("application/json", &group)).await.status).filter(|status| *status != 503);
+    assert_eq!(until("the group is answered", repeated).await, 200);
+    let said = texts(reader, channel).await.concat();
+    assert_eq!((0..1_600).find(|at| !said.contains(&host(*at))), None);
+}
+
+#[tokio::test]
+async fn only_a_group_of_alerts_may_be_larger_than_other_posts() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let (_, url) = webhook(&owner, &channel, "outage").await;
+    large_group_arrives(&server.api(), &url, &owner, &channel).await;
+    let endless = format!(r#"{{"alerts":[{}"#, " ".repeat(holdfast::limits::ALERT_BODY_BYTES_MAX));
+    assert_eq!(post(&server.api(), &url, ("application/json", &endless)).await.status, 413);
     server.stop().await;
 }

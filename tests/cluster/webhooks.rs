@@ -2,6 +2,7 @@
 
 use serde_json::json;
 
+use crate::api::webhooks::{large_group_arrives, monitor_storm_arrives};
 use crate::support::pair::other;
 use crate::support::{Call, Pair, PairOptions, until};
 
@@ -36,5 +37,9 @@ async fn the_address_of_either_node_takes_a_post_whoever_is_active() {
     let said: Vec<&str> = said.iter().filter_map(|message| message["body"].as_str()).collect();
     let wanted = ["at the active", "through the standby", "after the failover", "and through the other one"];
     assert!(said.ends_with(&wanted), "{said:?}");
+
+    let (passing_on, reader) = (pair.nodes[active].api(), pair.person(standby, &pair.owner));
+    large_group_arrives(&passing_on, &path, &reader, &pair.channel).await;
+    monitor_storm_arrives(&passing_on, &path, &reader, &pair.channel).await;
     pair.finish().await;
 }

@@ -57,6 +57,11 @@ impl SendLimiter {
         take(&self.posts, webhook, now_ms)
     }
 
+    /// Counts a message of a webhook that is sent even if its limit is reached. Later posts wait that much longer.
+    pub fn charge_post(&self, webhook: UserId, now_ms: u64) {
+        self.posts.lock().take(webhook, now_ms.saturating_mul(1_000));
+    }
+
     /// Whether it is time to note again that this bot's token is in use.
     pub fn takes_note(&self, bot: UserId, now_ms: u64) -> bool {
         take(&self.notes, bot, now_ms).is_ok()

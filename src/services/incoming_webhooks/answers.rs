@@ -31,6 +31,8 @@ pub enum Outcome {
     NoWebhook,
     /// The channel is archived.
     Archived,
+    /// It is addressed to one person, and the whole channel would read it.
+    ForAPerson,
     /// Too many at once.
     TooMany,
     /// The server cannot take it now.
@@ -45,6 +47,7 @@ pub fn answer(manners: Manners, outcome: Outcome) -> (u16, &'static str, String)
         Outcome::TooLarge => (413, "invalid_payload", 45_002, 9_499, "it is too large"),
         Outcome::NoWebhook => (404, "no_service", 93_000, 19_001, "invalid webhook url"),
         Outcome::Archived => (410, "channel_is_archived", 93_000, 19_001, "the channel is archived"),
+        Outcome::ForAPerson => (403, "action_prohibited", 40_035, 9_499, "a webhook cannot write to one person"),
         Outcome::TooMany => (429, "rate_limited", 45_009, 11_232, "too many messages, try again later"),
         Outcome::Unavailable => (503, "unavailable", -1, 11_233, "the server is busy, try again later"),
     };

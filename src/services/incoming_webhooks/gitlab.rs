@@ -30,7 +30,9 @@ pub(super) fn text(fields: &Fields) -> Option<String> {
             format!("{who} 💬 {title}\n> {quoted}")
         }
         "pipeline" => {
+            // `status` is a code, and `detailed_status` a translated label.
             let status = attribute("detailed_status").or_else(|| attribute("status")).unwrap_or_default();
+            let sign = sign(attribute("status").unwrap_or(status));
             let id = fields.get("object_attributes")?.get("id")?.as_u64()?;
             let own = inner(fields, ["project", "web_url"]).map(|project| format!("{project}/-/pipelines/{id}"));
             let address = attribute("url").map(str::to_owned).or(own).unwrap_or_default();
@@ -38,7 +40,7 @@ pub(super) fn text(fields: &Fields) -> Option<String> {
             let failed = objects(fields, "builds").filter(|job| string(job, "status") == Some("failed"));
             let failed: Vec<&str> = failed.filter_map(|job| string(job, "name")).collect();
             let failed = if failed.is_empty() { String::new() } else { format!("\n❌ {}", failed.join(", ")) };
-            format!("{} {title} · {} · {status} · {who}{failed}", sign(status), attribute("ref").unwrap_or_default())
+            format!("{sign} {title} · {} · {status} · {who}{failed}", attribute("ref").unwrap_or_default())
         }
         "build" => {
             let status = string(fields, "build_status").unwrap_or_default();

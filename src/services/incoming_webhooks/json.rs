@@ -1,8 +1,11 @@
 //! JSON from outside, read into a tree of bounded depth and size. What exceeds the bounds is skipped while reading, so it takes no memory.
 
+use std::borrow::Cow;
 use std::{fmt, io};
 
+use serde::Deserialize;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
 use crate::limits::{
@@ -17,6 +20,69 @@ pub(super) fn read(text: &str) -> Option<(Value, bool)> {
     let value = Bounded { budget: &mut budget, depth: 0 }.deserialize(&mut reader).ok()?;
     reader.end().ok()?;
     Some((value, budget.skipped))
+}
+
+/// An object with the line breaks and tabs in its strings escaped, and other control characters there replaced by spaces. Scripts paste
+/// the output of commands between quotes, and Mattermost accepts that.
+pub(super) fn with_escaped_controls(text: &str) -> Cow<'_, str> {
+    if !text.trim_start().starts_with('{') || !text.trim_end().bytes().any(|byte| byte < b' ') {
+        return Cow::Borrowed(text);
+    }
+    let (mut out, mut in_string, mut is_escaped) = (String::with_capacity(text.len()), false, false);
+    for c in text.chars() {
+        match c {
+            '\n' if in_string => out.push_str("\\n"),
+            '\t' if in_string => out.push_str("\\t"),
+            '\r' if in_string => {}
+            c if in_string && c < ' ' => out.push(' '),
+            c => out.push(c),
+        }
+        in_string ^= c == '"' && !is_escaped;
+        is_escaped = in_string && c == '\\' && !is_escaped;
+    }
+    Cow::Owned(out)
+}
+
+/// The JSON of the first `max` items of an object's list `alerts`, and how many items it has. No tree is built, so a list of any length
+/// can be read one item at a time.
+pub(super) fn alerts(object: &str, max: usize) -> (Vec<&str>, usize) {
+    #[derive(Deserialize)]
+    struct Group<'a> {
+        #[serde(borrow)]
+        alerts: &'a RawValue,
+    }
+    let Ok(Group { alerts }) = serde_json::from_str(object) else { return Default::default() };
+    serde_json::Deserializer::from_str(alerts.get()).deserialize_seq(FirstItems { max }).unwrap_or_default()
+}
+
+struct FirstItems {
+    max: usize,
+}
+
+impl<'de> Visitor<'de> for FirstItems {
+    type Value = (Vec<&'de str>, usize);
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an array")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut array: A) -> Result<Self::Value, A::Error> {
+        let (mut items, mut count) = (Vec::new(), 0);
+        while let Some(item) = array.next_element::<&RawValue>()? {
+            items.extend((count < self.max).then_some(item.get()));
+            count += 1;
+        }
+        Ok((items, count))
+    }
+}
+
+/// A string that is not empty, a number or a truth value, as text.
+pub(super) fn scalar(value: &Value) -> Option<String> {
+    match value {
+        Value::String(text) => Some(super::markdown::clipped(text.trim()).to_owned()).filter(|text| !text.is_empty()),
+        Value::Number(_) | Value::Bool(_) => Some(value.to_string()),
+        _ => None,
+    }
 }
 
 /// The start of a value with indentation, which alone can make it many times larger.

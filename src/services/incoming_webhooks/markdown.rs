@@ -27,6 +27,19 @@ pub(super) fn code(text: &str) -> String {
     format!("```\n{}\n```", text.replace("```", "` ` `").trim_end())
 }
 
+/// Code within a line.
+pub(super) fn inline_code(text: &str) -> String {
+    format!("`{}`", one_line(text).replace('`', "'"))
+}
+
+/// Appends a mention such as `@all`, apart from the words before it and from `next`.
+pub(super) fn push_mention(out: &mut String, mention: &str, next: &str) {
+    let is_word = |c: char| c.is_alphanumeric() || c == '_';
+    out.extend(out.ends_with(is_word).then_some(' '));
+    out.push_str(mention);
+    out.extend(next.starts_with(is_word).then_some(' '));
+}
+
 /// A text on one line.
 pub(super) fn one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")

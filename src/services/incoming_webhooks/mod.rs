@@ -8,16 +8,20 @@
 mod alerts;
 mod answers;
 mod feishu;
+mod forms;
 mod gitlab;
 mod json;
 mod markdown;
 mod robots;
+mod senders;
+mod shortcodes;
 mod slack;
 
 use holdfast_base::input::encodings::any_text_of;
 use serde_json::{Map, Value};
 
 pub use answers::{Manners, Outcome, answer};
+pub use senders::{Sender, is_alert_group};
 
 use crate::limits;
 
@@ -40,34 +44,81 @@ impl Language {
 /// The fields of a posted object.
 type Fields = Map<String, Value>;
 
-/// What was posted: how its sender wants to be answered, and the text; `None`: there is none in it.
+/// What was posted.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Posted {
     /// How the sender wants to be answered.
     pub manners: Manners,
-    /// The text, in Markdown, never too long for a message.
+    /// The text, in Markdown, never too long for a message; `None`: there is none.
     pub text: Option<String>,
+    /// Further messages, for a large group of alerts.
+    pub more: Vec<String>,
+    /// Slack's and Mattermost's `channel`: where the sender wants the message.
+    pub channel: Option<String>,
+    /// Whether the answer to a slash command is for everyone: its `response_type` is `in_channel`.
+    pub is_in_channel: bool,
+}
+
+impl Posted {
+    fn new(manners: Manners, text: Option<String>) -> Self {
+        Self { manners, text, more: Vec::new(), channel: None, is_in_channel: false }
+    }
+
+    /// Takes the fields of Slack that say who is to see the text.
+    fn with_audience(self, fields: &Fields) -> Self {
+        let channel = string(fields, "channel").filter(|_| self.manners == Manners::Slack).map(str::to_owned);
+        Self { channel, is_in_channel: string(fields, "response_type") == Some("in_channel"), ..self }
+    }
+
+    /// Whether it is addressed to one person: by `@name`, by Slack's ID of a user or direct message, or by Mattermost's name of one.
+    pub fn is_for_a_person(&self) -> bool {
+        let channel = self.channel.as_deref().unwrap_or_default();
+        let is_slack_id = channel.starts_with(['U', 'W', 'D'])
+            && (9..=11).contains(&channel.len())
+            && channel.contains(|c: char| c.is_ascii_digit())
+            && channel.bytes().all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit());
+        let is_mattermost_pair = channel.split_once("__").is_some_and(|(a, b)| a.len() == 26 && b.len() == 26);
+        channel.starts_with('@') || is_slack_id || is_mattermost_pair
+    }
+
+    /// Adds a note to a text that is addressed to another channel than the one with this name.
+    pub fn note_other_channel(&mut self, name: &str, language: Language) {
+        let (Some(channel), Some(text)) = (&self.channel, &mut self.text) else { return };
+        // Mattermost's names have hyphens for spaces.
+        let slug = |name: &str| name.trim_start_matches(['#', '~']).to_lowercase().replace(' ', "-");
+        if slug(channel) == slug(name) {
+            return;
+        }
+        let channel = markdown::inline_code(&channel[..channel.floor_char_boundary(limits::ALERT_NAME_BYTES_MAX)]);
+        let note = match language {
+            Language::English => format!("\n\n⚠️ Addressed to {channel}, but this webhook posts only to this channel."),
+            Language::Chinese => format!("\n\n⚠️ 此消息原本发往 {channel}，但该 Webhook 只能发送到本频道。"),
+        };
+        *text = shortened(text, limits::MESSAGE_BYTES_MAX - note.len(), language) + &note;
+    }
 }
 
 /// Reads what was posted with this `Content-Type`. What is said beside the program's own words is in this language.
 pub fn read(content_type: &str, body: &[u8], language: Language) -> Posted {
     let essence = content_type.split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
-    let Some(text) = any_text_of(body) else { return Posted { manners: Manners::Text, text: None } };
-    // `curl -d` says that whatever it sends is a form.
-    let field = (essence == "application/x-www-form-urlencoded").then(|| form_field(&text)).flatten();
-    let posted = match field {
-        Some((FormField::Payload, payload)) => {
-            of_json(&payload, language).unwrap_or(Posted { manners: Manners::Slack, text: None })
-        }
-        Some((FormField::Text, text)) => Posted { manners: Manners::Slack, text: Some(text) },
-        None => match of_json(&text, language) {
-            Some(posted) => posted,
-            None if essence == "application/json" => Posted { manners: Manners::Slack, text: None },
-            None => Posted { manners: Manners::Text, text: Some(text) },
-        },
+    let parts = (essence == "multipart/form-data").then(|| forms::multipart(content_type, body));
+    let posted = match parts.filter(|fields| !fields.is_empty()) {
+        Some(fields) => of_form(&fields, language).unwrap_or_else(|| of_value(&fields.into(), language)),
+        None => any_text_of(body).map_or(Posted::new(Manners::Text, None), |text| of_text(&essence, text, language)),
     };
-    let text = posted.text.map(|text| shortened(text.trim(), language)).filter(|text| !text.is_empty());
-    Posted { text, ..posted }
+    let text = posted.text.map(|text| shortened(text.trim(), limits::MESSAGE_BYTES_MAX, language));
+    Posted { text: text.filter(|text| !text.is_empty()), ..posted }
+}
+
+fn of_text(essence: &str, text: String, language: Language) -> Posted {
+    // JSON first: `curl -d` says that whatever it sends is a form.
+    let is_form = essence == "application/x-www-form-urlencoded";
+    let form = || is_form.then(|| of_form(&forms::urlencoded(&text), language)).flatten();
+    match of_json(&text, language).or_else(form) {
+        Some(posted) => posted,
+        None if essence == "application/json" => Posted::new(Manners::Slack, None),
+        None => Posted::new(Manners::Text, Some(text)),
+    }
 }
 
 /// How the sender of a post that is not parsed wants to be answered, from a search for two field names in its start.
@@ -83,18 +134,17 @@ pub fn manners_of(start: &[u8]) -> Manners {
     }
 }
 
-enum FormField {
-    Payload,
-    Text,
-}
-
-/// What a form has for us: Slack's clients put JSON into `payload`.
-fn form_field(body: &str) -> Option<(FormField, String)> {
-    url::form_urlencoded::parse(body.as_bytes()).find_map(|(name, value)| match &*name {
-        "payload" => Some((FormField::Payload, value.into_owned())),
-        "text" => Some((FormField::Text, value.into_owned())),
-        _ => None,
-    })
+/// What a form says: Slack's clients put JSON into `payload`, Uptime Kuma into `data`. `None`: it has no known field.
+fn of_form(fields: &Fields, language: Language) -> Option<Posted> {
+    let whole = |name: &str| fields.get(name).and_then(Value::as_str);
+    if let Some(payload) = whole("payload") {
+        return Some(of_json(payload, language).unwrap_or(Posted::new(Manners::Slack, None)));
+    }
+    if let Some(text) = whole("text") {
+        return Some(Posted::new(Manners::Slack, Some(text.to_owned())).with_audience(fields));
+    }
+    let data = whole("data").and_then(|data| of_json(data, language));
+    data.or_else(|| Some(Posted::new(Manners::Text, Some(plain(fields)?))))
 }
 
 /// What an object says, by the fields that only one kind of program has. `None`: it is no JSON.
@@ -102,7 +152,18 @@ fn of_json(text: &str, language: Language) -> Option<Posted> {
     if !text.trim_start().starts_with(['{', '[', '"']) {
         return None; // a number is a text
     }
-    let (value, skipped) = json::read(text)?;
+    let text = json::with_escaped_controls(text);
+    let (value, skipped) = json::read(&text)?;
+    let is_group = |fields: &&Fields| {
+        let is_other =
+            ["object_kind", "event_name", "msgtype", "msg_type"].iter().any(|name| fields.contains_key(*name));
+        !is_other && fields.get("alerts").is_some_and(Value::is_array)
+    };
+    if let Some(fields) = value.as_object().filter(is_group) {
+        let mut messages = alerts::messages(fields, &text, language).into_iter();
+        let first = Posted::new(Manners::Text, messages.next());
+        return Some(Posted { more: messages.collect(), ..first });
+    }
     let mut posted = of_value(&value, language);
     if let Some(text) = posted.text.as_mut().filter(|text| skipped && !text.is_empty()) {
         text.push_str(cut_note(language));
@@ -112,9 +173,9 @@ fn of_json(text: &str, language: Language) -> Option<Posted> {
 
 fn of_value(value: &Value, language: Language) -> Posted {
     let fields = match value {
-        Value::String(text) => return Posted { manners: Manners::Text, text: Some(text.clone()) },
+        Value::String(text) => return Posted::new(Manners::Text, Some(text.clone())),
         Value::Object(fields) => fields,
-        other => return Posted { manners: Manners::Text, text: Some(as_it_came(other)) },
+        other => return Posted::new(Manners::Text, Some(as_it_came(other))),
     };
     let has = |name: &str| fields.contains_key(name);
     let (manners, text) = if has("object_kind") || has("event_name") {
@@ -122,25 +183,34 @@ fn of_value(value: &Value, language: Language) -> Posted {
     } else if has("msgtype") {
         (Manners::Robot, robots::text(fields))
     } else if has("msg_type") {
-        (Manners::Feishu, feishu::text(fields))
-    } else if fields.get("alerts").is_some_and(Value::is_array) {
-        (Manners::Text, alerts::text(fields, language))
-    } else if ["text", "blocks", "attachments"].into_iter().any(has) {
-        (Manners::Slack, slack::text(fields))
+        (Manners::Feishu, feishu::text(fields, language))
+    } else if ["text", "blocks", "attachments", "response_type", "delete_original"].into_iter().any(has) {
+        // Apprise has `attachments` beside its `message`.
+        (Manners::Slack, slack::text(fields).map(|text| titled(fields, &text)).or_else(|| plain(fields)))
     } else {
         (Manners::Text, plain(fields).or_else(|| (!fields.is_empty()).then(|| as_it_came(value))))
     };
-    Posted { manners, text }
+    Posted::new(manners, text).with_audience(fields)
 }
 
-/// What programs that know no particular chat call their text.
+/// What programs that know no particular chat call their text. Apprise's `type` becomes a sign.
 fn plain(fields: &Fields) -> Option<String> {
-    let title = ["title", "subject"].into_iter().find_map(|name| string(fields, name));
     let text = ["message", "content", "body", "msg"].into_iter().find_map(|name| string(fields, name))?;
-    Some(match title {
+    let sign = match string(fields, "type").filter(|_| fields.contains_key("version")) {
+        Some("failure") => "🔴 ",
+        Some("warning") => "🟠 ",
+        Some("success") => "✅ ",
+        _ => "",
+    };
+    Some(format!("{sign}{}", titled(fields, text)))
+}
+
+/// A text below the title that the fields have for it.
+fn titled(fields: &Fields, text: &str) -> String {
+    match ["title", "subject"].into_iter().find_map(|name| string(fields, name)) {
         Some(title) if !text.contains(title) => format!("{}\n{text}", markdown::bold(title)),
         _ => text.to_owned(),
-    })
+    }
 }
 
 /// An object that nobody has a form for.
@@ -170,14 +240,14 @@ const fn cut_note(language: Language) -> &'static str {
     }
 }
 
-/// A text that fits into a message; what is left out is said.
-fn shortened(text: &str, language: Language) -> String {
-    if text.len() <= limits::MESSAGE_BYTES_MAX {
+/// A text of at most `bytes_max` bytes; what is left out is said.
+fn shortened(text: &str, bytes_max: usize, language: Language) -> String {
+    if text.len() <= bytes_max {
         return text.to_owned();
     }
     let note = cut_note(language);
     const FENCE: &str = "\n```";
-    let mut end = limits::MESSAGE_BYTES_MAX - note.len() - FENCE.len();
+    let mut end = bytes_max - note.len() - FENCE.len();
     while !text.is_char_boundary(end) {
         end -= 1;
     }

@@ -4,15 +4,41 @@
 use serde_json::Value;
 
 use super::{Fields, inner, markdown, objects, string};
+use crate::limits::CALLS_PER_MESSAGE_MAX;
 
 /// The text of a message.
 pub(super) fn text(fields: &Fields) -> Option<String> {
     let kind = string(fields, "msgtype")?;
     let part = fields.get(kind).and_then(Value::as_object)?;
+    let text = content(kind, part)?;
+    markdown::joined([mentions(fields, part, &text), text])
+}
+
+/// The mentions that stand beside a text: in WeCom's `mentioned_list`, or in DingTalk's `at`.
+fn mentions(fields: &Fields, part: &Fields, text: &str) -> String {
+    let at = fields.get("at").unwrap_or(&Value::Null);
+    let is_all = at["isAtAll"] == true || at["isAtAll"] == "true";
+    fn names(list: Option<&Value>) -> impl Iterator<Item = &str> {
+        list.and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str).take(CALLS_PER_MESSAGE_MAX)
+    }
+    // Phone numbers are not shown: those services show a name in their place.
+    let by_number = names(part.get("mentioned_mobile_list")).filter(|name| *name == "@all");
+    let listed = names(part.get("mentioned_list")).chain(names(at.get("atUserIds")));
+    let all = is_all.then_some("all").into_iter().chain(by_number).chain(listed);
+    let mut mentions: Vec<String> = all.map(|name| format!("@{}", name.trim_start_matches('@'))).collect();
+    mentions.dedup();
+    mentions.retain(|mention| mention == "@all" || !text.contains(mention.as_str()));
+    mentions.join(" ")
+}
+
+fn content(kind: &str, part: &Fields) -> Option<String> {
     match kind {
         "text" => string(part, "content").map(str::to_owned),
-        // WeCom has `content`, DingTalk `text` and a title, which only notifications show.
-        "markdown" | "markdown_v2" => string(part, "content").or_else(|| string(part, "text")).map(without_tags),
+        // WeCom has `content`, DingTalk `text` and a title.
+        "markdown" | "markdown_v2" => {
+            let text = string(part, "content").or_else(|| string(part, "text"))?;
+            Some(super::titled(part, &without_tags(text)))
+        }
         "link" => markdown::joined([titled(part, "messageUrl"), string(part, "text").unwrap_or_default().to_owned()]),
         "news" => markdown::joined(objects(part, "articles").map(|article| {
             let text = string(article, "description").unwrap_or_default();
@@ -82,6 +108,12 @@ pub(super) fn without_tags(text: &str) -> String {
                 || name.starts_with('@')
         });
         match tag {
+            Some((tag, behind)) if mentions_all(tag) => {
+                // The tag has Feishu's own word for everyone inside.
+                let label = behind.find('<').unwrap_or(behind.len());
+                rest = behind[label..].strip_prefix("</at>").unwrap_or(behind);
+                markdown::push_mention(&mut out, "@all", rest);
+            }
             Some((tag, behind)) => {
                 out.push_str(if tag.starts_with('@') {
                     tag
@@ -99,4 +131,10 @@ pub(super) fn without_tags(text: &str) -> String {
         }
     }
     out + rest
+}
+
+/// Whether a tag is Feishu's `at user_id="all"`, or `at id=all` of a card.
+fn mentions_all(tag: &str) -> bool {
+    let attribute = tag.strip_prefix("at ").and_then(|attribute| attribute.split_once('='));
+    attribute.is_some_and(|(_, id)| id.trim_matches(['"', '\'', '/', ' ']) == "all")
 }

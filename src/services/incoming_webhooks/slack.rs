@@ -1,22 +1,30 @@
 //! Slack's form, which Mattermost and many programs share: `text`, `blocks`, `attachments`.
 //! <https://docs.slack.dev/messaging/formatting-message-text>
 
+use holdfast_base::input::calls::{behind_signs, ends};
 use serde_json::Value;
 
-use super::{Fields, markdown, objects, string};
+use super::shortcodes::to_emoji;
+use super::{Fields, json, markdown, objects, string};
 
 /// The text of a message.
 pub(super) fn text(fields: &Fields) -> Option<String> {
     let mut blocks = objects(fields, "blocks").filter_map(block).peekable();
-    // Beside blocks the text is for notifications only.
-    let text = string(fields, "text").filter(|_| blocks.peek().is_none()).map(mrkdwn);
+    // Beside blocks the text is for notifications only, but its mention counts.
+    let text = string(fields, "text").map(mrkdwn).and_then(|text| match blocks.peek() {
+        None => Some(text),
+        Some(_) => {
+            let is_in_text = |name: &&str| behind_signs(&text).any(|rest| rest.starts_with(name) && ends(name, rest));
+            ["all", "here"].into_iter().find(is_in_text).map(|name| format!("@{name}"))
+        }
+    });
     markdown::joined(text.into_iter().chain(blocks).chain(objects(fields, "attachments").filter_map(attachment)))
 }
 
 fn attachment(fields: &Fields) -> Option<String> {
     let say = |name: &str| string(fields, name).map(mrkdwn).unwrap_or_default();
     let title = string(fields, "title").map(|title| {
-        let title = markdown::one_line(&unescaped(title));
+        let title = markdown::one_line(&plain_text(title));
         markdown::bold(&match string(fields, "title_link") {
             Some(address) => markdown::link(&title, address),
             None => title,
@@ -26,14 +34,14 @@ fn attachment(fields: &Fields) -> Option<String> {
     parts.extend(title);
     parts.push(say("text"));
     let labelled = objects(fields, "fields").map(|field| {
-        let say = |name: &str| string(field, name).map(mrkdwn).unwrap_or_default();
+        let say = |name: &str| field.get(name).and_then(json::scalar).as_deref().map(mrkdwn).unwrap_or_default();
         labelled(&say("title"), &say("value"))
     });
     let blocks = objects(fields, "blocks").filter_map(block);
+    let image = string(fields, "image_url").map(str::to_owned);
     let end = actions(fields, "actions").into_iter().chain([say("footer")]);
-    markdown::joined(parts.into_iter().chain(labelled).chain(blocks).chain(end))
-        .or_else(|| string(fields, "fallback").map(mrkdwn))
-        .or_else(|| string(fields, "image_url").map(str::to_owned))
+    let text = markdown::joined(parts.into_iter().chain(labelled).chain(blocks).chain(end));
+    markdown::joined(text.or_else(|| string(fields, "fallback").map(mrkdwn)).into_iter().chain(image))
 }
 
 /// A name and its value on one line, if it is short.
@@ -47,27 +55,33 @@ pub(super) fn labelled(name: &str, value: &str) -> String {
 
 /// Buttons that open an address.
 fn actions(fields: &Fields, name: &str) -> Option<String> {
-    let links = objects(fields, name).filter_map(|button| {
-        let label = string(button, "text").or_else(|| super::inner(button, ["text", "text"]))?;
-        Some(markdown::link(&unescaped(label), string(button, "url")?))
-    });
-    let links: Vec<String> = links.collect();
+    let links: Vec<String> = objects(fields, name).filter_map(button).collect();
     (!links.is_empty()).then(|| links.join(" · "))
+}
+
+fn button(fields: &Fields) -> Option<String> {
+    let label = string(fields, "text").or_else(|| super::inner(fields, ["text", "text"]))?;
+    Some(markdown::link(&plain_text(label), string(fields, "url")?))
 }
 
 fn block(fields: &Fields) -> Option<String> {
     let texts = |name: &str| objects(fields, name).filter_map(text_object).collect::<Vec<_>>();
     match string(fields, "type")? {
-        "header" => Some(markdown::bold(&unescaped(super::inner(fields, ["text", "text"])?))),
+        "header" => Some(markdown::bold(&plain_text(super::inner(fields, ["text", "text"])?))),
         "section" => {
             let text = fields.get("text").and_then(Value::as_object).and_then(text_object);
-            markdown::joined(text.into_iter().chain(texts("fields")))
+            let link = fields.get("accessory").and_then(Value::as_object).and_then(button);
+            markdown::joined(text.into_iter().chain(texts("fields")).chain(link))
         }
         "markdown" => string(fields, "text").map(str::to_owned),
         "context" => Some(texts("elements").join(" ")),
         "actions" => actions(fields, "elements"),
         "divider" => Some("---".to_owned()),
-        "image" => string(fields, "title").or_else(|| string(fields, "alt_text")).map(str::to_owned),
+        "image" => {
+            let title = super::inner(fields, ["title", "text"]).or_else(|| string(fields, "title"));
+            let title = title.or_else(|| string(fields, "alt_text")).unwrap_or_default();
+            Some(markdown::link(title, string(fields, "image_url").unwrap_or_default()))
+        }
         "rich_text" => markdown::joined(objects(fields, "elements").map(|element| rich(element, ""))),
         _ => None,
     }
@@ -75,7 +89,7 @@ fn block(fields: &Fields) -> Option<String> {
 
 fn text_object(fields: &Fields) -> Option<String> {
     let text = string(fields, "text")?;
-    Some(if string(fields, "type") == Some("plain_text") { unescaped(text) } else { mrkdwn(text) })
+    Some(if string(fields, "type") == Some("plain_text") { plain_text(text) } else { mrkdwn(text) })
 }
 
 /// Text as Slack's own editor has it: a tree of sections, lists and styled pieces.
@@ -97,7 +111,8 @@ fn rich(fields: &Fields, bullet: &str) -> String {
             let address = string(fields, "url").unwrap_or_default();
             markdown::link(if text().is_empty() { address } else { text() }, address)
         }
-        "emoji" => format!(":{}:", string(fields, "name").unwrap_or_default()),
+        "emoji" => to_emoji(&format!(":{}:", string(fields, "name").unwrap_or_default())),
+        "broadcast" => string(fields, "range").and_then(mention).map(|name| format!(" {name} ")).unwrap_or_default(),
         // Spaces at the ends of a piece belong to it.
         "text" => {
             let whole = markdown::clipped(fields.get("text").and_then(Value::as_str).unwrap_or_default());
@@ -120,6 +135,35 @@ pub(super) fn unescaped(text: &str) -> String {
     text.replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&")
 }
 
+/// A text without markup, in which emoji still have names.
+fn plain_text(text: &str) -> String {
+    to_emoji(&unescaped(text))
+}
+
+/// Our mention for one of Slack's that address many people.
+fn mention(name: &str) -> Option<&'static str> {
+    match name {
+        "channel" | "everyone" => Some("@all"),
+        "here" => Some("@here"),
+        _ => None,
+    }
+}
+
+/// Mattermost's `@channel` as `@all`.
+fn channel_mentions(text: &str) -> String {
+    const NAME: &str = "channel";
+    let (mut out, mut done) = (String::with_capacity(text.len()), 0);
+    for rest in behind_signs(text).filter(|rest| rest.starts_with(NAME) && ends(NAME, rest)) {
+        let at = text.len() - rest.len();
+        // Not in the path of a URL.
+        if !text[..at].ends_with("/@") {
+            out.extend([&text[done..at], "all"]);
+            done = at + NAME.len();
+        }
+    }
+    out + &text[done..]
+}
+
 /// Slack's own marks as Markdown: `<address|text>`, `*bold*`, `~struck~`. Code stays as it is.
 pub(super) fn mrkdwn(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
@@ -128,7 +172,7 @@ pub(super) fn mrkdwn(text: &str) -> String {
             out.push('`');
         }
         // Between two signs is code; three of them have an empty part between.
-        if at % 2 == 1 { out.push_str(&unescaped(part)) } else { out.push_str(&marks(&links(part))) }
+        out.push_str(&if at % 2 == 1 { unescaped(part) } else { marks(&links(&to_emoji(&channel_mentions(part)))) });
     }
     out
 }
@@ -147,14 +191,18 @@ fn links(text: &str) -> String {
             continue;
         };
         let (address, label) = inside.split_once('|').unwrap_or((inside, ""));
+        rest = behind;
+        if let Some(mention) = address.strip_prefix('!').and_then(mention) {
+            markdown::push_mention(&mut out, mention, rest);
+            continue;
+        }
         out.push_str(&match address.chars().next() {
-            // Somebody, a channel, a group or all: they are not ours, so their name is a text.
+            // Somebody, a channel or a group: they are not ours, so their name is a text.
             Some('@' | '#' | '!') if label.is_empty() => address.trim_start_matches('!').to_owned(),
             Some('@' | '#' | '!') => label.to_owned(),
             _ if address.contains(':') => markdown::link(&unescaped(label), &unescaped(address)),
             _ => format!("<{inside}>"),
         });
-        rest = behind;
     }
     out + &unescaped(rest)
 }

@@ -12,13 +12,17 @@ fn posted(body: &Value) -> Posted {
 }
 
 fn says(body: &Value, manners: Manners, text: &str) {
-    assert_eq!(posted(body), Posted { manners, text: Some(text.to_owned()) }, "{body}");
+    assert_eq!(
+        posted(body),
+        Posted { channel: body["channel"].as_str().map(str::to_owned), ..Posted::new(manners, Some(text.to_owned())) },
+        "{body}"
+    );
 }
 
 #[test]
 fn a_text_is_a_text() {
     let read = |content_type, body: &[u8]| read(content_type, body, Language::English);
-    let plain = |text: &str| Posted { manners: Manners::Text, text: Some(text.to_owned()) };
+    let plain = |text: &str| Posted::new(Manners::Text, Some(text.to_owned()));
     assert_eq!(read("text/plain", "磁盘 95%\r\n".as_bytes()), plain("磁盘 95%"));
     assert_eq!(read("", b"load: 12"), plain("load: 12"));
     assert_eq!(read("text/plain", &[0xb4, 0xc5, 0xc5, 0xcc, 0xc2, 0xfa]), plain("磁盘满"), "as Windows writes it");
@@ -28,7 +32,7 @@ fn a_text_is_a_text() {
     assert_eq!(read(form, br#"{"text":"from curl"}"#).text.as_deref(), Some("from curl"));
     assert_eq!(read(form, b"text=a%2Bb+c&channel=x").text.as_deref(), Some("a+b c"));
     let payload = read(form, b"payload=%7B%22text%22%3A%22hi%22%7D");
-    assert_eq!(payload, Posted { manners: Manners::Slack, text: Some("hi".to_owned()) });
+    assert_eq!(payload, Posted::new(Manners::Slack, Some("hi".to_owned())));
     for nothing in ["", " \n", "{}", r#"{"text":" "}"#, r#"{"text":7}"#, r#"{"msgtype":"text"}"#, r#"{"alerts":[]}"#] {
         assert_eq!(read(JSON, nothing.as_bytes()).text, None, "{nothing}");
     }
@@ -42,7 +46,7 @@ fn slack() {
     says(json!({ "text": "hello", "channel": "#x", "icon_emoji": ":ghost:" }), "hello");
     says(
         json!({ "text": "*Build* <https://ci.example/7|#7> of `a*b*c` ~ok~ &lt;5 &amp; <!here> <@U12|anna> 2*3*4" }),
-        "**Build** [#7](https://ci.example/7) of `a*b*c` ~~ok~~ <5 & here anna 2*3*4",
+        "**Build** [#7](https://ci.example/7) of `a*b*c` ~~ok~~ <5 & @here anna 2*3*4",
     );
     let blocks = json!([
         { "type": "header", "text": { "type": "plain_text", "text": "New request" } },
@@ -74,7 +78,7 @@ fn wecom_and_dingtalk() {
     let says = |body: Value, text: &str| says(&body, Manners::Robot, text);
     says(
         json!({ "msgtype": "text", "text": { "content": "广州今日天气：29度", "mentioned_list": ["wangqing"] } }),
-        "广州今日天气：29度",
+        "@wangqing\n广州今日天气：29度",
     );
     says(
         json!({ "msgtype": "markdown", "markdown": { "content": "新增反馈<font color=\"warning\">132例</font>\n> 类型:<font color=\"comment\">用户</font> <@wang> 3 < 5" } }),
@@ -114,7 +118,7 @@ fn feishu() {
     let says = |body: Value, text: &str| says(&body, Manners::Feishu, text);
     says(
         json!({ "msg_type": "text", "content": { "text": "<at user_id=\"all\">所有人</at> 更新提醒" } }),
-        "所有人 更新提醒",
+        "@all 更新提醒",
     );
     says(json!({ "msg_type": "text", "content": "{\"text\":\"as a string\"}" }), "as a string");
     let line = json!([{ "tag": "text", "text": "项目有更新: " }, { "tag": "a", "text": "请查看", "href": "https://f.example/" }, { "tag": "at", "user_id": "ou_1", "user_name": "王" }]);
@@ -153,8 +157,9 @@ fn alertmanager_and_grafana() {
     says(&both, Manners::Text, &format!("🔴 {title}{more}\n✅ {title} · resolved{more}"));
     let chinese = read(JSON, group(json!([alert("resolved", "x")])).to_string().as_bytes(), Language::Chinese);
     assert!(chinese.text.unwrap().contains("db1:9100 · 已恢复\n"));
-    let many = posted(&group((0..14).map(|_| alert("firing", "warning")).collect())).text.unwrap();
-    assert!(many.matches("🟠").count() == 10 && many.ends_with("\n+ 4\nhttp://am.example"), "{many}");
+    let many = posted(&group((0..22).map(|_| alert("firing", "warning")).collect())).text.unwrap();
+    assert_eq!(many.matches("2 GB left").count(), limits::ALERTS_DETAILED_MAX);
+    assert!(many.ends_with("\n🟠 **DiskFull** · db1:9100, db1:9100\nhttp://am.example"), "{many}");
     // Grafana has a title and a message for all of them beside.
     let mut grafana = group(json!([alert("firing", "warning")]));
     grafana["title"] = json!("[FIRING:1]");
@@ -163,6 +168,193 @@ fn alertmanager_and_grafana() {
     assert!(
         posted(&grafana).text.unwrap().starts_with("🟠 **[DiskFull](https://g.example/d/1?viewPanel=2)** · db1:9100\n")
     );
+}
+
+/// All messages of a group of these alerts.
+fn alert_messages(alerts: impl Iterator<Item = Value>) -> Vec<String> {
+    let posted = posted(&json!({ "alerts": alerts.collect::<Vec<_>>(), "externalURL": "http://am.example" }));
+    let messages: Vec<String> = posted.text.into_iter().chain(posted.more).collect();
+    assert!(messages.iter().all(|text| text.len() <= limits::MESSAGE_BYTES_MAX));
+    messages
+}
+
+fn alert_with(severity: &str, starts_at: &str, labels: &[(&str, &str)]) -> Value {
+    let mut alert = alert("firing", severity);
+    alert["startsAt"] = starts_at.into();
+    labels.iter().for_each(|(name, value)| alert["labels"][name] = (*value).into());
+    alert
+}
+
+#[test]
+fn what_changed_in_a_group_comes_first() {
+    let old = (0..40).map(|at| alert_with("critical", "2026-12-19T10:00:00Z", &[("instance", &format!("app{at}"))]));
+    let warning = alert_with("warning", "2026-12-20T10:01:00.5+00:00", &[("alertname", "Slow")]);
+    let critical = alert_with("critical", "2026-12-20T10:00:00Z", &[("alertname", "Down")]);
+    let text = alert_messages(old.chain([warning, alert("resolved", "info"), critical])).remove(0);
+    let headings: Vec<&str> = text.lines().filter_map(|line| Some(line.split_once("](http://prom")?.0)).collect();
+    assert_eq!(headings[..4], ["🔴 **[Down", "✅ **[DiskFull", "🟠 **[Slow", "🔴 **[DiskFull"]);
+}
+
+#[test]
+fn every_alert_of_a_large_group_is_named_by_the_labels_that_tell_it_apart() {
+    let pod = |at| format!("checkout-{at:04}");
+    let alert = |at| alert_with("critical", "2026-12-20T10:00:00Z", &[("pod", &pod(at)), ("zone", "east")]);
+    let messages = alert_messages((0..3_500).map(alert));
+    let all = messages.concat();
+    assert!(messages.len() > 1 && !all.contains("\n+ "));
+    let named: std::collections::BTreeSet<&str> = all.split("pod=").skip(1).map(|rest| &rest[..13]).collect();
+    assert_eq!((named.len(), all.matches("zone=east").count()), (3_500, limits::ALERTS_DETAILED_MAX));
+}
+
+#[test]
+fn alerts_without_room_are_counted_and_are_the_least_severe() {
+    let alert = |at: usize| {
+        let severity = if at < 900 { "warning" } else { "critical" };
+        alert_with(severity, "2026-12-20T10:00:00Z", &[("instance", &format!("{severity}-{at:0>280}"))])
+    };
+    let messages = alert_messages((0..1_000).map(alert));
+    let all = messages.concat();
+    assert_eq!((messages.len(), all.matches("critical-").count()), (limits::ALERT_MESSAGES_MAX, 100));
+    assert!(all.ends_with(&format!("\n+ {}\nhttp://am.example", 900 - all.matches("warning-").count())));
+}
+
+#[test]
+fn grafanas_own_templates_and_values_are_shown() {
+    let alert = json!({
+        "status": "firing", "labels": { "alertname": "Queue", "grafana_folder": "Shop", "__alert_rule_uid__": "x" },
+        "annotations": { "team": "night shift" }, "values": { "B": 912 }, "silenceURL": "https://g.example/silence",
+    });
+    let shown =
+        "🔴 **Queue**\n**team:** night shift\n`B=912` `grafana_folder=Shop`\n[silence](https://g.example/silence)";
+    let default =
+        "**Firing**\n\nValue: B=912\nLabels:\n - alertname = Queue\nAnnotations:\nSilence: https://g.example/silence\n";
+    says(&json!({ "alerts": [alert], "title": "[FIRING:1] Queue (Shop)", "message": default }), Manners::Text, shown);
+    let own = json!({ "alerts": [alert], "title": "Orders are stuck", "message": "912 wait" });
+    says(&own, Manners::Text, &format!("**Orders are stuck**\n912 wait\n{shown}"));
+    let extended = posted(&json!({ "alerts": [alert], "message": format!("{default}Call Anna") }));
+    assert!(extended.text.unwrap().contains("Call Anna"));
+}
+
+#[test]
+fn mentions_of_everyone_become_ours() {
+    let broadcast = json!([{ "type": "rich_text", "elements": [{ "type": "rich_text_section", "elements": [
+        { "type": "broadcast", "range": "channel" }, { "type": "text", "text": "down" } ] }] }]);
+    let section = json!([{ "type": "section", "text": { "type": "mrkdwn", "text": "down" } }]);
+    let card = json!({ "elements": [{ "tag": "markdown", "content": "<at id=all></at>down" }] });
+    let pieces =
+        json!([[{ "tag": "at", "user_id": "all", "user_name": "Everyone" }, { "tag": "text", "text": "down" }]]);
+    for (body, text) in [
+        (json!({ "text": "web<!channel>down <!everyone|everyone> <!here|here>" }), "web @all down @all @here"),
+        (
+            json!({ "text": "@channel: `@channel` @channels a@channel https://x.example/@channel &lt;!channel&gt;" }),
+            "@all: `@channel` @channels a@channel https://x.example/@channel <!channel>",
+        ),
+        (json!({ "blocks": broadcast }), "@all down"),
+        (json!({ "text": "web <!channel>", "blocks": section }), "@all\ndown"),
+        (
+            json!({ "msgtype": "text", "text": { "content": "down", "mentioned_mobile_list": ["13800001111", "@all"] } }),
+            "@all\ndown",
+        ),
+        (
+            json!({ "msgtype": "markdown", "markdown": { "title": "Web", "text": "down" }, "at": { "isAtAll": true } }),
+            "@all\n**Web**\ndown",
+        ),
+        (json!({ "msg_type": "interactive", "card": card }), "@all down"),
+        (json!({ "msg_type": "post", "content": { "post": { "zh_cn": { "content": pieces } } } }), "@all down"),
+    ] {
+        assert_eq!(posted(&body).text.as_deref(), Some(text), "{body}");
+    }
+}
+
+#[test]
+fn emoji_names_become_emoji() {
+    let kept = "`:x:` 08:ab:cd:1f fe80::a:: 10:100: :no_such_emoji: https://x.example/?q=:x:";
+    let body = json!({ "text": format!(":white_check_mark: 好:large_green_circle::+1::skin-tone-3: {kept}") });
+    says(&body, Manners::Slack, &format!("✅ 好🟢👍🏼 {kept}"));
+}
+
+#[test]
+fn feishu_cards_keep_tables_and_panels_in_the_organisations_language() {
+    let text = |content: &str| json!({ "tag": "plain_text", "content": content });
+    let table = json!({ "tag": "table", "columns": [{ "name": "host", "display_name": "主机" }, { "name": "load" }, { "name": "state" }],
+        "rows": [{ "host": "db1", "load": 1.5, "state": [{ "text": "down", "color": "red" }] }] });
+    let panel = json!({ "tag": "collapsible_panel", "header": { "title": text("详情") }, "elements": [table] });
+    let card = json!({
+        "i18n_header": { "en_us": { "title": text("Alert") }, "zh_cn": { "title": text("告警"), "subtitle": text("生产") } },
+        "i18n_elements": { "en_us": [{ "tag": "div", "text": text("see there") }], "zh_cn": [panel] },
+    });
+    let body = json!({ "msg_type": "interactive", "card": card.to_string() });
+    says(&body, Manners::Feishu, "**Alert**\nsee there");
+    let chinese = read(JSON, body.to_string().as_bytes(), Language::Chinese).text.unwrap();
+    assert_eq!(chinese, "**告警**\n生产\n**详情**\n- **主机:** db1 · **load:** 1.5 · **state:** down");
+}
+
+#[test]
+fn forms_and_hand_written_json_are_read() {
+    let text = |content_type: &str, body: &[u8]| read(content_type, body, Language::English).text.unwrap();
+    assert_eq!(text(JSON, b"{\n\t\"text\": \"a \\\"b\\\\\r\n/dev/sda1\t91%\"\n}\n"), "a \"b\\\n/dev/sda1\t91%");
+    let form = "application/x-www-form-urlencoded";
+    assert_eq!(text(form, b"version=1.0&title=Watch&message=web+is+down&type=failure"), "🔴 **Watch**\nweb is down");
+    assert_eq!(text(form, br#"{"text":"a&text=b"}"#), "a&text=b");
+    for plain in ["see http://x.example/?a=1&content=2", "load=12"] {
+        assert_eq!(text(form, plain.as_bytes()), plain);
+    }
+    let multipart = |name: &str, value: &str| {
+        let file = b"--cut\r\nContent-Disposition: form-data; filename=\"message\"; name=\"body\"\r\n\r\n\0\xff\r\n";
+        let field = format!("--cut\r\ncontent-disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n--cut--\r\n");
+        text("multipart/form-data; boundary=\"cut\"", &[file, field.as_bytes()].concat())
+    };
+    assert_eq!(multipart("text", "a --cut b\r\n\r\nc"), "a --cut b\n\nc");
+    assert_eq!(multipart("data", r#"{"heartbeat":null,"msg":"web is down"}"#), "web is down");
+    assert_eq!(multipart("load", "12"), "```\n{\n  \"load\": \"12\"\n}\n```");
+}
+
+#[test]
+fn a_post_for_a_person_or_another_channel_is_recognised() {
+    let to = |channel: &str, text: &str| posted(&json!({ "text": text, "channel": channel }));
+    let pair = format!("{}__{}", "a".repeat(26), "b".repeat(26));
+    assert!(["@anna", "U024BE7LH", "D024BE91L", &pair].iter().all(|channel| to(channel, "a").is_for_a_person()));
+    assert!(!["", "#anna", "C024BE91L", "DEVELOPERS"].iter().any(|channel| to(channel, "a").is_for_a_person()));
+    let noted = |channel: &str, text: &str| {
+        let mut posted = to(channel, text);
+        posted.note_other_channel("Night Shift", Language::English);
+        posted.text.unwrap()
+    };
+    assert_eq!([noted("", "a"), noted("#night-shift", "a")], ["a", "a"]);
+    let long = noted("#hr", &"a".repeat(20_000));
+    assert!(long.len() <= limits::MESSAGE_BYTES_MAX && long.contains("\n\n⚠️ Addressed to `#hr`"));
+}
+
+#[test]
+fn slacks_answers_to_commands_are_understood() {
+    let answer = |content_type: &str, body: &str| {
+        let posted = read(content_type, body.as_bytes(), Language::English);
+        (posted.is_in_channel, posted.text.unwrap_or_default())
+    };
+    let blocks =
+        r#"{"response_type":"in_channel","blocks":[{"type":"section","text":{"type":"mrkdwn","text":"*up*"}}]}"#;
+    for (content_type, body, is_in_channel, text) in [
+        (JSON, blocks, true, "**up**"),
+        (JSON, r#"{"response_type":"ephemeral","text":"a","attachments":[{"text":"b"}]}"#, false, "a\nb"),
+        (JSON, "{\"response_type\":\"in_channel\",\"text\":\"a\nb\"}", true, "a\nb"),
+        (JSON, r#"{"response_type":"in_channel"}"#, true, ""),
+        (JSON, r#"{"delete_original":true}"#, false, ""),
+        ("text/html; charset=utf-8", "done", false, "done"),
+        ("", "", false, ""),
+    ] {
+        assert_eq!(answer(content_type, body), (is_in_channel, text.to_owned()), "{body}");
+    }
+}
+
+#[test]
+fn a_pipelines_sign_follows_its_status_and_not_its_label() {
+    for (status, label, sign) in
+        [("success", "passed with warnings", "✅"), ("failed", "失败", "❌"), ("running", "运行中", "⏳")]
+    {
+        let body = json!({ "object_kind": "pipeline", "object_attributes": { "id": 7, "status": status, "detailed_status": label } });
+        let text = posted(&body).text.unwrap();
+        assert!(text.starts_with(sign) && text.contains(label), "{text}");
+    }
 }
 
 #[test]
@@ -223,7 +415,17 @@ fn a_text_too_long_is_cut_and_says_so() {
 #[test]
 fn what_never_ends_is_read_once() {
     let long = |piece: &str| piece.repeat(limits::WEBHOOK_BODY_BYTES_MAX / 2 / piece.len());
-    for text in [long("*a "), long("~a "), long("<"), long("<a|"), long("<font "), long("`"), long("*a\n<b\n")] {
+    for text in [
+        long("*a "),
+        long("~a "),
+        long("<"),
+        long("<a|"),
+        long("<font "),
+        long("`"),
+        long("*a\n<b\n"),
+        long(":a"),
+        long("<at id=all>"),
+    ] {
         assert!(posted(&json!({ "text": text })).text.is_some());
         assert!(posted(&json!({ "msgtype": "markdown", "markdown": { "content": text } })).text.is_some());
     }

@@ -3,22 +3,25 @@
 //! Only addresses that an administrator has allowed are connected to. Connecting, and the response's time and size, have limits.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use bytes::Bytes;
-use holdfast_base::http::{Client, ClientOptions, HttpError, RequestBody, full_body};
+use holdfast_base::clock::now_ms;
+use holdfast_base::http::{Client, ClientOptions, HttpError, full_body};
 use holdfast_core::rows::AddressRules;
 use http_body_util::{BodyExt as _, Limited};
-use hyper::Request;
-use hyper::header::{CONTENT_TYPE, HOST, RETRY_AFTER, USER_AGENT};
+use hyper::body::Incoming;
+use hyper::header::{CONTENT_TYPE, DATE, HOST, HeaderMap, RETRY_AFTER, USER_AGENT};
 use hyper::http::request::Builder;
+use hyper::{Request, Response};
 use parking_lot::Mutex;
 use rustls::ClientConfig;
 use tokio::time::timeout;
 
 use super::{Allowed, Signed};
 use crate::limits::{
-    OUTGOING_ANSWER_BYTES_MAX, OUTGOING_CONNECT_SECONDS, OUTGOING_URL_BYTES_MAX, SLASH_ANSWER_SECONDS,
+    OUTGOING_ANSWER_BYTES_MAX, OUTGOING_CONNECT_SECONDS, OUTGOING_DISCARD_MS, OUTGOING_URL_BYTES_MAX,
+    SLASH_ANSWER_SECONDS,
 };
 
 /// Why there was no answer. The codes are shown and stored.
@@ -61,7 +64,7 @@ pub struct Answer {
     pub retry_after: Option<u64>,
     /// Empty if the header is missing.
     pub content_type: String,
-    /// At most [`OUTGOING_ANSWER_BYTES_MAX`] bytes.
+    /// At most [`OUTGOING_ANSWER_BYTES_MAX`] bytes. Empty in the answer to an event.
     pub body: Bytes,
 }
 
@@ -136,34 +139,35 @@ impl Line {
         Ok(Self { place, client })
     }
 
-    /// Posts a single time, while somebody waits for the answer.
+    /// Posts a command, and waits for the whole answer.
     pub async fn ask((url, rules): (&str, &AddressRules), signed: &Signed, body: &Bytes) -> Result<Answer, Trouble> {
-        Self::new(url, rules)?.post(signed, body, SLASH_ANSWER_SECONDS).await
+        Self::new(url, rules)?.send(signed_post(signed), body.clone(), SLASH_ANSWER_SECONDS).await
     }
 
-    /// Posts JSON and waits for the answer, all of it for at most so many seconds.
+    /// Posts an event, and waits at most so many seconds for the status. The body of the answer may be long, slow or broken.
     pub async fn post(&self, signed: &Signed, body: &Bytes, seconds: u64) -> Result<Answer, Trouble> {
-        let request = Request::builder()
-            .method("POST")
-            .header(CONTENT_TYPE, "application/json")
-            .header("webhook-id", &signed.id)
-            .header("webhook-timestamp", &signed.timestamp)
-            .header("webhook-signature", &signed.signature);
-        self.send(request, body.clone(), seconds).await
+        let response = timeout(Duration::from_secs(seconds), self.exchange(signed_post(signed), body.clone())).await;
+        let (answer, body) = split(response.map_err(|_| Trouble::Silent)??);
+        drop(timeout(Duration::from_millis(OUTGOING_DISCARD_MS), body.collect()).await);
+        Ok(answer)
     }
 
-    /// The same with any method and headers.
+    /// Sends a request with any method and headers, and waits at most so many seconds for the whole answer.
     pub(crate) async fn send(&self, request: Builder, body: Bytes, seconds: u64) -> Result<Answer, Trouble> {
+        let whole = async {
+            let (answer, body) = split(self.exchange(request, body).await?);
+            Ok(Answer { body: body.collect().await.map_err(|_| Trouble::Broken)?.to_bytes(), ..answer })
+        };
+        timeout(Duration::from_secs(seconds), whole).await.unwrap_or(Err(Trouble::Silent))
+    }
+
+    async fn exchange(&self, request: Builder, body: Bytes) -> Result<Response<Incoming>, Trouble> {
         let request = request
             .uri(&self.place.target)
             .header(HOST, &self.place.authority)
             .header(USER_AGENT, concat!("Holdfast/", env!("CARGO_PKG_VERSION")));
         let request = request.body(full_body(body)).map_err(|_| Trouble::Unknown)?;
-        timeout(Duration::from_secs(seconds), self.exchange(request)).await.unwrap_or(Err(Trouble::Silent))
-    }
-
-    async fn exchange(&self, request: Request<RequestBody>) -> Result<Answer, Trouble> {
-        let response = self.client.send(request).await.map_err(|error| {
+        self.client.send(request).await.map_err(|error| {
             // The URL's path may hold a secret.
             tracing::debug!(server = self.place.authority, %error, "an outgoing request failed");
             match error {
@@ -174,18 +178,55 @@ impl Line {
                 HttpError::Certificate(_) => Trouble::Certificate,
                 HttpError::Protocol(_) => Trouble::Broken,
             }
-        })?;
-        let (parts, body) = response.into_parts();
-        let header = |name| parts.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
-        let (retry_after, content_type) = (header(RETRY_AFTER).parse().ok(), header(CONTENT_TYPE).to_owned());
-        let body = Limited::new(body, OUTGOING_ANSWER_BYTES_MAX).collect().await.map_err(|_| Trouble::Broken)?;
-        Ok(Answer { status: parts.status.as_u16(), retry_after, content_type, body: body.to_bytes() })
+        })
     }
+}
+
+fn signed_post(signed: &Signed) -> Builder {
+    Request::builder()
+        .method("POST")
+        .header(CONTENT_TYPE, "application/json")
+        .header("webhook-id", &signed.id)
+        .header("webhook-timestamp", &signed.timestamp)
+        .header("webhook-signature", &signed.signature)
+}
+
+/// An answer without its body, and the body.
+fn split(response: Response<Incoming>) -> (Answer, Limited<Incoming>) {
+    let (parts, body) = response.into_parts();
+    let content_type =
+        parts.headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default().to_owned();
+    let retry_after = retry_after_seconds(&parts.headers, now_ms());
+    let answer = Answer { status: parts.status.as_u16(), retry_after, content_type, body: Bytes::new() };
+    (answer, Limited::new(body, OUTGOING_ANSWER_BYTES_MAX))
+}
+
+/// `Retry-After` is seconds or a date (RFC 9110, 10.2.3). A date counts from the receiver's own `Date`, as its clock may differ.
+fn retry_after_seconds(headers: &HeaderMap, now_ms: u64) -> Option<u64> {
+    let header = |name| headers.get(name)?.to_str().ok();
+    let date = |name| httpdate::parse_http_date(header(name)?).ok();
+    header(RETRY_AFTER)?.parse().ok().or_else(|| {
+        let now = date(DATE).unwrap_or(UNIX_EPOCH + Duration::from_millis(now_ms));
+        Some(date(RETRY_AFTER)?.duration_since(now).ok()?.as_secs())
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn retry_after_is_seconds_or_a_date() {
+        let seconds = |retry_after: &str, date: &str| {
+            let headers = [(RETRY_AFTER, retry_after.parse().unwrap()), (DATE, date.parse().unwrap())];
+            retry_after_seconds(&headers.into_iter().collect(), 784_111_777_000)
+        };
+        assert_eq!(seconds("3600", ""), Some(3_600));
+        assert_eq!(seconds("Sun, 06 Nov 1994 09:49:37 GMT", ""), Some(3_600));
+        assert_eq!(seconds("Sunday, 06-Nov-94 09:49:37 GMT", "Sun, 06 Nov 1994 09:48:37 GMT"), Some(60));
+        assert_eq!(seconds("Sun, 06 Nov 1994 07:49:37 GMT", ""), None);
+        assert_eq!(seconds("soon", ""), None);
+    }
 
     #[test]
     fn only_addresses_of_web_servers_without_passwords_are_taken() {

@@ -4,10 +4,11 @@
 //! A program knows one address of a pair. A standby passes on what comes there, so that no failover has to be told to it.
 //!
 //! The token and its rate limit are checked first. The body of a refused post is never parsed, passed on or held in memory whole.
+//! Alerts above the rate limit are not refused while the webhook's [queue](super::hook_queue) has room.
 
 use std::net::IpAddr;
+use std::time::Duration;
 
-use axum::body::{Body, to_bytes};
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -20,12 +21,14 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 use holdfast_services::actions::{Caller, messages};
-use holdfast_services::incoming_webhooks::{self, Language, Manners, Outcome, Posted};
+use holdfast_services::incoming_webhooks::{self, Language, Manners, Outcome, Posted, Sender};
+use holdfast_services::limits::SHARE_BYTES_PER_SECOND;
 use holdfast_services::outgoing_webhooks::{LATER_PREFIX, Later};
 use holdfast_store::node::Role;
-use http_body_util::{BodyExt as _, Limited};
 use tokio::sync::Semaphore;
 
+use super::hook_body::{LargePost, PostBody};
+use super::hook_queue;
 use crate::limits;
 use crate::{ApiError, App, ClientAddress, peer_forwarding};
 
@@ -34,62 +37,157 @@ pub(crate) const PLACE: &str = "/api/v1/hooks/";
 /// The same as a route.
 pub(crate) const ROUTE: &str = "/api/v1/hooks/{token}";
 
+/// Why a post is no message, and after how many seconds trying again makes sense.
+pub(super) type Refused = (Outcome, Option<u64>);
+
+const TOO_LARGE: Refused = (Outcome::TooLarge, None);
+pub(super) const UNAVAILABLE: Refused = (Outcome::Unavailable, Some(limits::WEBHOOK_RETRY_SECONDS));
+
+/// How a post came to this node.
+#[derive(Clone)]
+pub(super) struct Arrival {
+    pub(super) app: App,
+    token: String,
+    address: Option<IpAddr>,
+    /// Whether the other node has passed it on.
+    is_passed_on: bool,
+}
+
+/// A webhook, as the sender of its messages, and its channel.
+#[derive(Clone, Copy)]
+pub(super) struct Webhook {
+    pub(super) id: UserId,
+    channel: ChannelId,
+}
+
+/// A valid token.
+#[derive(Clone, Copy)]
+struct Admitted {
+    /// `None`: a slash command answers later.
+    webhook: Option<Webhook>,
+    /// The refusal of the rate limit, if the post is above it.
+    over_limit: Option<Refused>,
+}
+
 /// Takes a post.
 pub(crate) async fn post(State(app): State<App>, Path(token): Path<String>, request: Request) -> Response {
     let (parts, body) = request.into_parts();
-    let content_type =
-        parts.headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let address = parts.extensions.get::<ClientAddress>().map(|address| address.0);
-    let passes_on = app.node.role() != Role::Active && parts.extensions.get::<peer_forwarding::PassedOn>().is_none();
-    let pass_on = |body| {
-        peer_forwarding::pass_on(&app, peer_forwarding::Post { target: parts.uri.path(), content_type, body, address })
+    let header = |name| parts.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let arrival = Arrival {
+        app,
+        // DingTalk's URL has a query, so its senders append `&timestamp=…&sign=…`.
+        token: token.split('&').next().unwrap_or_default().to_owned(),
+        address: parts.extensions.get::<ClientAddress>().map(|address| address.0),
+        is_passed_on: parts.extensions.get::<peer_forwarding::PassedOn>().is_some(),
     };
-    let admitted = admit(&app, &token);
-    if let Err(refused @ (outcome, _)) = admitted {
-        // A standby may not have a new webhook yet: an empty post asks the active node whether it knows the token.
-        let may_be_new = passes_on && outcome != Outcome::TooMany && is_well_formed(&token);
-        let probe = if may_be_new { pass_on(Bytes::new()).await } else { None };
-        if probe.is_none_or(|answer| answer.status() == StatusCode::NOT_FOUND) {
-            return refuse(body, refused).await;
-        }
+    let admitted = admit(&arrival.app, &arrival.token);
+    let mut body = PostBody::new(body);
+    body.read_to(limits::WEBHOOK_SNIFF_BYTES_MAX).await;
+    let manners = incoming_webhooks::manners_of(body.start());
+    let is_known = match admitted {
+        Ok(_) => true,
+        Err(_) => arrival.is_known_to_active_node().await,
+    };
+    let is_webhook = is_known && !arrival.token.starts_with(LATER_PREFIX);
+    let sender = if is_webhook { Sender::of(header(header::USER_AGENT), body.start()) } else { Sender::Other };
+    let post = Post { sender, content_type: header(header::CONTENT_TYPE), body: &mut body };
+    let taken = match admitted {
+        Ok(admitted) => Box::pin(take(&arrival, admitted, post)).await,
+        Err(_) if is_known => pass_on_unchecked(&arrival, post).await,
+        Err(refused) => Err(refused),
+    };
+    let refused = match taken {
+        Ok(response) => return response,
+        Err(refused) => refused,
+    };
+    // Closing the connection instead would give a program that is still sending a reset in place of the answer.
+    let bytes_max = if sender == Sender::Other { limits::WEBHOOK_BODY_BYTES_MAX } else { limits::ALERT_BODY_BYTES_MAX };
+    let is_whole = refused != TOO_LARGE && body.discard(bytes_max).await;
+    if sender == Sender::Alertmanager {
+        // As every 429 does, so that a client cannot spin.
+        tokio::time::sleep(Duration::from_millis(limits::REFUSAL_PAUSE_MS)).await;
     }
-    let Ok(body) = to_bytes(body, limits::WEBHOOK_BODY_BYTES_MAX).await else {
-        return told((Manners::Text, Outcome::TooLarge), None);
-    };
-    if passes_on && let Some(answered) = pass_on(body.clone()).await {
-        return answered;
-    }
-    let (Ok(recipient), Some(Posted { manners, text })) = (admitted, parse(&app, content_type, &body).await) else {
-        return refuse(body.into(), (Outcome::Unavailable, Some(limits::WEBHOOK_RETRY_SECONDS))).await;
-    };
-    let said = match (recipient, text) {
-        (_, None) => Err((Outcome::NoText, None)),
-        (Recipient::Webhook(sender, channel), Some(text)) => say(&app, (sender, channel), (text, address)).await,
-        (Recipient::Command, Some(text)) => {
-            super::slash::answer_later(&app, &token, (text, &body)).await.map_err(|error| refused(&error))
-        }
-    };
-    match said {
-        Ok(()) => told((manners, Outcome::Sent), None),
-        Err((outcome, wait)) => told((manners, outcome), wait),
-    }
+    answer(sender, manners, Err(if is_whole { refused } else { TOO_LARGE }))
 }
 
-pub(crate) fn language(app: &App) -> Language {
+/// A post of which the start is read.
+struct Post<'a> {
+    sender: Sender,
+    content_type: &'a str,
+    body: &'a mut PostBody,
+}
+
+/// Passes on a post whose token only the active node knows.
+async fn pass_on_unchecked(arrival: &Arrival, post: Post<'_>) -> Result<Response, Refused> {
+    if !post.body.read_to(limits::WEBHOOK_BODY_BYTES_MAX).await {
+        // This node takes a large group of alerts as soon as it has caught up.
+        return Err(if incoming_webhooks::is_alert_group(post.body.start()) { UNAVAILABLE } else { TOO_LARGE });
+    }
+    let answered = arrival.pass_on(post.content_type, post.body.take()).await.ok_or(UNAVAILABLE)?;
+    let is_asked_to_repeat = answered.status() == StatusCode::TOO_MANY_REQUESTS && post.sender == Sender::Alertmanager;
+    if is_asked_to_repeat { Err(UNAVAILABLE) } else { Ok(answered) }
+}
+
+/// Reads a post with a valid token, and makes messages of it. `Err`: it is refused without being parsed.
+async fn take(arrival: &Arrival, admitted: Admitted, post: Post<'_>) -> Result<Response, Refused> {
+    let (Admitted { webhook, over_limit }, Post { sender, content_type, body }) = (admitted, post);
+    let is_alert = sender != Sender::Other;
+    let may_queue = is_alert && body.is_complete() && webhook.is_some_and(|webhook| hook_queue::has_room(webhook.id));
+    if let Some(refused) = over_limit.filter(|_| !may_queue) {
+        return Err(refused);
+    }
+    let large = read_rest(body, webhook).await?;
+    let body = body.take();
+    if arrival.passes_on() && over_limit.is_none() && large.is_none() {
+        let answered = arrival.pass_on(content_type, body.clone()).await;
+        if let Some(answered) =
+            answered.filter(|answered| !is_alert || answered.status() != StatusCode::TOO_MANY_REQUESTS)
+        {
+            return Ok(answered);
+        }
+    }
+    let mut posted = parse(&arrival.app, content_type, &body).await.ok_or(UNAVAILABLE)?;
+    drop((body, large));
+    if let Some(webhook) = webhook.filter(|_| posted.channel.is_some()) {
+        let row = arrival.app.node.projection().row::<rows::Channel>(Key::Channel(webhook.channel)).ok().flatten();
+        posted.note_other_channel(&row.ok_or(UNAVAILABLE)?.name, language(&arrival.app));
+    }
+    let is_queued = over_limit.is_some() || !posted.more.is_empty() || (is_alert && arrival.passes_on());
+    let said = match (webhook, posted.text.take()) {
+        (_, None) => Err((Outcome::NoText, None)),
+        (None, Some(text)) => {
+            let answered = super::slash::answer_later(&arrival.app, &arrival.token, text, posted.is_in_channel).await;
+            answered.map_err(|error| refused(&error))
+        }
+        (Some(_), Some(_)) if posted.is_for_a_person() => Err((Outcome::ForAPerson, None)),
+        (Some(webhook), Some(text)) if is_queued => {
+            let texts = [text].into_iter().chain(posted.more).collect();
+            let is_repeated = sender == Sender::Alertmanager && over_limit.is_some();
+            hook_queue::send(arrival, webhook, hook_queue::Post { texts, is_repeated }).await
+        }
+        (Some(webhook), Some(text)) => arrival.say(webhook, text).await,
+    };
+    Ok(answer(sender, posted.manners, said))
+}
+
+/// Reads the rest of a body. A group of alerts may be larger than other posts, and then holds a place until it is parsed.
+async fn read_rest(body: &mut PostBody, webhook: Option<Webhook>) -> Result<Option<LargePost>, Refused> {
+    if body.read_to(limits::WEBHOOK_BODY_BYTES_MAX).await {
+        return Ok(None);
+    }
+    let webhook = webhook.filter(|_| incoming_webhooks::is_alert_group(body.start())).ok_or(TOO_LARGE)?;
+    let place = LargePost::admit(webhook.id).ok_or(UNAVAILABLE)?;
+    if !body.read_to(limits::ALERT_BODY_BYTES_MAX).await {
+        return Err(TOO_LARGE);
+    }
+    // The pacing of a party ends at the size of other posts.
+    tokio::time::sleep(Duration::from_secs_f64(body.bytes_read() as f64 / SHARE_BYTES_PER_SECOND as f64)).await;
+    Ok(Some(place))
+}
+
+fn language(app: &App) -> Language {
     let settings = app.node.projection().row::<rows::Settings>(Key::Settings).ok().flatten();
     settings.map_or(Language::English, |settings| Language::of(&settings.default_locale))
-}
-
-/// Why a post is no message, and after how many seconds trying again makes sense.
-type Refused = (Outcome, Option<u64>);
-
-/// What a valid token stands for.
-#[derive(Clone, Copy)]
-enum Recipient {
-    /// A webhook, as the sender of its messages, and its channel.
-    Webhook(UserId, ChannelId),
-    /// A slash command that answers later.
-    Command,
 }
 
 fn is_well_formed(token: &str) -> bool {
@@ -97,35 +195,23 @@ fn is_well_formed(token: &str) -> bool {
 }
 
 /// Checks a token, and counts the post against its rate limit.
-fn admit(app: &App, token: &str) -> Result<Recipient, Refused> {
+fn admit(app: &App, token: &str) -> Result<Admitted, Refused> {
     let (unknown, unavailable) = ((Outcome::NoWebhook, None), (Outcome::Unavailable, None));
     let view = app.node.projection();
-    let (recipient, bucket) = if token.starts_with(LATER_PREFIX) {
+    let (webhook, bucket) = if token.starts_with(LATER_PREFIX) {
         let (command, _) = super::slash::later(app, token).map_err(|_| unavailable)?.ok_or(unknown)?;
-        (Recipient::Command, UserId(command.id))
+        (None, UserId(command.id))
     } else {
         check_token_form(TokenKind::Webhook, token).map_err(|_| unknown)?;
         let webhook = webhooks::by_token(view, token_hash(token)).map_err(|_| unavailable)?.ok_or(unknown)?;
-        (Recipient::Webhook(UserId(webhook.id), ChannelId(webhook.channel)), UserId(webhook.id))
+        (Some(Webhook { id: UserId(webhook.id), channel: ChannelId(webhook.channel) }), UserId(webhook.id))
     };
-    app.sends.take_post(bucket, now_ms()).map_err(|wait| (Outcome::TooMany, Some(wait)))?;
-    Ok(recipient)
-}
-
-/// Refuses a post in the form that its start suggests. The rest is discarded as it arrives: closing the connection instead would give
-/// a program that is still sending a reset in place of the answer.
-async fn refuse(body: Body, (outcome, wait): Refused) -> Response {
-    let (mut body, mut start) = (Limited::new(body, limits::WEBHOOK_BODY_BYTES_MAX), Vec::new());
-    while let Some(frame) = body.frame().await {
-        let Ok(frame) = frame else { return told((Manners::Text, Outcome::TooLarge), None) };
-        let data = frame.data_ref().map_or(&[][..], |data| data);
-        start.extend_from_slice(data.get(..limits::WEBHOOK_SNIFF_BYTES_MAX - start.len()).unwrap_or(data));
-    }
-    told((incoming_webhooks::manners_of(&start), outcome), wait)
+    let over_limit = app.sends.take_post(bucket, now_ms()).err().map(|wait| (Outcome::TooMany, Some(wait)));
+    Ok(Admitted { webhook, over_limit })
 }
 
 /// Parses a post; a large one off the serving threads. `None`: that thread failed.
-async fn parse(app: &App, content_type: &str, body: &Bytes) -> Option<Posted> {
+pub(super) async fn parse(app: &App, content_type: &str, body: &Bytes) -> Option<Posted> {
     static PLACES: Semaphore = Semaphore::const_new(limits::WEBHOOK_PARSES_AT_ONCE);
     let language = language(app);
     if body.len() <= limits::WEBHOOK_INLINE_BYTES_MAX {
@@ -142,17 +228,49 @@ async fn parse(app: &App, content_type: &str, body: &Bytes) -> Option<Posted> {
     parsed.await.ok()
 }
 
-/// Writes a text into the channel of a webhook.
-async fn say(
-    app: &App,
-    (sender, channel): (UserId, ChannelId),
-    (text, address): (String, Option<IpAddr>),
-) -> Result<(), Refused> {
-    let client_id = Bytes::copy_from_slice(uuid::Uuid::new_v4().as_bytes());
-    let extras = messages::calling(messages::calls(&app.names, &app.node, &text));
-    let command = messages::send((channel, client_id), (text, Vec::new()), extras);
-    let caller = Caller::signing_in(sender, address.unwrap_or(std::net::Ipv4Addr::LOCALHOST.into()));
-    app.act(caller, command).await.map(drop).map_err(|error| refused(&error))
+impl Arrival {
+    /// Whether the other node is the one that writes.
+    fn passes_on(&self) -> bool {
+        self.app.node.role() != Role::Active && !self.is_passed_on
+    }
+
+    /// A standby may not have a new webhook yet: an empty post asks the active node whether it knows the token.
+    async fn is_known_to_active_node(&self) -> bool {
+        self.passes_on()
+            && is_well_formed(&self.token)
+            && self.pass_on("", Bytes::new()).await.is_some_and(|probe| probe.status() != StatusCode::NOT_FOUND)
+    }
+
+    async fn pass_on(&self, content_type: &str, body: Bytes) -> Option<Response> {
+        let (target, address) = (&format!("{PLACE}{}", self.token), self.address);
+        peer_forwarding::pass_on(&self.app, peer_forwarding::Post { target, content_type, body, address }).await
+    }
+
+    /// Writes a text into the channel of a webhook, on this node.
+    async fn say(&self, webhook: Webhook, text: String) -> Result<(), Refused> {
+        let app = &self.app;
+        let client_id = Bytes::copy_from_slice(uuid::Uuid::new_v4().as_bytes());
+        let extras = messages::calling(messages::calls(&app.names, &app.node, &text));
+        let command = messages::send((webhook.channel, client_id), (text, Vec::new()), extras);
+        let caller = Caller::signing_in(webhook.id, self.address.unwrap_or(std::net::Ipv4Addr::LOCALHOST.into()));
+        app.act(caller, command).await.map(drop).map_err(|error| refused(&error))
+    }
+
+    /// The same on whichever node is active.
+    pub(super) async fn say_at_active_node(&self, webhook: Webhook, text: String) -> Result<(), Refused> {
+        if !self.passes_on() {
+            return self.say(webhook, text).await;
+        }
+        // A JSON string is taken as it is.
+        let answered = self.pass_on("application/json", serde_json::Value::from(text).to_string().into()).await;
+        match answered.map(|answered| answered.status()) {
+            Some(StatusCode::OK) => Ok(()),
+            Some(StatusCode::NOT_FOUND) => Err((Outcome::NoWebhook, None)),
+            Some(StatusCode::GONE) => Err((Outcome::Archived, None)),
+            Some(StatusCode::TOO_MANY_REQUESTS) => Err((Outcome::TooMany, Some(1))),
+            _ => Err(UNAVAILABLE),
+        }
+    }
 }
 
 fn refused(error: &ApiError) -> Refused {
@@ -167,13 +285,19 @@ fn refused(error: &ApiError) -> Refused {
     }
 }
 
-fn told((manners, outcome): (Manners, Outcome), wait: Option<u64>) -> Response {
+fn answer(sender: Sender, manners: Manners, said: Result<(), Refused>) -> Response {
+    let (outcome, wait) = said.err().unwrap_or((Outcome::Sent, None));
+    let is_asked_to_repeat = outcome == Outcome::TooMany && sender == Sender::Alertmanager;
+    let outcome = if is_asked_to_repeat { Outcome::Unavailable } else { outcome };
     let (status, media_type, body) = incoming_webhooks::answer(manners, outcome);
     let status = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let mut response = (status, body).into_response();
     response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(media_type));
     if let Some(seconds) = wait {
         response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
+    }
+    if is_asked_to_repeat {
+        response.extensions_mut().insert(crate::layers::Usual);
     }
     response
 }

@@ -2,6 +2,8 @@
 
 pub(crate) mod bots;
 pub(crate) mod channel_integrations;
+mod hook_body;
+mod hook_queue;
 pub(crate) mod hooks;
 pub(crate) mod outgoing;
 pub(crate) mod slash;

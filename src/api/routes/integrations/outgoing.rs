@@ -12,6 +12,7 @@ use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows::{self, Hears, OutgoingSpec, Role};
 use holdfast_core::view::{ViewError, ViewExt as _};
 use holdfast_services::actions::Caller;
+use holdfast_services::limits::SLASH_ANSWER_SECONDS;
 use holdfast_services::outgoing_webhooks::{Answer, Line, Signed, event, is_address, is_entry, new_secret, test};
 use holdfast_store::node::Node;
 use serde::{Deserialize, Serialize};
@@ -310,7 +311,8 @@ pub(crate) async fn try_out(
     let rules = outgoing::rules(app.node.projection())?;
     let (post, now) = (test(id, now_ms()), now_ms());
     let signed = Signed::new(&row.secret.clone().unwrap_or_default(), (&post.id, now / 1_000), &post.body);
-    Ok(axum::Json(match Line::ask((url, &rules), &signed, &post.body).await {
+    let answer = async { Line::new(url, &rules)?.post(&signed, &post.body, SLASH_ANSWER_SECONDS).await };
+    Ok(axum::Json(match answer.await {
         Ok(Answer { status, .. }) => OutgoingTest { taken: (200..300).contains(&status), answer: status.to_string() },
         Err(trouble) => OutgoingTest { taken: false, answer: trouble.code().to_owned() },
     }))

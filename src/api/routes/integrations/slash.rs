@@ -14,8 +14,7 @@ use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows::{self, Secret, SlashSpec};
 use holdfast_core::view::{ViewError, ViewExt as _};
 use holdfast_services::actions::{Caller, messages};
-use holdfast_services::incoming_webhooks;
-use holdfast_services::outgoing_webhooks::{Answer, Asked, Later, Line, Signed, asked, new_secret};
+use holdfast_services::outgoing_webhooks::{Asked, Later, Line, Signed, asked, new_secret};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 use utoipa::ToSchema;
@@ -242,12 +241,17 @@ pub(crate) async fn run(
     if !(200..300).contains(&answer.status) {
         return Err(silent(&answer.status.to_string()));
     }
-    let (audience, text) = read(&app, &answer);
-    if let Some(text) = text.as_ref().filter(|_| audience == SlashAudience::InChannel) {
-        let typed = format!("/{} {}", body.command, body.text.trim());
-        say(&app, &command, (id, with_question(&user.identity.user, &typed, text))).await?;
+    let posted = super::hooks::parse(&app, &answer.content_type, &answer.body).await.ok_or_else(|| silent("broken"))?;
+    if !posted.is_in_channel {
+        return Ok(axum::Json(SlashAnswer { response_type: SlashAudience::Ephemeral, text: posted.text }));
     }
-    Ok(axum::Json(SlashAnswer { response_type: audience, text }))
+    // Without a text, as in Slack, the channel sees only the command.
+    let typed = format!("/{} {}", body.command, body.text.trim());
+    let message = with_question(&user.identity.user, &typed, posted.text.as_deref().unwrap_or_default());
+    if !message.is_empty() {
+        say(&app, &command, (id, message)).await?;
+    }
+    Ok(axum::Json(SlashAnswer { response_type: SlashAudience::InChannel, text: posted.text }))
 }
 
 fn place_of(stream: &Stream, id: ChannelId) -> (ChannelId, Option<ChannelId>) {
@@ -260,28 +264,11 @@ fn silent(why: &str) -> ApiError {
     ApiError::new(StatusCode::BAD_GATEWAY, "command_unanswered", title).with_detail(why)
 }
 
-/// Who is to see an answer, and its text.
-fn read(app: &App, answer: &Answer) -> (SlashAudience, Option<String>) {
-    let text = incoming_webhooks::read(&answer.content_type, &answer.body, super::hooks::language(app)).text;
-    (audience(&answer.body), text)
-}
-
-fn audience(body: &[u8]) -> SlashAudience {
-    #[derive(Deserialize)]
-    struct Said {
-        response_type: String,
-    }
-    match serde_json::from_slice::<Said>(body) {
-        Ok(said) if said.response_type == "in_channel" => SlashAudience::InChannel,
-        _ => SlashAudience::Ephemeral,
-    }
-}
-
 /// An answer to all with what was asked and by whom, as far as it fits: nobody else has seen that.
 fn with_question(user: &rows::User, typed: &str, text: &str) -> String {
     let typed = typed.trim().replace(['`', '\n', '\r'], " ");
     let whole = format!("> {}: `{typed}`\n\n{text}", plain(&user.display_name));
-    if whole.len() <= limits::MESSAGE_BYTES_MAX { whole } else { text.to_owned() }
+    if whole.len() <= limits::MESSAGE_BYTES_MAX { whole.trim_end().to_owned() } else { text.to_owned() }
 }
 
 /// A name in which nothing is Markdown, and which calls nobody.
@@ -313,7 +300,7 @@ pub(crate) fn later(app: &App, token: &str) -> Result<Option<(std::sync::Arc<row
 }
 
 /// Takes a later answer. Whoever has asked may have lost the channel since.
-pub(crate) async fn answer_later(app: &App, token: &str, (text, body): (String, &[u8])) -> Result<(), ApiError> {
+pub(crate) async fn answer_later(app: &App, token: &str, text: String, is_in_channel: bool) -> Result<(), ApiError> {
     let (row, later) = later(app, token)?.ok_or_else(unknown)?;
 
     let view = app.node.projection();
@@ -322,7 +309,7 @@ pub(crate) async fn answer_later(app: &App, token: &str, (text, body): (String, 
     Seat::find(view, &stream.channel, (later.user, user.role()))?
         .write()
         .map_err(crate::routes::conversations::channels::refused)?;
-    if audience(body) == SlashAudience::InChannel {
+    if is_in_channel {
         return say(app, &row, (later.channel, text)).await;
     }
     let name = User::of_slash(&row).display_name;
