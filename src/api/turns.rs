@@ -60,10 +60,14 @@ pub(crate) fn share_of(app: &App, request: &Request) -> Option<Claim> {
         Some(identity) => Party::User(identity.user.id),
         None => Party::at(request.extensions().get::<ClientAddress>()?.0),
     };
-    let is_paced = !["/api/v1/uploads", "/api/v1/admin/", "/api/v1/setup"].iter().any(|start| path.starts_with(start));
     // A body of unknown length counts as the largest message.
     let bytes = request.body().size_hint().exact().unwrap_or(limits::MESSAGE_BYTES_MAX as u64);
-    Some(Claim { share: app.shares.of(party), pool, bytes: if is_paced { bytes } else { 0 } })
+    Some(Claim { share: app.shares.of(party), pool, bytes: if is_paced(path) { bytes } else { 0 } })
+}
+
+/// Whether request bodies count against the party's bytes per second. Files go at the speed of the network.
+fn is_paced(path: &str) -> bool {
+    ![crate::routes::UPLOADS, "/api/v1/admin/", "/api/v1/setup"].iter().any(|start| path.starts_with(start))
 }
 
 /// Answers a request when it is its party's turn.
@@ -94,5 +98,16 @@ struct Unwritten {
 impl AsRef<[u8]> for Unwritten {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_parts_of_an_upload_are_not_paced() {
+        assert!(!is_paced("/api/v1/files/uploads/7"));
+        assert!(is_paced("/api/v1/channels/7/messages"));
     }
 }
