@@ -77,7 +77,8 @@ archivers:
 # The servers that backups, files, sign-ins and mail are tested against: those of Debian, and those of PyPI in a place of their own. RUNLEVEL keeps packages from
 # starting services.
 DEBIAN_SERVERS := clamav-daemon openssh-server apache2-bin nginx-light libnginx-mod-http-dav-ext lighttpd lighttpd-mod-webdav rclone prometheus-alertmanager \
-  slapd ldap-utils oathtool curl samba samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind python3-samba postfix sasl2-bin libsasl2-modules rsyslog rsyslog-gnutls
+  slapd ldap-utils oathtool curl samba samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind python3-samba postfix sasl2-bin libsasl2-modules rsyslog rsyslog-gnutls \
+  389-ds-base
 SERVERS := $(TARGET_DIR)/backup-servers
 SERVERS_STAMP := $(SERVERS)/.installed
 
@@ -104,6 +105,7 @@ $(RADICALS_FONT): $(SERVERS_STAMP)
 backup-servers: $(SERVERS_STAMP) $(RADICALS_FONT)
 	@{ command -v ssh-keygen && command -v rclone && command -v prometheus-alertmanager && [ -x /usr/sbin/clamd ] && [ -x /usr/sbin/sshd ] && [ -x /usr/sbin/apache2 ] && [ -x /usr/sbin/lighttpd ] \
 	  && command -v ldapmodify && command -v oathtool && command -v curl && [ -x /usr/sbin/postfix ] && [ -x /usr/sbin/saslpasswd2 ] && [ -x /usr/sbin/slapd ] && [ -x /usr/sbin/samba ] && [ -d /usr/share/samba/setup ] \
+	  && [ -x /usr/sbin/ns-slapd ] && [ -x /usr/sbin/dsidm ] \
 	  && [ -x /usr/sbin/rsyslogd ] && ls /usr/lib/*/rsyslog/lmnsd_gtls.so && [ -e /usr/lib/nginx/modules/ngx_http_dav_ext_module.so ]; } >/dev/null || { \
 	  echo "a server to test against is missing: trying apt-get"; \
 	  [ -x /usr/sbin/postfix ] || echo 'postfix postfix/main_mailer_type select No configuration' | debconf-set-selections; \

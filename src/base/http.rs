@@ -22,6 +22,8 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpStream, lookup_host};
 use tokio_rustls::TlsConnector;
 
+use crate::tls::trust::{FailureKind, HandshakeFailure};
+
 /// The body of a request: any stream of bytes.
 pub type RequestBody = UnsyncBoxBody<Bytes, io::Error>;
 
@@ -151,10 +153,10 @@ impl Client {
 }
 
 fn tls_error(error: &io::Error) -> HttpError {
-    match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
-        Some(rustls::Error::InvalidCertificate(why)) => HttpError::Certificate(why.to_string()),
-        Some(other) => HttpError::Protocol(format!("{other} (is this a port for https?)")),
-        None => HttpError::Protocol(error.to_string()),
+    let failure = HandshakeFailure::of(error);
+    match failure.kind {
+        FailureKind::Certificate => HttpError::Certificate(failure.to_string()),
+        FailureKind::NotTls | FailureKind::Refused => HttpError::Protocol(failure.to_string()),
     }
 }
 

@@ -33,7 +33,7 @@ enum DirectoryCommand {
     List,
     /// Print example settings
     Example {
-        /// The directory type
+        /// The directory type; freeipa also covers 389 Directory Server
         #[arg(value_parser = ["active_directory", "openldap", "freeipa", "oidc"])]
         kind: String,
     },
@@ -276,6 +276,11 @@ fn line(before: &str, value: &Value) -> String {
     Some(text(value)).filter(|text| !text.is_empty()).map_or_else(String::new, |text| format!("{before}{text}\n"))
 }
 
+/// A line for each warning.
+fn warnings(before: &str, list: &Value) -> String {
+    items(list).iter().map(|warning| line(before, &warning["detail"])).collect()
+}
+
 /// A table, likewise.
 fn section(title: &str, list: &Value, columns: &[&str]) -> String {
     let mut rows = vec![columns.iter().map(|name| name.replace('_', " ").to_uppercase()).collect()];
@@ -294,6 +299,7 @@ fn state(directory: &Value) -> String {
     let held = format!("  missing, and disabled only by `sync --confirm {}`: ", items(&state["held"]).len());
     [
         format!("{} ({}, id {}): {how}\n", text(&settings["name"]), text(&settings["urls"]), text(&directory["id"])),
+        warnings("  warning: ", &state["warnings"]),
         line("  on the standby: ", &state["standby_trouble"]["detail"]),
         line(&held, &state["held"]),
         line("  outside the search base: ", &state["moved"]),
@@ -304,7 +310,9 @@ fn state(directory: &Value) -> String {
 
 fn tested(test: &Value) -> String {
     let summary = match (&test["trouble"], &test["people"]) {
-        (Value::Null, people) if *people == 0 => "Connection succeeded.".to_owned(),
+        (Value::Null, people) if *people == 0 => {
+            "Connection succeeded. Only a sign-in can verify the redirect URIs and the claims.".to_owned()
+        }
         (Value::Null, people) => {
             format!("{people} people, read in {} ms; {} could sign in.", test["took_ms"], test["allowed"])
         }
@@ -312,6 +320,7 @@ fn tested(test: &Value) -> String {
     };
     [
         summary + "\n",
+        warnings("Warning: ", &test["warnings"]),
         section("Sample:\n", &test["sample"], &["username", "role", "groups", "display_name"]),
         section("Groups:\n", &test["groups"], &["people", "name", "dn"]),
         section("`link --by-name` would link:\n", &test["links"], CANDIDATE),

@@ -147,6 +147,7 @@ fn updates(options: &ServiceOptions, (node, pair, backups): (&Node, &PairHandle,
         pair: pair.clone(),
         backups: backups.clone(),
         mirror: config.update.mirror.clone(),
+        mirror_ca_file: config.update.mirror_ca_file.clone(),
         level_max: config.pair.level_max,
     })
 }

@@ -140,6 +140,8 @@ pub const MAIL_AFTER_SECONDS: u32 = 600;
 pub const MAIL_PAUSE_TIMES: u64 = 6;
 /// How long the mail server may be silent.
 pub const MAIL_STEP_SECONDS: u64 = 30;
+/// One reply of the mail server, with all its lines: RFC 5321 allows 512 bytes a line.
+pub const MAIL_REPLY_BYTES_MAX: u64 = 64 << 10;
 /// Mails of one connection: servers end long ones.
 pub const MAIL_PER_CONNECTION_MAX: usize = 20;
 
@@ -231,6 +233,8 @@ pub const DIRECTORY_SAMPLE_PEOPLE: usize = 10;
 pub const DIRECTORY_STANDBY_SECONDS: u32 = 600;
 /// How often the active node asks what came of that.
 pub const DIRECTORY_STANDBY_ASKED_SECONDS: u64 = 10;
+/// One response of an OpenID provider: three tokens that each list some thousand groups.
+pub const PROVIDER_ANSWER_BYTES_MAX: usize = 2 << 20;
 /// How far the clock of an OpenID provider may be off: closed networks have no common time.
 pub const PROVIDER_CLOCK_SECONDS: u64 = 600;
 /// How far a phone's clock is looked for, in steps of 30 s.

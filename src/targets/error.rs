@@ -201,7 +201,7 @@ impl fmt::Display for TargetError {
                 write!(f, "{place} is not the host that was pinned: it shows {found}, not {expected}")
             }
             Self::Certificate { place, cause } => {
-                write!(f, "the certificate of {place} is not trusted: {cause}; give its authority's certificate")
+                write!(f, "the certificate of {place} is not trusted: {cause}")
             }
             Self::ClockSkew { cause } => {
                 write!(f, "the clocks of this machine and of the store differ too much; set them right: {cause}")

@@ -172,7 +172,7 @@ async fn a_company_that_chats_already_moves_to_its_directory_at_the_shell() {
     )
     .unwrap();
     std::fs::write(&ca, x509_parser::pem::parse_x509_pem(corp.read("ca.pem").as_bytes()).unwrap().1.contents).unwrap();
-    assert!(run(&format!("test {file} --password-stdin"), 1).await.contains("Give its authority"));
+    assert!(run(&format!("test {file} --password-stdin"), 1).await.contains("enter the CA certificate"));
     assert!(run(&format!("add {file} --ca {ca} --password-stdin"), 0).await.contains("6 people"));
     let rule = format!(
         "[[groups]]\ngroup = \"{}\"\nrole = \"auditor\"\n[[groups]]\ngroup = \"{}\"\n",

@@ -56,6 +56,13 @@ impl Corp {
         Self::start("openldap.sh", (port, &arguments), &format!("cn=admin,{ROOT}"), settings).await
     }
 
+    pub(crate) async fn ds389() -> Self {
+        let port = free_port();
+        let account = format!("uid=chat,cn=sysaccounts,cn=etc,{ROOT}");
+        let settings = json!({"kind": "freeipa", "urls": [format!("127.0.0.1:{port}")], "account": account, "base": format!("ou=people,{ROOT}")});
+        Self::start("389.sh", (port, &[&port.to_string()]), "cn=Directory Manager", settings).await
+    }
+
     pub(crate) async fn samba() -> Self {
         let settings = json!({"kind": "active_directory", "urls": ["127.0.0.1"], "account": "chat@corp.test", "base": format!("CN=Users,{ROOT}")});
         Self::start("samba.sh", (636, &[]), "Administrator@corp.test", settings).await

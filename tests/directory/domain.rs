@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::directory::company::{Corp, ROOT, SECRET, enter, is_in, me};
+use crate::directory::company::{Corp, Directory, ROOT, SECRET, enter, is_in, me};
 use crate::support::Api;
 use crate::support::people::log_in;
 
@@ -90,6 +90,22 @@ async fn people_of_a_domain_come_and_go() {
     only_others_lock_an_account(&corp, api).await;
     directory.sync().await;
     assert!(is_in(&li).await, "a lock passes");
+    a_hidden_status_is_reported(&corp, &directory).await;
+}
+
+async fn a_hidden_status_is_reported(corp: &Corp, directory: &Directory) {
+    let test = async || directory.api.post("/admin/directories/test", corp.body(json!({}))).await.expect(200);
+    assert_eq!(test().await["warnings"], json!([]));
+    // Denies authenticated users the reading of userAccountControl.
+    let mut deny = std::process::Command::new("/usr/bin/python3");
+    deny.args(["/usr/bin/samba-tool", "dsacl", "set", "--sddl=(OD;;RP;bf967a68-0de6-11d0-a285-00aa003049e2;;AU)"]);
+    deny.arg(format!("--objectdn=CN=li,CN=Users,{ROOT}")).arg("-H").arg(corp.file("private/sam.ldb"));
+    let done = deny.arg("-s").arg(corp.file("etc/smb.conf")).output().unwrap();
+    assert!(done.status.success(), "{done:?}");
+    for report in [test().await, directory.sync().await] {
+        assert_eq!(json!([report["trouble"], report["warnings"][0]["code"]]), json!([null, "status_unreadable"]));
+    }
+    assert_eq!(directory.alarms().await, ["directory_status_hidden"]);
 }
 
 async fn only_others_lock_an_account(corp: &Corp, api: &Api) {

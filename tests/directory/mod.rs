@@ -1,10 +1,12 @@
-//! Signing in with the company's directory and a second factor, against real servers: OpenLDAP, a domain controller of Samba (needs
-//! root), a certified OpenID provider; codes are those of `oathtool`.
+//! Signing in with the company's directory and a second factor, against real servers: OpenLDAP, 389 Directory Server and a
+//! domain controller of Samba (both need root), a certified OpenID provider; codes are those of `oathtool`.
 
 mod accounts;
 mod company;
 mod domain;
 mod factor;
+mod freeipa;
 mod pair;
 mod provider;
+mod quirks;
 mod sick;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::directory::company::{Corp, Directory, me};
+use crate::directory::company::{Corp, Directory, SECRET, column, me};
 use crate::support::{Answer, Api, Call, Person, unique};
 
 pub(crate) const BACK: &str = "https://chat.example.lan/login/oidc";
@@ -66,7 +66,7 @@ async fn only_issuer_and_subject_say_who_somebody_is() {
 #[tokio::test]
 async fn a_token_that_is_not_for_this_sign_in_is_refused() {
     let corp = Corp::provider(BACK).await;
-    let (_server, owner, directory) = corp.chat(json!({"account": "chat-ec"})).await;
+    let (_server, owner, directory) = corp.chat(json!({"account": "chat-ES256"})).await;
     let (api, came) = (&owner.api, visit(&corp, &directory, "li.na").await);
     finish(api, came.clone()).await.expect(200);
     finish(api, came).await.refused(403, "provider_refused");
@@ -101,4 +101,60 @@ async fn a_token_that_is_not_for_this_sign_in_is_refused() {
     let came = visit(&corp, &directory, "li.na").await;
     drop(corp);
     finish(api, came).await.refused(503, "directory_unavailable");
+}
+
+#[tokio::test]
+async fn every_common_signature_and_thousands_of_groups_are_accepted() {
+    let corp = Corp::provider(BACK).await;
+    let (_server, owner, directory) = corp.chat(json!({"sign_in_group": "staff"})).await;
+    finish(&owner.api, visit(&corp, &directory, "joiner").await).await.expect(200);
+    for algorithm in ["RS384", "RS512", "PS256", "PS384", "PS512", "ES384", "ES512", "EdDSA"] {
+        directory.put(corp.body(json!({"account": format!("chat-{algorithm}")}))).await.expect(200);
+        finish(&owner.api, visit(&corp, &directory, "li.na").await).await.expect(200);
+    }
+}
+
+#[tokio::test]
+async fn the_id_token_is_enough_where_userinfo_always_refuses() {
+    let corp = Corp::provider(BACK).await;
+    let (_server, owner, directory) = corp.chat(json!({})).await;
+    std::fs::write(corp.file("spoil"), "upn").unwrap();
+    let sign_in = async |product: &str| {
+        std::fs::write(corp.file("imitate"), product).unwrap();
+        finish(&owner.api, visit(&corp, &directory, "li.na").await).await
+    };
+    assert_eq!(sign_in("adfs").await.expect(200)["user"]["username"], "anna");
+    sign_in("overloaded").await.refused(503, "directory_unavailable");
+    directory.put(corp.body(json!({"groups": [{"group": "contractors", "role": "guest"}]}))).await.expect(200);
+    sign_in("adfs").await.refused(403, "provider_refused");
+}
+
+#[tokio::test]
+async fn the_test_fails_when_a_sign_in_would_and_says_what_it_cannot_verify() {
+    let corp = Corp::provider(BACK).await;
+    let (_server, owner, _) = corp.chat(json!({})).await;
+    for (product, secret, settings, expected) in [
+        ("", SECRET, json!({}), json!([null, []])),
+        ("", "wrong", json!({}), json!(["account_refused", []])),
+        ("authentik", SECRET, json!({}), json!([null, []])),
+        ("authentik", "wrong", json!({}), json!(["account_refused", []])),
+        ("casdoor", SECRET, json!({}), json!([null, []])),
+        ("casdoor", "wrong", json!({}), json!(["account_refused", []])),
+        ("casdoor-code-only", "wrong", json!({}), json!([null, ["secret_unverified"]])),
+        ("keyless", SECRET, json!({}), json!(["signature", []])),
+        ("", SECRET, json!({"username_attribute": "login"}), json!([null, ["username_claim"]])),
+        ("", SECRET, json!({"sign_in_group": "staff"}), json!([null, ["groups_scope"]])),
+        ("", SECRET, json!({"sign_in_group": "staff", "scopes": "openid profile groups"}), json!([null, []])),
+        ("", SECRET, json!({"ca_pem": corp.read("server.pem")}), json!([null, []])),
+    ] {
+        std::fs::write(corp.file("imitate"), product).unwrap();
+        let mut body = corp.body(settings);
+        body["secret"] = secret.into();
+        let test = owner.api.post("/admin/directories/test", body).await.expect(200);
+        assert_eq!(
+            json!([test["trouble"]["code"], column(&test["warnings"], "code")]),
+            expected,
+            "{product}, {secret}: {test}"
+        );
+    }
 }

@@ -59,14 +59,19 @@ fn result(id: u8, operation: u8, code: u8) -> Vec<u8> {
 
 /// Has the directory's certificate, takes the service account, and gives this answer to a search, so many times.
 async fn odd(corp: &Corp, answer: Vec<u8>, times: usize) -> String {
+    scripted(corp, vec![(result(1, 0x61, 0), 1), (answer, times)]).await
+}
+
+/// Has the directory's certificate, and answers each request with the next of these, so many times.
+async fn scripted(corp: &Corp, answers: Vec<(Vec<u8>, usize)>) -> String {
     let chain = vec![CertificateDer::from_pem_file(corp.file("server.pem")).unwrap()];
     let key = PrivateKeyDer::from_pem_file(corp.file("server.key")).unwrap();
     let tls = Arc::new(rustls::ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key).unwrap());
     serve(move |client| {
-        let (accepted, answer) = (tokio_rustls::TlsAcceptor::from(tls.clone()).accept(client), answer.clone());
+        let (accepted, answers) = (tokio_rustls::TlsAcceptor::from(tls.clone()).accept(client), answers.clone());
         async move {
             let mut client = accepted.await?;
-            for (answer, times) in [(result(1, 0x61, 0), 1), (answer, times)] {
+            for (answer, times) in answers {
                 client.read_buf(&mut Vec::with_capacity(4_096)).await?;
                 for _ in 0..times {
                     client.write_all(&answer).await?;
@@ -131,6 +136,19 @@ async fn whatever_it_answers_nobody_is_disabled_and_an_alarm_says_why() {
 }
 
 #[tokio::test]
+async fn the_next_server_takes_over_from_one_that_is_busy_or_unavailable() {
+    let corp = Corp::openldap(0).await;
+    let (_server, owner, directory) = corp.chat(json!({})).await;
+    // At the service account's bind, and at the first search.
+    for first in [scripted(&corp, vec![(result(1, 0x61, 52), 1)]).await, odd(&corp, result(2, 0x65, 51), 1).await] {
+        let test = owner.api.post("/admin/directories/test", corp.body(json!({"urls": [first]}))).await.expect(200);
+        assert_eq!(test["trouble"]["code"], "unavailable");
+        directory.put(corp.body(json!({"urls": [first, format!("127.0.0.1:{}", corp.port)]}))).await.expect(200);
+        enter(&owner.api, "li.na").await;
+    }
+}
+
+#[tokio::test]
 async fn when_many_are_missing_an_admin_has_to_confirm_it() {
     let corp = Corp::openldap(6).await;
     let (_server, owner, directory) = corp.chat(json!({"sign_in_group": group("staff")})).await;
@@ -168,8 +186,8 @@ async fn no_password_goes_to_a_server_that_is_not_the_one() {
     let other_name = json!({"urls": [format!("ldap://127.0.0.2:{}", other.port)], "ca_pem": other.read("ca.pem")});
     for (settings, code, says) in [
         (json!({"urls": [format!("ldap://{}", plain.await)]}), "no_tls", "StartTLS"),
-        (json!({"urls": [format!("127.0.0.1:{}", other.port)]}), "certificate", "authority"),
-        (json!({"ca_pem": other.read("ca.pem")}), "certificate", "authority"),
+        (json!({"urls": [format!("127.0.0.1:{}", other.port)]}), "certificate", "trusted CA"),
+        (json!({"ca_pem": other.read("ca.pem")}), "certificate", "trusted CA"),
         (other_name, "certificate", "dc1.corp.test"),
     ] {
         let mut body = corp.body(settings);

@@ -51,7 +51,7 @@ impl Smtpd {
     }
 
     fn read(&self, name: &str) -> String {
-        std::fs::read_to_string(self.folder.path().join(name)).unwrap()
+        String::from_utf8_lossy(&std::fs::read(self.folder.path().join(name)).unwrap()).into_owned()
     }
 
     pub(crate) fn body(&self, other: Value) -> Value {
@@ -129,7 +129,9 @@ async fn who_has_no_phone_gets_a_summary_and_the_admin_sees_what_fails() {
         (json!({"ca_pem": ""}), json!("tls")),
         (json!({"host": "localhost"}), json!("tls")),
         (json!({"port": smtpd.ports[2]}), json!("tls")),
-        (json!({"port": smtpd.ports[1], "tls_at_once": true}), json!(null)),
+        (json!({"tls_at_once": true}), json!("tls")),
+        // With AUTH LOGIN, and the server's own certificate pinned.
+        (json!({"port": smtpd.ports[1], "tls_at_once": true, "ca_pem": smtpd.read("server.pem")}), json!(null)),
     ] {
         let test = owner.api.post("/admin/mail/test", smtpd.body(other)).await.expect(200);
         assert_eq!(test["trouble"]["code"], code, "{test}");
@@ -137,6 +139,33 @@ async fn who_has_no_phone_gets_a_summary_and_the_admin_sees_what_fails() {
     assert!(smtpd.mail("admin", 2).await.contains("Mail from the chat works"));
     let moved = json!({"settings": smtpd.body(json!({"host": "127.0.0.2"}))["settings"]});
     put(&owner.api, "/admin/mail", moved).await.refused(422, "directory_secret_needed");
+}
+
+#[tokio::test]
+async fn a_refusal_in_gbk_holds_up_nobody_and_refused_mails_are_sent_after_the_fix() {
+    let smtpd = Smtpd::start().await;
+    let (_server, owner) = Server::start_set_up(Options::plain()).await;
+    let [(_, gone), (_, anna)] = [reader(&owner, "gone").await, reader(&owner, "anna").await];
+    let send_as = async |sender: &str| {
+        put(&owner.api, "/admin/mail", smtpd.body(json!({"bounces_to": format!("{sender}@corp.test")})))
+            .await
+            .expect(200)
+    };
+    send_as("stranger").await;
+    for talk in [&gone, &anna] {
+        owner.say(talk, "are you there?").await;
+    }
+    until_shown(&owner, "/trouble/code", json!("refused"), "5.7.60").await;
+    until_shown(&owner, "/refused/0/address", json!("gone@corp.test"), "mail_refused").await;
+    let state = owner.api.get("/admin/mail").await.expect(200);
+    assert!(
+        state["refused"][0]["answer"].as_str().unwrap().contains("拒收") && state["refused"][1].is_null(),
+        "{state}"
+    );
+    send_as("spammer").await;
+    until_shown(&owner, "/refused/1/address", json!("anna@corp.test"), "mail_refused").await;
+    send_as("admin").await;
+    assert!(smtpd.mail("anna", 1).await.contains("are you there?"));
 }
 
 #[tokio::test]

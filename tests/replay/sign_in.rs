@@ -30,7 +30,13 @@ pub(crate) fn samples(id: u64) -> Vec<Command> {
     let factor =
         Factor { secret: secret(), step: 300, offset_steps: -2, recovery: vec![secret()], created_ms: 4, index: 5 };
     vec![
-        Command::SetDirectory(Box::new(SetDirectory { directory: id, version: 2, settings, secret: Some(secret()) })),
+        Command::SetDirectory(Box::new(SetDirectory {
+            directory: id,
+            version: 2,
+            settings,
+            secret: Some(secret()),
+            by_sync: false,
+        })),
         Command::EnterByDirectory(EnterByDirectory { directory: id, person: "7".into(), told: told.clone() }),
         Command::SyncDirectory(SyncDirectory { directory: id, people: vec![Retold { user: id, version: 2, told }] }),
         Command::LinkAccounts(LinkAccounts { directory: id, accounts: vec![Linking { user: id, person: "7".into() }] }),
@@ -52,6 +58,7 @@ pub(crate) fn command(step: Step, actor: Actor, (user, channel): (u64, u64), vie
             let groups = vec![GroupRule { group: "ops".into(), role: Some(role), channel_ids: told.channels }];
             let settings = (step.a > 30).then(|| DirectorySettings { groups, ..DirectorySettings::default() });
             Command::SetDirectory(Box::new(SetDirectory {
+                by_sync: false,
                 directory,
                 version,
                 settings,

@@ -63,6 +63,19 @@ const BANNED: &[Banned] = &[
     Banned { call: "Update::configure(", instead: "update::switch, which survives a crash", allowed: &[] },
     Banned { call: "self_replace", instead: "update::switch, which survives a crash", allowed: &[] },
     Banned { call: "http1::handshake(", instead: "holdfast_base::http", allowed: &["src/base/http.rs"] },
+    Banned {
+        call: "ClientConfig::builder",
+        instead: "tls::trust::tls_config, so that every outgoing connection trusts the same certificates",
+        // The members of a pair trust only their own CA; the load generator talks only to Holdfast.
+        allowed: &["src/base/tls/trust.rs", "src/replication/pki/tls.rs", "src/bench/client.rs"],
+    },
+    Banned { call: "rustls_native_certs", instead: "tls::trust::tls_config", allowed: &["src/base/tls/trust.rs"] },
+    Banned {
+        call: "InvalidCertificate(",
+        instead: "tls::trust::HandshakeFailure, so that every failed handshake is explained in the same words",
+        allowed: &["src/base/tls/", "src/replication/"],
+    },
+    Banned { call: "ureq::", instead: "holdfast_base::http", allowed: &[] },
     Banned { call: "mem::forget(", instead: "own it", allowed: &[] },
     Banned { call: "Box::leak(", instead: "own it", allowed: &[] },
     Banned { call: "unbounded_channel(", instead: "a bounded channel", allowed: &[] },
@@ -273,6 +286,23 @@ fn banned_calls_are_not_made() {
             .extend(unused.map(|allowed| format!("{allowed} no longer calls {}: take it off the list", banned.call)));
     }
     judge("banned calls", &findings);
+}
+
+/// A library that opens TLS connections by itself would decide by itself which certificates to trust.
+#[test]
+fn no_library_brings_its_own_tls_client() {
+    const TLS: &[&str] = &["rustls", "tokio-rustls", "native-tls", "openssl", "boring"];
+    // The first takes our configuration; the second is never called.
+    const KNOWN: &[&str] = &["tokio-rustls", "ureq"];
+    let lock: toml::Table = read("Cargo.lock").unwrap().parse().unwrap();
+    let mut users = Vec::new();
+    for package in lock["package"].as_array().unwrap().iter().filter(|package| package.get("source").is_some()) {
+        let mut dependencies = package.get("dependencies").and_then(toml::Value::as_array).into_iter().flatten();
+        if dependencies.any(|name| TLS.contains(&name.as_str().unwrap().split(' ').next().unwrap())) {
+            users.push(package["name"].as_str().unwrap());
+        }
+    }
+    assert_eq!(users, KNOWN, "connect with tls::trust::tls_config, and hand the library the stream");
 }
 
 #[test]

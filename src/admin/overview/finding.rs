@@ -29,6 +29,7 @@ pub(crate) enum FindingLevel {
 /// `certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
 /// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
 /// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
+/// `directory_status_hidden` \[the directory\],
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
 /// `syslog_failing` \[the host\], `integrations_paused` \[bots and webhooks\].
@@ -132,6 +133,8 @@ pub enum FindingCode {
     WebhooksFailing,
     /// People of a directory cannot sign in until an admin does something.
     DirectoryPeople,
+    /// A directory does not reveal who is disabled in it.
+    DirectoryStatusHidden,
     /// The mail server does not take mails.
     MailFailing,
     /// It has refused those to some people.

@@ -21,7 +21,8 @@ use crate::AdminState;
 pub(crate) fn of_directories(app: &App) -> Result<Vec<Finding>, ViewError> {
     let mut all = Vec::new();
     for directory in directories::all(app.node.projection())? {
-        let DirectoryState { trouble, standby_trouble, held, moved, waiting, .. } = app.directories.state(directory.id);
+        let DirectoryState { trouble, warnings, standby_trouble, held, moved, waiting, .. } =
+            app.directories.state(directory.id);
         let name = &directory.settings.name;
         let mut found = |code, text: String, since_ms| all.push(Finding::new(code, text).about([name]).since(since_ms));
         if let Some(trouble) = trouble {
@@ -38,6 +39,9 @@ pub(crate) fn of_directories(app: &App) -> Result<Vec<Finding>, ViewError> {
                 trouble.detail
             );
             found(FindingCode::DirectoryStandby, text, Some(trouble.since_ms));
+        }
+        for warning in warnings {
+            found(FindingCode::DirectoryStatusHidden, format!("{name}: {}", warning.detail), None);
         }
         if !held.is_empty() {
             let text = format!(

@@ -36,6 +36,8 @@ pub struct UpdateParts {
     pub backups: BackupService,
     /// Where new versions are looked for; empty: nowhere.
     pub mirror: String,
+    /// A PEM file with certificates to trust for the mirror; empty: none.
+    pub mirror_ca_file: String,
     /// The level of commands that the configuration allows; 0: any.
     pub level_max: u32,
 }
@@ -209,8 +211,8 @@ impl Updates {
                         file";
             return Err(Trouble::new("update_mirror", text));
         }
-        let own = self.own.version.clone();
-        let looked = spawn_blocking(move || mirror::look(&mirror, &places, &own)).await;
+        let (own, ca_file) = (self.own.version.clone(), self.parts.mirror_ca_file.clone());
+        let looked = spawn_blocking(move || mirror::look(&mirror, &ca_file, &places, &own)).await;
         looked.unwrap_or_else(|error| Err(Trouble::new("update_failed", error.to_string())))
     }
 

@@ -29,7 +29,7 @@ fn failed(mirror: &str, why: impl std::fmt::Display) -> Trouble {
 }
 
 /// Fetches the newest bundle, if it is newer than `own`. Called from a thread that may block, within a runtime.
-pub(super) fn look(mirror: &str, places: &Places, own: &str) -> Result<(), Trouble> {
+pub(super) fn look(mirror: &str, ca_file: &str, places: &Places, own: &str) -> Result<(), Trouble> {
     let failed = |why: String| failed(mirror, why);
     let is_folder = mirror.starts_with('/');
     let target = if is_folder {
@@ -37,6 +37,7 @@ pub(super) fn look(mirror: &str, places: &Places, own: &str) -> Result<(), Troub
     } else {
         Target::webdav(&WebdavSettings {
             url: mirror.to_owned(),
+            ca_pem: read_ca(ca_file).map_err(failed)?,
             patience: Patience::short(),
             ..WebdavSettings::default()
         })
@@ -65,6 +66,20 @@ pub(super) fn look(mirror: &str, places: &Places, own: &str) -> Result<(), Troub
             Some(read) => upload.add(read)?,
         }
     }
+}
+
+/// The certificates in `update.mirror_ca_file`.
+fn read_ca(path: &str) -> Result<String, String> {
+    if path.is_empty() {
+        return Ok(String::new());
+    }
+    let failed = |why: &dyn std::fmt::Display| format!("{path} (update.mirror_ca_file): {why}");
+    let mut bytes = Vec::new();
+    let file = std::fs::File::open(path).map_err(|error| failed(&error))?;
+    file.take(crate::limits::ADDRESS_CA_BYTES_MAX as u64).read_to_end(&mut bytes).map_err(|error| failed(&error))?;
+    let pem = holdfast_base::input::text_of(&bytes).ok_or_else(|| failed(&"it is not PEM"))?;
+    holdfast_base::tls::trust::check_ca_pem(&pem).map_err(|error| failed(&error))?;
+    Ok(pem)
 }
 
 /// A text file of the mirror, without the byte order mark that an editor may have added. `None` if it does not exist.
@@ -156,6 +171,18 @@ mod tests {
         assert_eq!(read_name(&target).unwrap(), "holdfast-0.2.0.tar.gz");
         std::fs::write(dir.path().join(LATEST), "../secret").unwrap();
         assert!(read_name(&target).is_err());
+    }
+
+    #[test]
+    fn the_ca_file_is_read_or_refused_by_name() {
+        let dir = tempfile::tempdir().unwrap();
+        holdfast_base::tls::ensure_ca(dir.path(), 0).unwrap();
+        let read = |name: &str| read_ca(dir.path().join(name).to_str().unwrap());
+        assert!(read("ca.pem").unwrap().contains("BEGIN CERTIFICATE"));
+        assert_eq!(read_ca(""), Ok(String::new()));
+        for wrong in ["ca-key.pem", "missing.pem"] {
+            assert!(read(wrong).unwrap_err().contains("update.mirror_ca_file"), "{wrong}");
+        }
     }
 
     #[test]

@@ -128,6 +128,9 @@ config_section! {
         /// A release mirror in your network: a directory, or an https:// URL that serves one. Read only when an admin checks
         /// for updates, never automatically. Empty: no mirror.
         mirror: String = String::new(),
+        /// A PEM file with the CA certificate of an https:// mirror, or with the mirror's own certificate if it is self-signed.
+        /// Trusted in addition to the system's CAs. Empty: none.
+        mirror_ca_file: String = String::new(),
     }
 }
 

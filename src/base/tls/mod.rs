@@ -9,6 +9,7 @@
 mod authority;
 mod error;
 mod files;
+mod handshake;
 mod info;
 mod install;
 mod server;

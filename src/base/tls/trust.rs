@@ -1,9 +1,14 @@
 //! Which server certificates a client trusts: those signed by the system's CAs or by a configured CA, and a configured certificate itself.
 //!
+//! Every connection to another program (directory, email, webhook, backup target, syslog, update mirror) gets its configuration from
+//! [`tls_config`], and explains a failed handshake with [`HandshakeFailure`].
+//!
 //! Must never trust a certificate that has expired or names another server.
 
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{WebPkiServerVerifier, verify_server_name};
 use rustls::pki_types::pem::PemObject;
@@ -12,7 +17,11 @@ use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
+pub use super::handshake::{FailureKind, HandshakeFailure};
 use crate::input::without_marks;
+
+/// How long the system's CA certificates are cached: reading them takes milliseconds, and every sign-in connects anew.
+const SYSTEM_ROOTS_CACHED: Duration = Duration::from_secs(300);
 
 /// Why a TLS client cannot be configured.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -53,20 +62,25 @@ fn add_authorities(roots: &mut RootCertStore, ca_pem: &str) -> Result<Vec<Certif
     Ok(found)
 }
 
-/// TLS to a server for which `ca_pem` is trusted beside what this machine trusts.
+fn system_roots() -> RootCertStore {
+    static CACHE: Mutex<Option<(Instant, RootCertStore)>> = Mutex::new(None);
+    let mut cache = CACHE.lock();
+    cache.take_if(|(loaded, _)| loaded.elapsed() > SYSTEM_ROOTS_CACHED);
+    let load = || {
+        let mut roots = RootCertStore::empty();
+        // A machine may have none, or some that are damaged: what is trusted in the end, the handshake tells.
+        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+        (Instant::now(), roots)
+    };
+    cache.get_or_insert_with(load).1.clone()
+}
+
+/// A client configuration that trusts the system's CAs, the CAs in `ca_pem`, and a server whose own certificate is in `ca_pem`.
+///
+/// # Errors
+/// [`TrustError::Certificate`] if `ca_pem` is neither empty nor a list of certificates.
 pub fn tls_config(ca_pem: &str) -> Result<ClientConfig, TrustError> {
-    let mut roots = RootCertStore::empty();
-    // A machine may have none, or some that are damaged: what is trusted in the end, the handshake tells.
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    trusting(roots, ca_pem)
-}
-
-/// TLS to a server for which `ca_pem` alone is trusted; if that is empty, what this machine trusts.
-pub fn tls_config_of(ca_pem: &str) -> Result<ClientConfig, TrustError> {
-    if ca_pem.is_empty() { tls_config(ca_pem) } else { trusting(RootCertStore::empty(), ca_pem) }
-}
-
-fn trusting(mut roots: RootCertStore, ca_pem: &str) -> Result<ClientConfig, TrustError> {
+    let mut roots = system_roots();
     let bad = |why: String| TrustError::Setup(why);
     let given = add_authorities(&mut roots, ca_pem)?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());

@@ -7,11 +7,12 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt as _;
 use holdfast_base::clock::now_ms;
-use holdfast_core::rows::{Directory, DirectoryKind, DirectorySettings};
+use holdfast_core::rows::{Directory, DirectoryKind, DirectorySettings, Link};
 
-use super::people::{Memberships, named_groups};
+use super::people::{Memberships, comparable, named_groups};
+use super::warning::{Warning, WarningCode};
 use super::wire::{Entry, Search, Wire};
-use super::{Cause, Person, Trouble, dn};
+use super::{Cause, Person, Trouble, dn, lockout};
 use crate::limits;
 
 /// All of a directory.
@@ -20,24 +21,59 @@ pub(super) struct Reading {
     pub(super) people: Vec<Person>,
     /// Those of the known people who are outside the base now.
     pub(super) moved: Vec<Person>,
-    /// The whole and the short name of each group, by the name that is compared.
-    pub(super) groups: BTreeMap<Arc<str>, (String, String)>,
+    /// The groups, by their names as they are compared.
+    pub(super) groups: BTreeMap<Arc<str>, Group>,
     /// Why it is not to be believed that somebody is missing, there or in a group.
     pub(super) doubt: Option<Trouble>,
+    pub(super) warnings: Vec<Warning>,
+}
+
+/// A group of a directory.
+pub(super) struct Group {
+    pub(super) dn: String,
+    pub(super) name: String,
+    /// What stays when it is moved or renamed; empty if it cannot be read.
+    pub(super) id: Bytes,
+}
+
+/// Why a directory is read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// Groups are read only if the settings name one.
+    Sync,
+    /// All groups are read, and more is checked.
+    Test,
+}
+
+/// The attributes that identify an entry, the configured one first. FreeIPA lets system accounts read only `ipaUniqueID`, 389 has only
+/// `nsUniqueId`, and accounts may be linked by either.
+fn id_attributes(settings: &DirectorySettings) -> Vec<&str> {
+    const BOTH: [&str; 2] = ["ipaUniqueID", "nsUniqueId"];
+    let configured = settings.id_attribute.as_str();
+    let at = BOTH.iter().position(|name| name.eq_ignore_ascii_case(configured));
+    let other = at.filter(|_| settings.kind() == DirectoryKind::Freeipa).map(|at| BOTH[1 - at]);
+    [configured].into_iter().chain(other).collect()
+}
+
+/// The IDs that an entry has, in that order.
+pub(super) fn ids(settings: &DirectorySettings, entry: &Entry) -> Vec<Bytes> {
+    let all = id_attributes(settings).into_iter().map(|attribute| entry.bytes(attribute));
+    all.filter(|id| (1..=limits::DIRECTORY_TEXT_BYTES_MAX).contains(&id.len())).map(Bytes::copy_from_slice).collect()
+}
+
+/// Filter terms, of which one matches the entry with this ID.
+pub(super) fn having_id(settings: &DirectorySettings, id: &[u8]) -> String {
+    id_attributes(settings).into_iter().map(|attribute| dn::equal(attribute, id)).collect()
 }
 
 /// What is asked of a person.
 pub(super) fn attributes(settings: &DirectorySettings) -> Vec<&str> {
-    let mut all = vec![
-        settings.id_attribute.as_str(),
-        &settings.username_attribute,
-        &settings.display_name_attribute,
-        &settings.mail_attribute,
-        "cn",
-    ];
+    let mut all =
+        vec![settings.username_attribute.as_str(), &settings.display_name_attribute, &settings.mail_attribute, "cn"];
+    all.extend(id_attributes(settings));
     all.extend_from_slice(match settings.kind() {
         DirectoryKind::ActiveDirectory => &["userAccountControl", "accountExpires", "objectSid", "primaryGroupID"],
-        _ => &["uid", "nsAccountLock", "pwdAccountLockedTime"],
+        _ => &["uid", "gidNumber", "nsAccountLock", "pwdAccountLockedTime", "krbPrincipalExpiration"],
     });
     all
 }
@@ -47,17 +83,32 @@ pub(super) const fn unix_ms(time: i64) -> i64 {
     time / 10_000 - 11_644_473_600_000
 }
 
+/// Whether a time such as `20261231235959Z` is in the past.
+fn has_passed(time: &str) -> bool {
+    let parsed =
+        jiff::civil::DateTime::strptime("%Y%m%d%H%M%SZ", time).and_then(|time| time.to_zoned(jiff::tz::TimeZone::UTC));
+    parsed.is_ok_and(|time| time.timestamp().as_millisecond() < now_ms() as i64)
+}
+
 /// Somebody without groups.
 pub(super) fn person(settings: &DirectorySettings, entry: &Entry) -> Person {
     let shown = Some(entry.text(&settings.display_name_attribute)).filter(|name| !name.is_empty());
     let disabled = entry.number("userAccountControl").is_some_and(|flags| flags & 2 != 0)
         || entry.number("accountExpires").is_some_and(|end| end > 0 && unix_ms(end) < now_ms() as i64)
         || entry.text("nsAccountLock").eq_ignore_ascii_case("true")
+        || has_passed(entry.text("krbPrincipalExpiration"))
         // Any other time there is a lock that passes.
         || entry.text("pwdAccountLockedTime") == "000001010000Z";
-    let id = Some(entry.bytes(&settings.id_attribute)).filter(|id| id.len() <= limits::DIRECTORY_TEXT_BYTES_MAX);
+    // Every user of Active Directory has both, so a missing one is hidden by an access control list.
+    let is_status_hidden = settings.kind() == DirectoryKind::ActiveDirectory
+        && ["userAccountControl", "accountExpires"].iter().any(|attribute| entry.bytes(attribute).is_empty())
+        && (settings.disabled_filter.is_empty()
+            || settings.disabled_filter.to_lowercase().contains("useraccountcontrol"));
+    let mut ids = ids(settings, entry).into_iter();
     Person {
-        id: Bytes::copy_from_slice(id.unwrap_or_default()),
+        id: ids.next().unwrap_or_default(),
+        other_id: ids.next().unwrap_or_default(),
+        is_status_hidden,
         name: entry.text(&settings.username_attribute).to_owned(),
         display_name: shown.unwrap_or(entry.text("cn")).to_owned(),
         mail: entry.text(&settings.mail_attribute).to_owned(),
@@ -66,13 +117,25 @@ pub(super) fn person(settings: &DirectorySettings, entry: &Entry) -> Person {
     }
 }
 
-/// How groups name somebody.
-fn as_member<'a>(settings: &DirectorySettings, entry: &'a Entry) -> &'a str {
-    if settings.member_attribute.eq_ignore_ascii_case("memberUid") { entry.text("uid") } else { &entry.dn }
+fn is_posix(settings: &DirectorySettings) -> bool {
+    settings.member_attribute.eq_ignore_ascii_case("memberUid")
 }
 
-/// The filter for somebody's primary group in Active Directory, which does not list its members.
-fn primary_group(entry: &Entry) -> Option<String> {
+/// How groups name somebody.
+fn as_member<'a>(settings: &DirectorySettings, entry: &'a Entry) -> Vec<&'a str> {
+    if is_posix(settings) { entry.texts("uid") } else { vec![entry.dn.as_str()] }
+}
+
+/// The filter for the POSIX group that an entry is, or has as its primary group (RFC 2307).
+fn posix_group(settings: &DirectorySettings, entry: &Entry) -> Option<String> {
+    entry.number("gidNumber").filter(|_| is_posix(settings)).map(|number| format!("(gidNumber={number})"))
+}
+
+/// The filter for somebody's primary group, which does not list its members.
+fn primary_group(settings: &DirectorySettings, entry: &Entry) -> Option<String> {
+    if is_posix(settings) {
+        return posix_group(settings, entry);
+    }
     let (domain, _) = entry.bytes("objectSid").split_last_chunk::<4>()?;
     let number = u32::try_from(entry.number("primaryGroupID")?).ok()?;
     Some(dn::equal("objectSid", &[domain, &number.to_le_bytes()].concat()))
@@ -85,8 +148,8 @@ pub(super) async fn groups_of(
     entry: &Entry,
 ) -> Result<BTreeSet<Arc<str>>, Trouble> {
     let having = |member: &str| dn::equal(&settings.member_attribute, member.as_bytes());
-    let (mut all, mut ahead) = (BTreeSet::new(), vec![having(as_member(settings, entry))]);
-    ahead.extend(primary_group(entry));
+    let (mut all, mut ahead) = (BTreeSet::new(), Vec::from_iter(as_member(settings, entry).into_iter().map(having)));
+    ahead.extend(primary_group(settings, entry));
     while !ahead.is_empty() && named_groups(settings).next().is_some() {
         let some = ahead.split_off(ahead.len().saturating_sub(limits::DIRECTORY_FILTER_TERMS));
         let filter = format!("(&{}(|{}))", settings.groups_filter, some.concat());
@@ -106,35 +169,35 @@ pub(super) async fn mark_disabled(
     people: &mut [Person],
 ) -> Result<(), Trouble> {
     if !settings.disabled_filter.is_empty() && !people.is_empty() {
-        let (filter, id) =
-            (format!("(&{}{})", settings.people_filter, settings.disabled_filter), settings.id_attribute.as_str());
-        let found = wire.all(Search { base, filter: Some(&filter), attributes: &[id] }).await?;
-        let ids: HashSet<&[u8]> = found.iter().map(|entry| entry.bytes(id)).collect();
-        people.iter_mut().for_each(|person| person.disabled |= ids.contains(&*person.id));
+        let filter = format!("(&{}{})", settings.people_filter, settings.disabled_filter);
+        let found = wire.all(Search { base, filter: Some(&filter), attributes: &id_attributes(settings) }).await?;
+        let disabled: HashSet<Bytes> = found.iter().flat_map(|entry| ids(settings, entry)).collect();
+        people.iter_mut().for_each(|person| person.disabled |= disabled.contains(&person.id));
     }
     Ok(())
 }
 
-/// Reads all of a directory. `known` are the people who have accounts. Groups are read where they matter, or with `all_groups`.
-pub(super) async fn read(directory: &Directory, known: &[Bytes], all_groups: bool) -> Result<Reading, Trouble> {
-    let whole = read_whole(directory, known, all_groups).boxed();
+/// Reads all of a directory. `links` are those of its accounts.
+pub(super) async fn read(directory: &Directory, links: &[&Link], purpose: Purpose) -> Result<Reading, Trouble> {
+    let whole = read_whole(directory, links, purpose).boxed();
     let read = tokio::time::timeout(Duration::from_secs(limits::DIRECTORY_READ_SECONDS), whole).await;
     read.map_err(|_| Cause::Timeout.of(format!("not all of it within {} s", limits::DIRECTORY_READ_SECONDS)))?
 }
 
-async fn read_whole(directory: &Directory, known: &[Bytes], all_groups: bool) -> Result<Reading, Trouble> {
+async fn read_whole(directory: &Directory, links: &[&Link], purpose: Purpose) -> Result<Reading, Trouble> {
     let (settings, mut reading) = (&directory.settings, Reading::default());
     let mut wire = Wire::open(directory, limits::DIRECTORY_READ_BYTES_MAX).await?;
     let mut memberships = Memberships::default();
-    if all_groups || named_groups(settings).next().is_some() {
+    if purpose == Purpose::Test || named_groups(settings).next().is_some() {
         memberships = read_groups(&mut wire, settings, &mut reading).await?;
     }
+    let linked: HashSet<&Bytes> = links.iter().map(|link| &link.person).collect();
     let whole = |entry: &Entry| {
-        let (member, primary) = (dn::form(as_member(settings, entry)), primary_group(entry));
-        Person {
-            groups: memberships.of(primary.as_deref().into_iter().chain([member.as_str()])),
-            ..person(settings, entry)
-        }
+        let names = as_member(settings, entry).into_iter().map(dn::form).chain(primary_group(settings, entry));
+        let names: Vec<String> = names.collect();
+        let mut person = Person { groups: memberships.of(names.iter().map(String::as_str)), ..person(settings, entry) };
+        person.prefer_linked_id(|id| linked.contains(id));
+        person
     };
     let attributes = &attributes(settings);
     let search = Search { base: &settings.base, filter: Some(&settings.people_filter), attributes };
@@ -147,8 +210,8 @@ async fn read_whole(directory: &Directory, known: &[Bytes], all_groups: bool) ->
         return Ok(reading);
     }
     let there: HashSet<&Bytes> = reading.people.iter().map(|person| &person.id).collect();
-    let missing: Vec<String> =
-        known.iter().filter(|id| !there.contains(id)).map(|id| dn::equal(&settings.id_attribute, id)).collect();
+    let missing = links.iter().filter(|link| !link.told.out && !there.contains(&link.person));
+    let missing: Vec<String> = missing.map(|link| having_id(settings, &link.person)).collect();
     let root = dn::root(&settings.base);
     for some in missing.chunks(limits::DIRECTORY_FILTER_TERMS) {
         let filter = format!("(&{}(|{}))", settings.people_filter, some.concat());
@@ -159,7 +222,23 @@ async fn read_whole(directory: &Directory, known: &[Bytes], all_groups: bool) ->
         }
     }
     mark_disabled(&mut wire, settings, &root, &mut reading.moved).await?;
+    reading.warnings.extend(hidden_status(&reading.people, settings));
+    if purpose == Purpose::Test && settings.kind() == DirectoryKind::ActiveDirectory {
+        reading.warnings.extend(lockout::partial_count(&mut wire, &root).boxed().await);
+    }
     Ok(reading)
+}
+
+/// The warning about people who may sign in, and whose status cannot be read.
+fn hidden_status(people: &[Person], settings: &DirectorySettings) -> Option<Warning> {
+    let settings = comparable(settings);
+    let mut hidden = people.iter().filter(|person| person.is_status_hidden && person.is_allowed(&settings));
+    let example = &hidden.next()?.name;
+    Some(WarningCode::StatusUnreadable.with(format!(
+        "The service account cannot read userAccountControl or accountExpires of some users ({}, such as {example}). They stay \
+         signed in when they are disabled in the directory. Grant it \"Read account restrictions\" on user objects.",
+        hidden.count() + 1
+    )))
 }
 
 async fn read_groups(
@@ -168,15 +247,24 @@ async fn read_groups(
     reading: &mut Reading,
 ) -> Result<Memberships, Trouble> {
     let member = settings.member_attribute.to_ascii_lowercase();
-    let attributes = &[member.as_str(), &settings.group_name_attribute, "objectSid"];
+    let attributes =
+        &[&[member.as_str(), &settings.group_name_attribute, "objectSid", "gidNumber"][..], &id_attributes(settings)]
+            .concat();
     let found =
         wire.all(Search { base: &settings.groups_base, filter: Some(&settings.groups_filter), attributes }).await?;
     let (mut memberships, mut has_members) = (Memberships::default(), false);
     for mut group in found {
         let key: Arc<str> = dn::form(&group.dn).into();
-        reading.groups.insert(key.clone(), (group.dn.clone(), group.text(&settings.group_name_attribute).to_owned()));
+        let (name, id) =
+            (group.text(&settings.group_name_attribute).to_owned(), ids(settings, &group).into_iter().next());
+        reading.groups.insert(key.clone(), Group { dn: group.dn.clone(), name, id: id.unwrap_or_default() });
         let mut note = |member: String| memberships.0.entry(member).or_default().push(key.clone());
         note(dn::equal("objectSid", group.bytes("objectSid")));
+        if let Some(number) = posix_group(settings, &group) {
+            note(number);
+            // All its members may have it as their primary group.
+            has_members = true;
+        }
         loop {
             let (members, next) = members_in(&group, &member);
             has_members |= !members.is_empty();
@@ -207,6 +295,7 @@ fn members_in<'a>(group: &'a Entry, attribute: &str) -> (&'a [Vec<u8>], Option<S
 
 #[cfg(test)]
 mod tests {
+    use super::super::settings::preset;
     use super::*;
 
     fn entry(values: &[(&str, &str)]) -> Entry {
@@ -232,12 +321,21 @@ mod tests {
     }
 
     #[test]
+    fn aliases_do_not_replace_the_primary_value() {
+        let mut zoe = entry(&[("uid", "a.zoe zoe"), ("mail", "zoe@corp.test a.zoe@corp.test")]);
+        zoe.dn = "cn=Zoe+UID=Zoe,ou=people".to_owned();
+        let zoe = person(&preset(DirectoryKind::Openldap), &zoe);
+        assert_eq!([zoe.name, zoe.mail], ["zoe", "zoe@corp.test"]);
+    }
+
+    #[test]
     fn each_kind_says_in_its_way_who_is_disabled() {
         for (attribute, yes, no) in [
             ("userAccountControl", "514", "528"),
             ("accountExpires", "132000000000000000", "0"),
             ("accountExpires", "1", "9223372036854775807"),
             ("nsAccountLock", "TRUE", "false"),
+            ("krbPrincipalExpiration", "20200101000000Z", "22000101000000Z"),
             ("pwdAccountLockedTime", "000001010000Z", "20261225000000Z"),
         ] {
             let disabled = |value| person(&DirectorySettings::default(), &entry(&[(attribute, value)])).disabled;

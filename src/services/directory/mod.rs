@@ -7,18 +7,24 @@
 mod dn;
 mod id_token;
 mod ldap;
+mod lockout;
+mod moved_groups;
 mod people;
 mod plan;
 pub mod preview;
 pub mod provider;
+mod provider_check;
+mod provider_http;
 pub mod settings;
 pub(crate) mod sign_in;
 mod sync;
 mod trouble;
+mod warning;
 mod watch;
 mod wire;
 
 pub use people::{Candidate, Person};
 pub use sync::Directories;
 pub use trouble::{Cause, Trouble};
+pub use warning::Warning;
 pub use watch::DirectoryState;

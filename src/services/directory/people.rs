@@ -17,12 +17,16 @@ use crate::limits::{DISPLAY_NAME_CHARS_MAX, USERNAME_CHARS_MAX};
 pub struct Person {
     /// What stays when all names change.
     pub(crate) id: Bytes,
+    /// The value of a second ID attribute, by which an account may be linked instead. Usually empty.
+    pub(super) other_id: Bytes,
     /// The sign-in name there.
     pub(crate) name: String,
     /// The name that others see.
     pub display_name: String,
     pub(super) mail: String,
     pub(super) disabled: bool,
+    /// The directory does not reveal whether the person is disabled.
+    pub(super) is_status_hidden: bool,
     /// The groups that the person is in, also through others, as they are compared.
     pub(super) groups: BTreeSet<Arc<str>>,
 }
@@ -50,6 +54,13 @@ impl Person {
             forms::username(&fitting.skip_while(|c| !c.is_alphanumeric()).take(USERNAME_CHARS_MAX).collect::<String>())
                 .ok()
         })
+    }
+
+    /// Makes the other ID the person's ID, if an account is linked by that one alone.
+    pub(super) fn prefer_linked_id(&mut self, is_linked: impl Fn(&Bytes) -> bool) {
+        if !self.other_id.is_empty() && !is_linked(&self.id) && is_linked(&self.other_id) {
+            std::mem::swap(&mut self.id, &mut self.other_id);
+        }
     }
 
     /// Whether the person is in the group that may sign in.

@@ -46,6 +46,8 @@ pub(super) fn plan(settings: &DirectorySettings, reading: &Reading, known: &Know
         let out = || change(Told { out: true, ..link.told.clone() });
         match there.get(&link.person) {
             Some(person) if person.disabled => plan.changes.extend(out()),
+            // Only a successful sign-in shows that such a person is enabled again.
+            Some(person) if person.is_status_hidden && link.told.out => {}
             Some(person) if person.is_allowed(&settings) => {
                 plan.moved.extend(moved.contains(&link.person).then_some(*user));
                 others.extend(person.told(&settings).and_then(change));
@@ -90,6 +92,21 @@ mod tests {
         let second = plan(&settings, &reading, &Known { links: &links, missing: &first.missing, confirmed });
         assert!(second.changes.iter().all(|change| change.told.out && change.user < gone));
         (second.changes.len(), second.is_held)
+    }
+
+    #[test]
+    fn a_hidden_status_enables_nobody() {
+        let settings = DirectorySettings::default();
+        let changes = |is_status_hidden| {
+            let person = Person { id: "1".into(), name: "anna".into(), is_status_hidden, ..Person::default() };
+            let told = Told { out: true, ..person.told(&settings).unwrap() };
+            let links = [(UserId(1), Arc::new(Link { told, person: person.id.clone(), ..Link::default() }))];
+            let reading = Reading { people: vec![person], ..Reading::default() };
+            plan(&settings, &reading, &Known { links: &links, missing: &BTreeSet::new(), confirmed: None })
+                .changes
+                .len()
+        };
+        assert_eq!([false, true].map(changes), [1, 0]);
     }
 
     #[test]

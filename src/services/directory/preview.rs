@@ -13,18 +13,20 @@ use holdfast_core::rows::{self, Directory, Role, Told};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::ldap::Reading;
+use super::ldap::{Group, Purpose, Reading};
 use super::people::comparable;
 use super::plan::{Known, plan};
-use super::{Candidate, Directories, Person, Trouble, provider};
+use super::{Candidate, Cause, Directories, Person, Trouble, Warning, provider, provider_check, sign_in};
 use crate::actions::ApiError;
 use crate::limits;
 
-/// What would happen. Of an OpenID provider only the trouble is known beforehand.
+/// What would happen. Of an OpenID provider only the trouble and the warnings are known beforehand.
 #[derive(Default, Serialize, ToSchema)]
 pub struct DirectoryTest {
     /// Why it cannot be used.
     trouble: Option<Trouble>,
+    /// What the directory does not report, and what the test could not verify.
+    warnings: Vec<Warning>,
     /// How long the test took.
     took_ms: u64,
     /// How many people it has.
@@ -99,6 +101,16 @@ enum Fate {
     Out(Reason),
 }
 
+/// Whether the searches of a sign-in find the first person whom the reading allows.
+async fn try_sign_in(directory: &Directory, reading: &Reading) -> Result<(), Trouble> {
+    let settings = comparable(&directory.settings);
+    let is_allowed = |person: &&Person| !person.disabled && !person.name.is_empty() && person.is_allowed(&settings);
+    match reading.people.iter().find(is_allowed).filter(|_| reading.doubt.is_none()) {
+        Some(person) => sign_in::dry_run(directory, &person.name).await,
+        None => Ok(()),
+    }
+}
+
 impl Directories {
     fn fates<'a>(&self, directory: &Directory, people: &'a [Person]) -> Result<Vec<(&'a Person, Fate)>, ApiError> {
         let (view, settings) = (self.node.projection(), comparable(&directory.settings));
@@ -130,10 +142,14 @@ impl Directories {
     pub async fn test(&self, directory: Directory) -> Result<DirectoryTest, ApiError> {
         let begun = Instant::now();
         let test = if directory.is_provider() {
-            DirectoryTest { trouble: Box::pin(provider::check(&directory)).await.err(), ..DirectoryTest::default() }
+            match Box::pin(provider_check::test(&directory)).await {
+                Ok(warnings) => DirectoryTest { warnings, ..DirectoryTest::default() },
+                Err(trouble) => DirectoryTest { trouble: Some(trouble), ..DirectoryTest::default() },
+            }
         } else {
-            let (links, reading) = self.read(&directory, true).await?;
+            let (links, reading) = self.read(&directory, Purpose::Test).await?;
             let reading = reading.unwrap_or_else(|trouble| Reading { doubt: Some(trouble), ..Reading::default() });
+            let sign_in = Box::pin(try_sign_in(&directory, &reading)).await;
             let judge = move |this: &Self| {
                 let plan = plan(
                     &directory.settings,
@@ -146,21 +162,29 @@ impl Directories {
                     ..this.tell_of(&directory, &reading)?
                 })
             };
-            self.aside(judge).await?
+            let test = self.aside(judge).await?;
+            DirectoryTest { trouble: test.trouble.or(sign_in.err()), ..test }
         };
         Ok(DirectoryTest { took_ms: begun.elapsed().as_millis() as u64, ..test })
     }
 
     fn tell_of(&self, directory: &Directory, reading: &Reading) -> Result<DirectoryTest, ApiError> {
-        let mut test =
-            DirectoryTest { trouble: reading.doubt.clone(), people: reading.people.len(), ..DirectoryTest::default() };
+        let mut test = DirectoryTest {
+            trouble: reading.doubt.clone(),
+            warnings: reading.warnings.clone(),
+            people: reading.people.len(),
+            ..DirectoryTest::default()
+        };
         let mut sizes: HashMap<&str, usize> = HashMap::new();
         for (person, fate) in self.fates(directory, &reading.people)? {
             person.groups.iter().for_each(|group| *sizes.entry(group).or_default() += 1);
             match fate {
                 Fate::In(told) if test.sample.len() < limits::DIRECTORY_SAMPLE_PEOPLE => {
-                    let groups =
-                        person.groups.iter().filter_map(|group| Some(reading.groups.get(group)?.1.clone())).collect();
+                    let groups = person
+                        .groups
+                        .iter()
+                        .filter_map(|group| Some(reading.groups.get(group)?.name.clone()))
+                        .collect();
                     test.sample.push(TestedPerson {
                         role: told.role(),
                         username: told.username,
@@ -179,7 +203,10 @@ impl Directories {
         (test.left_out_count, test.allowed) = (test.left_out.len(), test.people - test.left_out.len());
         test.left_out.sort_by_key(|one| one.reason);
         test.left_out.truncate(limits::DIRECTORY_LISTED_MAX);
-        for (key, (dn, name)) in &reading.groups {
+        if test.trouble.is_none() && test.left_out.iter().all(|one| one.reason >= Reason::NoName) && test.allowed == 0 {
+            test.trouble = Some(Cause::Nobody.of(format!("none of {} users could sign in", test.people)));
+        }
+        for (key, Group { dn, name, .. }) in &reading.groups {
             test.groups.push(TestedGroup {
                 dn: dn.clone(),
                 name: name.clone(),
@@ -201,7 +228,7 @@ impl Directories {
             let subjects: BTreeSet<&str> = pairs.iter().flatten().map(|pair| pair.person.trim()).collect();
             subjects.into_iter().map(|subject| provider::subject(&directory, subject)).collect()
         } else {
-            self.read(&directory, false).await?.1.map_err(Trouble::explained)?.people
+            self.read(&directory, Purpose::Sync).await?.1.map_err(Trouble::explained)?.people
         };
         let link = |person: &Person, user: &rows::User| {
             (Linking { user: user.id, person: person.id.clone() }, person.beside(&person.name, user))

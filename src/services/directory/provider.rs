@@ -2,26 +2,21 @@
 //! failover. Only issuer and subject say who somebody is.
 
 use axum::http::StatusCode;
-use bytes::Bytes;
-use data_encoding::{BASE64, BASE64URL_NOPAD};
+use data_encoding::BASE64URL_NOPAD;
 use futures_util::FutureExt as _;
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::directories;
 use holdfast_core::ids::{DirectoryId, UserId};
 use holdfast_core::refusal::{Refusal, RefusalCode};
-use holdfast_core::rows::{AddressRules, Directory, Secret};
-use hyper::Request;
-use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
+use holdfast_core::rows::{Directory, DirectorySettings, Role};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use url::{Url, form_urlencoded};
 use utoipa::ToSchema;
 
 use super::id_token::{self, Expected};
+use super::provider_http::{Provider, issuer};
 use super::{Cause, Directories, Person, Trouble};
 use crate::actions::ApiError;
-use crate::limits::DIRECTORY_STEP_SECONDS;
-use crate::outgoing_webhooks::{self, Line};
 
 /// The beginning of a sign-in. The page keeps it until the provider sends the browser back.
 #[derive(Serialize, ToSchema)]
@@ -57,149 +52,98 @@ pub struct ProviderLogin {
     pub device: Option<String>,
 }
 
-fn issuer(directory: &Directory) -> &str {
-    directory.settings.urls.first().map_or("", String::as_str)
-}
-
 /// Somebody of whom only the subject is known.
 pub(super) fn subject(directory: &Directory, subject: &str) -> Person {
     Person { id: format!("{} {subject}", issuer(directory)).into(), name: subject.to_owned(), ..Person::default() }
 }
 
-/// A provider that has said where its parts are.
-struct Provider<'a> {
-    directory: &'a Directory,
-    described: Value,
+/// Claims, or why they are not accepted.
+type Verdict = Result<Value, &'static str>;
+
+/// What a provider gives for a code; none: it does not know this one.
+async fn tokens(provider: &Provider<'_>, login: &ProviderLogin) -> Result<Option<Value>, Trouble> {
+    let grant = [
+        ("grant_type", "authorization_code"),
+        ("code", login.code.as_str()),
+        ("code_verifier", login.verifier.as_str()),
+        ("redirect_uri", login.redirect_uri.as_str()),
+    ];
+    let response = provider.token(&grant, provider.secret()).await?;
+    match (response.status, response.error()) {
+        (_, Some(why @ ("invalid_client" | "unauthorized_client"))) => Err(Cause::AccountRefused.of(why)),
+        (200, _) => Ok(Some(response.body)),
+        (400..=403, _) => Ok(None),
+        (status, _) => Err(Cause::Broken.of(format!("status {status} for a code"))),
+    }
 }
 
-impl<'a> Provider<'a> {
-    async fn discover(directory: &'a Directory) -> Result<Self, Trouble> {
-        let mut provider = Self { directory, described: Value::Null };
-        let url = format!("{}/.well-known/openid-configuration", issuer(directory).trim_end_matches('/'));
-        provider.described = provider.get(https(&url)?, None).await?;
-        if provider.described["issuer"] != issuer(directory) {
-            return Err(Cause::IssuerDiffers.of(&provider.described["issuer"]));
-        }
-        Ok(provider)
+/// What a provider says of whoever came back with a code.
+async fn claims(provider: &Provider<'_>, login: &ProviderLogin) -> Result<Verdict, Trouble> {
+    let (issuer, client) = (issuer(provider.directory), &provider.directory.settings.account);
+    if login.iss.as_ref().is_some_and(|said| said != issuer) {
+        return Ok(Err("the code is of another issuer"));
     }
-
-    fn place(&self, name: &str) -> Result<Url, Trouble> {
-        https(self.described[name].as_str().unwrap_or(name))
+    let Some(tokens) = tokens(provider, login).await? else {
+        return Ok(Err("the code is used, too old, or of another sign-in"));
+    };
+    let keys = provider.keys().await?;
+    let expected = Expected { issuer, client, nonce: &login.nonce, now_seconds: now_ms() / 1_000 };
+    let claims = id_token::claims(tokens["id_token"].as_str().unwrap_or_default(), &keys, &expected);
+    match (claims, tokens["access_token"].as_str().filter(|_| provider.has("userinfo_endpoint"))) {
+        (Ok(claims), Some(token)) => with_userinfo(provider, claims, token).await,
+        (claims, _) => Ok(claims),
     }
+}
 
-    async fn ask(
-        &self,
-        url: &Url,
-        authorization: Option<String>,
-        form: Option<String>,
-    ) -> Result<(u16, Value), Trouble> {
-        let mut request = Request::builder().header(ACCEPT, "application/json");
-        if let Some(authorization) = authorization {
-            request = request.header(AUTHORIZATION, authorization);
-        }
-        if form.is_some() {
-            request = request.method("POST").header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-        }
-        // It may run on this machine: its certificate says that it is the provider.
-        let allowed = [url.host_str().unwrap_or_default(), "127.0.0.0/8", "::1"].map(str::to_owned).into();
-        let rules = AddressRules { version: 0, allowed, ca_pem: self.directory.settings.ca_pem.clone() };
-        let body = form.map(Bytes::from).unwrap_or_default();
-        let sent = async { Line::new(url.as_str(), &rules)?.send(request, body, DIRECTORY_STEP_SECONDS).await };
-        let answer = sent.boxed().await.map_err(|trouble| match trouble {
-            outgoing_webhooks::Trouble::Certificate => Cause::Certificate.of(url),
-            outgoing_webhooks::Trouble::Silent => Cause::Timeout.of(url),
-            outgoing_webhooks::Trouble::Broken => Cause::Broken.of(url),
-            _ => Cause::Unreachable.of(url),
-        })?;
-        Ok((answer.status, serde_json::from_slice(&answer.body).unwrap_or_default()))
-    }
-
-    async fn get(&self, url: Url, authorization: Option<String>) -> Result<Value, Trouble> {
-        match self.ask(&url, authorization, None).await? {
-            (200, answer) if answer.is_object() => Ok(answer),
-            (status, _) => Err(Cause::Broken.of(format!("{url}: status {status}, or no JSON"))),
-        }
-    }
-
-    /// What it gives for a code; none: it does not know this one.
-    async fn tokens(&self, [code, verifier, redirect]: [&str; 3]) -> Result<Option<Value>, Trouble> {
-        let (client, secret) =
-            (self.directory.settings.account.as_str(), Secret::as_text(self.directory.secret.as_ref()));
-        let mut form = vec![
-            ("grant_type", "authorization_code"),
-            ("code", code),
-            ("code_verifier", verifier),
-            ("redirect_uri", redirect),
-        ];
-        let ways = self.described["token_endpoint_auth_methods_supported"].as_array();
-        let basic = ways.is_none_or(|ways| ways.iter().any(|way| way == "client_secret_basic")).then(|| {
-            let both =
-                [client, secret].map(|part| form_urlencoded::byte_serialize(part.as_bytes()).collect::<String>());
-            format!("Basic {}", BASE64.encode(both.join(":").as_bytes()))
+/// Adds the claims of the userinfo endpoint, which is optional (OpenID Connect Core, 5.3). If it fails for a moment, the sign-in fails
+/// too: the ID token alone might rename the person or take away a role.
+async fn with_userinfo(provider: &Provider<'_>, mut claims: Value, token: &str) -> Result<Verdict, Trouble> {
+    let (url, settings) = (provider.place("userinfo_endpoint")?, &provider.directory.settings);
+    let response = provider.get(&url, Some(token)).await?;
+    // AD FS refuses the tokens of an application group, and web servers refuse a token that lists many groups.
+    let is_refused = (400..500).contains(&response.status) && ![408, 429].contains(&response.status);
+    // A signed response is not JSON.
+    if is_refused || response.status == 200 && !response.body.is_object() {
+        let has_guests = settings.groups.iter().any(|rule| rule.role == Some(Role::Guest.into()));
+        return Ok(if has_guests && claim(&claims, &settings.member_attribute).is_null() {
+            Err("userinfo cannot be read and the ID token lists no groups, so a guest could not be told from a member")
+        } else {
+            Ok(claims)
         });
-        if basic.is_none() {
-            form.extend([("client_id", client), ("client_secret", secret)]);
-        }
-        let form = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
-        let (status, answer) = self.ask(&self.place("token_endpoint")?, basic, Some(form)).await?;
-        match (status, answer["error"].as_str()) {
-            (200, _) => Ok(Some(answer)),
-            (_, Some(why @ ("invalid_client" | "unauthorized_client"))) => Err(Cause::AccountRefused.of(why)),
-            (400..=403, _) => Ok(None),
-            _ => Err(Cause::Broken.of(format!("status {status} for a code"))),
-        }
     }
-
-    /// What it says of whoever came back with a code, or why that is not believed.
-    async fn claims(&self, login: &ProviderLogin) -> Result<Result<Value, &'static str>, Trouble> {
-        let (issuer, client) = (issuer(self.directory), &self.directory.settings.account);
-        if login.iss.as_ref().is_some_and(|said| said != issuer) {
-            return Ok(Err("the code is of another issuer"));
-        }
-        let Some(tokens) = self.tokens([&login.code, &login.verifier, &login.redirect_uri]).await? else {
-            return Ok(Err("the code is used, too old, or of another sign-in"));
-        };
-        let keys = self.get(self.place("jwks_uri")?, None).await?;
-        let expected = Expected { issuer, client, nonce: &login.nonce, now_seconds: now_ms() / 1_000 };
-        let mut claims = id_token::claims(tokens["id_token"].as_str().unwrap_or_default(), &keys, &expected);
-        if let Ok(claims) = &mut claims
-            && let Some(token) =
-                tokens["access_token"].as_str().filter(|_| self.described["userinfo_endpoint"].is_string())
-        {
-            let more = self.get(self.place("userinfo_endpoint")?, Some(format!("Bearer {token}"))).await?;
-            if more["sub"] != claims["sub"] {
-                return Ok(Err("the provider tells of somebody else than the ID token"));
-            }
-            more.as_object().into_iter().flatten().for_each(|(name, value)| claims[name] = value.clone());
-        }
-        Ok(claims)
+    let more = response.document(&url)?;
+    if more["sub"] != claims["sub"] {
+        return Ok(Err("the provider tells of somebody else than the ID token"));
     }
+    more.as_object().into_iter().flatten().for_each(|(name, value)| claims[name] = value.clone());
+    Ok(Ok(claims))
 }
 
-fn https(text: &str) -> Result<Url, Trouble> {
-    Url::parse(text)
-        .ok()
-        .filter(|url| url.scheme() == "https")
-        .ok_or_else(|| Cause::Broken.of(format!("{text} is no https address")))
+/// A claim, which may lie within another: `realm_access.roles`.
+fn claim<'a>(claims: &'a Value, name: &str) -> &'a Value {
+    claims.get(name).unwrap_or_else(|| name.split('.').fold(claims, |outer, part| &outer[part]))
 }
 
-/// Whether a provider is there, and takes the client's secret: it judges that before a code.
-pub(super) async fn check(directory: &Directory) -> Result<(), Trouble> {
-    let provider = Provider::discover(directory).await?;
-    provider.get(provider.place("jwks_uri")?, None).await?;
-    provider.tokens(["none", &"0".repeat(43), issuer(directory)]).await.map(drop)
+/// The claims of which the first that is present gives the username. By default AD FS and Dex send no `preferred_username`.
+pub(super) fn username_claims(settings: &DirectorySettings) -> Vec<&str> {
+    match settings.username_attribute.as_str() {
+        standard @ "preferred_username" => vec![standard, "upn", "unique_name", "email"],
+        chosen => vec![chosen],
+    }
 }
 
 fn person(directory: &Directory, claims: &Value) -> Person {
     let settings = &directory.settings;
-    // A claim may lie within another: `realm_access.roles`.
-    let claim =
-        |name: &str| claims.get(name).unwrap_or_else(|| name.split('.').fold(claims, |outer, part| &outer[part]));
-    let text = |name: &str| claim(name).as_str().unwrap_or_default();
-    let groups = claim(&settings.member_attribute);
+    let text = |name: &str| claim(claims, name).as_str().unwrap_or_default();
+    let name = username_claims(settings).into_iter().find(|name| !text(name).is_empty()).map(|name| match name {
+        // `CORP\anna`
+        "unique_name" => text(name).rsplit('\\').next().unwrap_or_default(),
+        _ => text(name),
+    });
+    let groups = claim(claims, &settings.member_attribute);
     let groups = groups.as_array().map_or(std::slice::from_ref(groups), Vec::as_slice);
     Person {
-        name: text(&settings.username_attribute).to_owned(),
+        name: name.unwrap_or_default().to_owned(),
         display_name: text(&settings.display_name_attribute).to_owned(),
         mail: text(&settings.mail_attribute).to_owned(),
         groups: groups.iter().filter_map(Value::as_str).map(Into::into).collect(),
@@ -245,7 +189,7 @@ impl Directories {
     /// The account of whoever came back from a provider.
     pub async fn finish(&self, login: &ProviderLogin) -> Result<UserId, ApiError> {
         let directory = self.provider(login.provider_id)?;
-        let asked = async { Provider::discover(&directory).await?.claims(login).await };
+        let asked = async { claims(&Provider::discover(&directory).await?, login).await };
         let claims = self.watch(directory.id).visit().await?.run(asked.boxed()).await?.map_err(refused)?;
         let person = person(&directory, &claims);
         if person.username().is_none() {
@@ -254,6 +198,30 @@ impl Directories {
                 directory.settings.username_attribute
             )));
         }
-        self.account(&directory, &person, claims["sub"].as_str().unwrap_or_default()).await
+        self.account(&directory, person, claims["sub"].as_str().unwrap_or_default()).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_core::rows::DirectoryKind;
+    use serde_json::json;
+
+    use super::super::settings::preset;
+    use super::*;
+
+    #[test]
+    fn only_the_standard_username_claim_has_substitutes() {
+        let mut directory = Directory { settings: preset(DirectoryKind::Oidc), ..Directory::default() };
+        for claims in [
+            json!({"preferred_username": "anna", "upn": "other@corp.test"}),
+            json!({"upn": "anna@corp.test", "unique_name": "CORP\\other"}),
+            json!({"unique_name": "CORP\\anna"}),
+            json!({"preferred_username": "", "email": "anna@corp.test"}),
+        ] {
+            assert_eq!(person(&directory, &claims).username().as_deref(), Some("anna"), "{claims}");
+        }
+        directory.settings.username_attribute = "login".to_owned();
+        assert_eq!(person(&directory, &json!({"email": "anna@corp.test"})).username(), None);
     }
 }

@@ -33,7 +33,12 @@ pub fn preset(kind: Kind) -> DirectorySettings {
             ..ldap
         },
         Kind::Openldap => ldap,
-        Kind::Freeipa => DirectorySettings { id_attribute: "nsUniqueId".into(), ..ldap },
+        // The tools of 389 Directory Server create `nsPerson`. For its ID, see `ldap::id_attributes`.
+        Kind::Freeipa => DirectorySettings {
+            people_filter: "(|(objectClass=inetOrgPerson)(objectClass=nsPerson))".into(),
+            id_attribute: "ipaUniqueID".into(),
+            ..ldap
+        },
         Kind::Oidc => DirectorySettings {
             username_attribute: "preferred_username".into(),
             display_name_attribute: "name".into(),

@@ -12,6 +12,8 @@ use holdfast_core::ids::UserId;
 use holdfast_core::rows::{Directory, DirectoryKind, DirectorySettings, Link};
 use ldap3::LdapResult;
 
+use super::lockout::Lockout;
+use super::people::comparable;
 use super::trouble::Denial;
 use super::watch::{Visit, Watch};
 use super::wire::{self, Entry, PASSWORD_POLICY, Search, Wire};
@@ -53,6 +55,30 @@ fn named(settings: &DirectorySettings, typed: &str) -> Option<String> {
     Some(ways)
 }
 
+/// The people who match one of these filter terms.
+async fn look_up(wire: &mut Wire, settings: &DirectorySettings, terms: &str) -> Result<Vec<Entry>, Trouble> {
+    let filter = format!("(&{}(|{terms}))", settings.people_filter);
+    wire.all(Search { base: &settings.base, filter: Some(&filter), attributes: &ldap::attributes(settings) }).await
+}
+
+/// Runs the searches of a sign-in for somebody whom a reading has allowed. An attribute may be readable without being searchable.
+pub(super) async fn dry_run(directory: &Directory, name: &str) -> Result<(), Trouble> {
+    let settings = &directory.settings;
+    let mut wire = Wire::open(directory, limits::DIRECTORY_SIGN_IN_BYTES_MAX).await?;
+    let found = look_up(&mut wire, settings, &dn::equal(&settings.username_attribute, name.as_bytes())).await?;
+    for entry in &found {
+        let person = Person { groups: ldap::groups_of(&mut wire, settings, entry).await?, ..Person::default() };
+        if person.is_allowed(&comparable(settings)) {
+            return Ok(());
+        }
+    }
+    Err(if found.is_empty() {
+        Cause::Nobody.of(format!("a search by {} does not find {name}", settings.username_attribute))
+    } else {
+        Cause::GroupMissing.of(format!("a search by {} does not find the groups of {name}", settings.member_attribute))
+    })
+}
+
 impl Directories {
     /// Who is meant by a name that no local account has. `link`: that of the account which has it.
     pub async fn find(&self, typed: &str, link: Option<&Link>) -> Result<Option<Found>, ApiError> {
@@ -89,18 +115,15 @@ impl Directories {
     ) -> Result<Option<Found>, Trouble> {
         let settings = &directory.settings;
         let Some(mut ways) = named(settings, typed) else { return Ok(None) };
-        ways.extend(link.map(|link| dn::equal(&settings.id_attribute, &link.person)));
+        ways.extend(link.map(|link| ldap::having_id(settings, &link.person)));
         let visit = self.watch(directory.id).visit().await?;
         let look = async {
             let mut wire = Wire::open(directory, limits::DIRECTORY_SIGN_IN_BYTES_MAX).await?;
-            let filter = format!("(&{}(|{ways}))", settings.people_filter);
-            let found = wire
-                .all(Search { base: &settings.base, filter: Some(&filter), attributes: &ldap::attributes(settings) })
-                .await?;
+            let found = look_up(&mut wire, settings, &ways).await?;
             Ok((wire, found))
         };
         let (wire, mut found) = visit.run(look.boxed()).await?;
-        let is_linked = |entry: &Entry| link.is_some_and(|link| link.person == entry.bytes(&settings.id_attribute));
+        let is_linked = |entry: &Entry| link.is_some_and(|link| ldap::ids(settings, entry).contains(&link.person));
         if found.iter().any(is_linked) {
             found.retain(is_linked);
         }
@@ -113,7 +136,8 @@ impl Directories {
         let Found { directory, visit, wire, entry, .. } = found;
         let person = visit.run(bind(wire, (&directory.settings, &visit.watch), &entry, password).boxed()).await??;
         drop(visit);
-        self.account(&directory, &person, &person.name).await
+        let name = person.name.clone();
+        self.account(&directory, person, &name).await
     }
 }
 
@@ -129,10 +153,9 @@ async fn bind(
     ldap::mark_disabled(&mut wire, settings, &entry.dn, std::slice::from_mut(&mut person)).await?;
     let whose = entry.dn.as_bytes();
     let _turn = watch.turn(whose).await;
-    let by_domain =
-        if settings.kind() == DirectoryKind::ActiveDirectory { tries_left(&mut wire, entry).await? } else { None };
-    if let Err(seconds) =
-        by_domain.unwrap_or_else(|| watch.tries.take(whose, (settings.tries, settings.tries_minutes), now_ms()))
+    let is_domain = settings.kind() == DirectoryKind::ActiveDirectory;
+    let lockout = if is_domain { Lockout::read(&mut wire, &entry.dn).await? } else { Lockout::default() };
+    if let Err(seconds) = lockout.allowance(settings, now_ms()).and_then(|most| watch.tries.take(whose, most, now_ms()))
     {
         return Ok(Err(Denial::Locked(Some(seconds))));
     }
@@ -143,29 +166,6 @@ async fn bind(
         _ => watch.tries.give_back(whose),
     }
     Ok(denial?.or(person.disabled.then_some(Denial::Disabled)).map_or(Ok(person), Err))
-}
-
-/// Whether Active Directory bears one more wrong password, or in how many seconds. None: it does not say.
-async fn tries_left(wire: &mut Wire, entry: &Entry) -> Result<Option<Result<(), u64>>, Trouble> {
-    let attributes = &["lockoutThreshold", "lockOutObservationWindow"];
-    let domain = match wire.all(Search { base: &dn::root(&entry.dn), filter: None, attributes }).await {
-        Err(trouble) if trouble.code == Cause::BaseMissing => None,
-        found => found?.pop(),
-    };
-    let attributes = &["badPwdCount", "badPasswordTime", "msDS-ResultantPSO"];
-    let now = wire.all(Search { base: &entry.dn, filter: None, attributes }).await?.pop();
-    // A policy of the person's own is not for service accounts to read.
-    Ok(domain.zip(now.filter(|now| now.bytes("msDS-ResultantPSO").is_empty())).and_then(|(domain, now)| {
-        let (most, wrong) = (domain.number("lockoutThreshold")?, now.number("badPwdCount")?);
-        let forgotten_ms =
-            ldap::unix_ms(now.number("badPasswordTime")?) - domain.number("lockOutObservationWindow")? / 10_000;
-        let left_ms = u64::try_from(forgotten_ms).unwrap_or(0).saturating_sub(now_ms());
-        Some(if most > 0 && wrong > 0 && most - wrong < 2 && left_ms > 0 {
-            Err(left_ms.div_ceil(1_000))
-        } else {
-            Ok(())
-        })
-    }))
 }
 
 /// Why a bind does not count. Active Directory and 389 say it in their texts, OpenLDAP in a control.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures_util::FutureExt as _;
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::{directories, links};
-use holdfast_core::command::{Actor, Command, EnterByDirectory, Envelope, Retold, SyncDirectory};
+use holdfast_core::command::{Actor, Command, EnterByDirectory, Envelope, Retold, SetDirectory, SyncDirectory};
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Directory, Link};
@@ -18,13 +18,13 @@ use parking_lot::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use super::ldap::{self, Reading};
+use super::ldap::{self, Purpose, Reading};
 use super::people::comparable;
 use super::plan::{Known, plan};
 use super::trouble::Denial;
 use super::watch::Watch;
 use super::wire::Wire;
-use super::{Candidate, DirectoryState, Person, Trouble, provider};
+use super::{Candidate, DirectoryState, Person, Trouble, provider_check};
 use crate::actions::ApiError;
 use crate::auth::names::SignInNames;
 use crate::limits;
@@ -117,7 +117,7 @@ impl Directories {
         let before = std::mem::take(&mut *missing);
         let mut new = DirectoryState::default();
         if directory.is_provider() {
-            new.trouble = provider::check(directory).boxed().await.err();
+            new.trouble = provider_check::check(directory).boxed().await.err();
         } else if is_active {
             (new, *missing) = self.follow(directory, before, confirmed).boxed().await?;
         } else {
@@ -148,13 +148,23 @@ impl Directories {
     pub(super) async fn read(
         &self,
         directory: &Directory,
-        all_groups: bool,
+        purpose: Purpose,
     ) -> Result<(Links, Result<Reading, Trouble>), ApiError> {
         let id = directory.id;
         let links = self.aside(move |this| Ok(links::of_directory(this.node.projection(), id)?)).await?;
-        let known: Vec<_> =
-            links.iter().filter(|(_, link)| !link.told.out).map(|(_, link)| link.person.clone()).collect();
-        Ok((links, ldap::read(directory, &known, all_groups).await))
+        let known: Vec<&Link> = links.iter().map(|(_, link)| &**link).collect();
+        let reading = ldap::read(directory, &known, purpose).await;
+        Ok((links, reading))
+    }
+
+    /// Stores the new names of groups that have moved, and returns the directory with them.
+    async fn follow_groups(&self, directory: &Directory, reading: &Reading) -> Option<Arc<Directory>> {
+        let settings = Some(self.watch(directory.id).group_ids.lock().update(&directory.settings, &reading.groups)?);
+        let Directory { id, version, .. } = *directory;
+        let command = SetDirectory { directory: id, version, settings, secret: None, by_sync: true };
+        // If an admin was faster, or an older node is in the pair, the reading reports the group as missing.
+        self.propose(Command::SetDirectory(Box::new(command))).await.ok()?;
+        directories::one(self.node.projection(), id).ok()
     }
 
     async fn follow(
@@ -163,7 +173,15 @@ impl Directories {
         missing: BTreeSet<UserId>,
         confirmed: Option<usize>,
     ) -> Result<(DirectoryState, BTreeSet<UserId>), ApiError> {
-        let (links, reading) = self.read(directory, false).await?;
+        let (mut links, mut reading) = self.read(directory, Purpose::Sync).await?;
+        let updated = match &reading {
+            Ok(reading) => self.follow_groups(directory, reading).await,
+            Err(_) => None,
+        };
+        if let Some(updated) = &updated {
+            (links, reading) = self.read(updated, Purpose::Sync).await?;
+        }
+        let directory = updated.as_deref().unwrap_or(directory);
         let reading = reading.unwrap_or_else(|trouble| Reading { doubt: Some(trouble), ..Reading::default() });
         let settings = directory.settings.clone();
         let think = move |this: &Self| {
@@ -172,6 +190,7 @@ impl Directories {
             let state = DirectoryState {
                 people: reading.people.len(),
                 trouble: reading.doubt,
+                warnings: reading.warnings,
                 held: this.usernames(plan.missing.iter().copied().filter(|_| plan.is_held).collect())?,
                 moved: this.usernames(std::mem::take(&mut plan.moved))?,
                 ..DirectoryState::default()
@@ -223,12 +242,19 @@ impl Directories {
     pub(super) async fn account(
         &self,
         directory: &Directory,
-        person: &Person,
+        mut person: Person,
         known_as: &str,
     ) -> Result<UserId, ApiError> {
         let (view, settings) = (self.node.projection(), comparable(&directory.settings));
         let told = person.told(&settings).filter(|_| person.is_allowed(&settings) && !person.id.is_empty());
-        let told = told.ok_or(Denial::NotAllowed)?;
+        person.prefer_linked_id(|id| links::account(view, directory.id, id).is_ok_and(|user| user.is_some()));
+        let Some(told) = told else {
+            if links::account(view, directory.id, &person.id)?.is_some() {
+                // The group may have moved, which only a sync finds out.
+                self.watch(directory.id).sync_early();
+            }
+            return Err(Denial::NotAllowed.into());
+        };
         let claimed = self.names.claim(view, &told.username).await?;
         if let Some(user) = links::account(view, directory.id, &person.id)? {
             // One person's groups may be missing because the directory is sick: where it is read whole, that decides.

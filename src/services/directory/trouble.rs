@@ -23,6 +23,9 @@ pub enum Cause {
     Nobody,
     TooMuch,
     IssuerDiffers,
+    TlsHandshake,
+    Unavailable,
+    Signature,
     #[serde(other)]
     Broken,
 }
@@ -50,9 +53,14 @@ impl Cause {
         let (what, help) = match self {
             Self::Unreachable => ("It cannot be reached", "Check its address, DNS and the firewall."),
             Self::Timeout => ("It does not answer in time", "See whether it runs, and check the firewall."),
-            Self::Certificate => {
-                ("Its certificate is not believed", "Give its authority, and use a name that the certificate has.")
-            }
+            // Their explanations come with advice.
+            Self::Certificate => ("Its certificate is not trusted", ""),
+            Self::TlsHandshake => ("No encrypted connection could be established", ""),
+            Self::Unavailable => ("It is busy or unavailable", "Look into its own log, or enter a second server."),
+            Self::Signature => (
+                "Its ID tokens cannot be verified",
+                "Give the client a signing key at the provider, such as RSA with 2048 bits for RS256.",
+            ),
             Self::NoTls => {
                 ("It does not speak TLS there", "Use ldaps:// with port 636, or give it a certificate for StartTLS.")
             }
@@ -75,7 +83,8 @@ impl Cause {
             Self::Broken => ("Its answer is of no use", "Look into its own log."),
         };
         let said: String = said.chars().filter(|c| !c.is_control()).take(500).collect();
-        Trouble { code: self, detail: format!("{what} ({}). {help}", said.trim()), since_ms: now_ms() }
+        let detail = format!("{what} ({}). {help}", said.trim()).trim_end().to_owned();
+        Trouble { code: self, detail, since_ms: now_ms() }
     }
 }
 

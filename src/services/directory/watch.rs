@@ -13,7 +13,8 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 use utoipa::ToSchema;
 
-use super::{Candidate, Cause, Trouble};
+use super::moved_groups::GroupIds;
+use super::{Candidate, Cause, Trouble, Warning};
 use crate::auth::tries::Tries;
 use crate::limits::{DIRECTORY_EXCHANGES_MAX, DIRECTORY_REST_MS, DIRECTORY_SIGN_IN_SECONDS, DIRECTORY_TIMEOUTS_MAX};
 
@@ -26,6 +27,8 @@ pub struct DirectoryState {
     pub(crate) people: usize,
     /// Why it cannot be used.
     pub trouble: Option<Trouble>,
+    /// What the last sync found that needs attention, although people can sign in.
+    pub warnings: Vec<Warning>,
     /// Why the standby could not use it.
     pub standby_trouble: Option<Trouble>,
     /// Accounts that are missing there, so many that an admin has to confirm it.
@@ -43,6 +46,7 @@ pub(super) struct Watch {
     pub(super) missing: tokio::sync::Mutex<BTreeSet<UserId>>,
     /// When it was last due, with which version of its settings, and whether this node was active.
     pub(super) due: Mutex<Option<(Instant, u64, bool)>>,
+    pub(super) group_ids: Mutex<GroupIds>,
     /// Wrong passwords that were passed on.
     pub(super) tries: Tries,
     /// One person's passwords are tried one after the other.
@@ -57,6 +61,7 @@ impl Default for Watch {
             state: Mutex::default(),
             missing: Default::default(),
             due: Mutex::default(),
+            group_ids: Mutex::default(),
             tries: Tries::default(),
             turns: Default::default(),
             places: Arc::new(Semaphore::new(DIRECTORY_EXCHANGES_MAX)),
@@ -82,6 +87,13 @@ impl Watch {
         Ok(Visit { _place: place.ok_or_else(|| Cause::Timeout.of("others wait for it already"))?, watch: self, end })
     }
 
+    /// Has the directory read before it is due, unless that was done a moment ago.
+    pub(super) fn sync_early(&self) {
+        if holdfast_base::clock::now_ms().abs_diff(self.state.lock().checked_ms) > DIRECTORY_REST_MS {
+            *self.due.lock() = None;
+        }
+    }
+
     /// Waits until no other password of this person is being tried.
     pub(super) async fn turn(&self, person: &[u8]) -> tokio::sync::MutexGuard<'_, ()> {
         self.turns[crc32c::crc32c(person) as usize % self.turns.len()].lock().await
@@ -97,11 +109,9 @@ impl Visit {
             _ => self.watch.timeouts.store(0, Ordering::Relaxed),
         }
         // The admin is not to hear of it minutes after the people, nor that it is over.
-        let state = self.watch.state.lock();
-        if done.is_err() != state.trouble.is_some()
-            && holdfast_base::clock::now_ms().abs_diff(state.checked_ms) > DIRECTORY_REST_MS
-        {
-            *self.watch.due.lock() = None;
+        let was_failing = self.watch.state.lock().trouble.is_some();
+        if done.is_err() != was_failing {
+            self.watch.sync_early();
         }
         done
     }

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, select_ok};
+use holdfast_base::tls::trust::{FailureKind, HandshakeFailure, tls_config};
 use holdfast_core::rows::{Directory, Secret};
 use ldap3::controls::{Control, ControlType, PagedResults, RawControl};
 use ldap3::{Ldap, LdapConnAsync, LdapConnSettings, LdapResult, Scope, SearchEntry, StdStream};
@@ -22,7 +23,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use super::{Cause, Trouble};
+use super::{Cause, Trouble, dn};
 use crate::limits;
 
 const STEP: Duration = Duration::from_secs(limits::DIRECTORY_STEP_SECONDS);
@@ -32,6 +33,9 @@ const START_TLS: &[u8] = b"\x30\x1d\x02\x01\x01\x77\x18\x80\x161.3.6.1.4.1.1466.
 pub(super) const PASSWORD_POLICY: &str = "1.3.6.1.4.1.42.2.27.8.5.1";
 /// What the library needs for each part of an answer beside its bytes.
 const PART_BYTES: usize = 64;
+
+/// The result codes `busy` and `unavailable`, after which another server may do better (RFC 4511, 4.1.9).
+const NOT_SERVING: [u32; 2] = [51, 52];
 
 /// An entry.
 pub(super) struct Entry {
@@ -51,8 +55,17 @@ impl Entry {
         self.values.get(&attribute.to_ascii_lowercase()).and_then(|all| all.iter().min()).map_or(&[], Vec::as_slice)
     }
 
+    /// All values of an attribute that are text, in the server's order.
+    pub(super) fn texts(&self, attribute: &str) -> Vec<&str> {
+        let all = self.values.get(&attribute.to_ascii_lowercase()).into_iter().flatten();
+        all.filter_map(|value| std::str::from_utf8(value).ok()).collect()
+    }
+
+    /// The primary value: the one in the entry's name, or else the first. Others are aliases, which are added later.
     pub(super) fn text(&self, attribute: &str) -> &str {
-        std::str::from_utf8(self.bytes(attribute)).unwrap_or_default()
+        let all = self.texts(attribute);
+        let naming = all.iter().find(|value| all.len() > 1 && dn::is_named_by(&self.dn, attribute, value));
+        naming.or(all.first()).copied().unwrap_or_default()
     }
 
     pub(super) fn number(&self, attribute: &str) -> Option<i64> {
@@ -74,18 +87,38 @@ pub(super) struct Wire {
     /// Why no more answers are passed on.
     ended: Arc<OnceLock<Trouble>>,
     _tasks: JoinSet<()>,
+    /// The directory without the servers that have been used.
+    fallback: Directory,
+    budget: usize,
 }
 
 impl Wire {
-    /// Connects as the service account. All answers together may take `budget` bytes of memory.
+    /// Connects as the service account to the first server that can serve. Each gets a second's head start on the next. All answers
+    /// together may take `budget` bytes of memory.
     pub(super) async fn open(directory: &Directory, budget: usize) -> Result<Self, Trouble> {
-        let settings = &directory.settings;
-        let trust =
-            holdfast_base::tls::trust::tls_config_of(&settings.ca_pem).map_err(|why| Cause::Certificate.of(why))?;
-        let trust = Arc::new(trust);
-        let servers = settings.urls.iter().zip(0..).map(|(url, wait)| dial(url, wait, Arc::clone(&trust)).boxed());
-        let (server, _) =
-            timeout(STEP, select_ok(servers)).await.map_err(|_| Cause::Timeout.of(settings.urls.join(", ")))??;
+        let trust = &Arc::new(tls_config(&directory.settings.ca_pem).map_err(|why| Cause::Certificate.of(why))?);
+        let servers = directory.settings.urls.iter().zip(0..).map(|(url, wait_seconds)| {
+            let attempt = async move {
+                tokio::time::sleep(Duration::from_secs(wait_seconds)).await;
+                match Self::connect(directory, url, Arc::clone(trust), budget).await {
+                    Err(trouble) if trouble.code != Cause::AccountRefused => Err(trouble),
+                    // A wrong password is not repeated at the other servers: that would lock the service account sooner.
+                    settled => Ok(settled),
+                }
+            };
+            attempt.boxed()
+        });
+        let (settled, _) = select_ok(servers).await?;
+        settled
+    }
+
+    async fn connect(
+        directory: &Directory,
+        url: &str,
+        trust: Arc<ClientConfig>,
+        budget: usize,
+    ) -> Result<Self, Trouble> {
+        let server = timeout(STEP, dial(url, trust)).await.map_err(|_| Cause::Timeout.of(url))??;
         let (ours, theirs) =
             UnixStream::pair().and_then(|(ours, theirs)| Ok((ours, theirs.into_std()?))).map_err(broken)?;
         let through = LdapConnSettings::new().set_std_stream(StdStream::Unix(theirs));
@@ -93,17 +126,39 @@ impl Wire {
         let (mut tasks, ended) = (JoinSet::new(), Arc::default());
         tasks.spawn(driver.drive().map(drop).boxed());
         tasks.spawn(pass_on(server, ours, budget, Arc::clone(&ended)).boxed());
-        let mut wire = Self { ldap, ended, _tasks: tasks };
-        let bound = wire.bind(&settings.account, Secret::as_text(directory.secret.as_ref())).await?;
+        let mut fallback = directory.clone();
+        fallback.settings.urls.retain(|other| other != url);
+        let mut wire = Self { ldap, ended, _tasks: tasks, fallback, budget };
+        let bound = wire.bind_here(&directory.settings.account, Secret::as_text(directory.secret.as_ref())).await?;
         match bound.rc {
             0 => Ok(wire),
             19 | 32 | 34 | 48..=50 | 53 => Err(Cause::AccountRefused.of(said(&bound))),
+            code if NOT_SERVING.contains(&code) => Err(Cause::Unavailable.of(format!("{url}: {}", said(&bound)))),
             _ => Err(broken(said(&bound))),
         }
     }
 
-    /// Tries a password, once.
+    /// Moves to another server, because this one has answered that it cannot serve.
+    async fn fail_over(&mut self, result: &LdapResult) -> Result<(), Trouble> {
+        if self.fallback.settings.urls.is_empty() {
+            return Err(Cause::Unavailable.of(said(result)));
+        }
+        *self = Self::open(&self.fallback, self.budget).await?;
+        Ok(())
+    }
+
+    /// Has a password checked, once.
     pub(super) async fn bind(&mut self, dn: &str, password: &str) -> Result<LdapResult, Trouble> {
+        loop {
+            let result = self.bind_here(dn, password).await?;
+            if !NOT_SERVING.contains(&result.rc) {
+                return Ok(result);
+            }
+            self.fail_over(&result).boxed().await?;
+        }
+    }
+
+    async fn bind_here(&mut self, dn: &str, password: &str) -> Result<LdapResult, Trouble> {
         // Without either, servers let in a stranger and say "success".
         if dn.is_empty() || password.is_empty() {
             return Err(Cause::AccountRefused.of("name or password is empty"));
@@ -138,6 +193,11 @@ impl Wire {
             let end = page.finish().await;
             match end.rc {
                 0 => cookie = std::panic::catch_unwind(|| cookie_of(&end)).map_err(|_| no_ldap())?,
+                code if NOT_SERVING.contains(&code) && count == 0 => {
+                    self.fail_over(&end).boxed().await?;
+                    cookie = Vec::new();
+                    continue;
+                }
                 4 | 11 => return Err(Cause::SizeLimit.of(format!("{count}, then {}", said(&end)))),
                 10 | 32 | 34 => return Err(Cause::BaseMissing.of(format!("{}: {}", search.base, said(&end)))),
                 _ => return Err(broken(said(&end))),
@@ -182,9 +242,8 @@ async fn step<T>(ended: &OnceLock<Trouble>, work: BoxFuture<'_, ldap3::result::R
     }
 }
 
-/// TLS to one server, after those before it had so many seconds.
-async fn dial(url: &str, wait_seconds: u64, trust: Arc<ClientConfig>) -> Result<TlsStream<TcpStream>, Trouble> {
-    tokio::time::sleep(Duration::from_secs(wait_seconds)).await;
+/// TLS to one server.
+async fn dial(url: &str, trust: Arc<ClientConfig>) -> Result<TlsStream<TcpStream>, Trouble> {
     let at = |cause: Cause, why: &dyn std::fmt::Display| cause.of(format!("{url}: {why}"));
     let place = url::Url::parse(url).map_err(|why| at(Cause::Unreachable, &why))?;
     let (host, is_plain) = (place.host_str().unwrap_or_default().trim_matches(['[', ']']), place.scheme() == "ldap");
@@ -201,9 +260,11 @@ async fn dial(url: &str, wait_seconds: u64, trust: Arc<ClientConfig>) -> Result<
         }
     }
     TlsConnector::from(trust).connect(name, tcp).await.map_err(|why| {
-        match why.get_ref().and_then(|inner| inner.downcast_ref()) {
-            Some(rustls::Error::InvalidCertificate(why)) => at(Cause::Certificate, why),
-            _ => at(Cause::NoTls, &why),
+        let failure = HandshakeFailure::of(&why);
+        match failure.kind {
+            FailureKind::Certificate => at(Cause::Certificate, &failure),
+            FailureKind::Refused if is_plain || port != 389 => at(Cause::TlsHandshake, &failure),
+            FailureKind::Refused | FailureKind::NotTls => at(Cause::NoTls, &failure),
         }
     })
 }

@@ -12,7 +12,6 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, MailRules, MailSettings, Mailed, Role};
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
 use holdfast_store::node;
-use lettre::Address;
 use parking_lot::Mutex;
 use serde::Serialize;
 use tokio::runtime::Handle;
@@ -20,7 +19,7 @@ use utoipa::ToSchema;
 
 use super::Notifier;
 use super::letter::Letter;
-use super::smtp::{Cause, MailTrouble, Smtp, address};
+use super::smtp::{Address, MailTrouble, Outcome, Smtp, address};
 use super::waiting::{Note, Talk, is_resting};
 use super::words::Words;
 use crate::actions::ApiError;
@@ -142,7 +141,8 @@ impl Notifier {
             let works = words.say("Mail from the chat works", "聊天系统的邮件发送正常");
             let (subject, text) = (format!("[{}] {works}", words.organisation), format!("{works}\r\n{}", self.site));
             let mut letter = Some(Letter { id: format!("test.{}", now_ms()), subject, text });
-            Ok(Smtp::open(&rules, &self.site).and_then(|mut smtp| smtp.send(&to, &mut || letter.take())?).err())
+            let sent = Smtp::open(&rules, &self.site).and_then(|mut smtp| smtp.send(&to, &mut || letter.take()));
+            Ok(sent.map_or_else(Some, Outcome::trouble))
         })
         .await
     }
@@ -192,23 +192,24 @@ impl Notifier {
                 Some(letter)
             };
             let open = kept.take().map_or_else(|| Smtp::open(rules, &self.site).map(|smtp| (smtp, 1)), Ok);
-            let refusal =
-                match open.and_then(|(mut smtp, count)| Ok(smtp.send(&to, &mut write)?.map(|()| (smtp, count + 1)))) {
-                    Err(trouble) => return Ok(Some(trouble)),
-                    Ok(Err(trouble)) if trouble.code == Cause::Deferred => {
-                        deferred = Some(trouble);
-                        continue;
-                    }
-                    Ok(Err(trouble)) => trouble.detail,
-                    Ok(Ok(_)) if told.is_none() => continue,
-                    Ok(Ok(open)) => {
-                        kept = Some(open).filter(|(_, count)| *count <= MAIL_PER_CONNECTION_MAX);
-                        String::new()
-                    }
-                };
-            // What did not leave because the address was refused is told with the next mail.
-            let before = view.row::<Mailed>(Key::Mailed(UserId(user.id)))?.map_or(0, |last| last.mark);
-            let mailed = Mailed { mark: told.unwrap_or(before), at_ms: now_ms(), address: to.to_string(), refusal };
+            let sent = open.and_then(|(mut smtp, count)| Ok((smtp.send(&to, &mut write)?, (smtp, count + 1))));
+            let (mark, refusal) = match (sent, told) {
+                (Err(trouble), _) => return Ok(Some(trouble)),
+                (Ok((Outcome::Postponed(trouble), _)), _) => {
+                    deferred = Some(trouble);
+                    continue;
+                }
+                // The mark stays, so the next email includes what this one would have.
+                (Ok((Outcome::Rejected(trouble), _)), _) => {
+                    (view.row::<Mailed>(Key::Mailed(UserId(user.id)))?.map_or(0, |last| last.mark), trouble.detail)
+                }
+                (Ok((Outcome::Accepted, _)), None) => continue,
+                (Ok((Outcome::Accepted, open)), Some(mark)) => {
+                    kept = Some(open).filter(|(_, count)| *count <= MAIL_PER_CONNECTION_MAX);
+                    (mark, String::new())
+                }
+            };
+            let mailed = Mailed { mark, at_ms: now_ms(), address: to.to_string(), refusal };
             let command = Some(Command::NoteMail(NoteMail { user: user.id, mailed }));
             runtime.block_on(self.node.propose(&Envelope { actor: Some(Actor::system()), command }))?.outcome?;
         }

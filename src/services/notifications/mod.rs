@@ -10,6 +10,8 @@ pub mod line;
 pub mod mail;
 mod phones;
 pub mod smtp;
+mod smtp_connection;
+mod smtp_reply;
 mod waiting;
 mod words;
 

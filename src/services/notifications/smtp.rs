@@ -1,23 +1,16 @@
 //! The company's mail server. Must never get a password or a mail without TLS. Blocks.
 
-use std::error::Error as _;
 use std::io;
-use std::time::Duration;
 
 use axum::http::StatusCode;
 use holdfast_base::clock::now_ms;
 use holdfast_base::input::{half_width, without_marks};
 use holdfast_core::rows::{MailRules, MailSettings, Secret};
-use lettre::Address;
-use lettre::transport::smtp::Error;
-use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
-use lettre::transport::smtp::client::{Certificate, CertificateStore, SmtpConnection, TlsParameters};
-use lettre::transport::smtp::commands::{Data, Mail, Rcpt, Rset};
-use lettre::transport::smtp::extension::ClientId;
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::letter::Letter;
+use super::smtp_connection::{Connection, SmtpError};
 use crate::actions::ApiError;
 use crate::limits::{ADDRESS_CA_BYTES_MAX, MAIL_AFTER_SECONDS, MAIL_STEP_SECONDS};
 
@@ -49,24 +42,45 @@ impl Cause {
     fn of(self, said: &dyn std::fmt::Display) -> MailTrouble {
         MailTrouble {
             code: self,
-            detail: said.to_string().chars().filter(|c| !c.is_control()).take(300).collect(),
+            detail: said.to_string().chars().filter(|c| !c.is_control()).take(400).collect(),
             since_ms: now_ms(),
         }
     }
 }
 
-impl From<Error> for MailTrouble {
-    fn from(error: Error) -> Self {
-        match error.source().and_then(|inner| inner.downcast_ref::<io::Error>()).map(io::Error::kind) {
-            Some(io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
+impl From<SmtpError> for MailTrouble {
+    fn from(error: SmtpError) -> Self {
+        match error {
+            SmtpError::Io(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
                 Cause::Timeout.of(&format!("silent for {MAIL_STEP_SECONDS} s"))
             }
-            Some(io::ErrorKind::InvalidData) => Cause::Tls.of(&error),
-            _ if error.is_tls() || error.is_client() => Cause::Tls.of(&error),
-            _ if error.is_permanent() => Cause::Refused.of(&error),
-            _ if error.is_transient() => Cause::Deferred.of(&error),
-            _ => Cause::Unreachable.of(&error),
+            SmtpError::Io(error) => Cause::Unreachable.of(&error),
+            SmtpError::Tls(why) => Cause::Tls.of(&why),
+            SmtpError::NoMechanism => Cause::AccountRefused.of(&"the server offers neither AUTH PLAIN nor AUTH LOGIN"),
+            SmtpError::Refused(reply) if reply.code < 500 => Cause::Deferred.of(&reply),
+            SmtpError::Refused(reply) => Cause::Refused.of(&reply),
         }
+    }
+}
+
+/// A checked email address, in ASCII and with its domain in lower case.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Address {
+    name: String,
+    domain: String,
+}
+
+impl Address {
+    /// The part after the `@`.
+    #[must_use]
+    pub fn domain(&self) -> &str {
+        &self.domain
+    }
+}
+
+impl std::fmt::Display for Address {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}@{}", self.name, self.domain)
     }
 }
 
@@ -75,7 +89,13 @@ pub fn address(typed: &str) -> Option<Address> {
     let text = half_width(typed);
     let (name, domain) = text.trim().split_once('@')?;
     let is_plain = name.chars().chain(domain.chars()).all(|c| c.is_ascii_alphanumeric() || "._-+'=&".contains(c));
-    Address::new(name, domain.to_ascii_lowercase()).ok().filter(|_| is_plain)
+    // The lengths are those of RFC 5321, 4.5.3.1, and of DNS.
+    let is_name = name.len() <= 64 && name.split('.').all(|atom| !atom.is_empty());
+    let is_label = |label: &str| {
+        label.len() <= 63 && label.starts_with(char::is_alphanumeric) && label.ends_with(char::is_alphanumeric)
+    };
+    (is_plain && is_name && domain.len() <= 254 && domain.split('.').all(is_label))
+        .then(|| Address { name: name.to_owned(), domain: domain.to_ascii_lowercase() })
 }
 
 /// The refusal of a setting.
@@ -125,67 +145,87 @@ pub fn complete(said: MailSettings) -> Result<MailSettings, ApiError> {
     checks.into_iter().find(|check| !check.0).map_or(Ok(new), |(_, field, expected)| Err(invalid(field, expected)))
 }
 
+/// What became of one email on a connection that worked.
+pub(super) enum Outcome {
+    /// The server accepted it, or there was nothing left to send.
+    Accepted,
+    /// The server refused it for this recipient.
+    Rejected(MailTrouble),
+    /// The server cannot accept it now, or refuses the sender. It is tried again in the next round.
+    Postponed(MailTrouble),
+}
+
+impl Outcome {
+    pub(super) fn trouble(self) -> Option<MailTrouble> {
+        match self {
+            Self::Accepted => None,
+            Self::Rejected(trouble) | Self::Postponed(trouble) => Some(trouble),
+        }
+    }
+}
+
 /// A connection that is ready for mails.
 pub(super) struct Smtp<'a> {
-    connection: SmtpConnection,
+    connection: Connection,
     settings: &'a MailSettings,
 }
 
 impl<'a> Smtp<'a> {
     pub(super) fn open(MailRules { settings, secret, .. }: &'a MailRules, site: &str) -> Result<Self, MailTrouble> {
-        let mut tls = TlsParameters::builder(settings.host.clone());
-        if !settings.ca_pem.is_empty() {
-            tls = tls
-                .certificate_store(CertificateStore::None)
-                .add_root_certificate(Certificate::from_pem(settings.ca_pem.as_bytes())?);
-        }
         let name = match url::Url::parse(site).ok().as_ref().and_then(url::Url::host) {
-            Some(url::Host::Domain(name)) => ClientId::Domain(name.to_owned()),
-            Some(url::Host::Ipv4(address)) => ClientId::Ipv4(address),
-            _ => ClientId::default(),
+            Some(url::Host::Domain(name)) => name.to_owned(),
+            Some(url::Host::Ipv4(address)) => format!("[{address}]"),
+            Some(url::Host::Ipv6(address)) => format!("[IPv6:{address}]"),
+            None => "[127.0.0.1]".to_owned(),
         };
-        let (tls, server, patience) =
-            (tls.build_rustls()?, (&*settings.host, settings.port as u16), Duration::from_secs(MAIL_STEP_SECONDS));
-        let mut connection =
-            SmtpConnection::connect(server, Some(patience), &name, settings.tls_at_once.then_some(&tls), None)?;
-        if !settings.tls_at_once {
-            connection.starttls(&tls, &name)?;
-        }
+        let mut connection = Connection::open(settings, &name)?;
         if !settings.account.is_empty() {
-            let credentials = Credentials::new(settings.account.clone(), Secret::as_text(secret.as_ref()).to_owned());
-            let refused = |error: Error| {
-                if error.is_permanent() || error.is_client() { Cause::AccountRefused.of(&error) } else { error.into() }
-            };
-            connection.auth(DEFAULT_MECHANISMS, &credentials).map_err(refused)?;
+            connection.authenticate(&settings.account, Secret::as_text(secret.as_ref())).map_err(
+                |error| match error {
+                    SmtpError::Refused(reply) if reply.code >= 500 => Cause::AccountRefused.of(&reply),
+                    other => other.into(),
+                },
+            )?;
         }
         Ok(Self { connection, settings })
     }
 
-    /// Sends what `write` gives when the server is ready for it. The inner error is of this mail alone.
+    /// Sends what `write` gives when the server is ready for it. An error would recur with every other email.
     pub(super) fn send(
         &mut self,
         to: &Address,
         write: &mut dyn FnMut() -> Option<Letter>,
-    ) -> Result<Result<(), MailTrouble>, MailTrouble> {
+    ) -> Result<Outcome, MailTrouble> {
         let Self { connection, settings } = self;
-        connection.command(Mail::new(address(&settings.bounces_to), Vec::new()))?;
-        let sent = connection.command(Rcpt::new(to.clone(), Vec::new())).and_then(|_| match write() {
-            Some(letter) => {
-                connection.command(Data).and_then(|_| connection.message(&letter.bytes(&settings.from, to.as_ref())))
-            }
-            None => connection.command(Rset),
+        let sender = address(&settings.bounces_to).map(|address| address.to_string()).unwrap_or_default();
+        connection.command(&format!("MAIL FROM:<{sender}>"))?;
+        let sent = connection.command(&format!("RCPT TO:<{to}>")).and_then(|()| match write() {
+            Some(letter) => connection.data(&letter.bytes(&settings.from, &to.to_string())),
+            None => connection.command("RSET"),
         });
         match sent {
-            Err(error) if error.status().is_none() => Err(error.into()),
-            sent => Ok(sent.map(drop).map_err(MailTrouble::from)),
+            Ok(()) => Ok(Outcome::Accepted),
+            Err(SmtpError::Refused(reply)) if reply.code >= 500 && !reply.concerns_sender() => {
+                Ok(Outcome::Rejected(Cause::Refused.of(&reply)))
+            }
+            Err(error @ SmtpError::Refused(_)) => Ok(Outcome::Postponed(error.into())),
+            Err(error) => Err(error.into()),
         }
     }
 }
 
-impl Drop for Smtp<'_> {
-    fn drop(&mut self) {
-        // The goodbye is a courtesy.
-        drop(self.connection.set_timeout(Some(Duration::from_secs(1))));
-        self.connection.abort();
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_plain_addresses_are_accepted() {
+        assert_eq!(address(" O'Brien+chat＠Corp.test").unwrap().to_string(), "O'Brien+chat@corp.test");
+        let long = format!("{}@corp.test", "a".repeat(65));
+        for wrong in
+            ["a", "@corp.test", "a@", "a..b@corp.test", "a@corp..test", "a@-corp.test", "a@b@c", "a>\r\n@c", &long]
+        {
+            assert_eq!(address(wrong), None, "{wrong}");
+        }
     }
 }

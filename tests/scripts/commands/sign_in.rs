@@ -36,7 +36,8 @@ pub(super) fn command(world: &World, line: &Line) -> Made<(Command, Option<Strin
                 DirectorySettings { groups, urls: Vec::from_iter(line.text("url")), ..DirectorySettings::default() };
             let version = world.view.row::<Directory>(Key::Directory(directory)).unwrap().map_or(0, |row| row.version);
             let settings = line.option("end").is_none().then_some(settings);
-            Command::SetDirectory(Box::new(SetDirectory { directory, version, settings, secret }))
+            let by_sync = line.flag("sync")? == Some(true);
+            Command::SetDirectory(Box::new(SetDirectory { directory, version, settings, secret, by_sync }))
         }
         "enter" => Command::EnterByDirectory(EnterByDirectory { directory, person, told }),
         "told" => {

@@ -4409,7 +4409,7 @@ export interface components {
              */
             base: string;
             /**
-             * @description The authority of their certificates; empty: those that the machine trusts.
+             * @description CA certificates, or a server's own certificate, to trust in addition to the system's CAs.
              * @default
              */
             ca_pem: string;
@@ -4531,13 +4531,15 @@ export interface components {
             trouble?: null | components["schemas"]["DirectoryTrouble"];
             /** @description People who could not get in because an account has their name. */
             waiting: components["schemas"]["Candidate"][];
+            /** @description What the last sync found that needs attention, although people can sign in. */
+            warnings: components["schemas"]["DirectoryWarning"][];
         };
         /** @description How a directory is read. */
         DirectorySync: {
             /** @description The number of held accounts: they are disabled, if they still are exactly so many. */
             confirm?: number | null;
         };
-        /** @description What would happen. Of an OpenID provider only the trouble is known beforehand. */
+        /** @description What would happen. Of an OpenID provider only the trouble and the warnings are known beforehand. */
         DirectoryTest: {
             /** @description How many of them could sign in. */
             allowed: number;
@@ -4559,13 +4561,15 @@ export interface components {
              */
             took_ms: number;
             trouble?: null | components["schemas"]["DirectoryTrouble"];
+            /** @description What the directory does not report, and what the test could not verify. */
+            warnings: components["schemas"]["DirectoryWarning"][];
             /** @description Accounts that would be disabled. */
             would_disable: string[];
         };
         /** @description Why a directory cannot be used. */
         DirectoryTrouble: {
             /** @description Stable, for programs and translations. */
-            code: "unreachable" | "timeout" | "certificate" | "no_tls" | "account_refused" | "size_limit" | "base_missing" | "group_missing" | "nobody" | "too_much" | "issuer_differs" | "broken";
+            code: "unreachable" | "timeout" | "certificate" | "no_tls" | "account_refused" | "size_limit" | "base_missing" | "group_missing" | "nobody" | "too_much" | "issuer_differs" | "tls_handshake" | "unavailable" | "signature" | "broken";
             /** @description What happened and what to do, in English. */
             detail: string;
             /**
@@ -4573,6 +4577,13 @@ export interface components {
              * @description Since when, in Unix milliseconds.
              */
             since_ms: number;
+        };
+        /** @description A limitation that does not prevent signing in, or that only a sign-in can rule out. */
+        DirectoryWarning: {
+            /** @description Stable, for programs and translations. */
+            code: "status_unreadable" | "lockout_count" | "secret_unverified" | "username_claim" | "groups_scope";
+            /** @description What was found and what to do, in English. */
+            detail: string;
         };
         /** @description The disk under the data directory at one moment. */
         DiskState: {
@@ -6360,7 +6371,7 @@ export interface components {
              */
             by_username: boolean;
             /**
-             * @description The authority of its certificate; empty: those that the machine trusts.
+             * @description CA certificates, or the server's own certificate, to trust in addition to the system's CAs.
              * @default
              */
             ca_pem: string;

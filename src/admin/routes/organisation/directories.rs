@@ -78,7 +78,7 @@ pub(crate) struct DirectoryBody {
 impl DirectoryBody {
     fn command(self, directory: u64, version: u64) -> Result<Command, ApiError> {
         let (settings, secret) = (Some(settings::complete(self.settings)?), self.secret.as_deref().map(Secret::text));
-        Ok(Command::SetDirectory(Box::new(SetDirectory { directory, version, settings, secret })))
+        Ok(Command::SetDirectory(Box::new(SetDirectory { directory, version, settings, secret, by_sync: false })))
     }
 }
 

@@ -22,6 +22,9 @@ pub struct SetDirectory {
     /// Absent: the one that is there.
     #[prost(message, optional, tag = "4")]
     pub secret: Option<Secret>,
+    /// The node itself updates the names of groups that were moved or renamed. Level 5.
+    #[prost(bool, tag = "5")]
+    pub by_sync: bool,
 }
 
 /// Make the account of somebody whom a directory vouches for, unless there is one. Only the node itself does. Level 4.
@@ -87,13 +90,16 @@ pub struct LinkAccounts {
 
 /// What is known of [`SetDirectory`].
 #[rustfmt::skip]
-pub(crate) fn set(SetDirectory { directory, version: _, settings, secret: _ }: &SetDirectory) -> Facts {
+pub(crate) fn set(SetDirectory { directory, version: _, settings, secret: _, by_sync }: &SetDirectory) -> Facts {
     let level = highest(settings, |DirectorySettings {
         name: _, kind: _, urls: _, ca_pem: _, account: _, base: _, people_filter: _, disabled_filter: _, groups_base: _,
         groups_filter: _, id_attribute: _, username_attribute: _, display_name_attribute: _, member_attribute: _,
         group_name_attribute: _, domains: _, scopes: _, sign_in_group: _, groups, sync_seconds: _, tries: _, tries_minutes: _,
         mail_attribute: _,
     }| highest(groups, |GroupRule { group: _, role: _, channel_ids: _ }| 4));
+    if *by_sync {
+        return facts("set_directory", 5.max(level), Late::Gone);
+    }
     facts("set_directory", 4.max(level), moot(ConflictKind::Other, *directory, RefusalCode::DirectoryNotFound))
 }
 

@@ -42,7 +42,12 @@ pub fn secret_for(new: &DirectorySettings, given: Option<&Secret>, old: Option<&
 
 /// Adds a directory, changes or removes it.
 pub(crate) fn set(ctx: &mut Context<'_>, command: &SetDirectory) -> Ruled<Reply> {
-    let acting = ctx.require_admin()?;
+    let is_update = command.directory != 0 && command.settings.is_some();
+    let acting = match command.by_sync {
+        false => ctx.require_admin()?,
+        true if ctx.actor.is_system() && is_update => Role::Owner,
+        true => return Err(RefusalCode::Forbidden.into()),
+    };
     ctx.changes.get(&Key::Settings)?.ok_or(RefusalCode::SetupRequired)?;
     let old = (command.directory != 0).then(|| one(&ctx.changes, command.directory)).transpose()?;
     let (id, version) = old.as_ref().map_or((ctx.id, 0), |old| (old.id, old.version));
@@ -66,7 +71,9 @@ pub(crate) fn set(ctx: &mut Context<'_>, command: &SetDirectory) -> Ruled<Reply>
         (Some(_), None) => "directory.remove",
     };
     if let Some(settings) = &command.settings {
-        may_give(ctx, &settings.groups, old.as_ref().map_or(&[], |old| &old.settings.groups))?;
+        if !command.by_sync {
+            may_give(ctx, &settings.groups, old.as_ref().map_or(&[], |old| &old.settings.groups))?;
+        }
         let secret = Some(secret_for(settings, command.secret.as_ref(), old.as_deref())?);
         let new = Directory { id, version: version + 1, settings: settings.clone(), secret };
         ctx.changes.put(Key::Directory(id), new)?;

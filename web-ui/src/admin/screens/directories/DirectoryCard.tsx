@@ -15,7 +15,7 @@ import * as calls from "./calls";
 import { foldedFields, useFieldWords } from "./fields";
 import { Rules } from "./Groups";
 import { Linking, Waiting } from "./Linking";
-import { Fold, Names, Redirects, TroubleNote } from "./parts";
+import { Fold, Names, Redirects, TroubleNote, Warnings } from "./parts";
 import { Removal } from "./Removal";
 
 interface Props {
@@ -43,6 +43,7 @@ export function DirectoryCard({ directory }: Props) {
           <strong>{t("directories.standby")}</strong>
         </TroubleNote>
       ) : null}
+      <Warnings warnings={state.warnings} />
       <Held directory={directory} />
       {state.moved.length > 0 ? (
         <div className="hf-note di-note" data-tone="warn">
@@ -72,7 +73,8 @@ export function DirectoryCard({ directory }: Props) {
 
 function Standing({ directory: { state } }: Props) {
   const { t } = useTranslation();
-  const waits = state.standby_trouble || [state.held, state.moved, state.waiting].some((list) => list.length > 0);
+  const lists = [state.warnings, state.held, state.moved, state.waiting];
+  const waits = state.standby_trouble || lists.some((list) => list.length > 0);
   const tone = state.trouble ? "bad" : waits ? "warn" : state.checked_ms ? "good" : "work";
   return (
     <span role="status">

@@ -6,10 +6,14 @@ import { Card } from "../../ui/Page";
 import { Table } from "../../ui/Table";
 import { useWords } from "../../words";
 import type { Tested } from "./calls";
-import { Candidates, Fold, Named, Names, TroubleNote } from "./parts";
+import { Candidates, Fold, Named, Names, TroubleNote, Warnings } from "./parts";
 
 /** In a large company somebody is in dozens. */
 const GROUPS_SHOWN = 6;
+
+/** Then the reasons tell more than the error does. */
+const isEveryoneSkipped = ({ trouble, people, allowed }: Tested) =>
+  trouble?.code === "nobody" && people > 0 && allowed === 0;
 
 export function Result({ result, provider }: { result: Tested | undefined; provider: boolean }) {
   const { t } = useTranslation();
@@ -26,13 +30,10 @@ export function Result({ result, provider }: { result: Tested | undefined; provi
     >
       {result ? (
         <div ref={place} tabIndex={-1} className="di-result">
-          {result.trouble ? (
-            <TroubleNote trouble={result.trouble} />
-          ) : provider ? (
-            <div className="hf-note">{t("directories.oidc.answers")}</div>
-          ) : (
-            <People result={result} />
-          )}
+          {result.trouble ? <TroubleNote trouble={result.trouble} /> : null}
+          {provider && !result.trouble ? <div className="hf-note">{t("directories.oidc.answers")}</div> : null}
+          <Warnings warnings={result.warnings} />
+          {provider || (result.trouble && !isEveryoneSkipped(result)) ? null : <People result={result} />}
         </div>
       ) : null}
     </Card>

@@ -9,6 +9,7 @@ export type Directory = Whole<Schemas["Directory"]>;
 export type Settings = Directory["settings"];
 export type Rule = Settings["groups"][number];
 export type Trouble = Schemas["DirectoryTrouble"];
+export type Warning = Schemas["DirectoryWarning"];
 export type Candidate = Schemas["Candidate"];
 export type Tested = Whole<Schemas["DirectoryTest"]>;
 export type Pair = Pick<Candidate, "person" | "account">;

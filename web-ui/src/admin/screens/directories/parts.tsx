@@ -8,7 +8,7 @@ import { CopyButton } from "../../../ui/feedback";
 import { useAccess } from "../../access";
 import { Table } from "../../ui/Table";
 import { useWords } from "../../words";
-import type { Candidate, Trouble } from "./calls";
+import type { Candidate, Trouble, Warning } from "./calls";
 
 /** Of a list that may have thousands, so many are shown at first. */
 const FIRST = 20;
@@ -85,6 +85,17 @@ export function TroubleNote({ trouble, children }: { trouble: Trouble; children?
       <small lang="en">{trouble.detail}</small>
     </div>
   );
+}
+
+/** What a working directory does not report, or a test could not verify. */
+export function Warnings({ warnings }: { warnings: readonly Warning[] }) {
+  const words = useWords();
+  return warnings.map(({ code, detail }) => (
+    <div key={code} className="hf-note di-note" data-tone="warn">
+      <span>{words(`directories.warning.${code}`)}</span>
+      <small lang="en">{detail}</small>
+    </div>
+  ));
 }
 
 export function Fold({ title, children }: { title: string; children: ReactNode }) {

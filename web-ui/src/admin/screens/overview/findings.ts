@@ -73,6 +73,7 @@ export const FINDINGS: Record<string, ActName> = {
   directory_held: "directories",
   directory_standby: "directories",
   directory_people: "directories",
+  directory_status_hidden: "directories",
   mail_failing: "mail",
   mail_refused: "mail",
   integrations_paused: "integrations",
