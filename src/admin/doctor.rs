@@ -24,6 +24,7 @@ use crate::limits::{
     DOCTOR_CERTIFICATE_WARN_DAYS, DOCTOR_FSYNC_BYTES, DOCTOR_FSYNC_FAIL_MS, DOCTOR_FSYNC_ROUNDS, DOCTOR_FSYNC_WARN_MS,
     OPEN_FILES_WANTED,
 };
+use crate::update::{Installed, check_keys};
 
 /// All checks, and the worst verdict among them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -92,6 +93,10 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         log_time_ms: patient.log_time_ms,
     });
     let report = report.with(vec![check_encryption(patient.data, config.storage.require_encrypted)]);
+    let report = match Installed::of_this_program() {
+        Installed::Managed(places) => report.with(vec![check_keys(&places.keys())]),
+        Installed::Package | Installed::ByHand => report,
+    };
     let pair = Checkup {
         data: patient.data.to_owned(),
         on_active: config.pair.on_active.clone(),

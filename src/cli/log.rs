@@ -9,7 +9,7 @@ use holdfast_store::oplog::{self, Gap, Met, describe};
 use serde_json::{Value, json};
 
 use super::pair::confirmed;
-use super::{CliError, Global, Output};
+use super::{CliError, Global, Output, as_owner};
 
 /// `holdfast log …`
 #[derive(Clone, Debug, Args)]
@@ -97,6 +97,7 @@ pub(crate) fn run(global: &Global, args: &LogArgs, output: &Output) -> Result<()
 }
 
 fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliError> {
+    as_owner(&global.data)?;
     let (dir, _lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
     let identity = dir.identity();
     let place = Place {

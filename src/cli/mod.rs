@@ -36,6 +36,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Args, Parser, Subcommand};
+use holdfast_admin::update::service_data;
 use holdfast_base::ops::owner::Owner;
 
 pub use output::{CliError, Output};
@@ -63,15 +64,13 @@ For help on a command: holdfast help COMMAND";
 
 /// Where the data of a program is that was started by hand, in the folder where it was started.
 const DATA_HERE: &str = "./data";
-/// Where the data of an installed service is.
-const DATA_INSTALLED: &str = "/var/lib/holdfast/data";
 
 /// Settings of every command.
 #[derive(Clone, Debug, Args)]
 pub struct Global {
     /// The data directory, where the server stores everything
     #[arg(long, global = true, value_name = "DIR", env = "HOLDFAST_DATA",
-        default_value_os_t = data_found(Path::new(DATA_HERE), Path::new(DATA_INSTALLED)))]
+        default_value_os_t = data_found(Path::new(DATA_HERE), &service_data(Path::new("/"))))]
     pub data: PathBuf,
     /// Print one JSON object instead of text
     #[arg(long, global = true)]

@@ -1,9 +1,10 @@
 //! `holdfast restore`: a data directory out of a backup. `holdfast drill` proves beforehand that it would work.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use clap::Args;
+use holdfast_admin::update::service_data;
 use holdfast_backup::crypt::{Identity, read_identities};
 use holdfast_backup::manifest::{BackupKind, Manifest};
 use holdfast_backup::repository::Repository;
@@ -22,6 +23,9 @@ use super::output::Progress;
 use super::repository::{Place, TARGET_FILE_HELP, text_of};
 use super::{CliError, Global, Output};
 use crate::limits;
+
+/// Belongs to the service's user, also when the data directory is missing.
+const SERVICE_HOME: &str = "/var/lib/holdfast";
 
 /// Where the backups are, and what reads them.
 #[derive(Clone, Debug, Args)]
@@ -140,12 +144,14 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         return live(global, args, output);
     }
     let keys = args.from.keys()?;
+    // A link to the data directory stays; what it points to is replaced.
+    let linked = global.data.is_symlink().then(|| global.data.canonicalize().ok()).flatten();
     let prepare = move |repository: Repository| RestoreOptions {
         repository,
         keys: keys.clone(),
         signer: args.from.signer.clone(),
         moment: args.moment(),
-        destination: global.data.clone(),
+        destination: linked.clone().unwrap_or_else(|| global.data.clone()),
         force: args.force,
         skip_damaged_files: args.skip_damaged_files,
         in_use: None,
@@ -164,10 +170,12 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
             return restore::check_place(&options, &preview).map_err(|e| refused(&e));
         }
         // The new directory takes the place of the one that was made for the service.
-        let owner = Owner::other_than_root(&global.data);
+        let is_of_service = global.data == service_data(Path::new("/"));
+        let of_service = || is_of_service.then(|| Owner::other_than_root(Path::new(SERVICE_HOME))).flatten();
+        let owner = Owner::other_than_root(&global.data).or_else(of_service);
         let report = restore::restore(&options, &tell, cancel).map_err(|e| refused(&e))?;
         if let Some(owner) = owner {
-            owner.give(&global.data).map_err(CliError::failed)?;
+            owner.give(&options.destination).map_err(CliError::failed)?;
         }
         output.show(&report, &report_text(&report, &options))
     })

@@ -9,9 +9,11 @@ use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand};
-use holdfast_admin::update::switch::{Hands, Helper};
-use holdfast_admin::update::{Installed, Places, Run, make_key, sign};
+use holdfast_admin::update::switch::{Hands, Helper, record_upgrade};
+use holdfast_admin::update::{Installed, Places, Replaced, Run, check_keys, make_key, sign, verify};
+use holdfast_base::ops::check::Verdict;
 use holdfast_base::ops::logging::{self, LogOptions};
+use holdfast_core::command::LEVEL;
 use hyper::Method;
 use serde_json::{Value, json};
 
@@ -23,6 +25,8 @@ const ROUTE: &str = "/api/v1/admin/update";
 const LOOK: Duration = Duration::from_millis(300);
 /// How long the service manager has to start the helper.
 const HELPER_PATIENCE: Duration = Duration::from_secs(4);
+/// The command level of release 0.1.0, which has no `update level`.
+const LEVEL_OF_0_1: u32 = 4;
 
 /// `holdfast update`
 #[derive(Clone, Debug, Args)]
@@ -55,6 +59,14 @@ enum UpdateCommand {
     /// Run the update steps that need root; started by holdfast-update.service
     #[command(hide = true)]
     Switch,
+    /// Record the rollback of an upgrade to this binary; run by install.sh
+    #[command(hide = true)]
+    Record(RecordArgs),
+    /// Print the highest command level that this binary understands
+    #[command(hide = true)]
+    Level,
+    /// Check a release file's signature against the installed keys
+    Verify(VerifyArgs),
     /// Generate a release signing key
     Keygen(KeygenArgs),
     /// Sign a release in place
@@ -91,6 +103,25 @@ struct BackArgs {
 }
 
 #[derive(Clone, Debug, Args)]
+struct RecordArgs {
+    /// The version that is replaced
+    #[arg(long, value_name = "VERSION")]
+    from: String,
+    /// What its `update level` prints
+    #[arg(long, default_value_t = LEVEL_OF_0_1)]
+    level: u32,
+}
+
+#[derive(Clone, Debug, Args)]
+struct VerifyArgs {
+    /// The release file
+    file: PathBuf,
+    /// The list of trusted public keys
+    #[arg(long, value_name = "FILE", default_value = "/etc/holdfast/update-keys")]
+    keys: PathBuf,
+}
+
+#[derive(Clone, Debug, Args)]
 struct KeygenArgs {
     /// The key's name in key lists
     #[arg(long)]
@@ -121,7 +152,7 @@ pub(crate) fn run(global: &Global, args: &UpdateArgs, output: &Output) -> Result
         }
         UpdateCommand::Look(_) => {
             let view = client.request_blocking(Method::GET, ROUTE, None)?;
-            output.show(&view, &text(&view))
+            output.show(&view, &format!("{}{}", text(&view), key_warning()))
         }
         UpdateCommand::Apply(apply) => apply_file((&client, global), apply, output),
         UpdateCommand::Accept => {
@@ -130,6 +161,12 @@ pub(crate) fn run(global: &Global, args: &UpdateArgs, output: &Output) -> Result
         }
         UpdateCommand::Back(back) => go_back(&client, back, output),
         UpdateCommand::Switch => switch(output),
+        UpdateCommand::Record(args) => record((&client, global), args, output),
+        UpdateCommand::Level => output.show(&json!({ "level": LEVEL }), &LEVEL.to_string()),
+        UpdateCommand::Verify(args) => {
+            let found = verify(&args.file, &args.keys).map_err(CliError::failed)?;
+            output.show(&found, &format!("Version {} is signed by {}.", found.version, found.signed_by))
+        }
         UpdateCommand::Keygen(key) => {
             let line = make_key(&key.name, &key.out).map_err(CliError::failed)?;
             let text = format!("The private key is in {}. Its line for update-keys:\n\n{line}", key.out.display());
@@ -140,6 +177,26 @@ pub(crate) fn run(global: &Global, args: &UpdateArgs, output: &Output) -> Result
             output.show(&json!({ "signed": signing.file }), &format!("Signed {}.", signing.file.display()))
         }
     }
+}
+
+/// A line about keys with which no update can be verified; otherwise empty.
+fn key_warning() -> String {
+    let problem = managed().ok().map(|places| check_keys(&places.keys())).filter(|check| check.verdict != Verdict::Ok);
+    problem.map(|check| format!("\nWarning: {}. {}", check.found, check.advice)).unwrap_or_default()
+}
+
+/// Keeps the rollback open for an upgrade that `install.sh` is about to make. The old server may still be running.
+fn record((client, global): (&AdminClient, &Global), args: &RecordArgs, output: &Output) -> Result<(), CliError> {
+    const PAIR: &str = "/admin/v1/pair";
+    let in_pair = global.data.join("pair/pair.toml").exists();
+    let replaced = Replaced { version: args.from.clone(), level: args.level, in_pair };
+    record_upgrade(&managed()?, replaced).map_err(CliError::failed)?;
+    let pair = in_pair.then(|| client.request_blocking(Method::GET, PAIR, None).ok()).flatten();
+    if pair.is_some_and(|pair| pair["settings"]["level_held"].is_null()) {
+        // A standby refuses this. It is upgraded first, so the active node's old version still holds the level.
+        drop(client.request_blocking(Method::PATCH, PAIR, Some(&json!({ "level_held": args.level }))));
+    }
+    output.show(&json!({ "before": args.from }), &format!("Recorded the rollback to {}.", args.from))
 }
 
 /// How updates stand, for people.

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Child;
 
+use holdfast::core::command::LEVEL;
 use serde_json::json;
 
 use crate::support::load::Senders;
@@ -92,5 +93,10 @@ async fn the_standby_comes_first_and_nobody_misses_a_message() {
     assert_ne!(held().await, json!(null), "the way back is open");
     assert_eq!(api.post("/admin/update/accept", json!({})).await.expect(200)["accepted"], true);
     assert_eq!(held().await, json!(null));
+    // A rollback leaves a hold at the running version's own level, which holds nothing back.
+    for (level, accepted) in [(LEVEL - 1, false), (LEVEL, true)] {
+        pair.nodes[active].command(&["pair", "set", "--level-held", &level.to_string()]).run().await.expect(0);
+        assert_eq!(api.get("/admin/update").await.expect(200)["accepted"], accepted, "held at {level}");
+    }
     pair.finish().await;
 }

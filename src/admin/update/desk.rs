@@ -8,7 +8,7 @@ use holdfast_backup::service::BackupService;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::free_bytes;
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
-use holdfast_core::command::{Actor, Command, Envelope, UpdateAct};
+use holdfast_core::command::{Actor, Command, Envelope, LEVEL, UpdateAct};
 use holdfast_core::refusal::RefusalCode;
 use holdfast_replication::{PairHandle, level_held};
 use holdfast_store::node::{Node, ProposeError, Role};
@@ -155,8 +155,9 @@ impl Updates {
     fn view_without_offer(&self, offered: Option<Offered>) -> UpdateView {
         let state = self.state();
         let before = state.as_ref().and_then(|state| self.way_back(state));
-        let holds =
-            self.parts.node.role() == Role::Active && self.parts.pair.settings().to_update().level_held.is_some();
+        // After a rollback the pair is held at this version's own level, which holds nothing back.
+        let held = self.parts.pair.settings().to_update().level_held;
+        let holds = self.parts.node.role() == Role::Active && held.is_some_and(|held| held < LEVEL);
         UpdateView {
             version: self.own.version.clone(),
             build: self.own.build.clone(),
@@ -426,6 +427,12 @@ impl Updates {
         let settings = pair.settings();
         if what == UpdateAct::Begin && settings.version() > 0 && settings.to_update().level_held.is_none() {
             self.propose(actor, Command::UpdatePair(pair.change(|update| update.level_held = Some(level)))).await?;
+        }
+        // The standby is back at the old level and keeps the pair there. Version 0.1.0 would report a leftover hold as a problem.
+        let other = pair.other_data().and_then(|other| settings.member(other));
+        let is_spare = settings.to_update().level_held.zip(other).is_some_and(|(held, other)| other.level <= held);
+        if what == UpdateAct::Back && is_spare {
+            self.propose(actor, Command::UpdatePair(pair.change(|update| update.level_held = None))).await?;
         }
         self.note_if_possible(actor, what, run).await
     }

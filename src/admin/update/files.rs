@@ -3,7 +3,7 @@
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use holdfast_base::ops::durable_file::sync_dir;
@@ -188,6 +188,8 @@ pub(super) fn write_text(path: &Path, text: &str) -> io::Result<()> {
     // A leftover of a crash, or a link that somebody has laid there.
     remove(&beside)?;
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o644).open(&beside)?;
+    // Whatever the umask is: the server has to read it.
+    file.set_permissions(fs::Permissions::from_mode(0o644))?;
     file.write_all(text.as_bytes())?;
     file.sync_all()?;
     fs::rename(&beside, path)?;

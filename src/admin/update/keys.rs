@@ -2,12 +2,13 @@
 //! `zipsign` reads as well.
 
 use std::fs::File;
-use std::io::{BufReader, Read as _, Seek, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::io::{BufReader, ErrorKind, Read as _, Seek, Write as _};
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
 use data_encoding::BASE64;
 use holdfast_base::http::error_chain;
+use holdfast_base::ops::check::Check;
 use holdfast_base::ops::durable_file::{FILE_MODE, sync_dir};
 use self_update::zipsign_api::{KEYPAIR_LENGTH, PUBLIC_KEY_LENGTH, SigningKey, VerifyingKey, sign as signing, verify};
 
@@ -16,6 +17,9 @@ use super::trouble::Trouble;
 
 /// What a signature is bound to: the kind of file and not its name, because browsers save a second copy as `bundle (1)`.
 const CONTEXT: &[u8] = b"holdfast-bundle-1";
+
+/// The name of the check in `holdfast doctor`.
+const CHECK: &str = "update_keys";
 
 /// The keys that may sign. Never empty.
 pub(super) struct Keys(Vec<(String, VerifyingKey)>);
@@ -30,18 +34,22 @@ impl Keys {
 
     /// Reads the list of this machine.
     pub(super) fn load(path: &Path) -> Result<Self, Trouble> {
-        let missing = |why: &str| {
-            let text = format!(
-                "{} {why}: without the public keys of whoever makes releases no bundle can be believed. The archive with which Holdfast \
-                 was installed has the file update-keys; copy it there",
-                path.display()
-            );
-            Trouble::new("update_keys_missing", text)
-        };
+        Self::read(path).map_err(|problem| {
+            Trouble::new("update_keys_missing", format!("{}. {}", problem.found, problem.advice.trim_end_matches('.')))
+        })
+    }
+
+    fn read(path: &Path) -> Result<Self, Check> {
         let mut text = String::new();
-        let read = File::open(path).and_then(|file| file.take(TEXT_BYTES_MAX).read_to_string(&mut text));
-        read.map_err(|error| missing(&format!("cannot be read ({error})")))?;
-        Self::parse(&text).ok_or_else(|| missing("has no usable key in it"))
+        match File::open(path).and_then(|file| file.take(TEXT_BYTES_MAX).read_to_string(&mut text)) {
+            Err(error) if error.kind() == ErrorKind::PermissionDenied => Err(unreadable(path)),
+            _ => Self::parse(&text).ok_or_else(|| {
+                let found = format!("{} has no valid key, so every update is refused", path.display());
+                let advice = "Copy update-keys from a signed release that you trust to that path, or install such a release once \
+                              with: sh install.sh --upgrade --allow-unsigned";
+                Check::warn(CHECK, found, advice)
+            }),
+        }
     }
 
     /// Who has signed `file`.
@@ -63,6 +71,28 @@ impl Keys {
             Trouble::new("update_signature", text)
         })?;
         self.0.get(by).map(|(name, _)| name.clone()).ok_or_else(|| Trouble::new("update_signature", "no such key"))
+    }
+}
+
+fn unreadable(path: &Path) -> Check {
+    let (file, dir) = (path.display(), path.parent().unwrap_or(path).display());
+    let found = format!("the service cannot read {file}, so every update is refused");
+    Check::warn(CHECK, found, format!("Run: chmod 0755 {dir} && chmod 0644 {file}"))
+}
+
+/// Whether the server can verify updates with the key list at `path`.
+#[must_use]
+pub fn check_keys(path: &Path) -> Check {
+    // Root can read anything, so the modes are checked too. A group other than root's may be the service's.
+    let is_closed =
+        |path: &Path, bit: u32| path.metadata().is_ok_and(|found| found.gid() == 0 && found.mode() & bit == 0);
+    match Keys::read(path) {
+        Err(problem) => problem,
+        Ok(_) if is_closed(path, 0o004) || path.parent().is_some_and(|dir| is_closed(dir, 0o001)) => unreadable(path),
+        Ok(Keys(keys)) => {
+            let names: Vec<&str> = keys.iter().map(|(name, _)| name.as_str()).collect();
+            Check::ok(CHECK, format!("updates must be signed by: {}", names.join(", ")))
+        }
     }
 }
 
@@ -129,6 +159,16 @@ mod tests {
         std::fs::write(&file, "notes").unwrap();
         assert!(sign(&file, &[key]).unwrap_err().contains("not a release archive"));
         assert_eq!(std::fs::read_to_string(&file).unwrap(), "notes");
+    }
+
+    #[test]
+    fn a_missing_or_empty_list_is_a_warning_with_the_remedy() {
+        let dir = tempfile::tempdir().unwrap();
+        let list = dir.path().join("update-keys");
+        assert!(check_keys(&list).advice.contains("--allow-unsigned"));
+        std::fs::write(&list, "").unwrap();
+        assert!(check_keys(&list).found.contains("has no valid key"));
+        assert!(Keys::load(&list).is_err_and(|trouble| trouble.text.contains("--allow-unsigned")));
     }
 
     #[test]

@@ -9,12 +9,14 @@
 mod bundle;
 mod desk;
 mod files;
+mod installer;
 mod keys;
 pub(crate) mod limits;
 mod mirror;
 mod offer;
 mod places;
 mod release;
+mod service;
 pub mod switch;
 mod trail;
 mod trouble;
@@ -24,8 +26,10 @@ pub(crate) use desk::{Refused, Wish};
 pub use desk::{UpdateParts, Updates};
 pub use files::Run;
 use files::RunState;
-pub use keys::{make_key, sign};
+pub use installer::{Replaced, Verified, verify};
+pub use keys::{check_keys, make_key, sign};
 pub use places::{Installed, Places};
+pub use service::service_data;
 pub(crate) use trouble::Trouble;
 pub(crate) use view::UpdateView;
 

@@ -36,7 +36,9 @@ impl Offer {
         {
             return bundle.clone();
         }
-        let bundle = Keys::load(&places.keys()).and_then(|keys| Bundle::check(&mut file, &keys));
+        // Not cached: the keys may be installed in a moment.
+        let keys = Keys::load(&places.keys())?;
+        let bundle = Bundle::check(&mut file, &keys);
         *known = Some((stamp, bundle.clone()));
         bundle
     }

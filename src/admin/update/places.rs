@@ -76,7 +76,8 @@ impl Places {
     }
 
     /// Who may sign.
-    pub(super) fn keys(&self) -> PathBuf {
+    #[must_use]
+    pub fn keys(&self) -> PathBuf {
         self.root.join("etc/holdfast/update-keys")
     }
 
@@ -98,7 +99,7 @@ impl Places {
     /// The data.
     #[must_use]
     pub(crate) fn data(&self) -> PathBuf {
-        self.root.join("var/lib/holdfast/data")
+        super::service::service_data(&self.root)
     }
 
     /// The folder that no one but root can move, and the way from there to the one where server and helper meet.

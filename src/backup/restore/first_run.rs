@@ -26,8 +26,10 @@ const IF_ABSENT: [&str; 1] = ["holdfast.toml"];
 const CERTIFICATES: &str = "tls";
 /// In the directory that was built: nothing of the server before is at its place any more.
 const CLEARED: &str = "cleared";
+/// In the directory that was built: `holdfast restore` built it to replace everything ([`super::mounted`]).
+pub(super) const REPLACES: &str = "replaces";
 /// Makes the directory a data directory: goes last.
-const IDENTITY: &str = "node.toml";
+pub(super) const IDENTITY: &str = "node.toml";
 /// What a server has as long as nobody has set it up.
 const SETUP_LINK: &str = "setup-link.txt";
 /// Where the server keeps what only concerns its running.
@@ -156,8 +158,8 @@ fn take_place_by_steps(root: &Path, now_ms: u64, step: Step<'_>) -> Result<Optio
     names.sort_by_key(|name| name == IDENTITY);
     for name in names {
         let (new, old) = (built.join(&name), root.join(&name));
-        let keeps = is_any(&name, &IF_ABSENT) || is_bare(&new);
-        if is_any(&name, &[CLEARED, NOTE]) || is_any(&name, &STAYS) || (keeps && old.exists()) {
+        let keeps = !built.join(REPLACES).exists() && (is_any(&name, &IF_ABSENT) || is_bare(&new));
+        if is_any(&name, &[CLEARED, NOTE, REPLACES]) || is_any(&name, &STAYS) || (keeps && old.exists()) {
             continue;
         }
         if name == IDENTITY {
@@ -182,7 +184,7 @@ fn take_place_by_steps(root: &Path, now_ms: u64, step: Step<'_>) -> Result<Optio
 /// what was begun is ended. Anything else is a directory of somebody who wanted to look at a backup.
 fn is_meant(root: &Path, built: &Path) -> bool {
     let whole = built.join(IDENTITY).exists() && root.join(SETUP_LINK).exists();
-    built.is_dir() && (whole || built.join(NOTE).exists() || built.join(CLEARED).exists())
+    built.is_dir() && (whole || [NOTE, REPLACES, CLEARED].iter().any(|marker| built.join(marker).exists()))
 }
 
 /// Moves aside what the server had: also what the restored one has nothing for, such as the memory of its votes. Of a server in use
@@ -238,7 +240,7 @@ fn remove(built: &Path, root: &Path, step: Step<'_>) -> Result<(), RestoreError>
     sync_dir(root).map_err(io("sync", root))
 }
 
-fn names_in(dir: &Path) -> Result<Vec<OsString>, RestoreError> {
+pub(super) fn names_in(dir: &Path) -> Result<Vec<OsString>, RestoreError> {
     let names = fs::read_dir(dir).and_then(|entries| entries.map(|entry| Ok(entry?.file_name())).collect());
     names.map_err(RestoreError::io("read", dir))
 }

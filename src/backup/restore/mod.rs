@@ -11,6 +11,7 @@ pub mod first_run;
 pub mod in_use;
 pub mod live;
 pub mod loss;
+mod mounted;
 pub mod open;
 mod plan;
 pub(crate) mod stage;
@@ -228,6 +229,9 @@ pub fn restore(
     tell: Tell<'_>,
     cancel: &CancellationToken,
 ) -> Result<RestoreReport, RestoreError> {
+    if stage::is_mount_point(&options.destination) {
+        return mounted::restore(options, tell, cancel);
+    }
     let started = Instant::now();
     let source = options.source(tell, cancel);
     stage::check_destination(&options.destination, options.force)?;
@@ -362,7 +366,8 @@ pub fn preview(
 /// # Errors
 /// What [`restore`] would refuse with.
 pub fn check_place(options: &RestoreOptions, preview: &RestorePreview) -> Result<(), RestoreError> {
-    stage::check_destination(&options.destination, options.force)?;
+    let check = if stage::is_mount_point(&options.destination) { mounted::check } else { stage::check_destination };
+    check(&options.destination, options.force)?;
     options.check_room(preview.bytes)?;
     if preview.encrypted && options.keys.is_empty() { Err(RestoreError::KeyMissing) } else { Ok(()) }
 }

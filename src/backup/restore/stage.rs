@@ -11,6 +11,7 @@ use holdfast_base::ops::lockfile::{DataLock, LockError};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 
 use super::error::RestoreError;
+use crate::target::mount_of;
 
 /// What tells an unfinished restore from anything else.
 const MARKER: &str = "restoring.json";
@@ -86,18 +87,9 @@ fn beside(destination: &Path, suffix: &str) -> PathBuf {
 /// Whether a restore may take the place of what is at `destination`. `force`: what is there is moved aside.
 pub(super) fn check_destination(destination: &Path, force: bool) -> Result<(), RestoreError> {
     let io = |e| RestoreError::io("read", destination)(e);
-    let Some(example) = first_entry(destination).map_err(io)? else {
-        return if is_mount_point(destination) {
-            Err(RestoreError::MountPoint(destination.to_owned()))
-        } else {
-            Ok(())
-        };
-    };
+    let Some(example) = first_entry(destination).map_err(io)? else { return Ok(()) };
     if !force {
         return Err(RestoreError::NotEmpty { path: destination.to_owned(), example });
-    }
-    if is_mount_point(destination) {
-        return Err(RestoreError::MountPoint(destination.to_owned()));
     }
     // Only asked, not kept: it moves away with what it locks. Only a data directory of ours has one.
     if destination.join("node.toml").exists() {
@@ -107,14 +99,14 @@ pub(super) fn check_destination(destination: &Path, force: bool) -> Result<(), R
 }
 
 /// A root of a file system cannot be renamed.
-fn is_mount_point(path: &Path) -> bool {
+pub(super) fn is_mount_point(path: &Path) -> bool {
     use std::os::unix::fs::MetadataExt as _;
     let device = |path: &Path| fs::metadata(path).map(|metadata| metadata.dev()).ok();
     let (Ok(real), true) = (path.canonicalize(), path.exists()) else { return false };
-    real.parent().is_none_or(|parent| device(parent) != device(&real))
+    real.parent().is_none_or(|parent| device(parent) != device(&real) || mount_of(parent) != mount_of(&real))
 }
 
-fn busy(error: LockError) -> RestoreError {
+pub(super) fn busy(error: LockError) -> RestoreError {
     match error {
         held @ LockError::Held { .. } => RestoreError::Busy(held.to_string()),
         LockError::Io { path, source } => RestoreError::Io { op: "lock", path, source },

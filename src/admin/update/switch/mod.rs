@@ -8,6 +8,7 @@ mod journal;
 mod meeting;
 mod settings;
 mod system;
+mod systemd;
 mod units;
 mod versions;
 mod watch;
@@ -18,6 +19,7 @@ use std::time::Duration;
 use holdfast_base::clock::now_ms;
 
 use super::files::{Run, RunState, State, Step, Wanted, WayBack};
+use super::installer::Replaced;
 use super::places::{Installed, Places};
 use super::trouble::Trouble;
 use journal::Journal;
@@ -43,6 +45,18 @@ pub struct Helper<'a> {
     journal: Journal,
     settings: Settings,
     hands: Hands<'a>,
+}
+
+/// Records that `install.sh` replaces a version by this binary's, so that `holdfast update back` can return to it.
+///
+/// # Errors
+/// [`Trouble`] when this is not root, or the record cannot be written.
+pub fn record_upgrade(places: &Places, replaced: Replaced) -> Result<(), Trouble> {
+    let _versions = Versions::lock(places.programs())?;
+    let state = replaced.state(Installed::Managed(places.clone()).release());
+    let meeting = Meeting::open(places)?;
+    let written = Journal::of(places).write(&state).and_then(|()| meeting.tell(&state));
+    written.map_err(|error| Trouble::of_io("the rollback cannot be recorded", &error))
 }
 
 impl<'a> Helper<'a> {

@@ -19,7 +19,7 @@ pub(super) struct Settings {
     restart: String,
     /// How long a version may take when nothing shows that it is at work.
     pub(super) window: Duration,
-    /// Where the data is, if not at the usual place.
+    /// Where the data is, if not where the unit says.
     pub(super) data: Option<PathBuf>,
 }
 
@@ -47,6 +47,11 @@ impl Settings {
             }
         }
         settings
+    }
+
+    /// Whether systemd runs the server.
+    pub(super) fn uses_systemd(&self) -> bool {
+        self.restart == SYSTEMD
     }
 
     /// Stops the server and starts it as what `current` leads to. Whether that works shows as it gets ready.

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use super::Helper;
+use super::systemd::MainProcess;
 use crate::update::files::read_text;
 use crate::update::limits::{DEATHS_MAX, LOOK, STEADY, WORK_TICKS, WORKING_SECONDS_MAX};
 use crate::update::release::Release;
@@ -43,6 +44,12 @@ impl Helper<'_> {
                 if now >= ticks + WORK_TICKS || now < ticks {
                     (worked_at, ticks) = (Instant::now(), now);
                 }
+            }
+            if let Some(main) = self.settings.uses_systemd().then(MainProcess::latest).flatten() {
+                if main.is_final {
+                    return Err("it exited".to_owned());
+                }
+                seen.insert(main.id);
             }
             let waited = begun.elapsed();
             if seen.len() >= DEATHS_MAX {
