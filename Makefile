@@ -218,7 +218,8 @@ packers:
 	  echo "rpmbuild, dpkg-deb, lintian or mmdebstrap is missing: trying apt-get"; \
 	  apt-get update -qq && apt-get install -y -qq rpm dpkg lintian mmdebstrap || { echo "install them: apt-get install rpm dpkg lintian mmdebstrap"; exit 1; }; }
 
-# KEY=FILE signs it. As root it makes the ISO, too, and SOURCES=no leaves out the disc with that one's sources (1 GB from Debian).
+# KEY=FILE signs it; the default key is in ~/.config/holdfast, and is created if it is missing.
+# As root it makes the ISO, too, and SOURCES=no leaves out the disc with that one's sources (1 GB from Debian).
 dist: ui packers ## Build the release artefacts in target/dist: tarball, packages, ISO, sources, SBOM, licences
 	packaging/dist/build.sh
 	packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/dist
@@ -234,6 +235,8 @@ iso: $(if $(HOLDFAST),,build) ## Build the appliance installer, target/appliance
 	@mkdir -p $(dir $(ISO))
 	installer/iso/build.sh $(or $(HOLDFAST),$(BINARY)) $(ISO)
 
+# A throwaway key: tests write nothing to the home directory.
+test-appliance: export HOLDFAST_KEY_DIR := $(abspath $(TARGET_DIR))/appliance/test-key
 test-appliance: iso ## Test the ISO in virtual machines: BIOS, UEFI, Secure Boot, updates, pairing (slow)
 	@{ command -v qemu-system-x86_64 && command -v swtpm && command -v mcopy && command -v mkfs.vfat && command -v ip && command -v openssl \
 	  && [ -e /usr/share/OVMF/OVMF_CODE_4M.secboot.fd ]; } >/dev/null || { \

@@ -2,9 +2,10 @@
 # Installs Holdfast from the folder in which this file lies, without any network. `sh install.sh --help` explains it.
 #
 # Nothing is changed before every check has passed. Each change first puts its undoing on the list `undo`; when a later step
-# fails, that list is worked off. Texts are English and Chinese: t "English" "中文".
+# fails, that list is worked off. Texts are English and Chinese: t "English" "中文". The files in lib/ are parts of this script.
 # shellcheck disable=SC2317  # undo_* and finish are called by name
 set -eu
+umask 022 # the service has to read what is installed, whatever root's umask is
 
 zh=
 case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh*) zh=1 ;; esac
@@ -27,7 +28,10 @@ help() {
   --restore PLACE    从备份恢复；PLACE 是备份所在的文件夹，或描述备份目标的文件
   --key FILE         加密备份的私钥文件，与 --restore 一起使用
   --port N           大家访问时使用的端口（默认 8443），只用于全新安装
-  --upgrade          只升级；没有安装过则不做任何事
+  --data DIR         数据目录（默认 /var/lib/holdfast/data）
+  --no-start         安装后不启动服务，也不设为开机启动
+  --upgrade [FILE]   只升级；FILE 是带签名的安装包（默认在本文件夹旁边查找）
+  --allow-unsigned   升级时不验证签名
   --allow-downgrade  允许换成更旧的版本
   --without-copy     升级前不复制数据
   --uninstall        卸载程序，保留数据
@@ -36,6 +40,7 @@ help() {
   --dry-run          只检查并说明将要做什么，不做任何更改
   --yes              不再询问
 
+--join、--witness 和 --restore 也适用于已安装但从未完成设置的机器。
 重复执行没有害处。安装失败时会自动恢复原状。
 TEXT
   else
@@ -49,7 +54,10 @@ Usage: sh install.sh [OPTIONS]            as root; without root add --user
   --restore PLACE    begin with a backup: the folder it is in, or a file that describes the backup target
   --key FILE         with --restore: the file with the private key of an encrypted backup
   --port N           the port that people use (8443 unless you say so), for a new installation
-  --upgrade          only upgrade: do nothing where Holdfast is not installed
+  --data DIR         the data directory (default: /var/lib/holdfast/data)
+  --no-start         leave the service stopped, and do not enable it
+  --upgrade [FILE]   only upgrade; FILE is the signed archive (default: the one beside this folder)
+  --allow-unsigned   upgrade without verifying the signature
   --allow-downgrade  also install a version that is older than the one here
   --without-copy     do not copy the data before an upgrade
   --uninstall        remove the program; the data stay
@@ -58,6 +66,7 @@ Usage: sh install.sh [OPTIONS]            as root; without root add --user
   --dry-run          check, and say what would be done; change nothing
   --yes              do not ask
 
+--join, --witness and --restore also work where Holdfast is installed but was never set up.
 Running it again does no harm. An installation that fails undoes itself.
 TEXT
   fi
@@ -66,6 +75,7 @@ TEXT
 # --- What was asked for ---------------------------------------------------------------------------------------------------
 
 user_mode='' role=new line='' place='' key='' port='' upgrade='' downgrade='' copy=1 uninstall='' purge='' dry='' yes=''
+wanted_data='' start=1 archive='' unsigned=''
 
 value() { # value OPTION COUNT: an option that needs a value has one
   [ "$2" -ge 2 ] || misused "$1 needs a value behind it" "$1 后面缺少内容"
@@ -83,7 +93,18 @@ read_options() {
       ;;
     --key) value "$1" $#; key=$2; shift ;;
     --port) value "$1" $#; port=$2; shift ;;
-    --upgrade) upgrade=1 ;;
+    --data)
+      value "$1" $#
+      case $2 in '' | -*) value "$1" 1 ;; esac
+      wanted_data=$2
+      shift
+      ;;
+    --no-start) start='' ;;
+    --upgrade)
+      upgrade=1
+      case ${2:--} in -*) ;; *) archive=$2; shift ;; esac
+      ;;
+    --allow-unsigned) unsigned=1 ;;
     --allow-downgrade) downgrade=1 ;;
     --without-copy) copy='' ;;
     --uninstall) uninstall=1 ;;
@@ -104,6 +125,7 @@ read_options() {
     fi ;;
   esac
   [ -z "$purge" ] || [ -n "$uninstall" ] || misused "--purge goes with --uninstall" "--purge 要和 --uninstall 一起使用"
+  [ -z "$uninstall" ] || [ -z "$wanted_data" ] || misused "--uninstall finds the data itself: leave out --data" "--uninstall 会自动找到数据：请去掉 --data"
   [ -z "$key" ] || [ "$role" = restore ] || misused "--key goes with --restore" "--key 要和 --restore 一起使用"
   [ "$role" = new ] || [ -z "$upgrade$uninstall" ] ||
     misused "--$role is for a new installation" "--$role 只用于全新安装"
@@ -112,18 +134,24 @@ read_options() {
 # --- Where everything is --------------------------------------------------------------------------------------------------
 
 here=$(cd "$(dirname "$0")" && pwd -P)
+RELEASE_FILES='bin lib install.sh holdfast.service holdfast-update.path holdfast-update.service VERSION update-keys manual licences'
+
+require() {
+  [ -e "$here/$1" ] || fail "$here/$1 is missing: unpack the archive again, and run install.sh in its folder" \
+    "缺少 $here/$1：请重新解压，并在解压出的文件夹里执行 install.sh"
+}
 
 choose_places() {
   if [ -n "$user_mode" ]; then
     [ "$(id -u)" != 0 ] || fail "--user is for people who are not root: leave it out" "--user 供没有 root 权限的人使用：请去掉它"
     [ -d "${HOME:-}" ] || fail "HOME names no folder" "HOME 指定的文件夹不存在"
     lib=$HOME/.local/lib/holdfast base=$HOME/.local/share/holdfast units=$HOME/.local/share/systemd/user
-    link=$HOME/.local/bin/holdfast keys=$lib/update-keys server_user=$(id -un)
+    link=$HOME/.local/bin/holdfast keys=$lib/update-keys note=$base/data-directory server_user=$(id -un)
   else
     [ "$(id -u)" = 0 ] || fail "run it as root (sudo sh install.sh), or add --user to install it for yourself only" \
       "请以 root 身份执行（sudo sh install.sh），或加上 --user 只为自己安装"
     lib=/opt/holdfast base=/var/lib/holdfast units=/etc/systemd/system
-    link=/usr/local/bin/holdfast keys=/etc/holdfast/update-keys server_user=holdfast
+    link=/usr/local/bin/holdfast keys=/etc/holdfast/update-keys note=/etc/holdfast/data-directory server_user=holdfast
   fi
   data=$base/data unit=$units/holdfast.service extra=$units/holdfast.service.d
 }
@@ -133,7 +161,9 @@ has_systemd() {
   has systemctl && [ -d /run/systemd/system ] && { [ -z "$user_mode" ] || systemctl --user show-environment >/dev/null 2>&1; }
 }
 shown() { sc show -p "$1" holdfast.service 2>/dev/null | sed "s/^$1=//"; }
-is_running() { [ -n "$systemd" ] && sc is-active --quiet holdfast.service; }
+is_running() { # also between two attempts to start
+  [ -n "$systemd" ] && case $(shown ActiveState) in active | activating | reloading) true ;; *) false ;; esac
+}
 
 # Runs a program as the server's user. What follows stands for itself: never in a function that is sent to the background.
 as_server=
@@ -158,18 +188,15 @@ look_around() {
   installed=$(readlink "$lib/current" 2>/dev/null) || installed=
   # As docs/OPERATIONS.md shows it by hand: a program of its own, a unit that starts it.
   if [ -z "$user_mode$installed" ] && [ -f "$link" ] && [ ! -L "$link" ]; then by_hand=$link; fi
-  [ -e "$unit" ] || return 0
-  start_line=$(sed -n 's/^ExecStart=\(..*\)/\1/p' "$unit" "$extra"/*.conf 2>/dev/null | tail -n 1)
-  found=$(printf '%s\n' "$start_line" | sed -n 's/.*--data[= ]*\([^ ]*\).*/\1/p')
-  case $found in /*) data=$found ;; esac
+  find_data
   case $start_line in *" witness "*) was_witness=1 ;; esac
+  if is_paired && [ ! -e "$data/node.toml" ]; then was_witness=1; fi
+  [ -e "$unit" ] || return 0
   [ -n "$user_mode$installed" ] || by_hand=${start_line%% *}
-  found=$(sed -n 's/^User=//p' "$unit" "$extra"/*.conf 2>/dev/null | tail -n 1)
+  found=$(unit_setting User | tail -n 1)
   [ -z "$found" ] || server_user=$found
   ! is_running || was_running=1
 }
-
-has_data() { [ -e "$data/node.toml" ] || [ -e "$data/pair/pair.toml" ]; }
 
 version_of() { "$1" --version 2>/dev/null | sed -n 's/^holdfast \([^ ]*\).*/\1/p'; }
 
@@ -178,10 +205,7 @@ version_of() { "$1" --version 2>/dev/null | sed -n 's/^holdfast \([^ ]*\).*/\1/p
 check_files() {
   [ "$(uname -sm)" = "Linux x86_64" ] ||
     fail "Holdfast runs on x86-64 Linux; this machine is $(uname -sm)" "磐信只能在 x86-64 Linux 上运行，本机是 $(uname -sm)"
-  for file in bin/holdfast holdfast.service holdfast-update.path holdfast-update.service VERSION update-keys manual licences; do
-    [ -e "$here/$file" ] || fail "$here/$file is missing: unpack the archive again, and run install.sh in its folder" \
-      "缺少 $here/$file：请重新解压，并在解压出的文件夹里执行 install.sh"
-  done
+  for file in bin/holdfast $RELEASE_FILES; do require "$file"; done
   version=$(sed -n 's/^version=//p' "$here/VERSION")
   case $version in '' | *[!0-9A-Za-z.+-]* | .*) fail "$here/VERSION is damaged: copy the archive again" "$here/VERSION 已损坏：请重新复制安装包" ;; esac
   # A stick may be mounted so that nothing on it can be started: then a copy is asked.
@@ -237,58 +261,28 @@ check_what_is_there() {
     fail "$before is installed, which is newer than $version. To go back all the same, add --allow-downgrade" \
       "已经安装了更新的版本 $before（安装包是 $version）。确实要换回旧版本，请加上 --allow-downgrade"
   fi
-  case $role in
-  join | witness) if [ -e "$data/pair/pair.toml" ]; then
-      say "This machine belongs to a pair already: the invitation is not used." "本机已经加入双机：不再使用这个邀请码。"
-      role=new
-    fi ;;
-  esac
-  if [ "$role" = restore ] || [ "$role" = witness ]; then
-    ! has_data || fail "$data has data already. Look at them first; to begin anew, remove them with --uninstall --purge" \
-      "$data 里已有数据。请先确认是否还需要；要重新开始，可以用 --uninstall --purge 删除"
+  check_wanted_data
+  check_role
+  configured=$(configured_port)
+  if [ -n "$port" ] && [ "$port" != "${configured:-8443}" ] && { has_data || [ -e "$data/holdfast.toml" ]; }; then
+    fail "--port is for a new installation: change the port in $data/holdfast.toml" "--port 只用于全新安装：请在 $data/holdfast.toml 里更换端口"
   fi
-  if [ "$role" = restore ]; then
-    [ -e "$place" ] || fail "$place is not there: is the disk mounted?" "找不到 $place：磁盘挂载了吗？"
-    [ -z "$key" ] || [ -r "$key" ] || fail "the key $key cannot be read" "无法读取私钥 $key"
-    case $place in /*) ;; *) place=$PWD/$place ;; esac
-  fi
-  [ -z "$port" ] || ! has_data || fail "--port is for a new installation: change the port in $data/holdfast.toml" \
-    "--port 只用于全新安装：请在 $data/holdfast.toml 里更换端口"
-}
-
-# A copy of the data is the way back for one server; in a pair the other one has them, and a node must not forget its votes.
-copies_data() {
-  [ -n "$copy" ] && [ -n "$before" ] && [ "$before" != "$version" ] && has_data && [ ! -e "$data/pair/pair.toml" ]
-}
-made_anew() { # what the server makes again by itself is not copied
-  case ${1##*/} in state | state.damaged-* | logs | run | before-restore-*) return 0 ;; *) return 1 ;; esac
-}
-check_copy() {
-  copies_data || return 0
-  need=0
-  for entry in "$data"/*; do made_anew "$entry" || need=$((need + $(du -sm "$entry" | cut -f1))); done
-  free=$(free_mib "$data")
-  [ "$free" -gt $((need + 512)) ] ||
-    fail "a copy of the data needs $((need + 512)) MiB, there are $free: make room, or add --without-copy" \
-      "复制数据需要 $((need + 512)) MiB 空间，现在只有 $free MiB：请先腾出空间，或加上 --without-copy"
+  port=${port:-${configured:-8443}}
 }
 
 check_all() {
+  check_signature "$@"
   check_files
   check_clock
   check_what_is_there
   check_room "$lib" 150
   has_data || check_room "$data" 1024
   check_copy
-  if [ -z "$port" ]; then port=$(sed -n 's/^listen *= *".*:\([0-9]*\)".*/\1/p' "$data/holdfast.toml" 2>/dev/null | head -n 1); fi
-  port=${port:-8443}
   if [ -n "$user_mode" ] && [ "$port" -lt 1024 ]; then
     fail "only root may use port $port: choose one from 1024 on" "端口 $port 只有 root 能用：请选择 1024 以上的端口"
   fi
-  if [ -z "$was_running" ]; then
-    [ "$role" = witness ] || [ -n "$was_witness" ] || check_port "$port"
-    [ "$role" = new ] || [ "$role" = restore ] || check_port 8444
-  fi
+  [ -n "$was_running$was_witness" ] || [ -z "$start" ] || [ "$role" = witness ] || check_port "$port"
+  [ "$role" = new ] || [ "$role" = restore ] || check_port 8444
 }
 
 # --- What will be done, and whether it may --------------------------------------------------------------------------------
@@ -299,17 +293,24 @@ tell_plan() {
   else say "Holdfast $before will be replaced by $version:" "将把磐信 $before 换成 $version："; fi
   plan "the program: $lib/$version" "程序：$lib/$version"
   [ -z "$by_hand" ] || plan "the installation made by hand is taken over, with its data and settings" "接管手动安装的版本，数据和设置都保留"
-  if has_data; then plan "the data stay: $data" "数据保留：$data"; else plan "a place for the data: $data" "数据存放在：$data"; fi
+  [ -z "$signed_by" ] || plan "the release is signed by $signed_by" "这个版本由 $signed_by 签名"
+  [ -z "$skips_signature" ] || plan "the signature is NOT verified, and the release's update keys are trusted from now on" \
+    "不验证签名，并且今后信任这个版本附带的升级密钥"
+  if ! has_data; then plan "a place for the data: $data" "数据存放在：$data"
+  elif [ "$role" = new ]; then plan "the data stay: $data" "数据保留：$data"
+  else plan "the server in $data was never set up: its data is moved aside" "$data 里的服务器从未完成设置：其数据会被移到一旁"; fi
+  if [ "$data" != "$known_data" ] && has_data "$known_data"; then plan "no longer used: $known_data" "不再使用：$known_data"; fi
   case $role in
   join) plan "it joins the pair as the standby, and takes over all messages" "作为备节点加入双机，并取得全部消息" ;;
   witness) plan "it joins the pair as the witness" "作为见证节点加入双机" ;;
   restore) plan "the data come from the backup in $place" "从 $place 的备份恢复数据" ;;
   esac
-  if copies_data; then plan "a copy of the data as they are now: $data.before-upgrade (the server stands still meanwhile)" \
-    "先复制一份现在的数据：$data.before-upgrade（复制期间服务暂停）"; fi
+  if copies_data; then plan "a copy of the data as they are now: $data_copy (the server stands still meanwhile)" \
+    "先复制一份现在的数据：$data_copy（复制期间服务暂停）"; fi
   if [ -z "$systemd" ]; then plan "there is no systemd here: you start the server yourself" "本机没有 systemd：需要您自己启动服务器"
+  elif [ -z "$start" ]; then plan "the service holdfast: stopped until you start it" "系统服务 holdfast：保持停止，由您启动"
   else plan "the service holdfast: starts now, and whenever the machine does" "系统服务 holdfast：立即启动，以后开机自动启动"; fi
-  if [ -n "$before" ] && [ -e "$data/pair/pair.toml" ] && [ -z "$was_witness" ] && [ "$before" != "$version" ]; then
+  if [ -n "$before" ] && is_paired && [ -z "$was_witness" ] && [ "$before" != "$version" ]; then
     say "This machine is one of a pair. Upgrade the standby first; the active one hands over when it stops." \
       "本机是双机中的一台。请先升级备节点；主节点停止时会自动切换。"
   fi
@@ -349,20 +350,6 @@ make_user() {
   choose_as_server
 }
 
-undo_data() { rm -rf "$data"; [ -n "$had_base" ] || rm -rf "$base"; }
-make_data() {
-  if [ -d "$data" ]; then # perhaps copied here by root, from a trial
-    if [ -z "$user_mode" ] && [ "$(stat -c %U "$data")" != "$server_user" ]; then chown -R "$server_user:" "$data"; fi
-    return 0
-  fi
-  had_base=
-  [ ! -d "$base" ] || had_base=1
-  undo="undo_data $undo"
-  if [ -n "$user_mode" ]; then mkdir -p "$data"; chmod 0700 "$base" "$data"; return 0; fi
-  install -d -m 0700 -o "$server_user" "$base" "$data"
-  chown "$server_user:" "$base" "$data"
-}
-
 undo_program() {
   rm -rf "${lib:?}/$version" "$lib/.new"
   [ ! -d "$lib/.same" ] || mv "$lib/.same" "$lib/$version"
@@ -375,9 +362,7 @@ place_program() {
   undo="undo_program $undo"
   rm -rf "$lib/.new" "$lib/.same"
   mkdir -p "$lib/.new"
-  for file in bin install.sh holdfast.service holdfast-update.path holdfast-update.service VERSION update-keys manual licences; do
-    cp -R "$here/$file" "$lib/.new/"
-  done
+  for file in $RELEASE_FILES; do cp -R "$here/$file" "$lib/.new/"; done
   # A stick without Linux permissions gives everybody everything, or nothing.
   find "$lib/.new" -type d -exec chmod 0755 {} +
   find "$lib/.new" -type f -exec chmod 0644 {} +
@@ -390,50 +375,28 @@ place_program() {
   sync -f "$lib" 2>/dev/null || sync
 }
 
-undo_keys() { if [ -e "$keys.before" ]; then mv "$keys.before" "$keys"; else rm -f "$keys"; rmdir "$(dirname "$keys")" 2>/dev/null; fi; }
-place_keys() {
-  if [ ! -s "$here/update-keys" ] && [ -e "$keys" ]; then return 0; fi
-  if cmp -s "$here/update-keys" "$keys"; then return 0; fi
-  undo="undo_keys $undo"
-  mkdir -p "$(dirname "$keys")"
-  [ ! -e "$keys" ] || cp -p "$keys" "$keys.before"
-  cp "$here/update-keys" "$keys.new"
-  chmod 0644 "$keys.new"
-  mv "$keys.new" "$keys"
-}
-
 stop_server() { # one that has nothing to change goes on as it is
-  [ "$role" = new ] && [ "$installed" = "$version" ] || changed=1
-  [ -n "$was_running" ] && [ -n "$changed" ] || return 0
-  undo="undo_start $undo"
+  [ "$role" = new ] && [ "$installed" = "$version" ] && [ "$data" = "$known_data" ] || changed=1
+  [ -n "$was_running" ] && { [ -n "$changed" ] || [ -z "$start" ]; } || return 0
+  undo="undo_rollback undo_start $undo" # the old server reads the record when it starts
   sc stop holdfast.service
-}
-
-copy_data() {
-  copies_data || return 0
-  say "Copying the data ($need MiB) ..." "正在复制数据（$need MiB）……"
-  rm -rf "$data.before-upgrade"
-  mkdir -m 0700 "$data.before-upgrade"
-  for entry in "$data"/*; do made_anew "$entry" || cp -a "$entry" "$data.before-upgrade/"; done
-  [ -n "$user_mode" ] || chown "$server_user:" "$data.before-upgrade"
-  copied=1
 }
 
 undo_link() {
   if [ -n "$installed" ]; then point "$installed"; else rm -f "$lib/current"; fi
   rm -f "$link"
   if [ -e "$lib/.by-hand" ]; then mv "$lib/.by-hand" "$link"
-  elif [ -n "$installed" ]; then link_program; fi
+  elif [ -n "$installed" ]; then link_program "$known_data"; fi
 }
 point() { ln -sfn "$1" "$lib/current.new" && mv -fT "$lib/current.new" "$lib/current"; }
-link_program() {
+link_program() { # link_program DATA
   mkdir -p "$(dirname "$link")"
   if [ -z "$user_mode" ]; then ln -sfn "$lib/current/bin/holdfast" "$link"; return 0; fi
   # So that commands find the data without being told.
-  cat >"$link" <<'TEXT'
+  cat >"$link" <<TEXT
 #!/bin/sh
-export HOLDFAST_DATA="${HOLDFAST_DATA:-$HOME/.local/share/holdfast/data}"
-exec "$HOME/.local/lib/holdfast/current/bin/holdfast" "$@"
+export HOLDFAST_DATA="\${HOLDFAST_DATA:-$1}"
+exec "\$HOME/.local/lib/holdfast/current/bin/holdfast" "\$@"
 TEXT
   chmod 0755 "$link"
 }
@@ -441,50 +404,8 @@ switch_program() {
   undo="undo_link $undo"
   if [ -n "$by_hand" ] && [ -f "$link" ]; then mv "$link" "$lib/.by-hand"; fi
   point "$version"
-  link_program
+  link_program "$data"
   if has restorecon; then restorecon -R "$lib" "$link" >/dev/null 2>&1 || true; fi # SELinux starts only what is labelled as a program
-}
-
-write_settings() {
-  if [ "$role" = witness ] || [ -n "$was_witness" ] || [ -e "$data/holdfast.toml" ]; then return 0; fi
-  change=
-  [ "$port" = 8443 ] || change="s/^#listen = \"0.0.0.0:8443\"/listen = \"0.0.0.0:$port\"/"
-  "$program" config example | sed "$change" >"$data/holdfast.toml"
-  chmod 0600 "$data/holdfast.toml"
-  [ -n "$user_mode" ] || chown "$server_user:" "$data/holdfast.toml"
-}
-
-# --- A place in a pair, or a backup ---------------------------------------------------------------------------------------
-
-agreed=
-take_role() {
-  [ -z "$yes" ] || agreed=--yes
-  case $role in
-  join) $as_server "$program" pair join --data "$data" $agreed "$line" >/dev/null || fail "this machine did not join the pair" "本机没有加入双机" ;;
-  witness) join_as_witness ;;
-  restore) restore_backup ;;
-  esac
-}
-
-# The program joins and then runs as the witness; the service takes its place afterwards.
-join_as_witness() {
-  exec 3<&0
-  $as_server "$program" witness --data "$data" --join "$line" $agreed <&3 >/dev/null &
-  witness=$!
-  while kill -0 "$witness" 2>/dev/null && ! "$program" status --data "$data" >/dev/null 2>&1; do sleep 0.5; done
-  kill "$witness" 2>/dev/null || true
-  wait "$witness" || true
-  exec 3<&-
-  [ -e "$data/pair/pair.toml" ] || fail "this machine did not join the pair" "本机没有加入双机"
-}
-
-restore_backup() {
-  from=--from
-  [ ! -f "$place" ] || from=--target-file
-  rmdir "$data"
-  if [ -n "$key" ]; then set -- --key "$key"; else set --; fi
-  "$program" restore "$from" "$place" --data "$data" "$@" || fail "the backup was not restored" "备份没有恢复"
-  [ -n "$user_mode" ] || chown -R "$server_user:" "$data"
 }
 
 # --- The service ----------------------------------------------------------------------------------------------------------
@@ -529,12 +450,12 @@ keep_own_settings() {
 
 undo_units() {
   [ -n "$before" ] || sc disable --now holdfast.service
+  [ -n "$was_running" ] || sc stop holdfast.service
   if [ -z "$installed$user_mode" ]; then
     sc disable --now holdfast-update.path
     rm -f "$units/holdfast-update.path" "$units/holdfast-update.service"
   fi
   [ -n "$had_kept" ] || rm -f "$extra/10-kept.conf"
-  [ "$role" != witness ] || rm -f "$extra/20-witness.conf"
   rmdir "$extra" 2>/dev/null
   if [ -e "$units/holdfast.service.before" ]; then mv "$units/holdfast.service.before" "$unit"; else rm -f "$unit"; fi
   sc daemon-reload
@@ -555,12 +476,35 @@ write_units() {
       chmod 0644 "$units/$file"
     done
   fi
-  if [ "$role" = witness ]; then
-    mkdir -p "$extra"
-    printf '[Service]\nExecStart=\nExecStart=%s witness --data %s\n' "$lib/current/bin/holdfast" "$data" >"$extra/20-witness.conf"
-  fi
+  write_start_line
   if has restorecon; then restorecon -R "$units" >/dev/null 2>&1 || true; fi
   sc daemon-reload
+}
+
+undo_start_line() {
+  if [ -e "$drop_in.before" ]; then mv "$drop_in.before" "$drop_in"; else rm -f "$drop_in"; fi
+}
+# A witness, or data outside the default directory, needs another command than the unit's.
+drop_in=''
+write_start_line() {
+  command=$(unit_setting ExecStart | tail -n 1)
+  if [ "$role" = witness ] || { [ -n "$was_witness" ] && [ -z "$installed$by_hand" ]; }; then
+    command="$lib/current/bin/holdfast witness --data $data"
+  elif [ "$data" != "$known_data" ] || { [ "$data" != "$base/data" ] && [ -z "$start_line" ]; }; then
+    command="$(printf '%s\n' "$command" | sed "s/ *--data[= ] *\(\"[^\"]*\"\|'[^']*'\|[^ ]*\)//") --data $data"
+  else return 0; fi
+  # Before the administrator's drop-ins, so that those win, unless one of them already sets the command.
+  drop_in=$extra/30-install.conf
+  if grep -ls '^ *ExecStart' "$extra"/*.conf | grep -qv -e /10-kept.conf -e /20-witness.conf -e /30-install.conf; then
+    drop_in=$extra/zz-install.conf
+  fi
+  mkdir -p "$extra"
+  [ ! -e "$drop_in" ] || cp -p "$drop_in" "$drop_in.before"
+  undo="undo_start_line $undo"
+  {
+    printf '# Written by install.sh.\n[Service]\nExecStart=\nExecStart=%s\n' "$command"
+    [ -n "$user_mode" ] || printf 'ReadWritePaths="%s"\n[Unit]\nRequiresMountsFor="%s"\n' "$data" "$data"
+  } >"$drop_in"
 }
 
 user_unit() {
@@ -581,24 +525,25 @@ TEXT
 }
 
 undo_start() {
+  data=$known_data
   sc restart holdfast.service
   wait_ready && return 0
   # The newer program may have changed the data before it gave up.
-  if [ -z "$copied" ]; then
+  if [ -z "$copied" ] || [ "$data_copy" != "$(aside before-upgrade)" ]; then
     say "The server does not get ready: journalctl -u holdfast says why." "服务器没有就绪，原因见 journalctl -u holdfast。"
     return 0
   fi
   say "The old program does not take the data as they are now: the copy takes their place." "旧程序无法使用现在的数据：换回之前的副本。"
   sc stop holdfast.service
-  rm -rf "$data.failed-upgrade"
-  mv "$data" "$data.failed-upgrade" && mv "$data.before-upgrade" "$data"
+  put_copy_back
   sc reset-failed holdfast.service 2>/dev/null
   sc restart holdfast.service
   wait_ready
 }
 start_server() {
-  sc enable --quiet holdfast.service
   [ -n "$user_mode" ] || sc enable --quiet --now holdfast-update.path
+  [ -n "$start" ] || return 0
+  sc enable --quiet holdfast.service
   if [ -z "$was_running" ] || [ -n "$changed" ]; then sc restart holdfast.service; fi
   say "Waiting until the server is ready ..." "正在等待服务器就绪……"
   wait_ready && return 0
@@ -657,8 +602,8 @@ tell_link() {
 
 tell_start() {
   command="$lib/current/bin/holdfast serve --data $data"
-  [ "$role" != witness ] || command="$lib/current/bin/holdfast witness --data $data"
-  if [ "$role" = new ] && ! has_data; then $as_server "$program" init --data "$data" >/dev/null; fi
+  [ "$role" != witness ] && [ -z "$was_witness" ] || command="$lib/current/bin/holdfast witness --data $data"
+  if [ "$role" = new ] && [ -n "$start" ] && ! has_data; then $as_server "$program" init --data "$data" >/dev/null; fi
   say "Holdfast $version is installed. There is no systemd here, so start it yourself, and at every start of the machine:" \
     "磐信 $version 已安装。本机没有 systemd，请自己启动；每次开机后也要启动："
   printf '\n  %s\n\n' "$as_server${as_server:+ }$command"
@@ -666,15 +611,22 @@ tell_start() {
 }
 
 tell_end() {
-  if [ -z "$systemd" ]; then tell_start; return 0; fi
-  say "Holdfast $version runs." "磐信 $version 已运行。"
-  case $role$was_witness in
-  new | restore) tell_link; tell_firewall "$port" ;;
-  join) "$program" status --data "$data" | head -n 1; tell_firewall "$port" 8444 ;;
-  *) sleep 2; "$program" status --data "$data" | head -n 1; tell_firewall 8444 ;; # the others take a moment to call
-  esac
-  [ -z "$copied" ] || say "The data as they were before are in $data.before-upgrade: delete that folder when all is well." \
-    "升级前的数据在 $data.before-upgrade：确认一切正常后可以删除。"
+  if [ -z "$systemd" ]; then tell_start; tell_unused; return 0; fi
+  if [ -z "$start" ]; then
+    say "Holdfast $version is installed and stopped. To start it: systemctl ${user_mode:+--user }enable --now holdfast" \
+      "磐信 $version 已安装，尚未启动。启动命令：systemctl ${user_mode:+--user }enable --now holdfast"
+  else
+    say "Holdfast $version runs." "磐信 $version 已运行。"
+    case $role$was_witness in
+    new | restore) tell_link; tell_firewall "$port" ;;
+    join) tell_firewall "$port" 8444; tell_pair ;;
+    *) tell_firewall 8444; tell_pair ;;
+    esac
+  fi
+  tell_unused
+  tell_rollback
+  [ -z "$copied" ] || say "The data as they were before are in $data_copy: delete that folder when all is well." \
+    "升级前的数据在 $data_copy：确认一切正常后可以删除。"
   [ -z "$user_mode" ] || [ -e "/var/lib/systemd/linger/$server_user" ] || loginctl enable-linger >/dev/null 2>&1 ||
     say "It stops when you sign out, unless root allows it to go on: loginctl enable-linger $server_user" \
       "您退出登录后它会停止。要让它继续运行，请 root 执行：loginctl enable-linger $server_user"
@@ -686,7 +638,7 @@ tell_end() {
 
 copied='' changed=''
 install_all() {
-  check_all
+  check_all "$@"
   tell_plan
   [ -z "$dry" ] || { say "Nothing was changed (--dry-run)." "没有做任何更改（--dry-run）。"; exit 0; }
   confirm "Go on?" "继续吗？"
@@ -697,21 +649,25 @@ install_all() {
   make_data
   place_program
   place_keys
+  record_rollback
   # From here on the old server stands still; whatever fails starts it again, after all else has been undone.
   stop_server
   copy_data
-  take_role
   write_settings
+  take_role
   switch_program
   if [ -n "$systemd" ]; then write_units; start_server; fi
   undo=
+  note_data
   tidy_up
   tell_end
 }
 
 # What an undoing would have needed. The program of an installation by hand stays as the version before.
 tidy_up() {
-  rm -rf "$lib/.same" "$keys.before" "$units/holdfast.service.before"
+  rm -rf "$lib/.same" "$keys.before" "$units/holdfast.service.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
+  # The update service runs the last version that became ready.
+  if [ -L "$lib/proven" ] && [ -n "$start" ]; then ln -sfn "$version" "$lib/proven"; fi
   if [ -e "$lib/.by-hand" ] && [ -n "$before" ] && [ ! -e "$lib/$before" ]; then
     mkdir -p "$lib/$before/bin"
     mv "$lib/.by-hand" "$lib/$before/bin/holdfast"
@@ -734,24 +690,29 @@ remove_all() {
     sc disable --quiet --now holdfast.service 2>/dev/null || true
     [ -n "$user_mode" ] || sc disable --quiet --now holdfast-update.path 2>/dev/null || true
   fi
-  rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service" "$extra/10-kept.conf" "$extra/20-witness.conf"
+  rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service" "$extra/10-kept.conf" "$extra/20-witness.conf" \
+    "$extra/30-install.conf" "$extra/zz-install.conf"
   rmdir "$extra" 2>/dev/null || true
   [ -z "$systemd" ] || sc daemon-reload
   rm -f "$link" "$keys"
-  [ -n "$user_mode" ] || rmdir /etc/holdfast 2>/dev/null || true
   rm -rf "$lib"
+  if [ -n "$purge" ]; then purge_data; else note_data; fi
+  [ -n "$user_mode" ] || rmdir /etc/holdfast 2>/dev/null || true
   if [ -z "$purge" ]; then say "Holdfast is removed. The data are still in $data." "磐信已卸载。数据仍在 $data。"; return 0; fi
-  if has_data || [ "$data" = "$base/data" ]; then rm -rf "$data"; fi
-  rm -rf "$base"
   [ -n "$user_mode" ] || [ "$server_user" != holdfast ] || userdel holdfast 2>/dev/null || true
   say "Holdfast is removed, with all data." "磐信和全部数据都已删除。"
 }
 
 main() {
   read_options "$@"
+  for part in data role upgrade; do
+    require "lib/$part.sh"
+    # shellcheck source=/dev/null
+    . "$here/lib/$part.sh"
+  done
   choose_places
   look_around
-  if [ -n "$uninstall" ]; then remove_all; else install_all; fi
+  if [ -n "$uninstall" ]; then remove_all; else install_all "$@"; fi
 }
 
 main "$@"

@@ -6,6 +6,7 @@
 # SOURCE_DATE_EPOCH      when it was released, Unix time [default: the time of the latest commit]
 # HOLDFAST_BUILD         12 hex digits of the commit [default: as the program says, else the latest commit]
 # HOLDFAST_LICENCES      a folder whose contents lie beside LICENSE in licences/
+# HOLDFAST_PACK_LEVEL    how hard to compress, 0 to 9 [default: 9]
 # HOLDFAST_SYSTEM        an ISO of the appliance, whose system lies in system/: an update then replaces that, too
 # HOLDFAST_UPDATE_KEYS   a file with the keys that sign updates, `name base64` a line [default: none]
 set -eu
@@ -30,6 +31,7 @@ dir=$work/holdfast-$version
 mkdir -p "$dir/bin" "$dir/manual" "$dir/licences"
 cp "$binary" "$dir/bin/holdfast"
 cp "$source/installer/install.sh" "$source"/installer/systemd/holdfast.service "$source"/installer/systemd/holdfast-update.* "$dir/"
+cp -R "$source/installer/lib" "$dir/"
 printf 'version=%s\nbuild=%s\nreleased=%s\n' "$version" "$build" "$(date -d "@$time" +%Y-%m-%d)" >"$dir/VERSION"
 cat "${HOLDFAST_UPDATE_KEYS:-/dev/null}" >"$dir/update-keys"
 cp "$source"/docs/*.md "$dir/manual/"
@@ -46,5 +48,6 @@ find "$dir" -type d -exec chmod 0755 {} +
 find "$dir" -type f -exec chmod 0644 {} +
 chmod 0755 "$dir/bin/holdfast" "$dir/install.sh"
 tar --sort=name --mtime="@$time" --owner=0 --group=0 --numeric-owner --format=gnu -C "$work" -cf "$work/tar" "holdfast-$version"
-gzip -n -9 <"$work/tar" >"$out.new"
+level=${HOLDFAST_PACK_LEVEL:-9}
+gzip -n "-$((level > 0 ? level : 1))" <"$work/tar" >"$out.new"
 mv "$out.new" "$out"

@@ -5,6 +5,7 @@
 #
 # HOLDFAST_ISO_CACHE    what was fetched from Debian [default: target/appliance/debian]
 # HOLDFAST_ISO_LEVEL    how hard to compress, 1 to 19 [default: 12]; 1 for quick tries
+# KEY, UPDATE_KEYS      sign the tarball made of a binary: see packaging/signed-tarball.sh
 # SOURCE_DATE_EPOCH     the time of all files, Unix time [default: the time of the latest commit]
 set -eu
 
@@ -40,7 +41,7 @@ unpack_release() {
   tarball=$given
   if ! gzip -t "$given" 2>/dev/null; then
     tarball=$work/tarball
-    if [ -x "$source/packaging/tarball.sh" ]; then "$source/packaging/tarball.sh" "$given" "$tarball"; else pack_program; fi
+    if [ -x "$source/packaging/tarball.sh" ]; then "$source/packaging/signed-tarball.sh" "$given" "$tarball"; else pack_program; fi
   fi
   tar -xzf "$tarball" -C "$work/release" --no-same-owner
   release=$(echo "$work"/release/holdfast-*)

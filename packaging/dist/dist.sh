@@ -1,9 +1,10 @@
 #!/bin/sh
 # Makes everything that somebody without internet gets from a built program: packaging/dist/dist.sh BINARY FOLDER
 #
-# KEY          private key of `holdfast update keygen`: signs the tarball
+# KEY          private key of `holdfast update keygen`: signs the tarball [default: see packaging/release-key.sh]
 # SOURCES      no: without the disc that has the sources of what the ISO takes from Debian
 # UPDATE_KEYS  public keys that may sign later updates, `name base64` a line [default: that of KEY, named "release"]
+#              With UPDATE_KEYS and without KEY the tarball stays unsigned, to be signed on another machine.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 tree=$(cd "$here/../.." && pwd)
@@ -36,19 +37,7 @@ cp "$HOLDFAST_LICENCES/sbom.cdx.json" "$out/holdfast-$version.cdx.json"
 
 echo "Tarball"
 bundle=$out/holdfast-$version-linux-x86_64.tar.gz
-if [ -n "${UPDATE_KEYS:-}" ]; then
-  export HOLDFAST_UPDATE_KEYS="$UPDATE_KEYS"
-elif [ -n "${KEY:-}" ]; then
-  # The file holds the private key and, behind it, the public one.
-  printf 'release %s\n' "$(tail -c 32 "$KEY" | base64)" >"$work/update-keys"
-  export HOLDFAST_UPDATE_KEYS="$work/update-keys"
-fi
-"$tree/packaging/tarball.sh" "$binary" "$bundle"
-if [ -n "${KEY:-}" ]; then
-  "$binary" update sign "$bundle" --key "$KEY"
-else
-  echo "The tarball is not signed, so no server takes it as an update. To sign it: make dist KEY=FILE (holdfast update keygen makes one)"
-fi
+"$tree/packaging/signed-tarball.sh" "$binary" "$bundle"
 
 echo "Packages"
 "$tree/packaging/deb/build.sh" "$binary" "$out/holdfast_${version}_amd64.deb"
@@ -61,10 +50,7 @@ if [ "$(id -u)" = 0 ]; then
   if [ "${SOURCES:-yes}" = yes ]; then
     "$tree/installer/iso/sources.sh" "$out/holdfast-$version-iso-sources.iso" || lacks_sources=1
   fi
-  if [ -n "${KEY:-}" ]; then
-    HOLDFAST_SYSTEM=$iso "$tree/packaging/tarball.sh" "$binary" "$out/holdfast-$version-appliance.tar.gz"
-    "$binary" update sign "$out/holdfast-$version-appliance.tar.gz" --key "$KEY"
-  fi
+  HOLDFAST_SYSTEM=$iso "$tree/packaging/signed-tarball.sh" "$binary" "$out/holdfast-$version-appliance.tar.gz"
 else
   echo "The ISO is left out: only root can make it" >&2
 fi
@@ -75,4 +61,5 @@ git -C "$tree" archive --format=tar --prefix="holdfast-$version-source/" HEAD | 
 node "$here/page.mjs" "$out"
 cat "$out/SHA256SUMS"
 echo "All of it is in $out. README.html says what each file is for."
+[ -n "${KEY:-}${UPDATE_KEYS:-}" ] || "$tree/packaging/release-key.sh" "$binary" >/dev/null # repeats where the key is
 [ -z "${lacks_sources:-}" ] || fail "the disc with the sources of the ISO is missing. Whoever gets the ISO may ask for them: make it, or say SOURCES=no"

@@ -1,6 +1,5 @@
 # What the scripts of .deb and .rpm have in common; build.sh of each writes this into them. POSIX sh.
 # shellcheck shell=sh
-data=/var/lib/holdfast/data
 
 # Says a sentence in the language of whoever installs: say "English" "中文".
 say() {
@@ -25,8 +24,13 @@ make_user() {
 }
 
 say_first_step() {
-  say "Holdfast runs. This prints the link with which the first account is made:" "磐信已启动。用以下命令打印设置链接，创建第一个账号："
-  echo "  runuser -u holdfast -- holdfast init --link --data $data"
+  if systemctl is-active --quiet holdfast.service; then
+    say "Holdfast is running. On a new server, run this as root to print the setup link:" "磐信已启动。如果是新服务器，请以 root 身份执行以下命令，打印设置链接："
+    echo "  holdfast init --link"
+  else
+    say "Holdfast is installed but not running. To start it:" "磐信已安装，但没有运行。启动命令："
+    echo "  systemctl enable --now holdfast"
+  fi
 }
 
 say_what_stays() {
@@ -34,4 +38,6 @@ say_what_stays() {
   say "The messages, files and settings stay in /var/lib/holdfast, and so does the user holdfast. To delete them for good:" \
     "消息、文件和设置仍保留在 /var/lib/holdfast，用户 holdfast 也会保留。如需彻底删除："
   echo "  rm -r /var/lib/holdfast && userdel holdfast"
+  moved=$(cat /etc/systemd/system/holdfast.service.d/*.conf 2>/dev/null | sed -n 's/^ExecStart=.*--data[= ]*\([^ ]*\).*/\1/p' | tail -n 1)
+  case $moved in '' | /var/lib/holdfast*) ;; *) say "The data directory $moved stays too." "数据目录 $moved 也会保留。" ;; esac
 }

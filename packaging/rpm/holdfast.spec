@@ -37,7 +37,7 @@ getent passwd holdfast >/dev/null || useradd --system --user-group --home-dir /v
 @SCRIPTS@
 [ -d /run/systemd/system ] || exit 0
 systemctl daemon-reload || :
-if [ "$1" -eq 1 ]; then systemctl enable --quiet --now holdfast.service && say_first_step || :; fi
+if [ "$1" -eq 1 ]; then systemctl enable --quiet --now holdfast.service || :; say_first_step; fi
 
 %preun
 if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then systemctl disable --quiet --now holdfast.service || :; fi

@@ -58,21 +58,21 @@ fn upgrades(machine: &Machine, install: &str) {
     let other = "sh /mnt/stick/other-version.sh /opt/stick";
     let version =
         "readlink /opt/holdfast/current; cat /opt/holdfast/current/VERSION | head -n 1; systemctl is-active holdfast";
-    machine.ok(&format!("{other} /opt/good 7.1.0 && sh /opt/good/install.sh --upgrade --yes"));
+    machine.ok(&format!("{other} /opt/good 7.1.0 && sh /opt/good/install.sh --allow-unsigned --upgrade --yes"));
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
 
     machine.ok(&format!("{other} /opt/bad 7.2.0 'echo it cannot start; exit 1'"));
-    machine.refused(1, "sh /opt/bad/install.sh --upgrade --yes", "it cannot start");
+    machine.refused(1, "sh /opt/bad/install.sh --allow-unsigned --upgrade --yes", "it cannot start");
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
 
     // One that has made something of the data that the version before does not take.
     machine.ok(&format!("{other} /opt/worse 7.3.0 'echo format = 99 >/var/lib/holdfast/data/node.toml; exit 1'"));
-    machine.refused(1, "sh /opt/worse/install.sh --yes", "the copy takes their place");
+    machine.refused(1, "sh /opt/worse/install.sh --allow-unsigned --yes", "the copy takes their place");
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
     machine.ok(DATA_ARE_THERE);
     assert_eq!(machine.ok("ls /opt/holdfast"), concat!(env!("CARGO_PKG_VERSION"), "\n7.1.0\ncurrent\n"));
 
-    machine.refused(1, &format!("{install} --yes"), "--allow-downgrade");
+    machine.refused(1, &format!("{install} --allow-unsigned --yes"), "--allow-downgrade");
 }
 
 /// The documented backups and hooks work under the hardened unit.

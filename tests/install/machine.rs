@@ -101,6 +101,12 @@ impl Machine {
         );
     }
 
+    /// Copies a directory to the same place on another machine.
+    pub(crate) fn copy_to(&self, other: &Self, directory: &str) {
+        let [from, to] = [self, other].map(|machine| format!("/proc/{}/root{directory}", machine.leader));
+        assert!(Command::new("cp").args(["-aT", &from, &to]).status().unwrap().success(), "cp {from} {to}");
+    }
+
     /// Gives it a network card on a switch that is in the first machine.
     pub(crate) fn plug_into(&self, first: &Self, number: u8) {
         let port = format!("port{number}");

@@ -4,8 +4,10 @@
 
 mod life;
 mod machine;
+mod manual;
 mod pair;
 mod refusals;
+mod signing;
 mod takeover;
 
 use std::fs::{self, File};
@@ -16,14 +18,20 @@ use machine::Machine;
 
 /// Where the archive is unpacked on a machine.
 const FOLDER: &str = "/opt/stick";
+/// The installer of an installed machine, as the console shows it.
+const INSTALLED: &str = "sh /opt/holdfast/current/install.sh";
+/// Completes the setup of a machine's server.
+const SET_UP: &str = "sh /mnt/stick/set-up.sh";
 
 fn source() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Packs a program; gives the bytes of the archive. `from` is a copy of the project, or the project.
-fn pack(from: &Path, program: &Path, out: &Path) {
-    let mut command = Command::new(from.join("packaging/tarball.sh"));
+/// Packs a program with one of the packaging scripts. A signing key is made in `key/` beside `out`.
+fn pack(script: &Path, program: &Path, out: &Path) {
+    let mut command = Command::new(script);
+    command.env("HOLDFAST_KEY_DIR", out.with_file_name("key")).env_remove("KEY").env_remove("UPDATE_KEYS");
+    command.env("HOLDFAST_PACK_LEVEL", "0");
     command.arg(program).arg(out).env("SOURCE_DATE_EPOCH", "1797552000").env("HOLDFAST_BUILD", "0123456789ab");
     let output = command.output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -41,8 +49,14 @@ fn stick() -> PathBuf {
         // As it is released: without what only a debugger reads.
         let stripped = Command::new("strip").arg("-o").arg(&program).arg(env!("CARGO_BIN_EXE_holdfast")).status();
         assert!(stripped.unwrap().success(), "strip fails");
-        pack(source(), &program, &stick.join("holdfast.tar.gz"));
-        for file in ["tests/install/other-version.sh", "installer/hooks/virtual-ip"] {
+        pack(&source().join("packaging/signed-tarball.sh"), &program, &stick.join("holdfast.tar.gz"));
+        pack(&source().join("packaging/deb/build.sh"), &program, &stick.join("holdfast.deb"));
+        for file in [
+            "tests/install/other-version.sh",
+            "tests/install/signed-version.sh",
+            "tests/install/set-up.sh",
+            "installer/hooks/virtual-ip",
+        ] {
             let file = source().join(file);
             fs::copy(&file, stick.join(file.file_name().unwrap())).unwrap();
         }
@@ -73,6 +87,16 @@ fn packages_go_in_and_out_and_leave_the_data() {
 }
 
 #[test]
+fn a_package_runs_again_after_removal_but_an_upgrade_leaves_it_stopped() {
+    let machine = machine("bookworm");
+    let install = "dpkg -i /mnt/stick/holdfast.deb";
+    machine.ok(&format!("{install} && dpkg -r holdfast && {install} && systemctl is-active holdfast"));
+    machine.ok(&format!("systemctl stop holdfast && {install} && ! systemctl is-active holdfast"));
+    let told = machine.ok(&format!("systemctl disable holdfast && dpkg -r holdfast && {install}"));
+    assert!(told.contains("installed but not running"), "{told}");
+}
+
+#[test]
 fn the_same_program_gives_the_same_archive_in_any_folder() {
     let scratch = tempfile::tempdir().unwrap();
     let program = scratch.path().join("program");
@@ -82,8 +106,8 @@ fn the_same_program_gives_the_same_archive_in_any_folder() {
     let copied = Command::new("sh").args(["-c", script]).arg(source()).current_dir(scratch.path()).status();
     assert!(copied.unwrap().success());
     let (one, other) = (scratch.path().join("one.tar.gz"), scratch.path().join("other.tar.gz"));
-    pack(source(), &program, &one);
-    pack(&copy, &program, &other);
+    pack(&source().join("packaging/tarball.sh"), &program, &one);
+    pack(&copy.join("packaging/tarball.sh"), &program, &other);
     assert!(fs::read(&one).unwrap() == fs::read(&other).unwrap(), "the archives differ");
     let listed = Command::new("tar").arg("-tzf").arg(&one).output().unwrap();
     let listed = String::from_utf8(listed.stdout).unwrap();

@@ -7,9 +7,8 @@ use crate::support::{Options, Person, Server};
 
 const MANUAL: &str = include_str!("../../docs/OPERATIONS.md");
 /// Jobs that change the machine itself or need another one, by a word of their commands.
-const OF_THE_MACHINE: [&str; 9] = [
+const OF_THE_MACHINE: [&str; 8] = [
     "install.sh",
-    "alias holdfast",
     "systemctl restart",
     "ufw allow",
     "chat.crt",
@@ -21,7 +20,7 @@ const OF_THE_MACHINE: [&str; 9] = [
 /// Before there is an account.
 const OF_THE_FIRST_DAY: &str = "init --link";
 /// The manual loses no commands without this test noticing.
-const COMMANDS_MIN: usize = 17;
+const COMMANDS_MIN: usize = 13;
 
 /// The commands in the order of the manual, long ones on one line again.
 fn commands() -> Vec<String> {

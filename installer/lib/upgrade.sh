@@ -1,0 +1,116 @@
+# Part of install.sh: the signature of a release that replaces an installed one, the trusted keys, and the rollback.
+# shellcheck shell=sh
+
+# --- The signature --------------------------------------------------------------------------------------------------------
+
+has_keys() { grep -qs '^ *[^ #]' "$1"; }
+is_installed_copy() { [ "${here%/*}" = "$(cd "$lib" 2>/dev/null && pwd -P)" ]; }
+
+# The signature covers the archive, so the archive is verified and this folder is compared with its contents. An installed
+# install.sh that is given another release hands over to that release's own, after verifying it.
+signed_by='' skips_signature=''
+check_signature() { # check_signature ARGUMENTS-OF-INSTALL.SH...
+  [ -n "$installed" ] || return 0
+  if [ -z "$archive" ] && { is_installed_copy || diff -r "$here" "$lib/$installed" >/dev/null 2>&1; }; then return 0; fi
+  skips_signature=$unsigned
+  [ -z "$unsigned" ] || [ -n "$archive" ] || return 0
+  [ -n "$unsigned" ] || has_keys "$keys" ||
+    fail "no update key is installed ($keys), so this release cannot be verified. If you trust its source, add --allow-unsigned: its keys are then installed for later updates" \
+      "本机没有安装升级密钥（$keys），无法验证这个版本。如果您信任它的来源，请加上 --allow-unsigned：它附带的密钥会用于验证以后的升级"
+  find_archive
+  # Only root can change this copy, and programs may be run there.
+  checking=$(mktemp -d "$lib/.checking.XXXXXX")
+  trap 'rm -rf "$checking"' EXIT
+  trap 'exit 130' INT TERM HUP
+  cp "$archive" "$checking/archive"
+  [ -n "$unsigned" ] || verify_archive
+  mkdir "$checking/release"
+  tar -xzf "$checking/archive" -C "$checking/release" --strip-components=1 --no-same-owner ||
+    fail "$archive cannot be unpacked" "无法解压 $archive"
+  rm "$checking/archive"
+  if ! diff -r "$here" "$checking/release" >/dev/null 2>&1; then
+    is_installed_copy || fail "$here differs from $archive: unpack the archive again, into an empty folder" \
+      "$here 与 $archive 的内容不一致：请重新解压到空文件夹"
+    sh "$checking/release/install.sh" "$@"
+    exit
+  fi
+  rm -rf "$checking"
+  trap - EXIT
+}
+
+find_archive() {
+  if [ -z "$archive" ]; then
+    archive=holdfast-$(sed -n 's/^version=//p' "$here/VERSION")-linux-$(uname -m).tar.gz
+    [ ! -f "${here%/*}/$archive" ] || archive=${here%/*}/$archive
+  fi
+  [ -f "$archive" ] || fail "the signed archive $archive was not found: name it with --upgrade FILE, or add --allow-unsigned" \
+    "找不到带签名的安装包 $archive：请用 --upgrade FILE 指定，或加上 --allow-unsigned"
+}
+
+verify_archive() {
+  verifier=$lib/current/bin/holdfast
+  if ! "$verifier" update verify --help >/dev/null 2>&1; then # release 0.1.0 has no such command
+    verifier=$checking/holdfast
+    install -m 0755 "$here/bin/holdfast" "$verifier"
+  fi
+  signed_by=$("$verifier" --json update verify --keys "$keys" "$checking/archive" 2>/dev/null | field signed_by)
+  [ -z "$signed_by" ] || return 0
+  "$verifier" update verify --keys "$keys" "$checking/archive" >&2 || true
+  fail "$archive was refused; nothing was changed. To install a build of your own, add --allow-unsigned" \
+    "$archive 未通过验证，没有做任何更改。如需安装您自己构建的版本，请加上 --allow-unsigned"
+}
+
+# --- The keys -------------------------------------------------------------------------------------------------------------
+
+undo_keys() { if [ -e "$keys.before" ]; then mv "$keys.before" "$keys"; else rm -f "$keys"; rmdir "${keys%/*}" 2>/dev/null; fi; }
+place_keys() {
+  # Running the installed version's installer again keeps a list that the administrator has changed.
+  if [ ! -e "$keys" ] || { has_keys "$here/update-keys" && { [ -n "$changed" ] || ! has_keys "$keys"; }; }; then
+    undo="undo_keys $undo"
+    mkdir -p "${keys%/*}"
+    [ ! -e "$keys" ] || cp -p "$keys" "$keys.before"
+    cp "$here/update-keys" "$keys.new"
+    mv "$keys.new" "$keys"
+  fi
+  # The server verifies updates too.
+  chmod 0644 "$keys"
+  [ -n "$user_mode" ] || chmod 0755 "${keys%/*}"
+}
+
+# --- The rollback ---------------------------------------------------------------------------------------------------------
+
+rollback='' recording=''
+undo_rollback() {
+  [ -n "$recording" ] || return 0
+  recording=
+  if [ -e "$lib/update.json.before" ]; then
+    mv "$lib/update.json.before" "$lib/update.json"
+    $as_server cp --remove-destination "$lib/update.json" "$base/update/state.json"
+  else
+    rm -f "$lib/update.json"
+    $as_server rm -f "$base/update/state.json"
+  fi
+}
+# Comes before the new version starts, which then writes nothing that the old one cannot read.
+record_rollback() {
+  [ -n "$installed" ] && [ "$installed" != "$version" ] && [ -n "$systemd" ] && [ -z "$user_mode$was_witness" ] || return 0
+  [ "$role" = new ] && has_data || return 0
+  rm -f "$lib/update.json.before"
+  [ ! -e "$lib/update.json" ] || cp -p "$lib/update.json" "$lib/update.json.before"
+  recording=1 undo="undo_rollback $undo"
+  $as_server mkdir -p -m 0700 "$base/update"
+  level=$("$lib/$installed/bin/holdfast" update level 2>/dev/null) || level=
+  if "$program" update record --data "$data" --from "$installed" ${level:+--level "$level"} >/dev/null; then rollback=1; fi
+}
+
+tell_rollback() {
+  if [ -n "$rollback" ]; then
+    say "Keep this version with \`holdfast update accept\`, or roll back to $installed with \`holdfast update back\`." \
+      "执行 \`holdfast update accept\` 保留此版本，或执行 \`holdfast update back\` 回退到 $installed。"
+  elif [ -n "$installed" ] && older "$installed" "$version"; then
+    say "To roll back: sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade" \
+      "如需回退：sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade"
+  fi
+  has_keys "$keys" || say "Warning: this release has no update key, so signed updates are refused. See manual/UPDATES.md." \
+    "警告：这个版本没有附带升级密钥，带签名的升级会被拒绝。请参阅 manual/UPDATES.zh-CN.md。"
+}
