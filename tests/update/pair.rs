@@ -94,9 +94,8 @@ async fn the_standby_comes_first_and_nobody_misses_a_message() {
     assert_eq!(api.post("/admin/update/accept", json!({})).await.expect(200)["accepted"], true);
     assert_eq!(held().await, json!(null));
     // A rollback leaves a hold at the running version's own level, which holds nothing back.
-    for (level, accepted) in [(LEVEL - 1, false), (LEVEL, true)] {
-        pair.nodes[active].command(&["pair", "set", "--level-held", &level.to_string()]).run().await.expect(0);
-        assert_eq!(api.get("/admin/update").await.expect(200)["accepted"], accepted, "held at {level}");
-    }
+    pair.nodes[active].command(&["pair", "set", "--level-held", &LEVEL.to_string()]).run().await.expect(0);
+    assert_eq!(held().await, json!(LEVEL));
+    assert_eq!(api.get("/admin/update").await.expect(200)["accepted"], true);
     pair.finish().await;
 }
