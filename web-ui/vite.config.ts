@@ -1,5 +1,6 @@
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "vitest/config";
+import { oldBrowsers } from "./scripts/browsers/plugin.ts";
 import { emoji } from "./scripts/emoji.ts";
 
 /** For `npm run dev`: the server that answers while the pages come from here. */
@@ -9,7 +10,7 @@ const server = process.env.HOLDFAST_URL ?? "https://127.0.0.1:8443";
 const BASE = [
   /node_modules\/(react|react-dom|scheduler|i18next|react-i18next|html-parse-stringify|void-elements|get-nonce|clsx)\//,
   /@mantine\/core\/esm\/(core\/(Box|MantineProvider|factory|styles-api|InlineStyles)|components\/(ActionIcon|Button|Input|InputBase|Loader|PasswordInput|TextInput|UnstyledButton))\//,
-  /src\/(i18n\/index|api\/(calls|client|errors|nodes|session)|ui\/(feedback|error-text|icons|choices|theme|later)|entry\/load|login\/(LoginPage|Frame|fields|CertificateHelp))\.tsx?$/,
+  /src\/(i18n\/index|api\/(calls|client|errors|nodes|session)|ui\/(failure|feedback|error-text|icons|choices|theme|later)|entry\/load|login\/(LoginPage|Frame|fields|CertificateHelp))\.tsx?$/,
 ];
 
 /** Small parts that pages of the console share. The console's frame must import none of them: the two chunks would form a cycle. */
@@ -18,12 +19,11 @@ const CONSOLE_UI =
 
 // The server embeds `dist`, adds the CSP nonce to the pages and compresses; nothing here may need the network.
 export default defineConfig({
-  plugins: [react(), emoji],
+  plugins: [react(), emoji, oldBrowsers],
   // markdown-it asks for it.
   resolve: { alias: { entities: new URL("src/chat/entities.ts", import.meta.url).pathname } },
   server: { proxy: { "/api": { target: server, secure: false, ws: true } } },
   build: {
-    target: "es2022",
     outDir: "dist",
     assetsDir: "assets",
     // Data URLs would need a wider CSP; every asset is a file of its own.
@@ -44,5 +44,5 @@ export default defineConfig({
     },
   },
   // Some tests read every source, which takes a busy machine longer than the usual 5 s.
-  test: { environment: "happy-dom", include: ["src/**/*.test.{ts,tsx}"], testTimeout: 60_000 },
+  test: { environment: "happy-dom", include: ["{src,scripts}/**/*.test.{ts,tsx}"], testTimeout: 60_000 },
 });

@@ -497,6 +497,8 @@ const NAMES_NOT_PLACES: &[&str] = &[
     "https://www.w3.org/",
     "http://localhost",
     "https://localhost",
+    // The copyright notice of the polyfills.
+    "https://github.com/zloirock/core-js",
     // Examples of what people type.
     "https://chat.example.lan",
     "https://store.example.lan",

@@ -271,7 +271,7 @@ ${link("index.html", name)}
 <form action="index.html" role="search"><input type="search" name="q" aria-label="${search}" placeholder="${search}"></form>
 ${twin ? `<a href="../${other.language}/${place(twin)}" lang="${other.language}">${other.name}</a>` : ""}
 </header>
-<div class="page">
+<div class="page${nav ? " with-nav" : ""}">
 ${nav}
 <main>
 ${body(page)}${isContents ? everything(page.language) : ""}

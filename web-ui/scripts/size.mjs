@@ -64,11 +64,12 @@ const beyond = Math.max(
 const css = gzip(closure(["index.html", "src/chat/ChatApp.tsx"]).css);
 
 const rows = [
-  ["login JS, gzip KiB", login, 120],
-  ["chat first load JS, gzip KiB", chat, 300],
-  ["console beyond it, gzip KiB", beyond, 250],
-  ["chat CSS, gzip KiB", css, 60],
-  ["dist, MiB", bytes(DIST) / 1024 / 1024, 6],
+  ["login JS, gzip KiB", login, 126],
+  ["chat first load JS, gzip KiB", chat, 311],
+  ["console beyond it, gzip KiB", beyond, 262],
+  ["chat CSS, gzip KiB", css, 22],
+  ["polyfills, gzip KiB", gzip([manifest["src/polyfills.ts"].file]), 17],
+  ["dist, MiB", bytes(DIST) / 1024 / 1024, 6.1],
 ];
 let failed = false;
 for (const [name, value, limit] of rows) {

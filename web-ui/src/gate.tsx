@@ -1,17 +1,16 @@
 // Which screen a visitor gets: set-up, invite, sign-in, the gates of password and second factor, or what is behind them. Only
 // the small screens are in the first chunk; the rest loads when somebody is signed in.
-import { Button } from "@mantine/core";
 import { type ComponentType, lazy, Suspense, useCallback, useEffect, useState, useSyncExternalStore } from "react";
-import { useTranslation } from "react-i18next";
 import * as calls from "./api/calls";
 import { PATIENCE_MS } from "./api/client";
 import { find } from "./api/nodes";
 import { FACTOR_NEEDED, getToken, setToken, subscribeToken } from "./api/session";
 import type { Me, ServerInfo, SignedIn } from "./api/types";
 import { loadEntry } from "./entry/load";
-import { currentLocale, followAccount, needTexts } from "./i18n";
+import { followAccount, needTexts } from "./i18n";
 import { LoginPage } from "./login/LoginPage";
-import { ErrorNote, Loading } from "./ui/feedback";
+import { FailurePage } from "./ui/failure";
+import { Loading } from "./ui/feedback";
 
 const SetupPage = lazy(async () => (await Promise.all([import("./login/SetupPage"), needTexts("setup")]))[0]);
 const InvitePage = lazy(() => import("./login/InvitePage"));
@@ -67,7 +66,7 @@ export function Gate({ inside, home = "/" }: { inside: Inside; home?: string }) 
     setPlace("app");
   }, [home]);
 
-  if (failure) return <Unreachable error={failure} onRetry={loadServer} />;
+  if (failure) return <FailurePage error={failure} onRetry={loadServer} />;
   if (!server) return <Loading />;
   return (
     <Suspense fallback={<Loading />}>
@@ -102,21 +101,9 @@ function SignedInGate({ server, inside: Inside }: { server: ServerInfo; inside: 
     window.addEventListener(FACTOR_NEEDED, demand);
     return () => window.removeEventListener(FACTOR_NEEDED, demand);
   }, []);
-  if (failure) return <Unreachable error={failure} onRetry={load} />;
+  if (failure) return <FailurePage error={failure} onRetry={load} />;
   if (!me) return <Loading />;
   if (me.user.must_change_password) return <PasswordGate server={server} me={me} onDone={load} />;
   if (me.second_factor_needed) return <FactorGate server={server} me={me} onDone={load} />;
   return <Inside server={server} me={me} />;
-}
-
-function Unreachable({ error, onRetry }: { error: unknown; onRetry: () => void }) {
-  const { t } = useTranslation();
-  return (
-    <main className="hf-center" lang={currentLocale()}>
-      <h1>{t("boot.failed")}</h1>
-      <p className="hf-dim">{t("boot.failed_hint")}</p>
-      <ErrorNote error={error} />
-      <Button onClick={onRetry}>{t("common.retry")}</Button>
-    </main>
-  );
 }

@@ -7,6 +7,7 @@ import { lazy, StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { Gate } from "./gate";
 import { needTexts, startI18n } from "./i18n";
+import { ErrorBoundary } from "./ui/failure";
 import { resolveVariables, theme } from "./ui/theme";
 
 const Chat = lazy(async () => (await Promise.all([import("./chat/ChatApp"), needTexts("chat")]))[0]);
@@ -19,9 +20,13 @@ const nonce = document.querySelector<HTMLMetaElement>('meta[name="csp-nonce"]')?
 // Styles that Mantine's scroll lock injects ask this package for the nonce.
 setNonce(nonce);
 
+// Of all polyfilled features `URL.canParse` came last in every browser, so a browser that has it needs none.
+const polyfills = () => ("canParse" in URL ? undefined : import("./polyfills"));
+
+// In a browser that is too old, public/browser-check.js has replaced the root with a notice.
 const root = document.getElementById("root");
 if (root) {
-  startI18n().then(() => {
+  Promise.all([polyfills(), startI18n()]).then(() => {
     createRoot(root).render(
       <StrictMode>
         <MantineProvider
@@ -30,7 +35,9 @@ if (root) {
           defaultColorScheme="auto"
           getStyleNonce={() => nonce}
         >
-          <Gate inside={isConsole ? Console : Chat} home={isConsole ? HOME : "/"} />
+          <ErrorBoundary>
+            <Gate inside={isConsole ? Console : Chat} home={isConsole ? HOME : "/"} />
+          </ErrorBoundary>
         </MantineProvider>
       </StrictMode>,
     );

@@ -9,6 +9,7 @@ import { useTranslation } from "react-i18next";
 import { toApiError } from "../api/errors";
 import { paired } from "../api/nodes";
 import type { Me, ServerInfo } from "../api/types";
+import { FailurePage } from "../ui/failure";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { keepFocus } from "../ui/focus";
 import { AccessContext } from "./access";
@@ -38,7 +39,7 @@ function useAllPages(wanted: boolean): void {
 }
 
 function createConsoleRouter() {
-  const root = createRootRoute({ component: Shell, notFoundComponent: () => <Shell /> });
+  const root = createRootRoute({ component: Shell, notFoundComponent: () => <Shell />, errorComponent: FailurePage });
   const routes = PAGES.map((name) =>
     createRoute({
       getParentRoute: () => root,

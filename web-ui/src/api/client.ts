@@ -2,7 +2,7 @@
 // says that it is over. With a pair it goes to the active node, and repeats what failed there for a bounded time while
 // the active node is being found, if that may be repeated; else it never retries: callers know what may be.
 import type { Client } from "openapi-fetch";
-import { ApiError, NETWORK_ERROR, problemToError } from "./errors";
+import { ApiError, NETWORK_ERROR, networkError, problemToError } from "./errors";
 import { backoffMs, departure, find, here, learn, paired } from "./nodes";
 import type { paths } from "./schema";
 import { demandFactor, FACTOR_NEEDED, getToken, setToken } from "./session";
@@ -100,7 +100,7 @@ async function once(node: string, path: string, init: RequestInit): Promise<Answ
     const body = parsed(text);
     return response.ok ? { data: body, response } : { error: body, response };
   } catch (cause) {
-    return new ApiError({ code: NETWORK_ERROR, detail: cause instanceof Error ? cause.message : "" });
+    return networkError(cause);
   } finally {
     clearInterval(slow);
   }

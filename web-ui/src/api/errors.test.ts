@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ApiError, NETWORK_ERROR, problemToError, toApiError } from "./errors";
+import { ApiError, CLIENT_ERROR, NETWORK_ERROR, problemToError, toApiError } from "./errors";
 
 describe("a problem document", () => {
   test("keeps code, field and the time to wait", () => {
@@ -29,8 +29,25 @@ describe("a problem document", () => {
   });
 });
 
-test("a failed fetch is a network error", () => {
-  expect(toApiError(new TypeError("failed")).code).toBe(NETWORK_ERROR);
+test("a programming error is not a network error, and is not retried", () => {
+  const error = toApiError(new TypeError("URL.canParse is not a function"));
+  expect(error).toMatchObject({ code: CLIENT_ERROR, retryable: false, message: "URL.canParse is not a function" });
+});
+
+test.each([
+  "Failed to fetch dynamically imported module: /assets/a.js",
+  "error loading dynamically imported module: /assets/a.js",
+  "Importing a module script failed.",
+  "Unable to preload CSS for /assets/a.css",
+])("a chunk that could not be downloaded is a network error: %s", (message) => {
+  expect(toApiError(new TypeError(message))).toMatchObject({ code: NETWORK_ERROR, retryable: true });
+});
+
+test("an aborted request may be repeated", () => {
+  expect(toApiError(new DOMException("The operation was aborted.", "AbortError")).retryable).toBe(true);
+});
+
+test("an ApiError stays as it is", () => {
   const known = new ApiError({ code: "forbidden", status: 403 });
   expect(toApiError(known)).toBe(known);
 });

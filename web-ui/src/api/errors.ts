@@ -2,6 +2,11 @@
 
 /** Codes made by the client itself, for what never reached the server. */
 export const NETWORK_ERROR = "network";
+/** A bug in the client, or a feature that the browser lacks. Retrying does not help. */
+export const CLIENT_ERROR = "client_error";
+
+/** How Chromium, Firefox, Safari and Vite report a script or style sheet that could not be downloaded. They have no error type for it. */
+const CHUNK_NOT_LOADED = /dynamically imported module|Importing a module script failed|Unable to preload CSS/;
 
 /** A refused or failed call. `code` is translated by `errors.<code>` in the locale files. */
 export class ApiError extends Error {
@@ -59,8 +64,17 @@ export function problemToError(status: number, body: unknown, headers?: Headers)
   });
 }
 
-/** Any thrown value as an ApiError: a failed fetch is a network error. */
+const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
+
+/** The error for a failed `fetch`, or a response body that broke off. Only their caller can tell these from other TypeErrors. */
+export function networkError(cause: unknown): ApiError {
+  return new ApiError({ code: NETWORK_ERROR, detail: messageOf(cause) });
+}
+
+/** Any thrown value as an ApiError. Requests throw ApiError themselves, so anything else but an abort or a failed import is a client error. */
 export function toApiError(error: unknown): ApiError {
   if (error instanceof ApiError) return error;
-  return new ApiError({ code: NETWORK_ERROR, detail: error instanceof Error ? error.message : String(error) });
+  const detail = messageOf(error);
+  const aborted = error instanceof DOMException && error.name === "AbortError";
+  return new ApiError({ code: aborted || CHUNK_NOT_LOADED.test(detail) ? NETWORK_ERROR : CLIENT_ERROR, detail });
 }

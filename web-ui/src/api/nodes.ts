@@ -216,12 +216,10 @@ function run(): Promise<boolean> {
 
 /** The role that a node says it has, if it says anything. Its answer tells the addresses too. */
 async function roleOf(node: string): Promise<unknown> {
-  try {
-    const answer = await fetch(`${node}/api/v1/server`, { signal: AbortSignal.timeout(ASK_TIMEOUT_MS) });
-    const info = await answer.json();
-    if (info.node.role === "active") learn(info.addresses);
-    return info.node.role;
-  } catch {
-    return undefined;
-  }
+  const info = await fetch(`${node}/api/v1/server`, { signal: AbortSignal.timeout(ASK_TIMEOUT_MS) })
+    .then((answer) => answer.json())
+    .catch(() => undefined);
+  const role = info?.node?.role;
+  if (role === "active") learn(info.addresses);
+  return role;
 }

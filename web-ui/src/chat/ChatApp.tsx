@@ -4,22 +4,19 @@ import "./chat.css";
 import "./sidebar.css";
 import "./around.css";
 import "./look.css";
-import { Button } from "@mantine/core";
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { RouterProvider } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
-import { useTranslation } from "react-i18next";
 import { toApiError } from "../api/errors";
 import { learn } from "../api/nodes";
 import type { Me, ServerInfo } from "../api/types";
 import { LiveContext, LiveStore } from "../store/live";
-import { ErrorNote } from "../ui/feedback";
+import { FailurePage } from "../ui/failure";
 import { createChatRouter } from "./router";
 import { ShellSkeleton } from "./Skeletons";
 import { ServerContext } from "./server";
 
 export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) {
-  const { t } = useTranslation();
   const [store, setStore] = useState<LiveStore | null>(null);
   const [failure, setFailure] = useState<unknown>(null);
   const [attempt, setAttempt] = useState(0);
@@ -54,16 +51,7 @@ export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) 
     };
   }, [me, attempt]);
 
-  if (failure) {
-    return (
-      <main className="hf-center">
-        <h1>{t("boot.failed")}</h1>
-        <p className="hf-dim">{t("boot.failed_hint")}</p>
-        <ErrorNote error={failure} />
-        <Button onClick={() => setAttempt((count) => count + 1)}>{t("common.retry")}</Button>
-      </main>
-    );
-  }
+  if (failure) return <FailurePage error={failure} onRetry={() => setAttempt((count) => count + 1)} />;
   if (!store) return <ShellSkeleton />;
   return (
     <QueryClientProvider client={queries}>

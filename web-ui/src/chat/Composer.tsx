@@ -127,7 +127,7 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
         onCompositionStart={ime.onCompositionStart}
         onCompositionEnd={ime.onCompositionEnd}
       />
-      <div className="ch-tools">
+      <div className="ch-tools" data-error={tooLong || wait > 0 || undefined}>
         <div className="ch-attach">{files ? <files.Choose channelId={channelId} area={area} /> : null}</div>
         {writing ? <writing.Tools area={area} channelId={channelId} /> : null}
         <span className="ch-hint" id="composer-hint" aria-live="polite" data-error={tooLong || wait > 0 || undefined}>

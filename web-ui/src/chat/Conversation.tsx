@@ -264,6 +264,7 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
       onClose={() => go.panel(undefined)}
       position="right"
       size={isThread || narrow ? "100%" : 360}
+      classNames={isThread ? { body: "th-drawer" } : {}}
       title={name}
       closeButtonProps={{ "aria-label": t("common.close") }}
     >

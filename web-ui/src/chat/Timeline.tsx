@@ -368,16 +368,20 @@ function Day({ atMs, today, onChoose }: { atMs: number; today: number; onChoose:
   const { t } = useTranslation();
   const field = useRef<HTMLInputElement>(null);
   const age = today - dayNumber(atMs);
+  // Older browsers cannot open the calendar from a script: they show the date field itself.
+  const [fieldShown, setFieldShown] = useState(false);
+  const choose = () => (field.current?.showPicker ? field.current.showPicker() : setFieldShown(!fieldShown));
   return (
     <div className="ch-day">
-      <button type="button" title={t("chat.jump_day")} onClick={() => field.current?.showPicker()}>
+      <button type="button" title={t("chat.jump_day")} onClick={choose}>
         {age === 0 ? t("chat.today") : age === 1 ? t("chat.yesterday") : dayName(atMs, Date.now())}
       </button>
       <input
         ref={field}
         type="date"
-        tabIndex={-1}
-        aria-hidden="true"
+        tabIndex={fieldShown ? 0 : -1}
+        aria-hidden={!fieldShown}
+        aria-label={t("chat.jump_day")}
         onChange={(event) => {
           const day = new Date(`${event.currentTarget.value}T00:00`).getTime();
           if (!Number.isNaN(day)) onChoose(day);

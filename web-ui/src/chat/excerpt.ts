@@ -3,6 +3,8 @@ import type { TFunction } from "i18next";
 import type { Message } from "../api/types";
 
 const CHARS_MAX = 200;
+/** A word consumes the mark that follows it, so that mark opens no emphasis: `snake_case_name`. */
+const WORD_OR_EMPHASIS = /[\p{L}\p{N}]+[*_]?|([*_])(\S(?:.*?\S)??)\1(?![\p{L}\p{N}])/gu;
 
 /** What was said, or that something was sent without a word. */
 export function lineOf({ body, files }: Message, t: TFunction): string {
@@ -17,7 +19,7 @@ export function excerpt(body: string): string {
     .replace(/!?\[([^\]]*)\]\([^)]*\)/g, "$1")
     .replace(/^\s*(?:#{1,6}|>|[-*+]|\d+[.)])\s+/gm, "")
     .replace(/(\*\*|__|~~|`)(.+?)\1/g, "$2")
-    .replace(/(?<![\p{L}\p{N}])([*_])(?=\S)(.+?)(?<=\S)\1(?![\p{L}\p{N}])/gu, "$2")
+    .replace(WORD_OR_EMPHASIS, (word, _mark, emphasised?: string) => emphasised ?? word)
     .replace(/\s+/g, " ")
     .trim();
   const chars = [...text];

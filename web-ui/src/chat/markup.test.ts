@@ -35,6 +35,7 @@ describe("backslashes", () => {
     ["\\# 5", "# 5"],
     ["24\\. Dezember", "24. Dezember"],
     ["C:\\x\\*.txt *a*", "C:\\x\\*.txt <em>a</em>"],
+    ["C:\\x\\*.*.bak *a*", "C:\\x\\*.*.bak <em>a</em>"],
     ["**\\\\nas01\\a_b_c**", "<strong>\\\\nas01\\a_b_c</strong>"],
     ["在\\\\nas01\\计划，**请看**", "在\\\\nas01\\计划，<strong>请看</strong>"],
   ])("%s", (text, shown) => {

@@ -35,7 +35,7 @@ const CJK =
 const ENDS_LINK = new RegExp(`://[${CJK}][${CJK}\\w.-]*|[${CJK}]`, "g");
 
 /** The path of a Windows share or drive from its first backslash on; `*` only as in `*.txt`. */
-const PATH = /(?:[^\s<>"|*`，。；：！？、（）《》“”]|(?<=[\\.])\*(?=\.))+/uy;
+const PATH = /(?:[\\.]\*(?=\.)|[^\s<>"|*`，。；：！？、（）《》“”])+/uy;
 const WORD = /[\p{L}\p{N}]/u;
 const LATIN = /[0-9A-Za-z]/;
 

@@ -3,6 +3,7 @@
 import { createRootRoute, createRoute, createRouter, useNavigate, useRouter, useSearch } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { PhonesPage } from "../phones/load";
+import { Failure } from "../ui/failure";
 import { Conversation } from "./Conversation";
 import { Shell } from "./Shell";
 import { Welcome } from "./Welcome";
@@ -72,7 +73,8 @@ function ConversationRoute() {
 }
 
 export function createChatRouter() {
-  return createRouter({ routeTree: root.addChildren([home, conversation, phones]) });
+  // Each route has its own error boundary: when a conversation fails, the sidebar still leads to the others.
+  return createRouter({ routeTree: root.addChildren([home, conversation, phones]), defaultErrorComponent: Failure });
 }
 
 declare module "@tanstack/react-router" {

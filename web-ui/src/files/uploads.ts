@@ -290,7 +290,7 @@ export class Uploads {
 }
 
 /** Absent from pages that came without HTTPS. */
-const LOCKS = navigator.locks as LockManager | undefined | null;
+const LOCKS = "locks" in navigator ? navigator.locks : null;
 
 const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 

@@ -7,6 +7,7 @@ import { ifMatch } from "../api/calls";
 import { http, unwrap } from "../api/client";
 import type { ApiError } from "../api/errors";
 import { useSubmit } from "../login/fields";
+import { newClientId } from "../store/sender";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import { type CardRules, cardRules } from "./calls";
@@ -103,7 +104,7 @@ function Form({ rules, mayChange }: { rules: CardRules; mayChange: boolean }) {
             <Button
               variant="default"
               disabled={more.length >= NAMED_MAX}
-              onClick={() => setMore([...more, { key: crypto.randomUUID(), name: "", kept: false }])}
+              onClick={() => setMore([...more, { key: newClientId(), name: "", kept: false }])}
             >
               {t("card.add_field")}
             </Button>

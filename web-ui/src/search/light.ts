@@ -22,7 +22,7 @@ function rangesOf(element: Element, words: readonly string[]): Range[] {
 
 /** Marks the words, and gives what takes the marks away. Browsers that cannot do it show the message as it is. */
 export function light(element: Element, words: readonly string[]): () => void {
-  if (typeof Highlight === "undefined") return () => undefined;
+  if (typeof Highlight === "undefined" || !CSS.highlights) return () => undefined;
   const ranges = rangesOf(element, [...new Set(words)].filter(Boolean));
   CSS.highlights.set(NAME, new Highlight(...ranges));
   return () => void CSS.highlights.delete(NAME);

@@ -17,6 +17,7 @@ test("marks what was found, also behind faces", () => {
 test("leaves out the marks of the formatting, unless they were looked for", () => {
   expect(shown("## Plan\n\n- **ship** it `now`\n> 好的", "ship")).toBe("Plan [ship] it now 好的");
   expect(shown("see [the plan](https://a.b/c) now", "plan")).toBe("see the [plan] now");
+  expect(shown("[a](b)[c](d) e](f)", "e")).toBe("ac [e]](f)");
   expect(shown("see [the plan](https://a.b/c) now", "a.b")).toBe("see the plan](https://[a.b]/c) now");
 });
 

@@ -16,12 +16,12 @@ export interface Piece {
 const BEFORE_CHARS = 60;
 const CHARS_MAX = 360;
 
-/** Marks of the formatting: fences, headings, quotes, lists, links, emphasis. */
+/** Marks of the formatting: fences, headings, quotes, lists, links, emphasis. With a group, only that end of the match is the mark. */
 const MARKS = [
   /^[ \t]*(?:```|~~~).*$/gm,
   /^[ \t]*(?:#{1,6}|>|[-*+])[ \t]+/gm,
   /!?\[(?=[^\]\n]*\]\([^)\n]*\))/g,
-  /(?<=\[[^\]\n]*)\]\([^)\n]*\)/g,
+  /\[[^\]\n]*(\]\([^)\n]*\))/g,
   /\*\*|__|~~|`/g,
 ];
 
@@ -30,7 +30,10 @@ export function snippet(body: string, places: readonly Place[]): Piece[] {
   const begin = first > BEFORE_CHARS * 2 ? wordAt(body, first - BEFORE_CHARS) : 0;
   const end = wholeAt(body, Math.min(body.length, begin + CHARS_MAX));
   const hidden = MARKS.flatMap((mark) =>
-    [...body.matchAll(mark)].map((found) => ({ start: found.index, end: found.index + found[0].length })),
+    [...body.matchAll(mark)].map((found) => {
+      const after = found.index + found[0].length;
+      return { start: after - (found[1] ?? found[0]).length, end: after };
+    }),
   ).filter((mark) => !places.some((place) => place.start < mark.end && mark.start < place.end));
   const edges = new Set([begin, end]);
   for (const { start, end: after } of [...places, ...hidden]) edges.add(start).add(after);

@@ -2,7 +2,7 @@
 import { Button, Loader } from "@mantine/core";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { type ApiError, toApiError } from "../api/errors";
+import { type ApiError, CLIENT_ERROR, toApiError } from "../api/errors";
 import { useErrorText } from "./error-text";
 import { Icon } from "./icons";
 
@@ -15,6 +15,7 @@ export function ErrorNote({ error, onRetry }: { error: unknown; onRetry?: () => 
   return (
     <div className="hf-note" data-tone="danger" role="alert">
       {errorText(problem)}
+      {problem.code === CLIENT_ERROR ? <small lang="en">{problem.message}</small> : null}
       {problem.status >= 500 && problem.requestId ? (
         <small>{t("common.request_id", { id: problem.requestId })}</small>
       ) : null}

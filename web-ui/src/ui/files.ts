@@ -1,5 +1,5 @@
 // Files: fetched from the server by whoever is signed in, and given to the browser to save.
-import { problemToError, toApiError } from "../api/errors";
+import { networkError, problemToError } from "../api/errors";
 import { here } from "../api/nodes";
 import { getToken } from "../api/session";
 
@@ -7,10 +7,17 @@ import { getToken } from "../api/session";
 export async function fetchFile(path: string, signal: AbortSignal | null = null): Promise<Response> {
   const headers = { authorization: `Bearer ${getToken() ?? ""}` };
   const answer = await fetch(here() + path, { headers, signal }).catch((cause) => {
-    throw signal?.aborted ? cause : toApiError(cause);
+    throw signal?.aborted ? cause : networkError(cause);
   });
   if (answer.ok) return answer;
   throw problemToError(answer.status, await answer.json().catch(() => undefined), answer.headers);
+}
+
+/** A whole file. Throws ApiError when there is none, or when the download breaks off. */
+export async function fetchBlob(path: string): Promise<Blob> {
+  return (await fetchFile(path)).blob().catch((cause) => {
+    throw networkError(cause);
+  });
 }
 
 /** Long enough for every browser to have begun with it. */

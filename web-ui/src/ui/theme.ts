@@ -40,8 +40,9 @@ const danger: MantineColorsTuple = [
   "#7a1914",
 ];
 
+/** Emoji fonts come last: they have very wide digits and spaces, which a browser without `system-ui` would otherwise use. */
 export const FONT =
-  'system-ui, -apple-system, "Segoe UI", Roboto, "PingFang SC", "Microsoft YaHei", "Noto Sans CJK SC", "Noto Sans SC", "Apple Color Emoji", "Segoe UI Emoji", "Noto Color Emoji", sans-serif';
+  'system-ui, -apple-system, "Segoe UI", Roboto, "PingFang SC", "Microsoft YaHei", "Noto Sans CJK SC", "Noto Sans SC", sans-serif, "Apple Color Emoji", "Segoe UI Emoji", "Noto Color Emoji"';
 const MONO = 'ui-monospace, SFMono-Regular, Menlo, Consolas, "Noto Sans Mono CJK SC", monospace';
 
 const DIALOG = { title: { fontWeight: 650, fontSize: 18, lineHeight: 1.3 } };

@@ -13,7 +13,7 @@ const CAPS: Readonly<Record<string, string>> = {
   Ctrl: MAC ? "⌘" : "Ctrl",
 };
 /** The plus that joins keys, not the key of that name. */
-const JOIN = /(?<=.)\+(?=.)/;
+const JOIN = /\b\+/;
 
 /** The keys as this person has them: Enter may only begin a line. */
 function keysOf(place: Place): [string, string][] {

@@ -16,7 +16,7 @@ export interface Asked {
 
 const BEGUN = /(?:^|([^\w:：/\\]))[:：]([a-z+-][\w+-]+|\p{Script=Han}+)$/iu;
 /** An address of mail has a word before the sign. */
-const CALLED = /(?<![\w.+-])[@＠]([^\s@＠]{0,24})$/u;
+const CALLED = /(?:^|[^\w.+-])[@＠]([^\s@＠]{0,24})$/u;
 /** At the beginning of a text. Chinese input methods make "、" of the key. */
 const SLASHED = /^[/／、]([\p{L}\p{N}_-]{0,32})$/u;
 const WHOLE = /(?:^|[^\w:/\\]):([\w+-]+):$/;

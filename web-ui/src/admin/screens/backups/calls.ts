@@ -4,7 +4,7 @@ import { ifMatch } from "../../../api/calls";
 import { http, unwrap } from "../../../api/client";
 import { ApiError, problemToError } from "../../../api/errors";
 import type { components } from "../../../api/schema";
-import { fetchFile } from "../../../ui/files";
+import { fetchBlob } from "../../../ui/files";
 
 type Schemas = components["schemas"];
 export type Status = Schemas["BackupStatus"];
@@ -62,7 +62,7 @@ export const drills = (target: string) => unwrap(http.GET(`${TARGET}/drills`, { 
 /** The report byte for byte: its signature covers what the server stored. */
 export async function drillReport(target: string, drill: string): Promise<Blob> {
   const path = `${ADMIN}/targets/${encodeURIComponent(target)}/drills/${encodeURIComponent(drill)}`;
-  return (await fetchFile(path)).blob();
+  return fetchBlob(path);
 }
 
 export const jobs = () => unwrap(http.GET(`${ADMIN}/jobs`));

@@ -1,11 +1,11 @@
 // How people's devices come to trust the own authority: the file, its fingerprint, and a sheet with the steps for every system,
 // to be printed or sent by another way than the chat.
 import { Button } from "@mantine/core";
-import { createPortal } from "react-dom";
 import { useTranslation } from "react-i18next";
 import type { ServerInfo } from "../../../api/types";
 import { CertificateDetails } from "../../../login/CertificateHelp";
 import { CopyButton } from "../../../ui/feedback";
+import { Paper } from "../../../ui/Paper";
 import { Icon } from "../../ui/icons";
 import { Card } from "../../ui/Page";
 
@@ -69,25 +69,26 @@ function asText({ title, lines, fingerprint, systems }: SheetText): string {
 
 /** What the browser prints in place of the page. */
 function Sheet({ sheet: { title, lines, fingerprint, systems } }: { sheet: SheetText }) {
-  return createPortal(
-    <div className="se-sheet" aria-hidden="true">
-      <h1>{title}</h1>
-      {lines.map((line) => (
-        <p key={line}>{line}</p>
-      ))}
-      <h2>{fingerprint[0]}</h2>
-      <code>{fingerprint[1]}</code>
-      {systems.map(({ name, steps }) => (
-        <section key={name}>
-          <h2>{name}</h2>
-          <ol>
-            {steps.map((step) => (
-              <li key={step}>{step}</li>
-            ))}
-          </ol>
-        </section>
-      ))}
-    </div>,
-    document.body,
+  return (
+    <Paper>
+      <div className="se-sheet" aria-hidden="true">
+        <h1>{title}</h1>
+        {lines.map((line) => (
+          <p key={line}>{line}</p>
+        ))}
+        <h2>{fingerprint[0]}</h2>
+        <code>{fingerprint[1]}</code>
+        {systems.map(({ name, steps }) => (
+          <section key={name}>
+            <h2>{name}</h2>
+            <ol>
+              {steps.map((step) => (
+                <li key={step}>{step}</li>
+              ))}
+            </ol>
+          </section>
+        ))}
+      </div>
+    </Paper>
   );
 }

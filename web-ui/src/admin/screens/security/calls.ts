@@ -1,7 +1,7 @@
 // The calls of the screens on security and the audit log.
 import { ifMatch } from "../../../api/calls";
 import { http, unwrap } from "../../../api/client";
-import { ApiError, NETWORK_ERROR } from "../../../api/errors";
+import { ApiError, NETWORK_ERROR, networkError } from "../../../api/errors";
 import type { components, paths } from "../../../api/schema";
 import { fetchFile } from "../../../ui/files";
 
@@ -57,7 +57,9 @@ export async function exportActs(
   const parts: Uint8Array<ArrayBuffer>[] = [];
   let bytes = 0;
   for (const reader = response.body.getReader(); ; ) {
-    const { done, value } = await reader.read();
+    const { done, value } = await reader.read().catch((cause) => {
+      throw signal.aborted ? cause : networkError(cause);
+    });
     if (done) break;
     parts.push(value);
     bytes += value.length;

@@ -4,7 +4,7 @@ import * as calls from "../../../api/calls";
 import { ifMatch } from "../../../api/calls";
 import { http, unwrap } from "../../../api/client";
 import type { components } from "../../../api/schema";
-import { fetchFile } from "../../../ui/files";
+import { fetchBlob } from "../../../ui/files";
 
 type Schemas = components["schemas"];
 export type LogLine = Schemas["LogLine"];
@@ -98,6 +98,6 @@ export async function clockAhead(): Promise<number | null> {
 }
 
 /** The support bundle as a file. */
-export const supportBundle = async () => (await fetchFile(`${V1}/admin/support`)).blob();
+export const supportBundle = () => fetchBlob(`${V1}/admin/support`);
 
 export const { user, channel, browseChannels } = calls;

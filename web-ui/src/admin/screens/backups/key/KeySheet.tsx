@@ -1,7 +1,7 @@
 // The private key on paper: what it is for, the key as text and as a square, the public key that belongs to it.
-import { Portal } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { shortDate } from "../../../../i18n/format";
+import { Paper } from "../../../../ui/Paper";
 import type { KeyPair } from "./age";
 import { Square } from "./Square";
 
@@ -9,7 +9,7 @@ import { Square } from "./Square";
 export function KeySheet({ pair, organisation, madeMs }: { pair: KeyPair; organisation: string; madeMs: number }) {
   const { t } = useTranslation();
   return (
-    <Portal reuseTargetNode={false}>
+    <Paper>
       <section className="bk-sheet" aria-hidden="true">
         <h1>{t("backups.key.sheet_title", { organisation })}</h1>
         <p>{t("backups.key.warning")}</p>
@@ -21,6 +21,6 @@ export function KeySheet({ pair, organisation, madeMs }: { pair: KeyPair; organi
         <p>{t("backups.key.sheet_use")}</p>
         <p>{shortDate(madeMs)}</p>
       </section>
-    </Portal>
+    </Paper>
   );
 }
