@@ -64,6 +64,34 @@ chromium:
 	  echo "a font for Chinese or for emoji is missing: trying apt-get"; \
 	  apt-get update -qq && apt-get install -y -qq $(FONTS) || { echo "install them: apt-get install $(FONTS)"; exit 1; }; }
 
+# Two more browsers for the smoke test. Debian 12's Qt 6 contains Chromium 102.
+OTHER_BROWSERS := firefox-esr python3-pyqt6.qtwebengine
+
+.PHONY: other-browsers
+other-browsers:
+	@{ command -v firefox-esr && /usr/bin/python3 -c 'import PyQt6.QtWebEngineWidgets'; } >/dev/null 2>&1 || { \
+	  echo "Firefox or Qt WebEngine is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq --no-install-recommends $(OTHER_BROWSERS) || { echo "install them: apt-get install $(OTHER_BROWSERS)"; exit 1; }; }
+
+# The oldest supported browsers: Chromium 87 is in Qt 5, and Firefox 91 comes from conda-forge. WebKitGTK stands in for Safari.
+OLD_BROWSERS := python3-pyqt5.qtwebengine webkit2gtk-driver xvfb xauth libdbus-glib-1-2 libxt6
+FIREFOX_91 := $(abspath $(TARGET_DIR))/firefox-91
+OLD_FIREFOX ?= $(FIREFOX_91)/bin/FirefoxApp/firefox
+SMOKE = $(NEXTEST) --test system the_smoke_test_passes_in_firefox
+
+$(FIREFOX_91)/bin/FirefoxApp/firefox:
+	@command -v micromamba >/dev/null || { echo "micromamba is missing: install it, or set OLD_FIREFOX to the program of a Firefox 91"; exit 1; }
+	micromamba create -y -q -p $(FIREFOX_91) -c conda-forge --no-deps firefox=91.13.0esr
+
+.PHONY: test-old-browsers
+test-old-browsers: ui nextest chromium other-browsers $(OLD_FIREFOX) ## Run the browser smoke test in Chromium 87, Firefox 91 and WebKitGTK (installs Debian packages; needs micromamba)
+	@dpkg -s $(OLD_BROWSERS) >/dev/null 2>&1 || { \
+	  echo "Qt 5 WebEngine, WebKitGTK, Xvfb or a library of Firefox 91 is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq --no-install-recommends $(OLD_BROWSERS) || { echo "install them: apt-get install $(OLD_BROWSERS)"; exit 1; }; }
+	HOLDFAST_BROWSER=qt5 $(SMOKE)
+	HOLDFAST_FIREFOX=$(OLD_FIREFOX) $(SMOKE)
+	HOLDFAST_BROWSER=webkit $(SMOKE)
+
 network:
 	@{ command -v ip && command -v arping; } >/dev/null || { \
 	  echo "ip or arping is missing: trying apt-get"; \
@@ -146,7 +174,7 @@ test-full: root test test-packages ## Run all tests, including browser, network 
 	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING) and not $(LINTS)'
 
 .PHONY: test-packages root
-test-packages: root chromium network archivers backup-servers packers install-roots
+test-packages: root chromium other-browsers network archivers backup-servers packers install-roots
 
 root:
 	@[ "$$(id -u)" = 0 ] || { echo "this needs root: it mounts disks, makes network namespaces and installs packages"; exit 1; }

@@ -1,5 +1,5 @@
 //! Runs the browser scripts of this folder against the program; the head of each says what it tries. Most get a server that is not set
-//! up yet, which is restarted when they ask. `failover.mjs` gets a pair, whose active node is killed, started again and switched over.
+//! up yet, which is restarted when they ask. `failover.mjs` and `smoke.mjs` get a pair, whose nodes are killed, started and switched over.
 //! `console.mjs` and `data-safety.mjs` start their machines themselves.
 
 use std::path::{Path, PathBuf};
@@ -328,8 +328,8 @@ impl Pair {
     }
 }
 
-#[test]
-fn pages_follow_the_active_node() {
+/// Runs a script against a pair of its own that is not set up yet, and kills, starts or switches its nodes when the script asks.
+fn with_a_pair(script: &str, also: &[(&str, &str)]) {
     let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
     let mut pair = Pair::start(scratch.path());
     let wishes = scratch.path().join("wish");
@@ -341,12 +341,34 @@ fn pages_follow_the_active_node() {
         ("HOLDFAST_SETUP_LINK", &link),
         ("HOLDFAST_PAIR_FILE", wishes.to_str().unwrap()),
     ];
-    run_script("failover.mjs", &variables, || {
+    run_script(script, &[&variables, also].concat(), || {
         if let Ok(wish) = std::fs::read_to_string(&wishes) {
             pair.grant(&wish);
             std::fs::remove_file(&wishes).unwrap();
         }
     });
+}
+
+#[test]
+fn pages_follow_the_active_node() {
+    with_a_pair("failover.mjs", &[]);
+}
+
+/// Runs the smoke test in a browser, unless `HOLDFAST_BROWSER` names another one, as `make test-old-browsers` does.
+fn smoke_test(browser: &str) {
+    let browser = std::env::var("HOLDFAST_BROWSER").unwrap_or_else(|_| browser.to_owned());
+    with_a_pair("smoke.mjs", &[("HOLDFAST_BROWSER", &browser)]);
+}
+
+/// Debian 12's Qt 6 contains Chromium 102.
+#[test]
+fn the_smoke_test_passes_in_qt_webengine() {
+    smoke_test("qt6");
+}
+
+#[test]
+fn the_smoke_test_passes_in_firefox() {
+    smoke_test("firefox");
 }
 
 #[test]
