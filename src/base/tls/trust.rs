@@ -1,7 +1,7 @@
 //! Which server certificates a client trusts: those signed by the system's CAs or by a configured CA, and a configured certificate itself.
 //!
 //! Every connection to another program (directory, email, webhook, backup target, syslog, update mirror) gets its configuration from
-//! [`tls_config`], and explains a failed handshake with [`HandshakeFailure`].
+//! this module, and explains a failed handshake with [`HandshakeFailure`].
 //!
 //! Must never trust a certificate that has expired or names another server.
 
@@ -80,7 +80,18 @@ fn system_roots() -> RootCertStore {
 /// # Errors
 /// [`TrustError::Certificate`] if `ca_pem` is neither empty nor a list of certificates.
 pub fn tls_config(ca_pem: &str) -> Result<ClientConfig, TrustError> {
-    let mut roots = system_roots();
+    trusting(system_roots(), ca_pem)
+}
+
+/// As [`tls_config`], but a `ca_pem` that is not empty replaces the system's CAs: for LDAP, email and syslog.
+///
+/// # Errors
+/// As [`tls_config`].
+pub fn exclusive_tls_config(ca_pem: &str) -> Result<ClientConfig, TrustError> {
+    if ca_pem.is_empty() { tls_config(ca_pem) } else { trusting(RootCertStore::empty(), ca_pem) }
+}
+
+fn trusting(mut roots: RootCertStore, ca_pem: &str) -> Result<ClientConfig, TrustError> {
     let bad = |why: String| TrustError::Setup(why);
     let given = add_authorities(&mut roots, ca_pem)?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, select_ok};
-use holdfast_base::tls::trust::{FailureKind, HandshakeFailure, tls_config};
+use holdfast_base::tls::trust::{FailureKind, HandshakeFailure, exclusive_tls_config};
 use holdfast_core::rows::{Directory, Secret};
 use ldap3::controls::{Control, ControlType, PagedResults, RawControl};
 use ldap3::{Ldap, LdapConnAsync, LdapConnSettings, LdapResult, Scope, SearchEntry, StdStream};
@@ -96,7 +96,8 @@ impl Wire {
     /// Connects as the service account to the first server that can serve. Each gets a second's head start on the next. All answers
     /// together may take `budget` bytes of memory.
     pub(super) async fn open(directory: &Directory, budget: usize) -> Result<Self, Trouble> {
-        let trust = &Arc::new(tls_config(&directory.settings.ca_pem).map_err(|why| Cause::Certificate.of(why))?);
+        let trust =
+            &Arc::new(exclusive_tls_config(&directory.settings.ca_pem).map_err(|why| Cause::Certificate.of(why))?);
         let servers = directory.settings.urls.iter().zip(0..).map(|(url, wait_seconds)| {
             let attempt = async move {
                 tokio::time::sleep(Duration::from_secs(wait_seconds)).await;

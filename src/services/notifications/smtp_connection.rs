@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use data_encoding::BASE64;
-use holdfast_base::tls::trust::{HandshakeFailure, tls_config};
+use holdfast_base::tls::trust::{HandshakeFailure, exclusive_tls_config};
 use holdfast_core::rows::MailSettings;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConnection, StreamOwned};
@@ -120,7 +120,7 @@ fn handshake(
     settings: &MailSettings,
 ) -> Result<StreamOwned<ClientConnection, TcpStream>, SmtpError> {
     let failed = |why: &dyn std::fmt::Display| SmtpError::Tls(why.to_string());
-    let config = tls_config(&settings.ca_pem).map_err(|why| failed(&why))?;
+    let config = exclusive_tls_config(&settings.ca_pem).map_err(|why| failed(&why))?;
     let name = ServerName::try_from(settings.host.clone()).map_err(|why| failed(&why))?;
     let mut tls = ClientConnection::new(Arc::new(config), name).map_err(|why| failed(&why))?;
     while tls.is_handshaking() {

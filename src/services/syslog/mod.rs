@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_base::clock::now_ms;
-use holdfast_base::tls::trust::{HandshakeFailure, tls_config};
+use holdfast_base::tls::trust::{HandshakeFailure, exclusive_tls_config};
 use holdfast_core::chat::audit_log;
 use holdfast_core::command::{Actor, Command, Envelope, NoteSyslog};
 use holdfast_core::event::Audit;
@@ -167,7 +167,7 @@ fn failure<E: std::fmt::Display>(code: &'static str) -> impl Fn(E) -> SyslogErro
 async fn deliver(settings: &Syslog, batch: &str) -> Result<(), SyslogError> {
     let ca_pem = settings.ca_pem.clone();
     // It may read the machine's CA certificates from the disk.
-    let config = tokio::task::spawn_blocking(move || tls_config(&ca_pem)).await;
+    let config = tokio::task::spawn_blocking(move || exclusive_tls_config(&ca_pem)).await;
     let config = config.map_err(failure("syslog_tls"))?.map_err(failure("syslog_tls"))?;
     let name = ServerName::try_from(settings.host.clone()).map_err(failure("syslog_unreachable"))?;
     let port = u16::try_from(settings.port).map_err(failure("syslog_unreachable"))?;

@@ -4409,7 +4409,7 @@ export interface components {
              */
             base: string;
             /**
-             * @description CA certificates, or a server's own certificate, to trust in addition to the system's CAs.
+             * @description CA certificates, or a server's own certificate, to trust. For LDAP they replace the system's CAs.
              * @default
              */
             ca_pem: string;
@@ -6371,7 +6371,7 @@ export interface components {
              */
             by_username: boolean;
             /**
-             * @description CA certificates, or the server's own certificate, to trust in addition to the system's CAs.
+             * @description CA certificates, or the server's own certificate, to trust instead of the system's CAs.
              * @default
              */
             ca_pem: string;

@@ -37,7 +37,7 @@ pub struct DirectorySettings {
     /// Its servers: `ldaps://host`, or `ldap://host` with StartTLS. OpenID: the issuer.
     #[prost(string, repeated, tag = "3")]
     pub urls: Vec<String>,
-    /// CA certificates, or a server's own certificate, to trust in addition to the system's CAs.
+    /// CA certificates, or a server's own certificate, to trust. For LDAP they replace the system's CAs.
     #[prost(string, tag = "4")]
     pub ca_pem: String,
     /// The service account. OpenID: the client id.

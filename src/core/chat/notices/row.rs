@@ -59,7 +59,7 @@ pub struct MailSettings {
     /// It speaks TLS from the first byte; else after STARTTLS.
     #[prost(bool, tag = "4")]
     pub tls_at_once: bool,
-    /// CA certificates, or the server's own certificate, to trust in addition to the system's CAs.
+    /// CA certificates, or the server's own certificate, to trust instead of the system's CAs.
     #[prost(string, tag = "5")]
     pub ca_pem: String,
     /// As whom to sign in there; empty: not at all.
