@@ -76,6 +76,8 @@ pub(super) enum Fault {
     Broken { place: String, cause: String },
     /// The server answered, but not what its protocol says.
     Odd { place: String, said: String },
+    /// The server offers only an authentication scheme that is not supported.
+    Authentication { place: String, scheme: String },
     /// The server answered no. `code` is the store's own word for it.
     Refused { place: String, status: u16, code: String, said: String },
 }
@@ -83,7 +85,14 @@ pub(super) enum Fault {
 impl Fault {
     /// Whether it may help to try again.
     pub(super) const fn is_passing(&self) -> bool {
-        !matches!(self, Self::Unwanted | Self::Certificate { .. } | Self::Odd { .. } | Self::Refused { .. })
+        !matches!(
+            self,
+            Self::Unwanted
+                | Self::Certificate { .. }
+                | Self::Odd { .. }
+                | Self::Authentication { .. }
+                | Self::Refused { .. }
+        )
     }
 
     /// As an error of opendal, in which [`Fault::within`] finds it again.
@@ -123,6 +132,7 @@ impl Fault {
         let cause = self.to_string();
         match self {
             Self::Certificate { place, cause } => TargetError::Certificate { place, cause },
+            Self::Authentication { .. } => TargetError::BadSettings(cause),
             Self::Refused { place, status, code, .. } => match (status, code.as_str()) {
                 // WebDAV's word for a folder above that is missing.
                 (409, "") => TargetError::NotThere(format!("the folder on {place}, or the one above it,")),
@@ -151,6 +161,10 @@ impl fmt::Display for Fault {
             Self::Unwanted => f.write_str("it was given up"),
             Self::Broken { place, cause } => write!(f, "the connection to {place} broke: {cause}"),
             Self::Odd { place, said } => write!(f, "{place} does not answer as it should: {said}"),
+            Self::Authentication { place, scheme } => write!(
+                f,
+                "{place} requires {scheme} authentication, which is not supported; enable Basic authentication there, with HTTPS"
+            ),
             Self::Refused { place, status, code, said } => {
                 write!(f, "{place} answered {status}")?;
                 if !code.is_empty() {

@@ -41,6 +41,8 @@ pub struct Mount {
     pub point: String,
     /// It can only be read here, though the disk is mounted for writing: what `ProtectSystem=` of a service does.
     is_protected: bool,
+    /// `major:minor` of its file system. Unlike the device number of a file, it is the same for all subvolumes of one Btrfs.
+    device: String,
 }
 
 /// The mount that holds `path`; `None` when the system does not say.
@@ -59,10 +61,10 @@ fn read_mount(line: &str, id: &str) -> Option<Mount> {
     if here.next()? != id {
         return None;
     }
-    let (point, options) = (here.nth(3)?, here.next()?);
+    let (device, point, options) = (here.nth(1)?, here.nth(1)?, here.next()?);
     let is_read_only = |options: &str| options.split(',').any(|option| option == "ro");
     let is_protected = is_read_only(options) && !is_read_only(disk.rsplit(' ').next()?);
-    Some(Mount { point: point.to_owned(), is_protected })
+    Some(Mount { point: point.to_owned(), is_protected, device: device.to_owned() })
 }
 
 /// That the folder `path` can only be read, with the cause as far as it can be known.
@@ -97,7 +99,9 @@ pub(super) fn look(path: &Path, data: Option<&Path>) -> Vec<Finding> {
 /// Whether two folders are on one file system, so that one broken disk takes both.
 pub fn is_same_disk(one: &Path, other: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).map(|found| found.dev()).ok();
+    let mounted = |path: &Path| mount_of(path).map(|mount| mount.device);
     device(one).is_some_and(|found| Some(found) == device(other))
+        || mounted(one).is_some_and(|found| Some(found) == mounted(other))
 }
 
 fn facts(path: &Path, data: Option<&Path>) -> std::io::Result<Facts> {
@@ -105,13 +109,11 @@ fn facts(path: &Path, data: Option<&Path>) -> std::io::Result<Facts> {
     // The magic numbers have 32 bits; the type that they come in has a sign.
     let magic = (magic as u64) & 0xFFFF_FFFF;
     let room = rustix::fs::statvfs(path)?;
-    let device = std::fs::metadata(path)?.dev();
-    let of = |other: &Path| std::fs::metadata(other).map(|found| found.dev()).ok();
     Ok(Facts {
         kind: KINDS.iter().find(|(known, _)| *known == magic).map_or(Kind::Other, |(_, kind)| *kind),
         read_only: room.f_flag.contains(rustix::fs::StatVfsMountFlags::RDONLY).then(|| read_only(path).to_string()),
         free_bytes: room.f_bavail.saturating_mul(room.f_frsize),
-        on_root: of(Path::new("/")) == Some(device),
+        on_root: is_same_disk(path, Path::new("/")),
         is_empty: std::fs::read_dir(path)?.next().is_none(),
         with_data: data.is_some_and(|data| is_same_disk(path, data)),
     })
@@ -201,5 +203,13 @@ mod tests {
         std::fs::create_dir(&target).unwrap();
         assert!(look(&target, Some(&data)).iter().any(|finding| finding.code == "same_file_system"));
         assert!(look(&place.path().join("none"), None).iter().any(|finding| finding.code == "file_system"));
+    }
+
+    #[test]
+    fn subvolumes_of_one_btrfs_have_one_device() {
+        let device = |line: &str| read_mount(line, "41").unwrap().device;
+        assert_eq!(device("41 28 0:35 /@data /data rw - btrfs /dev/sda2 rw,subvol=/@data"), "0:35");
+        assert_eq!(device("41 28 0:35 /@backup /backup rw - btrfs /dev/sda2 rw,subvol=/@backup"), "0:35");
+        assert!(!is_same_disk(Path::new("/"), Path::new("/proc")));
     }
 }

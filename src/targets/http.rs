@@ -18,7 +18,7 @@ use holdfast_base::tls::trust;
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::{Body, Frame, Incoming, SizeHint};
-use hyper::header::{CONTENT_LENGTH, HOST, HeaderMap, HeaderValue, LOCATION, RANGE};
+use hyper::header::{CONTENT_LENGTH, HOST, HeaderMap, HeaderValue, LOCATION, RANGE, WWW_AUTHENTICATE};
 use hyper::{Method, Request, Response, StatusCode, Uri};
 use md5::{Digest, Md5};
 use opendal::{Buffer, HttpBody, HttpTransport};
@@ -139,6 +139,9 @@ impl HttpClient {
         if status.is_redirection() {
             return Err(self.refused(status, "", leads_to(response.headers())));
         }
+        if let Some(scheme) = unsupported_scheme(response.headers()).filter(|_| status == StatusCode::UNAUTHORIZED) {
+            return Err(Fault::Authentication { place: self.place(), scheme });
+        }
         let text = self.read_up_to(response.into_body(), BACKUP_HTTP_ERROR_BYTES_MAX).await.unwrap_or_default();
         // Nextcloud and others say there what the status does not.
         let text = String::from_utf8_lossy(&text);
@@ -209,6 +212,15 @@ impl HttpClient {
             }
         }
     }
+}
+
+/// The first authentication scheme that a server offers, if Basic is not among them.
+fn unsupported_scheme(headers: &HeaderMap) -> Option<String> {
+    let challenges = headers.get_all(WWW_AUTHENTICATE).iter().map(|value| String::from_utf8_lossy(value.as_bytes()));
+    let challenges = challenges.collect::<Vec<_>>().join(",");
+    let schemes: Vec<&str> = challenges.split(',').filter_map(|part| part.split_whitespace().next()).collect();
+    let offers_basic = schemes.iter().any(|scheme| scheme.eq_ignore_ascii_case("basic"));
+    schemes.first().filter(|_| !offers_basic).map(|scheme| scheme.chars().take(40).collect())
 }
 
 /// What a redirect says, for people.
@@ -384,5 +396,20 @@ mod tests {
         let cut: Vec<Bytes> =
             ["ab", "cdef", "gh", "ij"].map(|piece| part.cut(Bytes::from_static(piece.as_bytes()))).into();
         assert_eq!((cut.concat(), part), (b"defg".to_vec(), Part { skip: 0, left: 0 }));
+    }
+
+    #[test]
+    fn a_server_without_basic_authentication_is_not_a_wrong_password() {
+        let scheme = |challenges: &[&'static str]| {
+            unsupported_scheme(
+                &challenges.iter().map(|text| (WWW_AUTHENTICATE, HeaderValue::from_static(text))).collect(),
+            )
+        };
+        let digest = scheme(&["Digest realm=\"basic files\", qop=\"auth\""]).unwrap();
+        let error = Fault::Authentication { place: "nas:443".to_owned(), scheme: digest }.into_target("list", "");
+        assert!(error.code() == "target_bad_settings" && error.to_string().contains("Digest"), "{error}");
+        for offered in [&[][..], &["Negotiate", "Basic realm=\"x\""], &["Digest realm=\"x\", basic realm=\"x\""]] {
+            assert_eq!(scheme(offered), None, "{offered:?}");
+        }
     }
 }

@@ -80,7 +80,7 @@ impl Bucket {
         let region = if settings.region.is_empty() { "us-east-1" } else { &settings.region };
         let builder = || {
             services::S3::default()
-                .endpoint(endpoint)
+                .endpoint(&protect_host(endpoint, &settings.bucket))
                 .bucket(&settings.bucket)
                 .region(region)
                 .root(&format!("/{}", settings.prefix.trim_matches('/')))
@@ -174,4 +174,31 @@ fn remote(builder: impl opendal::Builder, client: HttpClient, patience: &Patienc
     let operator = Operator::new(builder).map_err(|e| TargetError::BadSettings(e.to_string()))?;
     let context = OperationContext::new().with_http_transport(HttpTransporter::new(client));
     Ok(operator.with_context(context).layer(retrying))
+}
+
+/// opendal removes a leading `BUCKET.` from the endpoint's host. That is right for a provider's virtual-hosted address, such as
+/// `backup.s3.amazonaws.com`, but not for a store named `backup.example.lan`. Percent-encoding the dot hides it from that step; opendal
+/// then parses the URL, which decodes it.
+fn protect_host(endpoint: &str, bucket: &str) -> String {
+    const PROVIDER_LABELS: [&str; 5] = ["s3", "oss", "cos", "obs", "tos"];
+    let Some((scheme, rest)) = endpoint.split_once(&format!("//{bucket}.")) else { return endpoint.to_owned() };
+    let label = rest.split(['.', '-', ':']).next().unwrap_or_default();
+    if PROVIDER_LABELS.contains(&label) { endpoint.to_owned() } else { format!("{scheme}//{bucket}%2E{rest}") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_host_that_begins_with_the_bucket_keeps_its_name() {
+        let protected = protect_host("http://backup.example.lan:9000", "backup");
+        assert!(!protected.contains("//backup."), "{protected}");
+        assert_eq!(url::Url::parse(&protected).unwrap().as_str(), "http://backup.example.lan:9000/");
+        for endpoint in
+            ["https://store.example.lan", "https://backup.s3.example.lan", "https://backup.oss-cn.example.lan"]
+        {
+            assert_eq!(protect_host(endpoint, "backup"), endpoint);
+        }
+    }
 }

@@ -164,17 +164,23 @@ fn place(args: &AddArgs) -> Result<Value, CliError> {
         return Ok(json!({ "kind": "webdav", "url": url, "user": user, "password": password, "ca_pem": ca_pem }));
     }
     let host = given(&args.sftp);
-    let (host, port) = match host.rsplit_once(':').map(|(host, port)| (host.to_owned(), port.parse::<u16>())) {
-        Some((name, Ok(port))) => (name, port),
-        Some((_, Err(_))) => return Err(CliError::usage("--sftp is HOST or HOST:PORT")),
-        None => (host, 22),
-    };
+    let (host, port) =
+        host_and_port(&host).ok_or_else(|| CliError::usage("--sftp is HOST, HOST:PORT or [IPV6]:PORT"))?;
     // A private key ends with a line's end: without it, it is none.
     let key = args.key_file.as_deref().map(text_of).transpose()?;
     Ok(json!({
         "kind": "sftp", "host": host, "port": port, "user": given(&args.user), "path": given(&args.path),
         "host_key": given(&args.host_key), "password": password, "private_key": key,
     }))
+}
+
+/// Splits the value of `--sftp`. An IPv6 address without brackets has no port.
+fn host_and_port(text: &str) -> Option<(&str, u16)> {
+    let is_ipv6 = text.trim_matches(['[', ']']).parse::<std::net::Ipv6Addr>().is_ok();
+    match text.rsplit_once(':').filter(|_| !is_ipv6) {
+        Some((host, port)) => Some((host, port.parse().ok()?)),
+        None => Some((text, 22)),
+    }
 }
 
 fn add(global: &Global, args: &AddArgs, output: &Output) -> Result<(), CliError> {
@@ -272,5 +278,13 @@ mod tests {
         let place = json!({ "kind": "sftp", "host": "h", "port": 22, "password_set": false, "private_key_set": true });
         let text = description(place.as_object().unwrap()).unwrap();
         assert!(text.contains("private_key_file = \"private_key.txt\"") && !text.contains("password"), "{text}");
+    }
+
+    #[test]
+    fn an_sftp_host_may_be_an_ipv6_address() {
+        let split =
+            ["nas", "nas:2222", "[fd00::7]:2222", "[fd00::7]", "fd00::7"].map(|text| host_and_port(text).unwrap());
+        assert_eq!(split, [("nas", 22), ("nas", 2222), ("[fd00::7]", 2222), ("[fd00::7]", 22), ("fd00::7", 22)]);
+        assert_eq!(host_and_port("nas:ssh"), None);
     }
 }
