@@ -237,7 +237,10 @@ pub(super) fn bind_socket(path: &Path) -> Result<UnixListener, ServiceError> {
 /// the client wrote.
 fn forwarded_for(headers: &axum::http::HeaderMap) -> Option<IpAddr> {
     let last = headers.get_all("x-forwarded-for").into_iter().next_back()?.to_str().ok()?;
-    last.rsplit(',').next()?.trim().parse().ok().map(canonical)
+    let client = last.rsplit(',').next()?.trim();
+    // Some proxies add the client's port.
+    let with_port = || client.parse::<std::net::SocketAddr>().map(|client| client.ip());
+    client.trim_matches(['[', ']']).parse().or_else(|_| with_port()).ok().map(canonical)
 }
 
 /// An IPv4 client of an IPv6 socket under its own address.

@@ -48,7 +48,7 @@ pub(crate) fn client() -> WebClient {
 /// `nodes` are the addresses of the pair's data nodes: the page may talk to them, and to nobody else.
 pub(crate) fn serve(method: &Method, path: &str, (headers, nodes): (&HeaderMap, &[String])) -> Response {
     if !matches!(*method, Method::GET | Method::HEAD) {
-        return StatusCode::METHOD_NOT_ALLOWED.into_response();
+        return (StatusCode::METHOD_NOT_ALLOWED, [(header::ALLOW, "GET, HEAD")]).into_response();
     }
     let name = path.trim_start_matches('/');
     if let Some(found) = manual::serve(name, headers) {
@@ -80,14 +80,22 @@ fn plain(name: &str) -> Option<Cow<'static, [u8]>> {
     Some(unpacked.into())
 }
 
+/// Whether an `Accept-Encoding` value lists a coding with a weight above 0 (RFC 9110, 12.5.3).
+fn accepts(accepted: &str, coding: &str) -> bool {
+    accepted.split(',').any(|part| {
+        let (name, weight) = part.split_once(';').unwrap_or((part, ""));
+        let weight = weight.split_once('=').and_then(|(_, weight)| weight.trim().parse::<f32>().ok());
+        name.trim().eq_ignore_ascii_case(coding) && weight.is_none_or(|weight| weight > 0.0)
+    })
+}
+
 /// A file, compressed if the client can take it.
 fn asset(name: &str, headers: &HeaderMap) -> Option<Response> {
     let accepted = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let takes = |coding: &str| accepted.split(',').any(|part| part.trim().split(';').next() == Some(coding));
     let variants = [("br", ".br"), ("gzip", ".gz")];
     let compressed = variants
         .into_iter()
-        .filter(|(coding, _)| takes(coding))
+        .filter(|(coding, _)| accepts(accepted, coding))
         .find_map(|(coding, suffix)| Assets::get(&format!("{name}{suffix}")).map(|file| (file.data, Some(coding))));
     let (data, coding) = match compressed {
         Some(found) => found,
@@ -218,5 +226,16 @@ mod tests {
         assert_eq!(allowed("media-src", &pair[..1]), "'self'");
         let odd = ["https://a.lan", "https://b.lan; script-src *", "ftp://c.lan", "d.lan"];
         assert_eq!(allowed("media-src", &odd), "'self' https://a.lan");
+    }
+
+    #[test]
+    fn a_coding_with_weight_zero_is_refused() {
+        assert!(["br", "gzip, BR ;q=0.5"].iter().all(|accepted| accepts(accepted, "br")));
+        assert!(!["", "gzip", "br;q=0, gzip", "br; Q=0.000"].iter().any(|accepted| accepts(accepted, "br")));
+    }
+
+    #[test]
+    fn a_refused_method_is_told_the_allowed_ones() {
+        assert_eq!(serve(&Method::POST, "/", (&HeaderMap::new(), &[])).headers()[header::ALLOW], "GET, HEAD");
     }
 }
