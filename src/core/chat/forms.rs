@@ -74,12 +74,16 @@ pub fn node_name(text: &str) -> Result<String, FormError> {
         .ok_or(FormError { code: "invalid_node_name", expected: "1 to 80 characters on one line" })
 }
 
-/// A channel's name.
+/// A channel's name. Full-width letters and digits become ASCII, so that two channels cannot differ only in width.
 ///
 /// # Errors
 /// `invalid_channel_name` unless it has 1 to 80 characters on one line.
 pub fn channel_name(text: &str) -> Result<String, FormError> {
-    line(text, 1..=limits::CHANNEL_NAME_CHARS_MAX)
+    let narrow = |c: char| match c {
+        '０'..='９' | 'Ａ'..='Ｚ' | 'ａ'..='ｚ' => char::from_u32(u32::from(c) - 0xfee0).unwrap_or(c),
+        _ => c,
+    };
+    line(&text.chars().map(narrow).collect::<String>(), 1..=limits::CHANNEL_NAME_CHARS_MAX)
         .ok_or(FormError { code: "invalid_channel_name", expected: "1 to 80 characters on one line" })
 }
 
@@ -205,5 +209,10 @@ mod tests {
         assert!(time_zone("Asia/Shanghai").is_ok() && time_zone("../etc").is_err() && time_zone("").is_err());
         assert_eq!(device("  Firefox\u{7} on Linux "), "Firefox on Linux");
         assert_eq!(device(&"x".repeat(500)).len(), limits::DEVICE_CHARS_MAX);
+    }
+
+    #[test]
+    fn channel_names_do_not_differ_by_width() {
+        assert_eq!(channel_name("Ｑ４　ｐｌａｎ（研发）").unwrap(), "Q4 plan（研发）");
     }
 }

@@ -267,8 +267,10 @@ fn user_of(app: &App, who: &str) -> Result<Option<u64>, ApiError> {
 
 /// An open channel by its name.
 fn channel_of(view: &impl View, name: &str) -> Result<Option<u64>, ApiError> {
-    let Ok(name) = forms::channel_name(name) else { return Ok(None) };
-    Ok(view.row::<rows::Reference>(Key::ChannelName(name_hash(&name)))?.map(|found| found.id))
+    let Ok(stored) = forms::channel_name(name) else { return Ok(None) };
+    let find = |name: &str| view.row::<rows::Reference>(Key::ChannelName(name_hash(name)));
+    // Channels of release 0.1.0 may have full-width letters in their names.
+    Ok(find(&holdfast_core::text::line(name))?.or(find(&stored)?).map(|found| found.id))
 }
 
 /// Administrative acts, the newest first.
