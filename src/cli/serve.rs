@@ -262,7 +262,7 @@ pub(super) fn no_flags() -> FlagSettings {
 pub(super) fn load_config(data: &Path, file: Option<&Path>, flags: FlagSettings) -> Result<Loaded, CliError> {
     let default_file = data.join("holdfast.toml");
     let environment = std::env::vars_os()
-        .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
+        .map(|(name, value)| (name.to_string_lossy().into_owned(), value.to_string_lossy().into_owned()))
         .collect();
     load(&Sources { named_file: file, default_file: Some(&default_file), environment, flags }).map_err(CliError::usage)
 }

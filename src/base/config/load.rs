@@ -11,8 +11,15 @@ use crate::input::text_of;
 use crate::limits::CONFIG_FILE_BYTES_MAX;
 
 /// Variables that flags read themselves: they are not settings of the file.
-const OTHER_VARIABLES: [&str; 4] =
-    ["HOLDFAST_DATA", "HOLDFAST_CONFIG", "HOLDFAST_BENCH_TOKEN", "HOLDFAST_APPLIANCE_STEPS"];
+const OTHER_VARIABLES: [&str; 7] = [
+    "HOLDFAST_DATA",
+    "HOLDFAST_CONFIG",
+    "HOLDFAST_BENCH_TOKEN",
+    "HOLDFAST_APPLIANCE_STEPS",
+    "HOLDFAST_TARGET_SECRET",
+    "HOLDFAST_TARGET_PASSWORD",
+    "HOLDFAST_TARGET_PRIVATE_KEY",
+];
 
 /// What flags set; they win over everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -45,7 +52,7 @@ pub struct Sources<'a> {
 pub struct Loaded {
     /// The settings.
     pub config: Config,
-    /// Sentences for the log: variables that look like settings and are none.
+    /// Sentences for the log: variables that look like settings and are none, and settings without effect.
     pub warnings: Vec<String>,
     /// The configuration file that was read; `None`: there is none.
     pub file: Option<String>,
@@ -64,7 +71,7 @@ pub fn load(sources: &Sources<'_>) -> Result<Loaded, ConfigError> {
     if let Some(file) = file {
         origins.set_file((file.path, file.text), table.clone());
     }
-    let warnings = apply_environment(&mut table, &sources.environment, &mut origins)?;
+    let mut warnings = apply_environment(&mut table, &sources.environment, &mut origins)?;
     let mut config: Config = table.try_into().map_err(|error: toml::de::Error| ConfigError {
         source: ConfigSource::Settings,
         key: String::new(),
@@ -73,6 +80,7 @@ pub fn load(sources: &Sources<'_>) -> Result<Loaded, ConfigError> {
     })?;
     apply_flags(&mut config, &sources.flags, &mut origins);
     check::check(&config, &origins)?;
+    warnings.extend(check::warnings(&config));
     let settings = explain(&config, &origins);
     Ok(Loaded { config, warnings, file: origins.file().map(str::to_owned), settings })
 }
@@ -183,7 +191,8 @@ fn apply_environment(
         .collect();
     let mut warnings = Vec::new();
     for (name, raw) in environment {
-        if !name.starts_with("HOLDFAST_") || OTHER_VARIABLES.contains(&name.as_str()) {
+        let upper_case = name.to_uppercase();
+        if !upper_case.starts_with("HOLDFAST_") || OTHER_VARIABLES.contains(&name.as_str()) {
             continue;
         }
         match known.iter().find(|(variable, ..)| variable == name) {
@@ -192,7 +201,7 @@ fn apply_environment(
                 origins.set_variable(section, field, name);
             }
             None => {
-                let near = nearest(name, known.iter().map(|(variable, ..)| variable.as_str()));
+                let near = nearest(&upper_case, known.iter().map(|(variable, ..)| variable.as_str()));
                 let hint = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
                 warnings.push(format!("the environment variable {name} is not a setting of holdfast{hint}"));
             }
@@ -333,6 +342,9 @@ mod tests {
             ("HOLDFAST_SERVER_PUBLIC_URL", "https://chat.lan"),
             ("HOLDFAST_SERVICE_HOST", "10.96.0.1"),
             ("HOLDFAST_SERVER_LISTN", "x"),
+            ("holdfast_search_index", "false"),
+            ("HOLDFAST_SERVER_BEHIND_PROXY", "true"),
+            ("HOLDFAST_TARGET_SECRET", "x"),
         ]);
         let loaded = load(&Sources { environment, ..Sources::default() }).unwrap();
         assert_eq!(loaded.config.tls.names, ["chat.lan", "10.1.1.1"]);
@@ -340,7 +352,8 @@ mod tests {
         assert!(!loaded.config.logging.stderr);
         assert_eq!(loaded.config.logging.format, crate::ops::logging::LogFormat::Json);
         assert_eq!(loaded.config.server.public_url.as_deref(), Some("https://chat.lan"));
-        assert_eq!(loaded.warnings.len(), 2);
+        assert_eq!(loaded.warnings.len(), 3);
+        assert!(loaded.warnings[2].ends_with("did you mean HOLDFAST_SEARCH_INDEX?"), "{:?}", loaded.warnings);
         assert!(loaded.warnings[1].contains("HOLDFAST_SERVER_LISTEN"), "{:?}", loaded.warnings);
 
         let environment = variables(&[("HOLDFAST_LIMITS_CONNECTIONS_MAX", "many")]);

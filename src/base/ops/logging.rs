@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use tracing_appender::non_blocking::{NonBlocking, NonBlockingBuilder, WorkerGuard};
 use tracing_appender::rolling::{RollingFileAppender, Rotation};
+use tracing_subscriber::filter::LevelFilter;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::registry::LookupSpan;
 use tracing_subscriber::{EnvFilter, Layer, Registry};
@@ -100,12 +101,58 @@ pub(crate) fn parse_filter(filter: &str) -> Result<EnvFilter, LoggingError> {
     if filter.len() > LOG_FILTER_BYTES_MAX {
         return Err(error(format!("longer than {LOG_FILTER_BYTES_MAX} bytes")));
     }
-    if filter.trim().is_empty() {
+    let directives: Vec<&str> = filter.split(',').map(str::trim).filter(|directive| !directive.is_empty()).collect();
+    if directives.is_empty() {
         return Err(error("it is empty".to_owned()));
     }
-    let directives: Vec<String> = filter.split(',').flat_map(with_current_targets).collect();
+    // The parser takes any word for a module, which would turn the rest of the log off.
+    if let Some(unknown) = directives.iter().filter_map(|directive| target_of(directive)).find(|one| !is_module(one)) {
+        let unknown: String = unknown.chars().take(80).collect();
+        return Err(error(format!("{unknown:?} is neither a level nor a module")));
+    }
+    let directives: Vec<String> = directives.into_iter().flat_map(with_current_targets).collect();
     EnvFilter::try_new(directives.join(",")).map_err(|reason| error(reason.to_string()))
 }
+
+/// Whether a valid filter sets a level for the whole server, not only for single modules.
+pub(crate) fn has_general_level(filter: &str) -> bool {
+    let is_general = |directive: &str| is_level(directive) || target_of(directive) == Some("holdfast");
+    filter.split(',').map(str::trim).any(is_general)
+}
+
+fn is_level(directive: &str) -> bool {
+    !directive.is_empty() && directive.parse::<LevelFilter>().is_ok()
+}
+
+/// The module that a directive names; `None` for a level or a span alone.
+fn target_of(directive: &str) -> Option<&str> {
+    directive.split(['=', '[']).next().filter(|target| !target.is_empty() && !is_level(directive))
+}
+
+/// Whether a path starts with a crate or a top-level module of this program. Deeper parts are not checked.
+fn is_module(target: &str) -> bool {
+    let mut parts = target.split("::");
+    let (first, second) = (parts.next().unwrap_or_default(), parts.next());
+    let is_listed = |list: &str, name: &str| list.split_whitespace().any(|known| known == name);
+    match (first, second) {
+        ("holdfast", None | Some("")) => true,
+        ("holdfast", Some(module)) => {
+            is_listed(ROOT_MODULES, module) || TARGETS.iter().any(|(name, _)| *name == module)
+        }
+        _ => {
+            first.strip_prefix("holdfast_").map_or_else(|| is_listed(LIBRARIES, first), |name| is_listed(CRATES, name))
+        }
+    }
+}
+
+/// Modules below `holdfast::` that are not in [`TARGETS`].
+const ROOT_MODULES: &str = "cli core limits server version web";
+/// The workspace's crates, without `holdfast_`.
+const CRATES: &str = "admin api backup base bench core limits media replication search services store targets";
+/// Libraries that a filter may name.
+const LIBRARIES: &str = "axum calamine globset h2 hyper hyper_util jiff ldap3 lettre mio opendal opendal_core opendal_layer_retry \
+    opendal_service_fs opendal_service_s3 reqsign reqsign_aws_core reqsign_aws_v4 reqsign_core russh russh_sftp rustls self_update sled \
+    tantivy tokio tokio_rustls tokio_tungstenite tokio_util tower tungstenite ureq ureq_proto";
 
 /// Where the log targets below `holdfast::` are in the workspace. Filters name them without their crate.
 const TARGETS: &[(&str, &str)] = &[
@@ -150,7 +197,7 @@ const TARGETS: &[(&str, &str)] = &[
 /// A directive, and the same one for the targets that its `holdfast::…` names in the workspace's other crates.
 fn with_current_targets(directive: &str) -> Vec<String> {
     let mut all = vec![directive.to_owned()];
-    let Some(path) = directive.trim_start().strip_prefix("holdfast::") else { return all };
+    let Some(path) = directive.strip_prefix("holdfast::") else { return all };
     let (target, rest) = path.split_at(path.find(['=', '[']).unwrap_or(path.len()));
     for (name, current) in TARGETS {
         if let Some(below) = target.strip_prefix(name).filter(|below| below.is_empty() || below.starts_with("::")) {
@@ -316,6 +363,39 @@ mod tests {
             assert!(tracing::enabled!(target: "holdfast_targets::sftp", Level::INFO));
             assert!(tracing::enabled!(target: "holdfast_services::actions::import", Level::TRACE));
             assert!(!tracing::enabled!(target: "holdfast_services::actions::messages", Level::INFO));
+        });
+    }
+
+    #[test]
+    fn unknown_levels_and_modules_are_refused_by_name() {
+        for (filter, named) in [
+            ("warning", "warning"),
+            ("info,verbose", "verbose"),
+            ("info,holdfast::replicaton=debug", "holdfast::replicaton"),
+            ("info,replication=debug", "replication"),
+            ("holdfast_stor::oplog=debug", "holdfast_stor::oplog"),
+            ("info;debug", "info;debug"),
+            ("info=debug", "info"),
+        ] {
+            let error = parse_filter(filter).unwrap_err().to_string();
+            assert!(error.contains(&format!("{named:?} is neither a level nor a module")), "{error}");
+        }
+        parse_filter(",").unwrap_err();
+        for filter in
+            ["WARN", "off", "holdfast=debug", "info,holdfast::server", "debug,rustls=off,", "info,[request]=debug"]
+        {
+            parse_filter(filter).unwrap();
+        }
+        for (name, current) in TARGETS {
+            parse_filter(&format!("holdfast::{name}=debug,{current}=debug")).unwrap();
+        }
+    }
+
+    #[test]
+    fn blanks_between_directives_do_not_count() {
+        let filter = parse_filter("holdfast::api=error, info").unwrap();
+        tracing::subscriber::with_default(tracing_subscriber::registry().with(filter), || {
+            assert!(tracing::enabled!(target: "holdfast_backup", tracing::Level::INFO));
         });
     }
 }
