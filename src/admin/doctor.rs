@@ -21,8 +21,8 @@ use holdfast_search::Trouble;
 use serde::Serialize;
 
 use crate::limits::{
-    DOCTOR_CERTIFICATE_WARN_DAYS, DOCTOR_FSYNC_BYTES, DOCTOR_FSYNC_FAIL_MS, DOCTOR_FSYNC_ROUNDS, DOCTOR_FSYNC_WARN_MS,
-    OPEN_FILES_WANTED,
+    DOCTOR_CA_WARN_DAYS, DOCTOR_CERTIFICATE_WARN_DAYS, DOCTOR_FSYNC_BYTES, DOCTOR_FSYNC_FAIL_MS, DOCTOR_FSYNC_ROUNDS,
+    DOCTOR_FSYNC_WARN_MS, OPEN_FILES_WANTED,
 };
 
 /// All checks, and the worst verdict among them.
@@ -79,7 +79,7 @@ pub struct Patient<'a> {
 /// When the system gives no runtime to ask the other members with.
 pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
     let config = &patient.loaded.config;
-    let report = examine(&DoctorOptions {
+    let options = DoctorOptions {
         data: patient.data.to_owned(),
         listen: patient.listen,
         reserve: DiskReserve::from(&config.storage),
@@ -89,9 +89,12 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         drill_key: config.backup.drill_key.clone().map(PathBuf::from),
         virus_scanner: config.files.virus_scanner.clone().map(PathBuf::from),
         config_warnings: patient.loaded.warnings.clone(),
-        log_time_ms: patient.log_time_ms,
-    });
-    let report = report.with(vec![check_encryption(patient.data, config.storage.require_encrypted)]);
+        log_time_ms: patient.log_time_ms.or_else(|| read_log_time_ms(patient.data)),
+    };
+    let report = match witness_number(patient.data) {
+        Some(member) => examine_witness(&options, member),
+        None => examine(&options).with(vec![check_encryption(patient.data, config.storage.require_encrypted)]),
+    };
     let pair = Checkup {
         data: patient.data.to_owned(),
         on_active: config.pair.on_active.clone(),
@@ -99,6 +102,28 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         level: level_held(config.pair.level_max),
     };
     Ok(report.with(pair.run()?))
+}
+
+/// The newest time in the log on disk; `None` if there is no readable log.
+fn read_log_time_ms(data: &Path) -> Option<u64> {
+    holdfast_store::oplog::read_last_position(&data.join("log")).ok().map(|position| position.hlc.unix_ms())
+}
+
+/// The member number, if `data` is the directory of a witness.
+fn witness_number(data: &Path) -> Option<u32> {
+    let membership = holdfast_replication::pki::PairPki::load(&data.join("pair")).ok()??.membership();
+    (membership.kind == holdfast_core::rows::PairMemberKind::Witness).then(|| membership.member.into())
+}
+
+/// The checks that apply to a witness, which has no log, search index, HTTPS port or certificate.
+fn examine_witness(options: &DoctorOptions, member: u32) -> Report {
+    Report::of(vec![
+        Check::ok("data_directory", format!("{}, witness, member {member}", options.data.display())),
+        check_permissions(&options.data),
+        check_clock(options.now_ms, None),
+        check_fsync(&options.data),
+        check_lock(lockfile::holder(&options.data)),
+    ])
 }
 
 /// Runs every check. Takes a second at most on a healthy machine.
@@ -125,6 +150,7 @@ pub(crate) fn examine(options: &DoctorOptions) -> Report {
     }
     if options.tls {
         checks.push(check_certificate(&options.data, options.now_ms, options.people_host.as_deref()));
+        checks.push(check_ca(&options.data, options.now_ms));
     }
     Report::of(checks)
 }
@@ -148,7 +174,7 @@ fn check_configuration(warnings: &[String]) -> Check {
     if warnings.is_empty() {
         return Check::ok(NAME, "valid");
     }
-    Check::warn(NAME, warnings.join("; "), "Correct the name, or ignore this if another program sets the variable.")
+    Check::warn(NAME, warnings.join("; "), "Correct the setting. Ignore a variable that another program sets.")
 }
 
 fn check_data_dir(data: &Path) -> Check {
@@ -416,6 +442,26 @@ fn check_certificate(data: &Path, now_ms: u64, people_host: Option<&str>) -> Che
     }
 }
 
+fn check_ca(data: &Path, now_ms: u64) -> Check {
+    const NAME: &str = "ca_certificate";
+    let dir = data.join("tls");
+    let info = match holdfast_base::tls::read_ca(&dir) {
+        Ok(Some(info)) => info,
+        Ok(None) => return Check::ok(NAME, "none yet: it is created at the first start"),
+        Err(error) => return Check::fail(NAME, error.to_string(), "The server does not start until this is repaired."),
+    };
+    let found = format!("{}, valid until {}", info.subject, info.not_after);
+    if holdfast_base::tls::read_served(&dir).is_ok_and(|served| served.is_some_and(|served| !served.own_ca)) {
+        return Check::ok(NAME, format!("{found}; not in use"));
+    }
+    let advice = "Run `holdfast certificate renew-ca`, then import the new CA certificate on every device.";
+    match info.days_left(i64::try_from(now_ms / 1000).unwrap_or(i64::MAX)) {
+        ..0 => Check::fail(NAME, format!("{found}: expired"), advice),
+        days @ 0..DOCTOR_CA_WARN_DAYS => Check::warn(NAME, format!("{found}: {days} days left"), advice),
+        _ => Check::ok(NAME, found),
+    }
+}
+
 /// Whether the data directory is on an encrypted device. Only a server that requires it fails without.
 fn check_encryption(data: &Path, is_required: bool) -> Check {
     let found = holdfast_base::ops::encryption::of_path(data);
@@ -548,6 +594,10 @@ mod tests {
         assert_eq!(after_days(0), Verdict::Ok);
         assert_eq!(after_days(720), Verdict::Warn);
         assert_eq!(after_days(728), Verdict::Fail);
+        let ca_after_days = |days: u64| check_ca(dir.path(), NOW_MS + days * 86_400_000).verdict;
+        assert_eq!([3_400, 3_500, 3_650].map(ca_after_days), [Verdict::Ok, Verdict::Warn, Verdict::Fail]);
+        fs::remove_file(dir.path().join("tls/ca-key.pem")).unwrap();
+        assert_eq!(ca_after_days(0), Verdict::Fail);
         fs::write(dir.path().join("tls/node.pem"), "damaged").unwrap();
         assert_eq!(after_days(0), Verdict::Fail);
     }

@@ -6,6 +6,7 @@ use holdfast_base::config::Loaded;
 use holdfast_base::ops::log_ring::LogRing;
 
 use crate::maintenance::LogChecks;
+use crate::people_import::ImportJobs;
 
 /// See the module. Clones share it.
 #[derive(Clone)]
@@ -16,12 +17,14 @@ pub struct Insight {
     pub loaded: Arc<Loaded>,
     /// Readings of the operation log that somebody asked for.
     pub log_checks: LogChecks,
+    /// Imports of people.
+    pub(crate) imports: ImportJobs,
 }
 
 impl Insight {
     /// Of a server that is about to start.
     #[must_use]
     pub fn new(logs: LogRing, loaded: Loaded) -> Self {
-        Self { logs, loaded: Arc::new(loaded), log_checks: LogChecks::default() }
+        Self { logs, loaded: Arc::new(loaded), log_checks: LogChecks::default(), imports: ImportJobs::default() }
     }
 }

@@ -6,6 +6,7 @@ pub mod insight;
 pub mod limits;
 pub mod maintenance;
 pub mod overview;
+mod people_import;
 mod routes;
 mod service;
 mod state;

@@ -18,6 +18,8 @@ pub const DOCTOR_FSYNC_ROUNDS: usize = 9;
 pub const DOCTOR_FSYNC_BYTES: usize = 4096;
 /// Days of certificate validity left at which `doctor` warns.
 pub const DOCTOR_CERTIFICATE_WARN_DAYS: i64 = 14;
+/// The same for the built-in CA: every device has to import the renewed certificate, which takes months.
+pub const DOCTOR_CA_WARN_DAYS: i64 = 180;
 
 // ---- Operation log (`oplog`) ----
 
@@ -117,6 +119,12 @@ pub const OUTGOING_FAILING_TOLD_MS: u64 = 10 * 60_000;
 /// How long hashing their passwords may take. A request is given up after a minute, and nobody must be made whose first password is
 /// told to nobody.
 pub const IMPORT_HASH_SECONDS_MAX: u64 = 40;
+/// Accounts that an import job creates with one log entry: messages wait for about a millisecond while it is applied.
+pub const IMPORT_BATCH_PEOPLE_MAX: usize = 50;
+/// How long the job collects a batch, so that its progress also moves on a slow machine.
+pub const IMPORT_BATCH_MS_MAX: u64 = 1_000;
+/// How long unsaved initial passwords stay in memory: an import that was started before a holiday week can still be fetched.
+pub const IMPORT_RESULT_KEPT_SECONDS: u64 = 7 * 86_400;
 /// Members of channels that one page of the channels for administrators looks at, beside the channels themselves: some ten
 /// milliseconds.
 pub const PAGE_MEMBERS_LOOKED_MAX: usize = 50_000;

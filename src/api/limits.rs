@@ -1,6 +1,7 @@
 //! The limits of this crate, each with its unit and reason, and the shared ones.
 
 pub use holdfast_limits::*;
+pub use holdfast_services::limits::CARD_TEXT_CHARS_MAX;
 
 // ---- HTTP ----
 
@@ -61,8 +62,6 @@ pub const SLASH_AT_ONCE: usize = 64;
 pub const IMPORT_BODY_BYTES_MAX: usize = 6 << 20;
 /// The name of such a field.
 pub const CARD_NAME_CHARS_MAX: usize = 40;
-/// What a card says in one field.
-pub const CARD_TEXT_CHARS_MAX: usize = 120;
 
 // ---- what is asked ----
 

@@ -68,6 +68,8 @@ pub enum Scenario {
     Search,
     /// A member reads while one account or a stranger sends the most expensive requests.
     Abuse,
+    /// Many people are imported while others write.
+    Import,
 }
 
 /// What is done to the active node of a pair.
@@ -102,7 +104,7 @@ impl Fault {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -112,6 +114,7 @@ impl Scenario {
         Self::Backup,
         Self::Search,
         Self::Abuse,
+        Self::Import,
     ];
 
     /// Its name on the command line.
@@ -127,6 +130,7 @@ impl Scenario {
             Self::Backup => "backup",
             Self::Search => "search",
             Self::Abuse => "abuse",
+            Self::Import => "import",
         }
     }
 }
@@ -142,7 +146,7 @@ impl FromStr for Scenario {
     fn from_str(text: &str) -> Result<Self, BenchError> {
         Self::ALL.into_iter().find(|scenario| scenario.name() == text).ok_or_else(|| {
             BenchError::options(format!(
-                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search and abuse"
+                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search, abuse and import"
             ))
         })
     }
@@ -181,6 +185,8 @@ pub struct BenchOptions {
     pub connections: Option<usize>,
     /// Channels of the abusive account (`abuse`).
     pub channels: Option<usize>,
+    /// People to import (`import`).
+    pub people: Option<u64>,
     /// Times that the active fails (`failover`).
     pub rounds: Option<u64>,
     /// How it fails (`failover`).
@@ -213,6 +219,7 @@ impl BenchOptions {
             phones: None,
             connections: None,
             channels: None,
+            people: None,
             rounds: None,
             fault: Fault::Kill,
             witness: true,
@@ -237,10 +244,17 @@ impl BenchOptions {
         if self.body_bytes.is_some_and(|bytes| !(17..=BENCH_BODY_BYTES_MAX).contains(&bytes)) {
             return Err(BenchError::options(format!("--body-bytes must be from 17 to {BENCH_BODY_BYTES_MAX}")));
         }
-        let paced =
-            [Scenario::Send, Scenario::Fanout, Scenario::Failover, Scenario::Backup, Scenario::Search, Scenario::Abuse];
+        let paced = [
+            Scenario::Send,
+            Scenario::Fanout,
+            Scenario::Failover,
+            Scenario::Backup,
+            Scenario::Search,
+            Scenario::Abuse,
+            Scenario::Import,
+        ];
         if self.rate.is_some() && !paced.contains(&self.scenario) {
-            return wrong("--rate is for the scenarios send, fanout, failover, backup, search and abuse");
+            return wrong("--rate is for the scenarios send, fanout, failover, backup, search, abuse and import");
         }
         if self.channels.is_some_and(|count| count == 0 || self.scenario != Scenario::Abuse) {
             return wrong("--channels is for the scenario abuse, and must be at least 1");
@@ -270,6 +284,7 @@ impl BenchOptions {
             return wrong("failover breaks the nodes of a pair that it starts itself: leave out --url");
         }
         self.check_pair()?;
+        self.check_import()?;
         if self.url.is_some() && self.no_tls {
             return wrong("--no-tls is for the server that is started; with --url the URL says it");
         }
@@ -277,6 +292,17 @@ impl BenchOptions {
             return wrong("--url and --token (an administrator's token) belong together");
         }
         Ok(())
+    }
+
+    fn check_import(&self) -> Result<(), BenchError> {
+        match self.scenario {
+            Scenario::Import if self.url.is_some() => Err(BenchError::options(
+                "import creates thousands of accounts, so it only works on a server that it starts itself: leave out --url",
+            )),
+            Scenario::Import => Ok(()),
+            _ if self.people.is_some() => Err(BenchError::options("--people is for the scenario import")),
+            _ => Ok(()),
+        }
     }
 
     fn check_pair(&self) -> Result<(), BenchError> {
@@ -324,7 +350,7 @@ impl BenchOptions {
             "scenario": self.scenario.name(), "seconds": self.seconds(), "clients": self.clients,
             "body_bytes": self.body_bytes, "rate": self.rate, "url": self.url, "no_tls": self.no_tls,
             "messages": self.messages, "file_bytes": self.file_bytes, "connections": self.connections, "pair": self.needs_pair(),
-            "channels": self.channels, "rounds": self.rounds, "fault": self.fault.name(), "witness": self.needs_pair() && self.witness,
+            "channels": self.channels, "people": self.people, "rounds": self.rounds, "fault": self.fault.name(), "witness": self.needs_pair() && self.witness,
         })
     }
 }
@@ -401,7 +427,7 @@ mod tests {
             run(options).unwrap_err().to_string()
         };
         assert!(of(Scenario::Failover, |options| options.rounds = Some(0)).contains("--rounds"));
-        for scenario in [Scenario::Failover, Scenario::Backup, Scenario::Abuse] {
+        for scenario in [Scenario::Failover, Scenario::Backup, Scenario::Abuse, Scenario::Import] {
             assert!(of(scenario, |options| options.url = Some("http://127.0.0.1:1".to_owned())).contains("--url"));
         }
         assert!(

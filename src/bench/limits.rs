@@ -125,6 +125,8 @@ pub const BENCH_BACKUP_RATE: u64 = 2_000;
 pub const BENCH_BACKUP_WARMUP_SECONDS: u64 = 20;
 /// People who send them: fifty pairs.
 pub const BENCH_BACKUP_CLIENTS: usize = 100;
+/// People in the `import` scenario, which has the load of `backup`: the most that one job takes.
+pub const BENCH_IMPORT_PEOPLE: u64 = 10_000;
 /// Sizes of the files, in turn: documents, screenshots, photos, a presentation, a video. Most are small, most bytes are in
 /// large ones.
 pub const BENCH_FILE_SIZES: [u64; 16] = [

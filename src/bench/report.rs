@@ -14,10 +14,21 @@ use super::machine::Machine;
 use super::stats::Stats;
 use super::verify::Verdict;
 
+/// What only `import` finds. The two latencies are in `send_p99_ms_before` and `send_p99_ms_during`.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct ImportFigures {
+    /// Accounts created.
+    pub people: u64,
+    /// From the upload of the file to the end of the job.
+    pub seconds: f64,
+    /// The p99 of sends during the import, divided by that before it.
+    pub p99_ratio: Option<f64>,
+}
+
 /// What a benchmark found. `null` in JSON: does not apply, or cannot be known.
 #[derive(Clone, Debug, Serialize)]
 pub struct BenchReport {
-    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search` or `abuse`.
+    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search`, `abuse` or `import`.
     pub scenario: String,
     /// What was counted per second: acknowledged sends, deliveries, pages, connections opened or messages stored.
     pub rate_per_s: Option<f64>,
@@ -61,6 +72,8 @@ pub struct BenchReport {
     /// What only `search` finds.
     #[serde(flatten)]
     pub search: SearchFigures,
+    /// What only `import` finds.
+    pub import: Option<ImportFigures>,
     /// The phases of `abuse`; the first is the quiet one.
     pub phases: Option<Vec<AbusePhase>>,
     /// The server's resident memory at the end of the measurement.
@@ -117,6 +130,7 @@ impl BenchReport {
             failover: FailoverFigures::default(),
             backup: BackupFigures::default(),
             search: SearchFigures::default(),
+            import: None,
             phases: None,
             server_rss_bytes: None,
             server_cpu_seconds: None,
@@ -200,6 +214,11 @@ impl fmt::Display for BenchReport {
         }
         for (name, value) in self.failover.lines().into_iter().chain(self.backup.lines()).chain(self.search.lines()) {
             line(name, Some(value))?;
+        }
+        if let Some(import) = self.import {
+            line("p99 during / before", import.p99_ratio.map(|ratio| format!("{ratio:.2}")))?;
+            line("people imported", Some(import.people.to_string()))?;
+            line("import seconds", Some(format!("{:.1}", import.seconds)))?;
         }
         line("ready ms", self.ready_ms.map(|ms| format!("{ms:.0}")))?;
         for (name, value) in [

@@ -28,6 +28,8 @@ pub enum Scenario {
     Search,
     /// The effect on another member when one account or an anonymous client sends the most expensive requests
     Abuse,
+    /// An import of many people under load: its duration and its effect on senders
+    Import,
 }
 
 /// What is done to the active node.
@@ -75,6 +77,7 @@ Examples:
   holdfast bench backup --messages 10000000 --file-bytes 10000000000
   holdfast bench search --messages 10000000
   holdfast bench abuse --seconds 5
+  holdfast bench import --seconds 60
   holdfast bench send --url https://10.0.0.5:8443 --token hf_...")]
 pub struct BenchArgs {
     /// What to measure
@@ -83,13 +86,13 @@ pub struct BenchArgs {
     /// Seconds to measure, after a warm-up [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
-    /// Clients: senders (send, default 200; failover and backup, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
+    /// Clients: senders (send, default 200; failover, backup and import, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub clients: Option<u32>,
     /// Size of each message body in bytes [default: 200; restart, backup and search: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: total sends (send, failover, backup, search), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup and search: 2000; abuse: 200]
+    /// Open loop: total sends (send, failover, backup, search, import), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search and import: 2000; abuse: 200]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
     /// A running server to benchmark [default: start one]
@@ -119,6 +122,9 @@ pub struct BenchArgs {
     /// Channels of the abusive account (abuse) [default: 4900]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=5_000))]
     pub channels: Option<u16>,
+    /// People to import (import) [default: 10000]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    pub people: Option<u64>,
     /// Number of times the active node fails (failover) [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
@@ -149,6 +155,7 @@ impl Scenario {
             Self::Backup => holdfast_bench::Scenario::Backup,
             Self::Search => holdfast_bench::Scenario::Search,
             Self::Abuse => holdfast_bench::Scenario::Abuse,
+            Self::Import => holdfast_bench::Scenario::Import,
         }
     }
 }
@@ -181,6 +188,7 @@ pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
         phones: args.phones.map(usize::from),
         connections: args.connections.map(|count| count as usize),
         channels: args.channels.map(usize::from),
+        people: args.people,
         rounds: args.rounds,
         fault: args.fault.map_or(holdfast_bench::Fault::Kill, Fault::done),
         witness: args.witness != Some(Choice::No),
@@ -229,6 +237,7 @@ mod tests {
             phones: None,
             connections: None,
             channels: None,
+            people: None,
             rounds: None,
             fault: None,
             witness: None,

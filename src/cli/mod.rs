@@ -7,6 +7,7 @@ pub(crate) mod appliance;
 pub(crate) mod audit;
 pub mod backup;
 pub mod bench;
+pub(crate) mod certificate;
 pub(crate) mod config;
 pub(crate) mod directory;
 pub(crate) mod doctor;
@@ -116,6 +117,8 @@ pub enum Command {
     Bench(bench::BenchArgs),
     /// Check for potential problems: disk, clock, permissions, certificate, port
     Doctor(doctor::DoctorArgs),
+    /// Renew the built-in CA certificate
+    Certificate(certificate::CertificateArgs),
     /// Show the configuration or print an example file
     Config(config::ConfigArgs),
     /// Show the running server's recent log lines
@@ -168,6 +171,7 @@ pub fn run() -> ExitCode {
         Command::Bench(args) => bench::run(&args, &output),
         Command::Init(args) => init::run(&cli.global, &args, &output),
         Command::Doctor(args) => doctor::run(&cli.global, &args, &output),
+        Command::Certificate(args) => certificate::run(&cli.global, &args, &output),
         Command::Config(args) => config::run(&cli.global, &args, &output),
         Command::Logs(args) => logs::run(&cli.global, &args, &output),
         Command::Files(args) => files::run(&cli.global, &args, &output),

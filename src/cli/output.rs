@@ -114,7 +114,7 @@ impl Output {
 }
 
 /// Writes a line to standard error. Where that cannot be written, say a file on a full disk, the work goes on without.
-fn complain(line: &dyn fmt::Display) {
+pub(super) fn complain(line: &dyn fmt::Display) {
     let _ = writeln!(io::stderr(), "{line}");
 }
 

@@ -47,9 +47,13 @@ Examples:
     List,
     /// Import users from a .csv, .xlsx, .xls or .ods file
     #[command(after_help = "\
-The header row names the columns: name, username, role, password, or 姓名,
-用户名, 角色, 密码. Users without a password get a generated one, which is
-printed once. If any row has an error, no users are added.
+The header row names the columns: name, username, role, password, department,
+phone, email, enabled, or 姓名, 用户名, 角色, 密码, 部门, 电话, 邮箱, 启用.
+Users without a password get a generated one, which is printed once. If any row
+has an error, no users are added. A file may have up to 10,000 users.
+
+The import runs as a job on the server. Ctrl-C cancels it and prints the users
+added so far. If your terminal disconnects, it continues: use --result.
 
 Examples:
   holdfast user import staff.xlsx --dry-run    show what would happen

@@ -23,7 +23,7 @@ pub use crate::chat::extras::commands::{ConfirmMessage, UpdateChatRules};
 pub use crate::chat::factors::commands::{SetFactor, UpdateFactorRules, UseFactor};
 pub use crate::chat::files::commands::{FilePlace, RemoveFiles, SetPicture, UpdateFileRules};
 pub use crate::chat::groups::commands::OpenGroup;
-pub use crate::chat::imports::commands::CreateUsers;
+pub use crate::chat::imports::commands::{CreateUsers, UserDetails};
 pub use crate::chat::invites::commands::{AcceptInvite, CreateInvite, RevokeInvite};
 pub use crate::chat::marks::commands::{PinMessage, React, SaveMessage};
 pub use crate::chat::messages::commands::{DeleteMessage, EditMessage, MarkRead, ReadMark, SendMessage};
@@ -69,7 +69,7 @@ use super::ids::UserId;
 ///   directories and second factors (tags 130 to 136); phones and mail (`CreateSession::phone`, tags 140 to 143).
 /// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
 ///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
-///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`).
+///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`.
 pub const LEVEL: u32 = 5;
 
 /// Who asked for a change.

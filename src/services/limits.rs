@@ -159,6 +159,14 @@ pub const SLASH_ANSWER_SECONDS: u64 = 8;
 /// People of one import. What takes time is hashing their passwords: 30 ms each and two at once make 8 seconds for 500 people. With the
 /// longest names there are, so many still fit into one entry of the log.
 pub const IMPORT_PEOPLE_MAX: usize = 1_000;
+/// People of one import job: the largest organisation that a server is sized for.
+pub const IMPORT_JOB_PEOPLE_MAX: usize = 10_000;
+/// Rows, columns or sheets that a note of an import lists; the rest are counted.
+pub const IMPORT_NOTE_ITEMS_MAX: usize = 20;
+/// What a card says in one field.
+pub const CARD_TEXT_CHARS_MAX: usize = 120;
+/// Bytes of an imported email address (RFC 5321, 4.5.3.1.3).
+pub const IMPORT_EMAIL_BYTES_MAX: usize = 254;
 /// Problems of an import that are named: after so many the file is another one.
 pub const IMPORT_PROBLEMS_MAX: usize = 1_000;
 

@@ -491,11 +491,15 @@ fn tree(dir: &std::path::Path) -> BTreeMap<PathBuf, Vec<u8>> {
 #[tokio::test]
 async fn a_proxy_is_believed_only_when_it_is_named() {
     let config = "[server]\nbehind_proxy = true\ntrusted_proxies = [\"127.0.0.1\"]\n";
-    for (config, expected) in [(config, "203.0.113.9"), ("", "127.0.0.1")] {
+    for (config, client, expected) in [
+        (config, "203.0.113.9", "203.0.113.9"),
+        (config, "[2001:db8::7]:51234", "2001:db8::7"),
+        ("", "203.0.113.9", "127.0.0.1"),
+    ] {
         let (mut server, owner) = Server::start_set_up(Options::plain().config(config)).await;
         let call = crate::support::Call::new("POST", "/api/v1/login")
             .json(&json!({"username": owner.username, "password": PASSWORD}))
-            .header("x-forwarded-for", "198.51.100.1, 203.0.113.9");
+            .header("x-forwarded-for", &format!("198.51.100.1, {client}"));
         assert_eq!(server.api().send(call).await.expect(200)["session"]["address"], expected);
         server.stop().await;
     }
@@ -521,4 +525,24 @@ async fn secrets_never_reach_the_logs() {
     for secret in tokens.iter().map(String::as_str).chain(["between the two of us", "$argon2"]) {
         assert!(!logs.contains(secret), "a secret is in the logs");
     }
+}
+
+#[tokio::test]
+async fn a_refused_websocket_handshake_names_the_protocol_and_its_version() {
+    let mut server = Server::start(Options::plain()).await;
+    let answer = server.api().get("/ws").await;
+    assert_eq!(
+        (answer.status, answer.header("upgrade"), answer.header("sec-websocket-version")),
+        (426, "websocket", "13")
+    );
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn doctor_reads_the_time_of_the_log_from_disk() {
+    let (mut server, _owner) = Server::start_set_up(Options::plain()).await;
+    server.stop().await;
+    let last = holdfast::oplog::read_last_position(&server.data().join("log")).unwrap();
+    let records = holdfast::oplog::dump(&server.data().join("log"), 1).unwrap();
+    assert_eq!(last.hlc, records.last().unwrap().unwrap().hlc);
 }

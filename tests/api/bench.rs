@@ -69,6 +69,23 @@ async fn a_backup_under_load_is_made_checked_and_restored() {
 }
 
 #[tokio::test]
+async fn an_import_is_measured_as_a_ratio() {
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        people: Some(10),
+        clients: Some(2),
+        rate: Some(200),
+        seconds: Some(1),
+        no_tls: true,
+        ..BenchOptions::new(Scenario::Import)
+    };
+    let report = tokio::task::spawn_blocking(move || bench::run(options)).await.unwrap().unwrap();
+    let (import, sends) = (report.import.unwrap(), &report.backup);
+    assert!(report.passed() && import.people == 10, "{report}");
+    assert_eq!(import.p99_ratio, Some(sends.send_p99_ms_during.unwrap() / sends.send_p99_ms_before.unwrap()));
+}
+
+#[tokio::test]
 async fn the_search_is_measured_beside_a_server_without_an_index() {
     let options = BenchOptions {
         program: Some(env!("CARGO_BIN_EXE_holdfast").into()),

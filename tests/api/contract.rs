@@ -179,7 +179,7 @@ async fn bodies_that_make_no_sense_are_refused_everywhere() {
         let api = api_for(route, &server, &owner);
         for (content_type, body, status, code) in senseless() {
             // Whole files fit in there: `people.rs` asks how large they may be.
-            if status == 413 && route.path == "/admin/people/import" {
+            if status == 413 && route.path.starts_with("/admin/people/import") {
                 continue;
             }
             let mut call = Call::new(route.method, &places.fill(route.path, None)).header("if-match", STALE);

@@ -6,7 +6,7 @@ use holdfast::limits;
 use serde_json::{Value, json};
 
 use crate::support::people::log_in;
-use crate::support::{Call, Options, PASSWORD, Person, Server};
+use crate::support::{Call, Options, PASSWORD, Person, Server, until};
 
 fn import(file: &[u8], dry_run: bool, channels: &[&str]) -> Value {
     json!({
@@ -105,6 +105,86 @@ async fn the_operator_imports_a_list_from_the_shell() {
     let again = server.command(&["user", "import", path]).run().await;
     assert!(again.expect(1).stdout.contains("Line 2, 账号: this username is taken"), "{again:?}");
     drop(owner);
+    server.stop().await;
+}
+
+const JOB: &str = "/admin/people/import/job";
+const RESULT: &str = "/admin/people/import/result";
+
+/// A request to import so many people with details.
+fn staff(count: usize, existing: Option<&str>) -> Value {
+    let rows: String = (0..count).map(|at| format!("u{at},User {at},研发,555-{at},u{at}@corp.test\n")).collect();
+    let mut body = import(format!("用户名,姓名,部门,电话,邮箱\n{rows}").as_bytes(), false, &[]);
+    body["existing"] = json!(existing);
+    body
+}
+
+async fn job_when(admin: &Person, is_reached: impl Fn(&Value) -> bool) -> Value {
+    until("the import job gets there", async || {
+        Some(admin.api.get(JOB).await.expect(200)["job"].take()).filter(&is_reached)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_job_of_ten_thousand_shows_progress_and_keeps_its_passwords_when_it_is_cancelled() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let admin = owner.invite("admin", &[]).await;
+    let too_many = owner.api.post(JOB, staff(10_001, None)).await.expect(200);
+    assert_eq!(too_many["problems"][0]["code"], "too_many_people");
+    owner.api.post(JOB, staff(10_000, None)).await.expect(202);
+    assert_eq!(job_when(&owner, |job| job["done"] != 0).await["total"], 10_000);
+    let work = admin.api.get("/admin/work").await.expect(200);
+    let work = work["items"].as_array().unwrap().iter().find(|work| work["name"] == "people_import").unwrap();
+    assert_eq!((&work["progress"]["total"], &work["cancellable"]), (&json!(10_000), &json!(true)));
+    admin.api.post(JOB, staff(1, Some("skip"))).await.refused(409, "import_running");
+    owner.api.get(RESULT).await.refused(404, "not_found");
+
+    assert_eq!(admin.api.delete(JOB).await.status, 204);
+    let job = job_when(&owner, |job| job["state"] == "cancelled").await;
+    admin.api.get(RESULT).await.refused(404, "not_found");
+    owner.api.post(JOB, staff(1, Some("skip"))).await.refused(409, "import_passwords_unsaved");
+    let answer = owner.api.get(RESULT).await;
+    assert_eq!(answer.header("cache-control"), "no-store");
+    let result = answer.expect(200);
+    assert_eq!(result["created"], job["done"]);
+    let password = result["people"][0]["password"].as_str().unwrap();
+    let first = log_in(&server.api(), "u0", password).await.expect(200);
+    let card = owner.api.get(&format!("/users/{}/card", first["user"]["id"].as_str().unwrap())).await.expect(200);
+    assert_eq!((&card["department"], &card["phone"]), (&json!("研发"), &json!("555-0")));
+    assert_eq!(owner.api.delete(RESULT).await.status, 204);
+    owner.api.get(RESULT).await.refused(404, "not_found");
+    server.stop().await;
+    assert!(!server.stderr().contains(password));
+}
+
+#[tokio::test]
+async fn an_import_that_is_repeated_after_a_crash_gives_everybody_one_account_and_a_password() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    owner.api.post(JOB, staff(10_000, None)).await.expect(202);
+    job_when(&owner, |job| job["done"] != 0).await;
+    server.kill9();
+    server.restart().await;
+    let before = server.command(&["user", "list", "--json"]).run().await.json()["users"].as_array().unwrap().len() - 1;
+    assert!(server.command(&["user", "import", "--result"]).run().await.expect(1).stderr.contains("--new-passwords"));
+
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("staff.csv");
+    std::fs::write(&file, BASE64.decode(staff(before + 2, None)["file"].as_str().unwrap().as_bytes()).unwrap())
+        .unwrap();
+    let repeated = server.command(&["user", "import", file.to_str().unwrap(), "--new-passwords", "--json"]).run().await;
+    let result = repeated.expect(0).json();
+    assert_eq!((&result["created"], field(&result, "password").len()), (&json!(2), before + 2));
+    for person in [&result["people"][0], &result["people"][before + 1]] {
+        log_in(&server.api(), person["username"].as_str().unwrap(), person["password"].as_str().unwrap())
+            .await
+            .expect(200);
+    }
+    let again = server.command(&["user", "import", file.to_str().unwrap(), "--skip-existing"]).run().await;
+    assert!(
+        again.expect(0).stdout.starts_with("0 people added.") && again.stderr.contains("existing users"),
+        "{again:?}"
+    );
     server.stop().await;
 }
 

@@ -550,7 +550,7 @@ fn looked_after() -> Vec<Route> {
     });
     let people = json!({
         "name": "staff.csv", "file": data_encoding::BASE64.encode(b"Name,User name\nAda,ada\n"), "dry_run": true,
-        "role": "member", "channel_ids": [], "locale": "en",
+        "role": "member", "channel_ids": [], "locale": "en", "existing": null,
     });
     vec![
         route("DELETE", "/admin/certificate", Admin),
@@ -559,7 +559,13 @@ fn looked_after() -> Vec<Route> {
         with_body("POST", "/admin/restore/server", Admin, back.clone()),
         with_body("POST", "/admin/restore/server/look", Admin, back),
         route("DELETE", "/admin/restore/server", Admin),
-        with_body("POST", "/admin/people/import", Admin, people),
+        with_body("POST", "/admin/people/import", Admin, people.clone()),
+        with_body("POST", "/admin/people/import/job", Admin, people),
+        route("GET", "/admin/people/import/job", Admin),
+        route("DELETE", "/admin/people/import/job", Admin),
+        route("GET", "/admin/people/import/result", Admin),
+        route("DELETE", "/admin/people/import/result", Admin),
+        route("POST", "/admin/certificate/ca", Admin),
         route("GET", "/admin/channels", Auditor),
         with_body("PUT", "/admin/channels/{channel_id}/manager", Admin, json!({"user_id": "1"})),
         route("GET", "/audit/export", Auditor),

@@ -1,6 +1,8 @@
 //! The certificates of the pair: renewed while people write, recovered when a node missed that its own was; and what
 //! `holdfast doctor` says of a pair.
 
+use std::io::Write as _;
+use std::os::unix::net::UnixStream;
 use std::path::Path;
 
 use serde_json::Value;
@@ -98,5 +100,41 @@ async fn a_node_that_missed_that_its_certificate_is_renewed_shows_the_new_one() 
     pair.nodes[1].start_again().await;
     until("it shows the new one", async || (shown(&pair.nodes[1]) == renewed).then_some(())).await;
     assert_eq!(pair.protected().await, 0);
+    pair.finish().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_operator_changes_https_certificates_on_the_standby_too() {
+    let mut pair = Pair::start(PairOptions { tls: true, ..PairOptions::alone() }).await;
+    let standby = &mut pair.nodes[1];
+    let ca = |node: &Server| std::fs::read_to_string(node.data().join("tls/ca.pem")).unwrap();
+    let before = ca(standby);
+    standby.command(&["certificate", "renew-ca"]).run().await.expect(0);
+    let renewed = ca(standby);
+    standby.kill9();
+    standby.start_again().await;
+    assert!(renewed != before && ca(standby) == renewed, "the CA that came with joining must not return");
+    assert_eq!(examined(standby, "ca_certificate").await["verdict"], "ok");
+
+    let own = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+    let body = serde_json::json!({"chain_pem": own.cert.pem(), "key_pem": own.signing_key.serialize_pem()}).to_string();
+    let head = "PUT /api/v1/admin/certificate HTTP/1.0\r\nhost: localhost\r\ncontent-type: application/json";
+    let mut socket = UnixStream::connect(standby.data().join("run/admin.sock")).unwrap();
+    write!(socket, "{head}\r\ncontent-length: {}\r\n\r\n{body}", body.len()).unwrap();
+    let answer = std::io::read_to_string(socket).unwrap();
+    assert!(answer.starts_with("HTTP/1.0 200") && answer.contains("\"own_ca\":false"), "{answer}");
+    pair.protected().await;
+    pair.finish().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn doctor_examines_a_witness_as_a_witness() {
+    let pair = Pair::start(PairOptions::default()).await;
+    let data = pair.witness.as_ref().unwrap().data().to_str().unwrap();
+    let report = crate::support::Command::new(&["doctor", "--data", data]).run().await;
+    assert!(
+        report.expect(0).stdout.contains("witness, member") && !report.stdout.contains("holdfast init"),
+        "{report:?}"
+    );
     pair.finish().await;
 }

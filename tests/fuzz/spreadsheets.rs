@@ -14,7 +14,7 @@ pub(crate) fn run(input: &[u8]) {
         [b'<', ..] => excel(input),
         _ => input.to_vec(),
     };
-    let Ok(rows) = table::read(&file, <[_]>::len) else { return };
+    let Ok(table::Table { rows, .. }) = table::read(&file, <[_]>::len) else { return };
     assert!(rows.iter().all(|row| row.line > 0 && row.cells.len() <= limits::TABLE_COLUMNS_MAX));
 }
 

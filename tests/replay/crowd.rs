@@ -385,7 +385,12 @@ impl Crowd {
                 // Now and then nobody, or somebody who is there.
                 let people = (0..step.c >> 2 & 3).map(|at| new_user(format!("u{}", (step.a ^ at) % 64), role));
                 let channels = (0..step.a % 3).map(|at| pick(&self.channels, step.b ^ at)).collect();
-                Command::CreateUsers(CreateUsers { people: people.collect(), channels, file: "staff.csv".to_owned() })
+                Command::CreateUsers(CreateUsers {
+                    people: people.collect(),
+                    channels,
+                    file: "staff.csv".to_owned(),
+                    ..CreateUsers::default()
+                })
             }
             16 if step.c & 7 == 1 => {
                 let bot = NewUser { password_hash: String::new(), ..new_user(format!("u{}", step.c % 64), 1) };

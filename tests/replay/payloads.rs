@@ -11,7 +11,7 @@ use holdfast::core::command::{
     RestoredBy, RestoredMessage, RevokeInvite, RevokeSession, Salvage, SaveDraft, SaveMessage, SendMessage,
     SetBotToken, SetManager, SetPassword, SetPicture, SetUp, StateHashRecord, TailId, UpdateBackups, UpdateChannel,
     UpdateChatRules, UpdateFileRules, UpdateMembership, UpdatePair, UpdateSettings, UpdateUser, UpdateWebhook,
-    UpdateWelcome,
+    UpdateWelcome, UserDetails,
 };
 use holdfast::core::command::{ArrangeSidebar, FieldText, MarkUnread, SetStatus, UpdateCard, UpdateCardRules};
 use holdfast::core::command::{CloseReport, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember};
@@ -386,6 +386,7 @@ fn chat_samples() -> Vec<Command> {
             people: vec![new_user(), NewUser { username: text("li"), ..new_user() }],
             channels: vec![ID, OTHER],
             file: text("员工.xlsx"),
+            ..CreateUsers::default()
         }),
     ]
 }
@@ -420,6 +421,11 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
         assert_eq!(command.facts().level, 5, "{name}");
         lines.push((name, sealed(command)));
     }
+    let details =
+        vec![UserDetails { card: vec![FieldText { field: 2, text: "人事".into() }], email: "li@corp".into() }];
+    let import = CreateUsers { people: vec![new_user()], details, repeatable: true, ..CreateUsers::default() };
+    assert_eq!(Command::CreateUsers(import.clone()).facts().level, 5);
+    lines.push(("with_details", sealed(Command::CreateUsers(import))));
     lines.push(("by_operator", Envelope { actor: Some(Actor::operator()), command: Some(bare) }.encode_to_vec()));
     let record = StateHashRecord { index: 1_024, hash: Bytes::from(vec![9; 32]), same_bytes: None };
     lines.push(("state_hash_record", record.encode_to_vec()));

@@ -10,12 +10,12 @@ mod sign_in;
 
 use holdfast::core::command::{
     AcceptInvite, Actor, Command, ConfirmMessage, CreateChannel, CreateInvite, CreateSession, CreateUsers, Decision,
-    DeleteMessage, EditMessage, EndPlan, Envelope, EpochRecord, FollowThread, MarkRead, NewUser, NoteBackup,
+    DeleteMessage, EditMessage, EndPlan, Envelope, EpochRecord, FieldText, FollowThread, MarkRead, NewUser, NoteBackup,
     NoteBotUse, NotePair, NoteRestore, NoteUpdate, OpenDirect, OpenThread, PinMessage, Plan, PutMember, React,
     ReadMark, RemoveMember, ResolveConflict, RestoreMessages, RestoredMessage, RevokeInvite, RevokeSession, SaveDraft,
     SaveMessage, SendMessage, SetManager, SetPassword, SetPicture, SetUp, StateHashRecord, UpdateBackups,
     UpdateChannel, UpdateChatRules, UpdateFileRules, UpdateMembership, UpdatePair, UpdateSettings, UpdateUser,
-    UpdateWelcome,
+    UpdateWelcome, UserDetails,
 };
 use holdfast::core::entry::EntryKind;
 use holdfast::core::ids::{ChannelId, UserId};
@@ -317,7 +317,13 @@ fn import(world: &mut World, line: &Line) -> Made<Command> {
     let names = line.word(1)?.split(',').filter(|name| *name != "nobody");
     let people: Made<Vec<NewUser>> = names.map(|name| new_user(world, name, line)).collect();
     let (channels, file) = (ids(world, '#', line.option("channels"))?, line.text("file").unwrap_or_default());
-    Ok(Command::CreateUsers(CreateUsers { people: people?, channels, file }))
+    let (people, repeatable) = (people?, line.flag("repeatable")?.unwrap_or_default());
+    let details = line.text("department").map_or_else(Vec::new, |text| {
+        let card = vec![FieldText { field: 2, text }];
+        let of = |new: &NewUser| UserDetails { card: card.clone(), email: format!("{}@corp", new.username) };
+        people.iter().map(of).collect()
+    });
+    Ok(Command::CreateUsers(CreateUsers { people, channels, file, details, repeatable }))
 }
 
 fn people(world: &mut World, line: &Line) -> Made<(Command, Option<String>)> {

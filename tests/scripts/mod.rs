@@ -98,6 +98,7 @@ scripts!(
     planned,
     files,
     imports,
+    repeated_imports,
     managers,
     updates,
     threads,

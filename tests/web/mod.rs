@@ -362,6 +362,18 @@ fn an_administrator_makes_a_pair_with_backups_in_the_browser() {
 }
 
 #[test]
+fn an_import_of_people_outlives_its_tab() {
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let ports = format!("{} {}", free_port(), free_port());
+    let variables = [
+        ("HOLDFAST_PROGRAM", PROGRAM),
+        ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
+        ("HOLDFAST_PORTS", &ports),
+    ];
+    run_script("import.mjs", &variables, || {});
+}
+
+#[test]
 fn administrators_keep_files_safe_and_the_audit_log_complete() {
     let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
     let ports = std::array::from_fn::<_, 4, _>(|_| free_port().to_string()).join(" ");

@@ -19,7 +19,8 @@ use super::finding::{Finding, FindingCode, StartNotice, sentence};
 use super::{FirstStep, OverviewBackups, OverviewPeople, StepCode, pair};
 use crate::AdminState;
 use crate::limits::{
-    DISK_FILLING_DAYS, DOCTOR_CERTIFICATE_WARN_DAYS, OUTGOING_FAILING_TOLD_MS, PAGE_CHUNK_ROWS, SCAN_CAUGHT_SHOWN_MS,
+    DISK_FILLING_DAYS, DOCTOR_CA_WARN_DAYS, DOCTOR_CERTIFICATE_WARN_DAYS, OUTGOING_FAILING_TOLD_MS, PAGE_CHUNK_ROWS,
+    SCAN_CAUGHT_SHOWN_MS,
 };
 
 const DAY_MS: u64 = 86_400_000;
@@ -34,6 +35,8 @@ pub(super) struct Facts {
     pub(super) full_ms: Option<u64>,
     /// The certificate in use; `None`: TLS is somebody else's affair.
     pub(super) certificate: Option<CertificateInfo>,
+    /// The built-in CA's certificate.
+    pub(super) ca: Option<CertificateInfo>,
     /// Hosts that people type and it does not name.
     pub(super) unnamed_hosts: Vec<String>,
     /// What is said of a damaged log, and its files.
@@ -127,6 +130,7 @@ impl Facts {
             full_ms: if disk.accepting { full_ms } else { Some(now_ms) },
             unnamed_hosts: certificate.as_ref().map_or_else(Vec::new, |info| unnamed_hosts(app, info, asked)),
             certificate,
+            ca: app.tls.as_ref().and_then(|tls| tls.ca_info().ok()),
             log_damage: app.pair.log_notice().map(|text| (text, files)),
             backups: app.backups.status()?,
             last_drill: app.backups.last_drill(),
@@ -191,6 +195,7 @@ impl Facts {
         let mut found = pair::findings(&self.pair, self.now_ms);
         found.extend(self.of_disk());
         found.extend(self.of_certificate());
+        found.extend(self.of_ca());
         found.extend(
             self.log_damage.iter().map(|(text, files)| {
                 Finding::new(FindingCode::LogDamaged, sentence(text)).about(files.iter().cloned())
@@ -240,6 +245,18 @@ impl Facts {
             );
             Finding::new(FindingCode::DiskFilling, text)
         })
+    }
+
+    /// The built-in CA matters only while its certificate is served.
+    fn of_ca(&self) -> Option<Finding> {
+        let ca = self.ca.as_ref().filter(|_| self.certificate.as_ref().is_some_and(|info| info.own_ca))?;
+        let (code, state) = match ca.days_left((self.now_ms / 1_000) as i64) {
+            ..0 => (FindingCode::CaCertificateExpired, "has expired".to_owned()),
+            days @ 0..DOCTOR_CA_WARN_DAYS => (FindingCode::CaCertificateEnds, format!("expires in {days} days")),
+            _ => return None,
+        };
+        let help = "Run `holdfast certificate renew-ca`, then import the new CA certificate on every device.";
+        Some(Finding::new(code, format!("The built-in CA certificate {state}. {help}")))
     }
 
     fn of_certificate(&self) -> Option<Finding> {

@@ -21,12 +21,12 @@ pub(crate) enum FindingLevel {
 /// most urgent stands first. What `names` holds stands in brackets.
 ///
 /// Critical: `disk_full`, `disk_hangs`, `records_lost`, `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
-/// `removed_from_pair`, `pair_made_anew`, `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`.
+/// `removed_from_pair`, `pair_made_anew`, `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
 /// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
 /// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
-/// `certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
+/// `certificate_ends`, `ca_certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
 /// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
 /// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
@@ -62,6 +62,8 @@ pub enum FindingCode {
     FilesMissing,
     /// Browsers refuse the server.
     CertificateExpired,
+    /// The built-in CA has expired, so clients refuse the server.
+    CaCertificateExpired,
     /// One node alone has the latest messages.
     Exposed,
     /// The standby is not heard.
@@ -114,6 +116,8 @@ pub enum FindingCode {
     BackupAlarm,
     /// The certificate ends soon.
     CertificateEnds,
+    /// The built-in CA expires soon.
+    CaCertificateEnds,
     /// The certificate does not name the address that people type.
     CertificateOtherHost,
     /// The certificate among the nodes ends soon.

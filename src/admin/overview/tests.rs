@@ -81,6 +81,7 @@ fn well() -> Facts {
         disk: DiskState { free_bytes: 50, total_bytes: 100, reserve_bytes: 2, accepting: true },
         full_ms: None,
         certificate: Some(certificate(300, false)),
+        ca: None,
         unnamed_hosts: Vec::new(),
         log_damage: None,
         backups: BackupStatus {
@@ -204,6 +205,16 @@ fn every_condition_of_the_pair_has_its_finding() {
     assert!(codes(Facts { pair: pair(PairCondition::Alone), ..well() }).1.is_empty());
     let switching = PairStatus { switchover: true, ..pair(PairCondition::Protected(None)) };
     assert_eq!(codes(Facts { pair: switching, ..well() }).0, OverviewState::Working);
+}
+
+#[test]
+fn the_expiry_of_the_built_in_ca_is_a_finding_while_it_is_in_use() {
+    let with = |days, own_ca| {
+        codes(Facts { certificate: Some(certificate(300, own_ca)), ca: Some(certificate(days, true)), ..well() }).1
+    };
+    assert_eq!(with(-1, true), [FindingCode::CaCertificateExpired]);
+    assert_eq!(with(179, true), [FindingCode::CaCertificateEnds]);
+    assert!(with(180, true).is_empty() && with(-1, false).is_empty());
 }
 
 #[test]

@@ -5,6 +5,7 @@
 pub mod calls;
 pub mod day;
 pub mod encodings;
+pub mod layout;
 mod shown;
 pub mod table;
 pub mod time;

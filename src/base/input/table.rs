@@ -2,7 +2,8 @@
 //! that a spreadsheet shows beside them, so that somebody can be told where to look.
 
 use super::encodings::any_text_of;
-use super::workbook;
+use super::layout::Layout;
+use super::workbook::{self, Sheet};
 use crate::limits;
 
 /// A row that has something in it.
@@ -18,6 +19,32 @@ impl Row {
     /// A cell; empty where there is none.
     pub fn cell(&self, column: usize) -> &str {
         self.cells.get(column).map_or("", String::as_str)
+    }
+}
+
+/// The table of a file, and what else the file has.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Table {
+    /// Its rows in order, the hidden ones too.
+    pub rows: Vec<Row>,
+    /// What it hides and merges.
+    pub layout: Layout,
+    /// It has cells beyond the last column that is read.
+    pub is_too_wide: bool,
+    /// The name of its sheet; `None` for a text file.
+    pub sheet: Option<String>,
+    /// The other visible sheets that are not empty.
+    pub other_sheets: Vec<String>,
+    /// The hidden sheets, which are never read.
+    pub hidden_sheets: Vec<String>,
+}
+
+impl Table {
+    /// What a cell of one of its rows shows: a merged cell has its value only in its first row.
+    pub fn shown<'a>(&'a self, row: &'a Row, column: usize) -> &'a str {
+        let first = self.layout.merged_from(column, row.line);
+        let first = first.and_then(|line| self.rows.binary_search_by_key(&line, |row| row.line).ok());
+        first.and_then(|at| self.rows.get(at)).unwrap_or(row).cell(column)
     }
 }
 
@@ -65,14 +92,9 @@ const SEPARATORS: [char; 4] = [',', ';', '\t', '，'];
 ///
 /// # Errors
 /// [`TableError`]: there is no table in it.
-pub fn read(bytes: &[u8], fit: impl Fn(&[Row]) -> usize) -> Result<Vec<Row>, TableError> {
-    let best = |tables: Vec<Vec<Row>>| {
-        let scored = tables.into_iter().map(|rows| (fit(head(&rows)), rows));
-        // The last of equals is taken, so they go backwards.
-        scored.rev().max_by_key(|(score, _)| *score).map(|(_, rows)| rows).unwrap_or_default()
-    };
-    if let Some(sheets) = workbook::sheets(bytes)? {
-        return Ok(best(sheets));
+pub fn read(bytes: &[u8], fit: impl Fn(&[Row]) -> usize) -> Result<Table, TableError> {
+    if let Some(sheets) = workbook::read(bytes)? {
+        return best_sheet(bytes, sheets, fit);
     }
     let text = any_text_of(bytes).ok_or(if is_binary(bytes) { TableError::NoTable } else { TableError::Unclear })?;
     if text.trim_start().starts_with('<') {
@@ -84,10 +106,30 @@ pub fn read(bytes: &[u8], fit: impl Fn(&[Row]) -> usize) -> Result<Vec<Row>, Tab
     {
         return separated(rest, separator, usize::MAX);
     }
-    let fits =
-        |separator: &&char| separated(&text, **separator, limits::TABLE_HEADING_ROWS_MAX).map_or(0, |rows| fit(&rows));
+    let fits = |separator: &&char| {
+        separated(&text, **separator, limits::TABLE_HEADING_ROWS_MAX).map_or(0, |table| fit(&table.rows))
+    };
     let separator = SEPARATORS.iter().rev().max_by_key(fits).copied().unwrap_or(',');
     separated(&text, separator, usize::MAX)
+}
+
+fn best_sheet(bytes: &[u8], mut sheets: Vec<Sheet>, fit: impl Fn(&[Row]) -> usize) -> Result<Table, TableError> {
+    let mut table = Table::default();
+    let filled = sheets.iter_mut().enumerate().filter(|(_, sheet)| !sheet.rows.is_empty());
+    // The last of equals is taken, so they go backwards.
+    if let Some((number, best)) = filled.rev().max_by_key(|(_, sheet)| fit(head(&sheet.rows))) {
+        table.layout = workbook::layout_of(bytes, number, best)?;
+        let best = std::mem::take(best);
+        (table.rows, table.is_too_wide, table.sheet) = (best.rows, best.is_too_wide, Some(best.name));
+    }
+    for sheet in sheets {
+        if sheet.is_hidden {
+            table.hidden_sheets.push(sheet.name);
+        } else if !sheet.rows.is_empty() {
+            table.other_sheets.push(sheet.name);
+        }
+    }
+    Ok(table)
 }
 
 fn head(rows: &[Row]) -> &[Row] {
@@ -100,9 +142,9 @@ fn is_binary(bytes: &[u8]) -> bool {
 }
 
 /// The rows of a text, at most so many. A cell in quotation marks may hold separators, ends of lines, and the mark itself twice.
-fn separated(text: &str, separator: char, rows_max: usize) -> Result<Vec<Row>, TableError> {
+fn separated(text: &str, separator: char, rows_max: usize) -> Result<Table, TableError> {
     let mut reading =
-        Reading { rows: Vec::new(), row: Row { line: 1, cells: Vec::new() }, cell: String::new(), count: 0 };
+        Reading { table: Table::default(), row: Row { line: 1, cells: Vec::new() }, cell: String::new(), count: 0 };
     let mut rest = text.chars().peekable();
     while let Some(c) = rest.next() {
         match c {
@@ -120,20 +162,20 @@ fn separated(text: &str, separator: char, rows_max: usize) -> Result<Vec<Row>, T
             c if c == separator => reading.end_cell()?,
             '\n' => {
                 reading.end_row()?;
-                if reading.rows.len() >= rows_max {
-                    return Ok(reading.rows);
+                if reading.table.rows.len() >= rows_max {
+                    return Ok(reading.table);
                 }
             }
             c => reading.cell.push(c),
         }
     }
     reading.end_row()?;
-    Ok(reading.rows)
+    Ok(reading.table)
 }
 
 /// A text while it is taken apart.
 struct Reading {
-    rows: Vec<Row>,
+    table: Table,
     row: Row,
     cell: String,
     count: usize,
@@ -149,6 +191,8 @@ impl Reading {
         }
         if self.row.cells.len() < limits::TABLE_COLUMNS_MAX {
             self.row.cells.push(cell);
+        } else {
+            self.table.is_too_wide |= !cell.is_empty();
         }
         Ok(())
     }
@@ -158,7 +202,7 @@ impl Reading {
         let line = self.row.line + 1;
         let row = std::mem::replace(&mut self.row, Row { line, cells: Vec::new() });
         if row.cells.iter().any(|cell| !cell.is_empty()) {
-            self.rows.push(row);
+            self.table.rows.push(row);
         }
         Ok(())
     }
@@ -187,7 +231,7 @@ mod tests {
     }
 
     fn table(text: &str) -> Vec<(u32, Vec<String>)> {
-        read(text.as_bytes(), fit).unwrap().into_iter().map(|row| (row.line, row.cells)).collect()
+        read(text.as_bytes(), fit).unwrap().rows.into_iter().map(|row| (row.line, row.cells)).collect()
     }
 
     fn rows(expected: &[(u32, &[&str])]) -> Vec<(u32, Vec<String>)> {

@@ -1,15 +1,16 @@
 //! Spreadsheets: what Excel (`.xlsx`, `.xls`) and LibreOffice (`.ods`) save, as tables of what people see in the cells. Must never take
 //! memory for cells that are empty: one stray cell at the end of a sheet has a billion of them before it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Cursor, Read as _};
 
 use calamine::{
-    Data, DataRef, DataType as _, ExcelDateTime, Reader as _, Sheet, SheetType, SheetVisible, Xls, XlsError,
-    XlsOptions, Xlsx, XlsxError,
+    Data, DataRef, DataType as _, ExcelDateTime, Reader as _, SheetType, SheetVisible, Xls, XlsError, XlsOptions, Xlsx,
+    XlsxError,
 };
 use quick_xml::events::{BytesStart, Event};
 
+use super::layout::{self, Layout, attribute};
 use super::shown::{self, Moment};
 use super::table::{Row, TableError};
 use crate::limits;
@@ -18,10 +19,37 @@ use crate::limits;
 const ZIP: &[u8] = b"PK\x03\x04";
 const OLE: &[u8] = &[0xd0, 0xcf, 0x11, 0xe0, 0xa1, 0xb1, 0x1a, 0xe1];
 
-type Table = Result<Vec<Vec<Row>>, TableError>;
+/// A sheet of a workbook.
+#[derive(Default)]
+pub(super) struct Sheet {
+    pub(super) name: String,
+    pub(super) is_hidden: bool,
+    /// Empty for a hidden sheet and for a chart.
+    pub(super) rows: Vec<Row>,
+    /// It has cells beyond the last column that is read.
+    pub(super) is_too_wide: bool,
+    /// Known if it was read along with the cells; see [`layout_of`].
+    layout: Option<Layout>,
+}
+
+type Table = Result<Vec<Sheet>, TableError>;
 
 /// The sheets that are shown, in their order; `None` when the file is no spreadsheet.
 pub fn sheets(bytes: &[u8]) -> Result<Option<Vec<Vec<Row>>>, TableError> {
+    Ok(read(bytes)?.map(|all| all.into_iter().filter(|sheet| !sheet.is_hidden).map(|sheet| sheet.rows).collect()))
+}
+
+/// The layout of a sheet of this file; `number` is its place in what [`read`] returned.
+pub(super) fn layout_of(bytes: &[u8], number: usize, sheet: &mut Sheet) -> Result<Layout, TableError> {
+    match sheet.layout.take() {
+        Some(layout) => Ok(layout),
+        None if bytes.starts_with(OLE) => layout::of_xls(bytes, number),
+        None => layout::of_xlsx(bytes, number),
+    }
+}
+
+/// All sheets in their order; `None` when the file is no spreadsheet.
+pub(super) fn read(bytes: &[u8]) -> Result<Option<Vec<Sheet>>, TableError> {
     if bytes.starts_with(OLE) {
         return xls(bytes).map(Some);
     }
@@ -84,6 +112,7 @@ impl Budget {
 #[derive(Default)]
 struct Cells {
     rows: BTreeMap<u32, Vec<String>>,
+    is_too_wide: bool,
 }
 
 impl Cells {
@@ -92,6 +121,7 @@ impl Cells {
         left.take_bytes(text.len())?;
         let (text, column) = (text.trim(), column as usize);
         if text.is_empty() || column >= limits::TABLE_COLUMNS_MAX {
+            self.is_too_wide |= !text.is_empty();
             return Ok(());
         }
         left.cells = left.cells.checked_sub(1).ok_or(TableError::TooLarge)?;
@@ -106,13 +136,19 @@ impl Cells {
         Ok(())
     }
 
-    fn into_rows(self) -> Vec<Row> {
-        self.rows.into_iter().map(|(row, cells)| Row { line: row.saturating_add(1), cells }).collect()
+    fn into_sheet(self, name: String) -> Sheet {
+        let rows = self.rows.into_iter().map(|(row, cells)| Row { line: row.saturating_add(1), cells }).collect();
+        Sheet { name, rows, is_too_wide: self.is_too_wide, ..Sheet::default() }
     }
 }
 
-fn is_shown(sheet: &&Sheet) -> bool {
-    sheet.visible == SheetVisible::Visible && sheet.typ == SheetType::WorkSheet
+/// The sheets of an Excel file; `read_cells` is called with the name of each visible worksheet.
+fn excel_sheets(all: Vec<calamine::Sheet>, mut read_cells: impl FnMut(&str) -> Result<Cells, TableError>) -> Table {
+    let sheet = |calamine::Sheet { name, typ, visible }| match (visible, typ) {
+        (SheetVisible::Visible, SheetType::WorkSheet) => Ok(read_cells(&name)?.into_sheet(name)),
+        _ => Ok(Sheet { name, is_hidden: visible != SheetVisible::Visible, ..Sheet::default() }),
+    };
+    all.into_iter().map(sheet).collect()
 }
 
 fn xlsx(bytes: &[u8]) -> Table {
@@ -121,10 +157,9 @@ fn xlsx(bytes: &[u8]) -> Table {
         error => TableError::Damaged(error.to_string()),
     };
     let mut book = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
-    let names: Vec<String> = book.sheets_metadata().iter().filter(is_shown).map(|sheet| sheet.name.clone()).collect();
-    let (mut sheets, mut left) = (Vec::new(), Budget::default());
-    for name in names {
-        let (mut cells, mut reader) = (Cells::default(), book.worksheet_cells_reader(&name).map_err(damaged)?);
+    let mut left = Budget::default();
+    excel_sheets(book.sheets_metadata().to_vec(), |name| {
+        let (mut cells, mut reader) = (Cells::default(), book.worksheet_cells_reader(name).map_err(damaged)?);
         while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
             let format = reader.styles().get(style).and_then(|style| style.number_format.as_ref());
             let code = format.map_or("General", |format| format.format_code.as_str());
@@ -143,9 +178,8 @@ fn xlsx(bytes: &[u8]) -> Table {
             };
             cells.put(cell.get_position(), &text, &mut left)?;
         }
-        sheets.push(cells.into_rows());
-    }
-    Ok(sheets)
+        Ok(cells)
+    })
 }
 
 fn xls(bytes: &[u8]) -> Table {
@@ -162,10 +196,9 @@ fn xls(bytes: &[u8]) -> Table {
     // It keeps the empty cells between others, and formulas beside values.
     options.max_cells = 4 * limits::TABLE_CELLS_MAX;
     let mut book = Xls::new_with_options(Cursor::new(bytes), options).map_err(damaged)?;
-    let names: Vec<String> = book.sheets_metadata().iter().filter(is_shown).map(|sheet| sheet.name.clone()).collect();
-    let (mut sheets, mut left) = (Vec::new(), Budget::default());
-    for name in names {
-        let range = book.worksheet_range(&name).map_err(damaged)?;
+    let mut left = Budget::default();
+    excel_sheets(book.sheets_metadata().to_vec(), |name| {
+        let range = book.worksheet_range(name).map_err(damaged)?;
         let (mut cells, (top, first)) = (Cells::default(), range.start().unwrap_or_default());
         for (row, column, value) in range.used_cells().filter(|(_, _, value)| !value.is_empty()) {
             let text = match value {
@@ -177,9 +210,8 @@ fn xls(bytes: &[u8]) -> Table {
             };
             cells.put((top + row as u32, first + column as u32), &text, &mut left)?;
         }
-        sheets.push(cells.into_rows());
-    }
-    Ok(sheets)
+        Ok(cells)
+    })
 }
 
 const fn truth(value: bool) -> &'static str {
@@ -216,7 +248,16 @@ fn ods(text: &str) -> Table {
 /// An OpenDocument file while it is read.
 #[derive(Default)]
 struct Ods {
-    sheets: Vec<Vec<Row>>,
+    sheets: Vec<Sheet>,
+    /// The style that is being defined, and the styles that hide a sheet.
+    style: Option<String>,
+    hiding_styles: BTreeSet<String>,
+    /// The name and visibility of the present sheet.
+    name: String,
+    is_hidden: bool,
+    layout: Layout,
+    /// Columns that it has declared so far.
+    columns: usize,
     cells: Cells,
     left: Budget,
     /// Where the next cell is, from 0.
@@ -237,10 +278,34 @@ impl Ods {
             let value = tag.try_get_attribute(name).ok().flatten();
             value.and_then(|value| value.value.parse::<u32>().ok()).unwrap_or(1)
         };
+        let is_hidden = || matches!(attribute(tag, "visibility").as_deref(), Some("collapse" | "filter"));
+        let line = self.place.0.saturating_add(1);
         match tag.name().into_inner() {
-            "table:table" => (self.cells, self.place) = (Cells::default(), (0, 0)),
-            "table:table-row" => self.times.0 = number("table:number-rows-repeated"),
+            "style:style" => self.style = attribute(tag, "name"),
+            "style:table-properties" if attribute(tag, "display").as_deref() == Some("false") => {
+                self.hiding_styles.extend(self.style.take());
+            }
+            "table:table" => {
+                self.name = attribute(tag, "name").unwrap_or_default();
+                self.is_hidden = attribute(tag, "style-name").is_some_and(|style| self.hiding_styles.contains(&style));
+                (self.cells, self.place, self.columns) = (Cells::default(), (0, 0), 0);
+            }
+            "table:table-column" => {
+                let first = self.columns;
+                self.columns = first.saturating_add(number("table:number-columns-repeated").max(1) as usize);
+                if is_hidden() {
+                    self.layout.hide_columns(first, self.columns - 1);
+                }
+            }
+            "table:table-row" => {
+                self.times.0 = number("table:number-rows-repeated");
+                if is_hidden() {
+                    self.layout.hide_rows(line, self.place.0.saturating_add(self.times.0));
+                }
+            }
             "table:table-cell" | "table:covered-table-cell" => {
+                let last = self.place.0.saturating_add(number("table:number-rows-spanned"));
+                self.layout.merge(self.place.1 as usize, line, last);
                 self.times.1 = number("table:number-columns-repeated");
                 (self.text, self.paragraphs) = (String::new(), 0);
             }
@@ -262,7 +327,12 @@ impl Ods {
 
     fn end(&mut self, name: &str) -> Result<(), TableError> {
         match name {
-            "table:table" => self.sheets.push(std::mem::take(&mut self.cells).into_rows()),
+            "table:table" => {
+                let cells = Some(std::mem::take(&mut self.cells)).filter(|_| !self.is_hidden).unwrap_or_default();
+                let (sheet, layout) =
+                    (cells.into_sheet(std::mem::take(&mut self.name)), std::mem::take(&mut self.layout));
+                self.sheets.push(Sheet { is_hidden: self.is_hidden, layout: Some(layout), ..sheet });
+            }
             "table:table-row" => self.place = (self.place.0.saturating_add(self.times.0), 0),
             "table:table-cell" | "table:covered-table-cell" => {
                 let (row, first) = self.place;
@@ -271,6 +341,7 @@ impl Ods {
                 self.left.take_bytes(self.text.len())?;
                 let shown =
                     if self.text.trim().is_empty() { first } else { last.min(limits::TABLE_COLUMNS_MAX as u32) };
+                self.cells.is_too_wide |= shown < last && !self.text.trim().is_empty();
                 for column in first..shown {
                     self.cells.put((row, column), &self.text, &mut self.left)?;
                 }
@@ -306,6 +377,10 @@ mod tests {
 
     /// A workbook of Excel with one sheet of these rows, whose styles are: none, `00000`, `yyyy/m/d`.
     fn excel(rows: &str) -> Vec<u8> {
+        excel_sheet(&format!("<sheetData>{rows}</sheetData>"))
+    }
+
+    fn excel_sheet(content: &str) -> Vec<u8> {
         const MAIN: &str = "xmlns=\"http://schemas.openxmlformats.org/spreadsheetml/2006/main\"";
         const OFFICE: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
         const PACKAGE: &str = "xmlns=\"http://schemas.openxmlformats.org/package/2006/relationships\"";
@@ -323,7 +398,7 @@ mod tests {
              <numFmt numFmtId=\"165\" formatCode=\"yyyy/m/d\"/></numFmts><cellXfs count=\"3\"><xf numFmtId=\"0\"/>\
              <xf numFmtId=\"164\" applyNumberFormat=\"1\"/><xf numFmtId=\"165\" applyNumberFormat=\"1\"/></cellXfs></styleSheet>"
         );
-        let sheet = format!("<worksheet {MAIN}><sheetData>{rows}</sheetData></worksheet>");
+        let sheet = format!("<worksheet {MAIN}>{content}</worksheet>");
         let packaged = format!(
             "<Relationships {PACKAGE}>{}</Relationships>",
             relation("rId1", "officeDocument", "xl/workbook.xml")
@@ -395,5 +470,49 @@ mod tests {
         assert_eq!(sheets(&[OLE, &locked].concat()), Err(TableError::Locked));
         assert!(matches!(sheets(&[OLE, &[0; 600]].concat()), Err(TableError::Damaged(_))));
         assert!(matches!(sheets(b"PK\x03\x04 and nothing else"), Err(TableError::Damaged(_))));
+    }
+
+    /// Checks a sheet whose row 2 and column B are hidden, and whose cells A3 and A4 are merged.
+    fn assert_layout(file: &[u8]) -> super::super::table::Table {
+        let table = super::super::table::read(file, <[Row]>::len).unwrap();
+        assert_eq!([1, 2, 3, 4].map(|line| table.layout.hides_row(line)), [false, true, false, false]);
+        assert_eq!([0, 1, 2].map(|column| table.layout.hides_column(column)), [false, true, false]);
+        let shown: Vec<&str> = table.rows.iter().map(|row| table.shown(row, 0)).collect();
+        assert_eq!(shown, ["1", "2", "3", "3"]);
+        assert_eq!((table.sheet.as_deref(), &table.hidden_sheets[..]), (Some("员工"), &["old".to_owned()][..]));
+        table
+    }
+
+    #[test]
+    fn an_excel_file_tells_what_it_hides_and_merges() {
+        let table = assert_layout(&excel_sheet(
+            "<cols><col min=\"1\" max=\"1\" width=\"9\" hidden=\"0\"/><col min=\"2\" max=\"2\" hidden=\"true\"/></cols><sheetData>\
+             <row r=\"1\"><c r=\"A1\"><v>1</v></c></row><row hidden=\"1\"><c r=\"A2\"><v>2</v></c></row>\
+             <row r=\"3\"><c r=\"A3\"><v>3</v></c></row><row r=\"4\"><c r=\"C4\"><v>4</v></c><c r=\"ZZ4\"><v>5</v></c></row>\
+             </sheetData><mergeCells><mergeCell ref=\"A3:A4\"/></mergeCells>",
+        ));
+        assert!(table.is_too_wide);
+    }
+
+    #[test]
+    fn an_open_document_tells_what_it_hides_and_merges() {
+        let cell =
+            |text: &str, more: &str| format!("<table:table-cell {more}><text:p>{text}</text:p></table:table-cell>");
+        let row = |cells: String, more: &str| format!("<table:table-row {more}>{cells}</table:table-row>");
+        let rows = [
+            row(cell("1", ""), ""),
+            row(cell("2", ""), "table:visibility=\"filter\""),
+            row(cell("3", "table:number-rows-spanned=\"2\""), ""),
+            row(format!("<table:covered-table-cell/>{}", cell("4", "")), ""),
+        ];
+        let content = format!(
+            "<style:style style:name=\"ta2\"><style:table-properties table:display=\"false\"/></style:style>\
+             <table:table table:name=\"old\" table:style-name=\"ta2\">{rows}{rows}</table:table>\
+             <table:table table:name=\"R&amp;D\">{first}</table:table><table:table table:name=\"empty\"/>\
+             <table:table table:name=\"员工\"><table:table-column/><table:table-column table:visibility=\"collapse\"/>{rows}</table:table>",
+            first = rows[0],
+            rows = rows.concat(),
+        );
+        assert_eq!(assert_layout(&archive(&[("content.xml", &content)])).other_sheets, ["R&D"]);
     }
 }

@@ -21,6 +21,7 @@ use crate::clock::now_ms;
 /// | `restore_messages` | job | puts texts of messages back from a backup |
 /// | `restore_server` | job | restores a whole server from the set-up page |
 /// | `log_check` | job | reads the operation log through, because somebody asked |
+/// | `people_import` | job | creates accounts from the file `about` |
 /// | `backup_schedule` | worker | makes backups by the schedule `about` |
 /// | `backup_continuous` | worker | makes a backup every minute in which something changed |
 /// | `drill_schedule` | worker | restores a backup for a test, by its calendar |
@@ -47,6 +48,7 @@ pub enum WorkName {
     RestoreMessages,
     RestoreServer,
     LogCheck,
+    PeopleImport,
     BackupSchedule,
     BackupContinuous,
     DrillSchedule,
@@ -77,6 +79,7 @@ impl WorkName {
             Self::RestoreMessages => "restore_messages",
             Self::RestoreServer => "restore_server",
             Self::LogCheck => "log_check",
+            Self::PeopleImport => "people_import",
             Self::BackupSchedule => "backup_schedule",
             Self::BackupContinuous => "backup_continuous",
             Self::DrillSchedule => "drill_schedule",
@@ -106,7 +109,8 @@ impl WorkName {
             | Self::BackupDrill
             | Self::RestoreMessages
             | Self::RestoreServer
-            | Self::LogCheck => WorkKind::Job,
+            | Self::LogCheck
+            | Self::PeopleImport => WorkKind::Job,
             _ => WorkKind::Worker,
         }
     }

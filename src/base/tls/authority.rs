@@ -7,14 +7,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use rcgen::{
-    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
-    PKCS_ECDSA_P256_SHA256, SanType, SerialNumber, date_time_ymd,
+    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyIdMethod, KeyPair,
+    KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, SanType, SerialNumber, date_time_ymd,
 };
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
 use super::TlsError;
-use super::info::{issuer_key_identifier, key_identifier, parse};
+use super::info::{CertificateInfo, issuer_key_identifier, key_identifier, parse};
 use crate::input::text_of;
 use crate::limits::{TLS_BACKDATE_HOURS, TLS_CA_DAYS, TLS_NODE_DAYS};
 use crate::ops::durable_file::{create_private_dir, write_private};
@@ -30,28 +30,58 @@ pub(super) struct Authority {
 }
 
 impl Authority {
-    /// Loads the CA of `dir`, or makes it when neither of its files is there.
-    pub(super) fn load_or_create(dir: &Path, now_unix_seconds: i64) -> Result<Authority, TlsError> {
+    /// Loads the CA of `dir`; `None` before it is created.
+    pub(super) fn load(dir: &Path) -> Result<Option<Authority>, TlsError> {
         let (ca_path, key_path) = (dir.join(CA_FILE), dir.join(CA_KEY_FILE));
         let text = |path: &Path| -> Result<Option<String>, TlsError> {
             let bytes = read_optional(path)?;
             Ok(bytes.map(|bytes| text_of(&bytes).unwrap_or_default()))
         };
-        let (pem, key_pem) = (text(&ca_path)?, text(&key_path)?);
-        match (pem, key_pem) {
-            (Some(pem), Some(key_pem)) => Authority::from_pem(dir, pem, &key_pem),
+        match (text(&ca_path)?, text(&key_path)?) {
+            (Some(pem), Some(key_pem)) => Authority::from_pem(dir, pem, &key_pem).map(Some),
             (Some(_), None) => {
                 Err(TlsError::Authority { path: key_path, reason: "the key of the own CA is missing".to_owned() })
             }
             // The key is written first: alone it is what a killed first start left, and signed nothing.
-            (None, _) => {
-                create_private_dir(dir).map_err(TlsError::io("create", dir))?;
-                let (pem, key_pem) = make_ca(now_unix_seconds)?;
-                write_private(&key_path, key_pem.as_bytes()).map_err(TlsError::io("write", &key_path))?;
-                write_private(&ca_path, pem.as_bytes()).map_err(TlsError::io("write", &ca_path))?;
-                Authority::from_pem(dir, pem, &key_pem)
-            }
+            (None, _) => Ok(None),
         }
+    }
+
+    /// Loads the CA of `dir`, or creates it.
+    pub(super) fn load_or_create(dir: &Path, now_unix_seconds: i64) -> Result<Authority, TlsError> {
+        if let Some(authority) = Authority::load(dir)? {
+            return Ok(authority);
+        }
+        let (ca_path, key_path) = (dir.join(CA_FILE), dir.join(CA_KEY_FILE));
+        create_private_dir(dir).map_err(TlsError::io("create", dir))?;
+        let (pem, key_pem) = make_ca(now_unix_seconds)?;
+        write_private(&key_path, key_pem.as_bytes()).map_err(TlsError::io("write", &key_path))?;
+        write_private(&ca_path, pem.as_bytes()).map_err(TlsError::io("write", &ca_path))?;
+        Authority::from_pem(dir, pem, &key_pem)
+    }
+
+    /// Replaces the CA certificate with one that is valid from now. Name, key and key identifier stay, so every node certificate
+    /// verifies against both the old and the new one.
+    pub(super) fn renew(&mut self, dir: &Path, now_unix_seconds: i64) -> Result<(), TlsError> {
+        let old = parse(&self.der)?;
+        let name = old.subject().iter_common_name().find_map(|name| name.as_str().ok()).unwrap_or_default();
+        let mut params = ca_params(name, now_unix_seconds)?;
+        if let Some(identifier) = key_identifier(&old) {
+            params.key_identifier_method = KeyIdMethod::PreSpecified(identifier.to_vec());
+        }
+        let new = params.self_signed(self.issuer.key()).map_err(issue_error)?;
+        if parse(new.der())?.subject().as_raw() != old.subject().as_raw() {
+            return Err(issue_error("ca.pem was not created by this server; renew it where it was issued"));
+        }
+        let (path, pem) = (dir.join(CA_FILE), new.pem());
+        write_private(&path, pem.as_bytes()).map_err(TlsError::io("write", &path))?;
+        (self.pem, self.der) = (pem, new.der().clone());
+        Ok(())
+    }
+
+    /// The CA certificate's name and validity.
+    pub(super) fn info(&self) -> Result<CertificateInfo, TlsError> {
+        CertificateInfo::read(&self.der, true)
     }
 
     fn from_pem(dir: &Path, pem: String, key_pem: &str) -> Result<Authority, TlsError> {
@@ -111,18 +141,22 @@ impl Authority {
 fn make_ca(now_unix_seconds: i64) -> Result<(String, String), TlsError> {
     let mut short_id = [0_u8; 4];
     getrandom::fill(&mut short_id).map_err(issue_error)?;
-    let mut params = CertificateParams::default();
-    params.distinguished_name.remove(DnType::CommonName);
     // The id tells two installations apart in a client's list of authorities.
     let name = format!("Holdfast CA {}", data_encoding::HEXLOWER.encode(&short_id));
+    let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(issue_error)?;
+    let certificate = ca_params(&name, now_unix_seconds)?.self_signed(&key).map_err(issue_error)?;
+    Ok((certificate.pem(), key.serialize_pem()))
+}
+
+fn ca_params(name: &str, now_unix_seconds: i64) -> Result<CertificateParams, TlsError> {
+    let mut params = CertificateParams::default();
+    params.distinguished_name.remove(DnType::CommonName);
     params.distinguished_name.push(DnType::CommonName, name);
     // No intermediate below it: it signs nodes, nothing else.
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     set_validity(&mut params, now_unix_seconds, TLS_CA_DAYS)?;
-    let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(issue_error)?;
-    let certificate = params.self_signed(&key).map_err(issue_error)?;
-    Ok((certificate.pem(), key.serialize_pem()))
+    Ok(params)
 }
 
 fn set_validity(params: &mut CertificateParams, now_unix_seconds: i64, days: u64) -> Result<(), TlsError> {

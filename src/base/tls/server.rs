@@ -143,6 +143,18 @@ impl ServerTls {
         self.shared.authority.lock().fingerprint()
     }
 
+    /// The built-in CA's certificate.
+    pub fn ca_info(&self) -> Result<CertificateInfo, TlsError> {
+        self.shared.authority.lock().info()
+    }
+
+    /// Renews the built-in CA's certificate with the same key. Clients that trust the old one keep working until it expires.
+    pub fn renew_ca(&self, now_unix_seconds: i64) -> Result<CertificateInfo, TlsError> {
+        let mut authority = self.shared.authority.lock();
+        authority.renew(&self.shared.options.dir, now_unix_seconds)?;
+        authority.info()
+    }
+
     /// Reads the files again and issues a new node certificate when it is due or the names changed. New connections get the
     /// result; open ones go on. Call it daily and on SIGHUP. On an error the certificate in use stays.
     pub fn reload(&self, now_unix_seconds: i64) -> Result<Arc<CertificateInfo>, TlsError> {
@@ -220,6 +232,11 @@ pub fn read_served(dir: &Path) -> Result<Option<CertificateInfo>, TlsError> {
         }
     }
     Ok(None)
+}
+
+/// Reads the built-in CA's certificate from `dir` and checks its key, without changing anything. `None` before the first start.
+pub fn read_ca(dir: &Path) -> Result<Option<CertificateInfo>, TlsError> {
+    Authority::load(dir)?.map(|authority| authority.info()).transpose()
 }
 
 fn server_config(provider: &Arc<CryptoProvider>, current: Arc<CurrentCertificate>) -> Result<ServerConfig, TlsError> {

@@ -188,6 +188,25 @@ fn a_damaged_node_certificate_is_replaced_and_a_damaged_ca_is_not() {
     assert_ne!(open(dir.path()).ca_pem(), ca);
 }
 
+#[test]
+fn clients_of_the_old_and_of_the_renewed_ca_certificate_connect() {
+    let dir = tempfile::tempdir().unwrap();
+    ServerTls::open(options(dir.path(), &[]), now() - 3_640 * DAY_SECONDS).unwrap();
+    let tls = open(dir.path());
+    let (old_pem, old) = (tls.ca_pem(), tls.ca_info().unwrap());
+    assert!(old.days_left(now()) < 10, "{old:?}");
+    let renewed = tls.renew_ca(now()).unwrap();
+    assert!(renewed.days_left(now()) > 3_640 && renewed.subject == old.subject, "{renewed:?}");
+    assert_eq!(read_ca(&dir.path().join("tls")).unwrap(), Some(renewed));
+    // With the node certificate from before the renewal, and with one issued after it.
+    fs::remove_file(dir.path().join("tls/node.pem")).unwrap();
+    for tls in [tls, open(dir.path())] {
+        for ca in [&old_pem, &tls.ca_pem()] {
+            connect(&tls, client(ca, &[&rustls::version::TLS13]), "localhost").unwrap();
+        }
+    }
+}
+
 /// An enterprise CA with one intermediate, and certificates from it.
 struct Enterprise {
     root: CertifiedIssuer<'static, KeyPair>,

@@ -1,4 +1,4 @@
-//! The nine measurements. Each prepares people and channels through the API, measures, and then checks.
+//! The measurements. Each prepares people and channels through the API, measures, and then checks.
 
 mod abuse;
 mod backup;
@@ -6,6 +6,7 @@ mod failover;
 mod fanout;
 mod history;
 mod idle;
+mod import;
 mod phones;
 mod restart;
 mod search;
@@ -56,6 +57,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         Scenario::Backup => Box::pin(backup::run(&mut run)).await?,
         Scenario::Search => Box::pin(search::run(&mut run)).await?,
         Scenario::Abuse => Box::pin(abuse::run(&mut run)).await?,
+        Scenario::Import => Box::pin(import::run(&mut run)).await?,
     }
     let Run { mut target, mut report, .. } = run;
     if let Err(error) = target.end().await {

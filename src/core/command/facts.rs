@@ -129,8 +129,8 @@ impl Command {
                 facts("set_up", highest(owner, new_user), about(Kind::Settings, 0)),
             Self::CreateUser(new) =>
                 facts("create_user", new_user(new), makes(Kind::User)),
-            Self::CreateUsers(CreateUsers { people, channels: _, file: _ }) =>
-                facts("create_users", 4.max(highest(people, new_user)), makes(Kind::User)).making(people.len()),
+            Self::CreateUsers(import) =>
+                facts("create_users", create_users(import), makes(Kind::User)).making(import.people.len()),
             Self::UpdateUser(change @ UpdateUser { user, .. }) =>
                 facts("update_user", update_user(change), about(Kind::User, *user)),
             Self::SetPassword(SetPassword { user, password_hash: _, keep_session: _, must_change: _ }) =>
@@ -304,6 +304,12 @@ fn card_rules(shape: &CardRules) -> u32 {
 const fn new_user(shape: &NewUser) -> u32 {
     let NewUser { username: _, display_name: _, role: _, password_hash: _, locale: _, must_change_password: _ } = shape;
     1
+}
+
+fn create_users(shape: &CreateUsers) -> u32 {
+    let CreateUsers { people, channels: _, file: _, details, repeatable } = shape;
+    let details = highest(details, |super::UserDetails { card: _, email: _ }| 5);
+    highest(people, new_user).max(details).max(if *repeatable { 5 } else { 4 })
 }
 
 const fn update_user(shape: &UpdateUser) -> u32 {

@@ -328,7 +328,17 @@ fn create_user(ctx: &mut Context<'_>, new: &NewUser, role: Role) -> Ruled<Reply>
 /// Makes somebody of an import: each has an item of its own. The channels are joined as those of an invitation are.
 fn create_imported(ctx: &mut Context<'_>, command: &CreateUsers) -> Ruled<Reply> {
     let [new] = &command.people[..] else { return Err(RefusalCode::InvalidCommand.into()) };
+    if command.repeatable
+        && let Some(taken) = ctx.changes.row::<rows::Reference>(Key::Username(name_hash(&new.username)))?
+        && let Some(user) = ctx.changes.row::<rows::User>(Key::User(UserId(taken.id)))?
+        && user.display_name == new.display_name
+    {
+        return Ok(Reply::Done);
+    }
     let reply = create_user(ctx, new, Role::try_from(new.role).unwrap_or(Role::Guest))?;
+    if let Some(details) = command.details.first() {
+        crate::chat::imports::put_details(ctx, UserId(ctx.id), details)?;
+    }
     if matches!(&reply, Reply::User(user) if !user.disabled) {
         let invite = rows::Invite { creator: ctx.actor.user, channels: command.channels.clone(), ..Default::default() };
         crate::chat::invites::join_all(ctx, &invite, UserId(ctx.id))?;

@@ -1,7 +1,7 @@
 //! What is worth salvaging of a diverged tail: computed on the returning node, whose state stands at the record before the
 //! fork. The tail is replayed on top of it to learn what it did; what it did and undid again is folded away.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use bytes::Bytes;
 
@@ -235,7 +235,8 @@ impl<'a> Reading<'a> {
 
     fn finish(mut self, tail: TailId) -> Result<Plan, ViewError> {
         let mut items = Vec::new();
-        for draft in std::mem::take(&mut self.drafts).into_iter().flatten().flat_map(apart) {
+        let actors: BTreeSet<u64> = self.drafts.iter().flatten().map(|draft| draft.actor.user).collect();
+        for draft in std::mem::take(&mut self.drafts).into_iter().flatten().flat_map(|draft| apart(draft, &actors)) {
             items.extend(self.item(draft)?);
         }
         items.extend(self.marks()?);
@@ -413,18 +414,25 @@ impl<'a> Reading<'a> {
 }
 
 /// An import as one draft for each person, under the clock reading that the person's id is of: whose name is taken meanwhile, and who
-/// is not, has nothing to do with the others.
-fn apart(draft: Draft) -> Vec<Draft> {
+/// is not, has nothing to do with the others. Users among the tail's `actors` keep their own account, so that nothing they wrote is lost.
+fn apart(draft: Draft, actors: &BTreeSet<u64>) -> Vec<Draft> {
     let Draft { header, actor, command, place, seen } = draft;
     let all = match command {
         Command::CreateUsers(all) => all,
         command => return vec![Draft { header, actor, command, place, seen }],
     };
-    let CreateUsers { people, channels, file } = all;
+    let CreateUsers { people, channels, file, details, repeatable } = all;
     let behind = (0..people.len() as u64).rev();
+    let mut details = details.into_iter();
     let one = |(new, behind): (NewUser, u64)| {
-        let import = CreateUsers { people: vec![new], channels: channels.clone(), file: file.clone() };
         let header = Header { hlc: Hlc(header.hlc).earlier(behind).0, ..header };
+        let import = CreateUsers {
+            people: vec![new],
+            channels: channels.clone(),
+            file: file.clone(),
+            details: details.next().into_iter().collect(),
+            repeatable: repeatable && !actors.contains(&Hlc(header.hlc).id(header.node as u16)),
+        };
         let command = Command::CreateUsers(import);
         Draft { header, actor: actor.clone(), command, place: None, seen: Bytes::new() }
     };

@@ -238,11 +238,11 @@ pub fn install_web_ca(pair_dir: &Path, tls_dir: &Path) -> Result<(), PkiError> {
     let (Some(ca), Some(key)) = (ca, key) else { return Ok(()) };
     create_private_dir(tls_dir).map_err(PkiError::io("create", tls_dir))?;
     let write = Writer { dir: tls_dir };
-    // Two files: killed between them, they do not belong together until the next start does it again.
-    for (file, wanted) in [("ca-key.pem", key), ("ca.pem", ca)] {
-        if read_optional(&tls_dir.join(file))?.as_deref() != Some(&wanted) {
-            write.bytes(file, &wanted)?;
-        }
+    // The key is written last, so with it in place the certificate belongs to it. That one may have been renewed since.
+    let is_installed = read_optional(&tls_dir.join("ca-key.pem"))?.as_deref() == Some(&key);
+    if !is_installed || !tls_dir.join("ca.pem").exists() {
+        write.bytes("ca.pem", &ca)?;
+        write.bytes("ca-key.pem", &key)?;
     }
     Ok(())
 }

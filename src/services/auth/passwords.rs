@@ -5,15 +5,15 @@ use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
-use argon2::{Algorithm, Argon2, Params, Version};
+use argon2::password_hash::{Output, PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
+use argon2::{Algorithm, Argon2, Block, Params, Version};
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use holdfast_core::text;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, mpsc};
 
 use super::common_passwords::is_common;
 use crate::limits::{
-    PASSWORD_BUSY_RETRY_AFTER_SECONDS, PASSWORD_BYTES_MAX, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN,
+    BACKUP_NICE, PASSWORD_BUSY_RETRY_AFTER_SECONDS, PASSWORD_BYTES_MAX, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN,
     PASSWORD_HASH_CONCURRENCY, PASSWORD_HASH_LANES, PASSWORD_HASH_MEMORY_KIB, PASSWORD_HASH_PASSES,
     PASSWORD_HASH_WAITING_MAX,
 };
@@ -221,6 +221,26 @@ impl Passwords {
         futures_util::stream::iter(hashing).buffered(self.shared.concurrent).try_collect().await
     }
 
+    /// Hashes many passwords in their order on one low-priority thread, outside the queue of sign-ins. Dropping the receiver stops it.
+    pub fn hash_in_background(
+        &self,
+        passwords: Vec<String>,
+    ) -> Result<mpsc::Receiver<Result<String, PasswordError>>, PasswordError> {
+        let (shared, (sender, receiver)) = (Arc::clone(&self.shared), mpsc::channel(1));
+        let work = move || {
+            holdfast_base::workers::step_back(BACKUP_NICE);
+            // Reused: mapping and unmapping 19 MiB for each password would stall the other threads.
+            let mut memory = vec![Block::default(); shared.argon2.params().block_count()];
+            for password in passwords {
+                if sender.blocking_send(hash_in(&shared, &text::password(&password), &mut memory)).is_err() {
+                    return;
+                }
+            }
+        };
+        std::thread::Builder::new().name("password-hash".to_owned()).spawn(work).map_err(internal)?;
+        Ok(receiver)
+    }
+
     /// Verifies `password` against the stored PHC string; `None` (no such user) costs the same and is never correct.
     ///
     /// Hashes of version 0.1 are of the text as it was typed. So a password that [`text::password`] changes is tried in both forms,
@@ -279,6 +299,20 @@ fn hash_now(argon2: &Argon2<'_>, password: &str) -> Result<String, PasswordError
     getrandom::fill(&mut salt_bytes).map_err(internal)?;
     let salt = SaltString::encode_b64(&salt_bytes).map_err(internal)?;
     Ok(argon2.hash_password(password.as_bytes(), &salt).map_err(internal)?.to_string())
+}
+
+/// As [`hash_now`], in the given working memory.
+fn hash_in(shared: &Shared, password: &str, memory: &mut [Block]) -> Result<String, PasswordError> {
+    let (mut salt_bytes, mut hash) = ([0_u8; 16], [0_u8; Params::DEFAULT_OUTPUT_LEN]);
+    getrandom::fill(&mut salt_bytes).map_err(internal)?;
+    shared
+        .argon2
+        .hash_password_into_with_memory(password.as_bytes(), &salt_bytes, &mut hash, memory)
+        .map_err(internal)?;
+    let (salt, hash) = (SaltString::encode_b64(&salt_bytes).map_err(internal)?, Output::new(&hash).map_err(internal)?);
+    // The dummy hash has the same algorithm, version and parameters.
+    let template = PasswordHash::new(&shared.dummy_phc).map_err(internal)?;
+    Ok(PasswordHash { salt: Some(salt.as_salt()), hash: Some(hash), ..template }.to_string())
 }
 
 fn verify_now(shared: &Shared, password: &str, stored_phc: Option<&str>) -> Result<PasswordVerdict, PasswordError> {
@@ -453,5 +487,19 @@ mod tests {
             PasswordPolicy { chars_min: 14 }.check("a", "xK9#mPq2vL"),
             Err(PasswordRefusal::TooShort { chars_min: 14 })
         );
+    }
+
+    #[tokio::test]
+    async fn background_hashes_take_no_place_of_a_sign_in_and_verify() {
+        let passwords = Passwords::new(PasswordLoad { concurrent: 1, waiting_max: 0 }).unwrap();
+        let sign_in = passwords.shared.permits.acquire().await.unwrap();
+        let typed = ["first password", "cafe\u{301} au lait"].map(str::to_owned);
+        let mut receiver = passwords.hash_in_background(typed.to_vec()).unwrap();
+        let hashes = [receiver.recv().await.unwrap().unwrap(), receiver.recv().await.unwrap().unwrap()];
+        drop(sign_in);
+        for (password, hash) in typed.into_iter().zip(hashes) {
+            let verdict = passwords.verify(password, Some(hash)).await.unwrap();
+            assert_eq!(verdict, PasswordVerdict { correct: true, rehash: false });
+        }
     }
 }

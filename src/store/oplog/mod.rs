@@ -37,7 +37,7 @@ pub use describe::describe;
 pub use error::{LogError, RepairPlace};
 pub use export::Exported;
 pub use frame::LogPosition;
-pub use reader::{EntryIter, LogReader, RecordPosition, dump};
+pub use reader::{EntryIter, LogReader, RecordPosition, dump, read_last_position};
 pub use receive::{BatchSummary, ReceivedAppend, summarize};
 pub use recovery::{CutTail, RecoveryReport};
 pub use segment::SegmentInfo;

@@ -277,6 +277,14 @@ pub fn dump(dir: &Path, from: u64) -> Result<EntryIter, LogError> {
     LogReader::new(Arc::new(RwLock::new(view)), Arc::default(), Arc::default()).read_from(from)
 }
 
+/// The position after the last entry of a log directory, without the writer's lock.
+///
+/// # Errors
+/// What is wrong on disk.
+pub fn read_last_position(dir: &Path) -> Result<LogPosition, LogError> {
+    Ok(load(&list(dir)?.segments, None, 0)?.segments.last().map_or_else(LogPosition::default, |meta| meta.after))
+}
+
 /// Entries in order. Ends after the first error.
 pub struct EntryIter {
     sealed: Arc<Vec<SegmentMeta>>,

@@ -123,6 +123,8 @@ const ROUTES: &[(&str, Access)] = &[
     ("/admin/directories/{directory_id}/accounts", Absent(&Auditors)),
     ("/admin/pair/promotion", Admins),
     ("/admin/support", Admins),
+    ("/admin/people/import/job", Admins),
+    ("/admin/people/import/result", Absent(&Admins)),
     ("/admin/restore/messages", Absent(&Admins)),
     ("/admin/restore/server", Absent(&Owners)),
 ];

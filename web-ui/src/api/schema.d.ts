@@ -275,6 +275,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/certificate/ca": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Renews this node's built-in CA certificate for ten years, with the same key, and returns it. Devices keep working with the old
+         *     one until it expires, and must import the new one before then.
+         */
+        post: operations["post_admin_certificate_ca"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/channels": {
         parameters: {
             query?: never;
@@ -758,9 +778,49 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Makes accounts for the people of a list: for all of them, or, when anything is wrong with one, for none. */
+        /** Makes accounts for up to 1,000 people of a list: for all of them, or, when anything is wrong with one, for none. */
         post: operations["post_admin_people_import"];
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/people/import/job": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The progress of the caller's latest import job. */
+        get: operations["get_admin_people_import_job"];
+        put?: never;
+        /**
+         * Starts the import of up to 10,000 people as a background job, and returns its preview with 202. With `dry_run`, or if the list has
+         *     problems, nothing starts and the status is 200.
+         */
+        post: operations["post_admin_people_import_job"];
+        /** Cancels the running import job, whoever started it. Accounts that it has created stay, and are in its result. */
+        delete: operations["delete_admin_people_import_job"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/people/import/result": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The result of the caller's latest import job, with the generated passwords. It is kept in memory for seven days. */
+        get: operations["get_admin_people_import_result"];
+        put?: never;
+        post?: never;
+        /** Discards that result. Call it when the passwords are saved. */
+        delete: operations["delete_admin_people_import_result"];
         options?: never;
         head?: never;
         patch?: never;
@@ -4926,6 +4986,11 @@ export interface components {
          * @enum {string}
          */
         Everybody: "nobody" | "all" | "online";
+        /**
+         * @description What an import does with usernames that exist.
+         * @enum {string}
+         */
+        ExistingAccounts: "skip" | "new_password";
         /** @description An app that is ready. */
         FactorBody: {
             /** @description What it shows. */
@@ -5284,6 +5349,49 @@ export interface components {
              */
             start: number;
         };
+        /** @description The state of an import job. */
+        ImportJob: {
+            /** @description The error code, if it failed. */
+            code: string | null;
+            /**
+             * Format: int64
+             * @description People who have been processed.
+             */
+            done: number;
+            /**
+             * Format: int64
+             * @description When it ended.
+             */
+            ended_ms: number | null;
+            /** @description The file's name. */
+            file: string;
+            /** @description Its result can be fetched. */
+            has_result: boolean;
+            /**
+             * Format: int64
+             * @description When it started, in Unix milliseconds.
+             */
+            started_ms: number;
+            /** @description `running`, `done`, `failed` or `cancelled`. */
+            state: "running" | "waiting" | "failed" | "idle" | "done" | "cancelled";
+            /**
+             * Format: int64
+             * @description People who are to get an account or a new password.
+             */
+            total: number;
+        };
+        /** @description One kind of note, with the rows, columns or sheets that it is about. */
+        ImportNote: {
+            /** @description The stable code. */
+            code: string;
+            /**
+             * Format: int32
+             * @description How many rows, columns or sheets it is about.
+             */
+            count: number;
+            /** @description The first 20: row numbers, column headings or letters, or sheet names. */
+            items: string[];
+        };
         /** @description What is wrong with a line. */
         ImportProblem: {
             /** @description The stable code. */
@@ -5302,27 +5410,35 @@ export interface components {
         ImportReport: {
             /**
              * @description The headings that were understood, by what they stand for: `username`, `display_name`, `given_name`, `family_name`, `role`,
-             *     `password`.
+             *     `password`, `department`, `phone`, `email`, `enabled`, `disabled`.
              */
             columns: {
                 [key: string]: string;
             };
             /**
              * Format: int64
-             * @description How many accounts were made: all, or none.
+             * @description How many accounts were created.
              */
             created: number;
             /** @description The headings of columns that say nothing of an account. */
             ignored_columns: string[];
-            /** @description The people. */
+            /** @description The parts of the file that are left out, or are used although they are hidden. */
+            notes: components["schemas"]["ImportNote"][];
+            /** @description The people. In a result, only those who got an account or a new password. */
             people: components["schemas"]["ImportedPerson"][];
             /** @description What is wrong. With anything in here nobody is made. */
             problems: components["schemas"]["ImportProblem"][];
+            /** @description The sheet that was read; null for a CSV file. */
+            sheet?: string | null;
         };
         /** @description Somebody of the list. */
         ImportedPerson: {
+            /** @description The department; empty: none. */
+            department: string;
             /** @description The name others see. */
             display_name: string;
+            /** @description The address for email notifications; empty: none. */
+            email: string;
             /** @description An account has this sign-in name already. */
             exists: boolean;
             /**
@@ -5330,8 +5446,12 @@ export interface components {
              * @description The row's number in the spreadsheet.
              */
             line: number;
-            /** @description The first password, told only now; null when the list has one, and while nobody was made. */
+            /** @description The existing account gets a new initial password. */
+            new_password: boolean;
+            /** @description The generated initial password; null when the list has one, and in a preview. */
             password?: string | null;
+            /** @description The phone number; empty: none. */
+            phone: string;
             /** @description What the person may do. */
             role: components["schemas"]["Role"];
             /** @description The sign-in name. */
@@ -5481,6 +5601,10 @@ export interface components {
             suggestions: string[];
             /** @description It, as links would have it; as it was given when it is no address. */
             url: string;
+        };
+        /** @description The caller's latest import job. */
+        LatestImport: {
+            job: null | components["schemas"]["ImportJob"];
         };
         /** @description Somebody who could not sign in. */
         LeftOut: {
@@ -7930,6 +8054,7 @@ export interface components {
             channel_ids: string[];
             /** @description Only say what would happen. */
             dry_run: boolean;
+            existing?: null | components["schemas"]["ExistingAccounts"];
             /** @description The file as it is, in Base64: CSV and its kin, `.xlsx`, `.xls`, `.ods`. At most 4 MiB. */
             file: string;
             /** @description `en`, `zh-CN` or empty for the organisation's. */
@@ -10331,6 +10456,33 @@ export interface operations {
             };
         };
     };
+    post_admin_certificate_ca: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CertificateInfo"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_admin_channels: {
         parameters: {
             query?: {
@@ -11404,6 +11556,155 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["ImportReport"];
                 };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_admin_people_import_job: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LatestImport"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_people_import_job: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PeopleImport"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportReport"];
+                };
+            };
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportReport"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_admin_people_import_job: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_admin_people_import_result: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportReport"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_admin_people_import_result: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": {
                 headers: {

@@ -42,6 +42,7 @@ fn all(app: &AdminState, pair: Option<&PairStatus>) -> Result<Vec<Work>, ApiErro
     items.extend(app.restores.look().map(|job| of_restore(WorkName::RestoreMessages, &job)));
     items.extend(app.first_run.look().map(|job| of_restore(WorkName::RestoreServer, &job)));
     items.extend(of_log_check(app.insight.log_checks.look()));
+    items.extend(app.insight.imports.work());
     items.extend(of_checkpoint(&app.node.projection().stats().map_err(ApiError::internal)?, now_ms()));
     items.extend(pair.into_iter().flat_map(|pair| of_pair(pair, app.node.applied_index())));
     items.sort_by_key(|work| (work.state, std::cmp::Reverse(work.ended_ms.or(work.started_ms))));

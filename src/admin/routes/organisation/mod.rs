@@ -33,8 +33,11 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(syslog::settings, syslog::update))
         .routes(routes!(syslog::test))
         .routes(routes!(people_import::import))
+        .routes(routes!(people_import::start_import, people_import::import_status, people_import::cancel_import))
+        .routes(routes!(people_import::import_result, people_import::forget_import))
         .routes(routes!(admin_channels::list))
         .routes(routes!(admin_channels::set_manager))
         .routes(routes!(export::whole))
         .routes(routes!(settings::own_certificate))
+        .routes(routes!(settings::renew_ca))
 }

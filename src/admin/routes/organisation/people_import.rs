@@ -1,16 +1,16 @@
-//! People out of a file: looked at first, then made together, or not at all.
+//! Importing people from a file: in one request, or as a background job.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use axum::response::{IntoResponse as _, Response};
 use holdfast_api::extract::{Admin, ListUpload};
 use holdfast_api::routes::conversations::channels::refused;
-use holdfast_api::{ApiError, App, Problem, expect_reply};
+use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::input::table;
-use holdfast_core::chat::{Reply, forms};
-use holdfast_core::command::{Command, CreateUsers, NewUser};
+use holdfast_core::chat::{forms, notices};
+use holdfast_core::command::{Command, CreateUsers};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::pair;
@@ -18,13 +18,16 @@ use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows::{self, Role};
 use holdfast_core::view::ViewExt as _;
 use holdfast_services::actions::Caller;
-use holdfast_services::actions::import::{self, ImportProblem, Listed, Person, Terms};
+use holdfast_services::actions::import::{self, EmailVerdict, ExistingAccounts, Listed, Terms};
+use holdfast_services::limits::{IMPORT_JOB_PEOPLE_MAX, IMPORT_PEOPLE_MAX};
+use holdfast_services::notifications::{mail, smtp};
 use holdfast_store::node;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 use utoipa::ToSchema;
 
-use crate::limits;
+use crate::people_import::{Hashed, Import, ImportJob, ImportReport, initial_passwords, role_of};
+use crate::{AdminState, limits};
 
 /// A list of people and what it does not say.
 #[derive(Deserialize, ToSchema)]
@@ -43,58 +46,11 @@ pub(crate) struct PeopleImport {
     channel_ids: Vec<ChannelId>,
     /// `en`, `zh-CN` or empty for the organisation's.
     locale: Option<String>,
+    /// For the job only: what to do with usernames that exist. Without it, each is a problem.
+    existing: Option<ExistingAccounts>,
 }
 
-/// Somebody of the list.
-#[derive(Serialize, ToSchema)]
-pub(crate) struct ImportedPerson {
-    /// The row's number in the spreadsheet.
-    line: u32,
-    /// The sign-in name.
-    username: String,
-    /// The name others see.
-    display_name: String,
-    /// What the person may do.
-    role: Role,
-    /// An account has this sign-in name already.
-    exists: bool,
-    /// The first password, told only now; null when the list has one, and while nobody was made.
-    password: Option<String>,
-}
-
-/// What became of a list of people, or would become.
-#[derive(Serialize, ToSchema)]
-pub(crate) struct ImportReport {
-    /// The people.
-    people: Vec<ImportedPerson>,
-    /// What is wrong. With anything in here nobody is made.
-    problems: Vec<ImportProblem>,
-    /// The headings that were understood, by what they stand for: `username`, `display_name`, `given_name`, `family_name`, `role`,
-    /// `password`.
-    columns: BTreeMap<&'static str, String>,
-    /// The headings of columns that say nothing of an account.
-    ignored_columns: Vec<String>,
-    /// How many accounts were made: all, or none.
-    created: u64,
-}
-
-impl From<Listed> for ImportReport {
-    fn from(listed: Listed) -> Self {
-        let told = |person: Person| {
-            let Person { line, username, display_name, role, exists, password: _ } = person;
-            ImportedPerson { line, username, display_name, role, exists, password: None }
-        };
-        Self {
-            people: listed.people.into_iter().map(told).collect(),
-            problems: listed.problems,
-            columns: listed.columns,
-            ignored_columns: listed.ignored,
-            created: 0,
-        }
-    }
-}
-
-/// Makes accounts for the people of a list: for all of them, or, when anything is wrong with one, for none.
+/// Makes accounts for up to 1,000 people of a list: for all of them, or, when anything is wrong with one, for none.
 #[utoipa::path(post, path = "/admin/people/import", tag = "admin", request_body = PeopleImport,
     security(("bearer" = [])), responses((status = 200, body = ImportReport), (status = "4XX", body = Problem)))]
 pub(crate) async fn import(
@@ -102,43 +58,117 @@ pub(crate) async fn import(
     Admin(caller): Admin,
     ListUpload(body): ListUpload<PeopleImport>,
 ) -> Result<axum::Json<ImportReport>, ApiError> {
+    if body.existing.is_some() {
+        return Err(ApiError::invalid_body("existing is for /admin/people/import/job".to_owned()));
+    }
+    let (import, dry_run) = (Import { repeatable: false, ..check(&app, caller, &body)? }, body.dry_run);
+    let listed = look(&app, caller, body, IMPORT_PEOPLE_MAX).await?;
+    if dry_run || !listed.problems.is_empty() {
+        return Ok(axum::Json(ImportReport::preview(&listed)));
+    }
+    let passwords = initial_passwords(&app, &listed.people)?;
+    let hashes = listed.people.iter().zip(hash(&app, passwords.clone()).await?);
+    let people: Vec<Hashed<'_>> = hashes.map(|(person, password_hash)| Hashed { person, password_hash }).collect();
+    import.create(&app, &people).await?;
+    let mut report = ImportReport::empty(&listed);
+    listed.people.iter().zip(&passwords).for_each(|(person, password)| report.add(person, password));
+    Ok(axum::Json(report))
+}
+
+/// Starts the import of up to 10,000 people as a background job, and returns its preview with 202. With `dry_run`, or if the list has
+/// problems, nothing starts and the status is 200.
+#[utoipa::path(post, path = "/admin/people/import/job", tag = "admin", request_body = PeopleImport,
+    security(("bearer" = [])),
+    responses((status = 200, body = ImportReport), (status = 202, body = ImportReport), (status = "4XX", body = Problem)))]
+pub(crate) async fn start_import(
+    State(app): State<AdminState>,
+    Admin(caller): Admin,
+    ListUpload(body): ListUpload<PeopleImport>,
+) -> Result<Response, ApiError> {
+    let (import, dry_run) = (check(&app, caller, &body)?, body.dry_run);
+    let listed = look(&app, caller, body, IMPORT_JOB_PEOPLE_MAX).await?;
+    app.look(move |app| {
+        let preview = axum::Json(ImportReport::preview(&listed));
+        if dry_run || !listed.problems.is_empty() {
+            return Ok(preview.into_response());
+        }
+        app.insight.imports.start(app, import, listed)?;
+        Ok((StatusCode::ACCEPTED, preview).into_response())
+    })
+    .await
+}
+
+/// The caller's latest import job.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct LatestImport {
+    /// Null: none since this node started.
+    #[schema(required = true)]
+    job: Option<ImportJob>,
+}
+
+/// The progress of the caller's latest import job.
+#[utoipa::path(get, path = "/admin/people/import/job", tag = "admin", security(("bearer" = [])),
+    responses((status = 200, body = LatestImport), (status = "4XX", body = Problem)))]
+pub(crate) async fn import_status(State(app): State<AdminState>, Admin(caller): Admin) -> axum::Json<LatestImport> {
+    axum::Json(LatestImport { job: app.insight.imports.status(caller) })
+}
+
+/// Cancels the running import job, whoever started it. Accounts that it has created stay, and are in its result.
+#[utoipa::path(delete, path = "/admin/people/import/job", tag = "admin", security(("bearer" = [])),
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn cancel_import(State(app): State<AdminState>, _admin: Admin) -> Result<StatusCode, ApiError> {
+    app.insight.imports.cancel().then_some(StatusCode::NO_CONTENT).ok_or_else(ApiError::not_found)
+}
+
+/// The result of the caller's latest import job, with the generated passwords. It is kept in memory for seven days.
+#[utoipa::path(get, path = "/admin/people/import/result", tag = "admin", security(("bearer" = [])),
+    responses((status = 200, body = ImportReport), (status = "4XX", body = Problem)))]
+pub(crate) async fn import_result(State(app): State<AdminState>, Admin(caller): Admin) -> Result<Response, ApiError> {
+    app.look(move |app| Ok(axum::Json(app.insight.imports.result(app, caller)?).into_response())).await
+}
+
+/// Discards that result. Call it when the passwords are saved.
+#[utoipa::path(delete, path = "/admin/people/import/result", tag = "admin", security(("bearer" = [])),
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn forget_import(State(app): State<AdminState>, Admin(caller): Admin) -> Result<StatusCode, ApiError> {
+    app.insight.imports.forget_result(caller).then_some(StatusCode::NO_CONTENT).ok_or_else(ApiError::not_found)
+}
+
+/// Refuses what the log would refuse, before any password takes time.
+fn check(app: &App, caller: Caller, body: &PeopleImport) -> Result<Import, ApiError> {
     let locale = forms::locale(body.locale.as_deref().unwrap_or_default())?;
     if body.channel_ids.len() > limits::IMPORT_CHANNELS_MAX {
         let detail = format!("channel_ids may name at most {}", limits::IMPORT_CHANNELS_MAX);
         return Err(ApiError::invalid_body(detail));
     }
-    // What the log would refuse is refused before anybody's password takes time.
     pair::allowed(&Command::CreateUsers(CreateUsers::default()), app.node.level())?;
     if !body.dry_run && app.node.role() != node::Role::Active {
         return Err(node::ProposeError::NotActive.into());
     }
-    let (dry_run, channels) = (body.dry_run, body.channel_ids.iter().map(|id| id.0).collect());
     let file = body.name.trim().chars().filter(|c| !c.is_control()).take(limits::IMPORT_FILE_NAME_CHARS_MAX).collect();
-    let listed = look(&app, caller, body).await?;
-    if dry_run || !listed.problems.is_empty() {
-        return Ok(axum::Json(listed.into()));
-    }
-    make(&app, caller, (listed, CreateUsers { people: Vec::new(), channels, file }, locale)).await.map(axum::Json)
+    let channels = body.channel_ids.iter().map(|id| id.0).collect();
+    Ok(Import { caller, file, channels, locale, repeatable: is_pair_current(app) })
+}
+
+/// Whether every member of the pair understands `CreateUsers::details` and `CreateUsers::repeatable`.
+fn is_pair_current(app: &App) -> bool {
+    let command = Command::CreateUsers(CreateUsers { repeatable: true, ..CreateUsers::default() });
+    pair::allowed(&command, app.node.level()).is_ok()
 }
 
 /// Reads the list. One at a time: a spreadsheet unpacks to many times its size.
-async fn look(app: &App, caller: Caller, body: PeopleImport) -> Result<Listed, ApiError> {
+async fn look(app: &App, caller: Caller, body: PeopleImport, people_max: usize) -> Result<Listed, ApiError> {
     static READING: Semaphore = Semaphore::const_new(1);
     let place = READING.acquire().await.map_err(ApiError::internal)?;
     let work = move |app: &App| {
         let _place = place;
-        read(app, caller, &body)
+        read(app, caller, &body, people_max)
     };
     app.look(work).await
 }
 
-fn read(app: &App, caller: Caller, body: &PeopleImport) -> Result<Listed, ApiError> {
-    let view = app.node.projection();
-    let acting = match view.row::<rows::User>(Key::User(caller.user()))? {
-        _ if caller.is_operator() => Role::Owner,
-        Some(user) => user.role(),
-        None => return Err(ApiError::forbidden()),
-    };
+fn read(app: &App, caller: Caller, body: &PeopleImport, people_max: usize) -> Result<Listed, ApiError> {
+    let (view, acting) = (app.node.projection(), role_of(app, caller)?);
     if body.role >= Role::Admin && acting < Role::Owner {
         return Err(ApiError::forbidden());
     }
@@ -151,51 +181,27 @@ fn read(app: &App, caller: Caller, body: &PeopleImport) -> Result<Listed, ApiErr
     if file.len() > limits::IMPORT_FILE_BYTES_MAX {
         return Ok(table::TableError::TooLarge.into());
     }
-    let rows = match table::read(&file, import::fit) {
-        Ok(rows) => rows,
+    let table = match table::read(&file, import::fit) {
+        Ok(table) => table,
         Err(error) => return Ok(error.into()),
     };
-    let is_taken = |name: &str| app.names.is_taken(view, name);
-    let terms = Terms { role: body.role, acting, policy: app.password_policy, is_taken: &is_taken };
-    Ok(Listed::read(&rows, &terms)?)
-}
-
-/// Makes the accounts of a list in which nothing is wrong.
-async fn make(
-    app: &App,
-    caller: Caller,
-    (listed, mut command, locale): (Listed, CreateUsers, String),
-) -> Result<ImportReport, ApiError> {
-    let mut made_up = Vec::with_capacity(listed.people.len());
-    for person in &listed.people {
-        made_up.push(if person.password.is_some() { None } else { Some(app.password_policy.make_up()?) });
-    }
-    let passwords = listed.people.iter().zip(&made_up);
-    let passwords = passwords.filter_map(|(person, made_up)| person.password.clone().or_else(|| made_up.clone()));
-    let hashes = hash(app, passwords.collect()).await?;
-    let new = |(person, password_hash): (&Person, String)| NewUser {
-        username: person.username.clone(),
-        display_name: person.display_name.clone(),
-        role: person.role.into(),
-        password_hash,
-        locale: locale.clone(),
-        must_change_password: true,
+    let rules = notices::mail_rules(view)?;
+    let terms = Terms {
+        role: body.role,
+        acting,
+        policy: app.password_policy,
+        people_max,
+        existing: body.existing,
+        has_details: is_pair_current(app),
+        is_taken: &|name| app.names.is_taken(view, name),
+        find_account: &|name| app.names.find(view, name),
+        check_email: &|typed| match mail::allowed(&rules.settings, typed) {
+            Some(address) => EmailVerdict::Valid(address.to_string()),
+            None if smtp::address(typed).is_some() => EmailVerdict::OtherDomain,
+            None => EmailVerdict::Invalid,
+        },
     };
-    command.people = listed.people.iter().zip(hashes).map(new).collect();
-    let names = listed.people.iter().map(|person| person.username.as_str());
-    let Some(claimed) = app.names.claim_all(app.node.projection(), names).await? else {
-        // Somebody got the name while the passwords were hashed.
-        return Err(refused(RefusalCode::UsernameTaken));
-    };
-    // The rules go through all of them before they are logged, so this is nothing for a thread that serves everybody.
-    let (acting, handle) = (app.clone(), tokio::runtime::Handle::current());
-    let acted = tokio::task::spawn_blocking(move || handle.block_on(acting.act(caller, Command::CreateUsers(command))));
-    let reply = acted.await.map_err(ApiError::internal)??;
-    drop(claimed);
-    let created = expect_reply!(reply, Reply::People(people) => people.len() as u64)?;
-    let mut report = ImportReport { created, ..listed.into() };
-    report.people.iter_mut().zip(made_up).for_each(|(person, password)| person.password = password);
-    Ok(report)
+    Ok(Listed::read(&table, &terms)?)
 }
 
 /// Hashes the first passwords. Takes so long at most that the answer still arrives: nobody else could tell them.
@@ -206,7 +212,7 @@ async fn hash(app: &App, passwords: Vec<String>) -> Result<Vec<String>, ApiError
         Err(_) => {
             let title = "The server is too busy to import this many users. No users were added.";
             Err(ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "import_too_slow", title)
-                .with_hint("split the list, or import it when fewer people sign in")
+                .with_hint("use /admin/people/import/job, which has no time limit")
                 .with_retry(60))
         }
     }

@@ -177,6 +177,10 @@ async fn note_certificate(
     caller: Caller,
     (before, after): (&CertificateInfo, &CertificateInfo),
 ) -> Result<(), ApiError> {
+    // A standby writes no log: what its operator does there is in its log file.
+    if app.node.role() != holdfast_store::node::Role::Active && caller.is_operator() {
+        return Ok(());
+    }
     let text = |info: &CertificateInfo| serde_json::to_string(info).unwrap_or_default();
     let note = NoteCertificate { before: text(before), after: text(after) };
     app.act(caller, Command::NoteCertificate(note)).await.map(drop)
@@ -200,11 +204,28 @@ pub(crate) async fn own_certificate(
     })?;
     let Some(info) = issued else { return Ok(axum::Json(CertificateInUse::of(&app, (*before).clone(), asked))) };
     tracing::info!(fingerprint = info.sha256_fingerprint, user = %caller.user(), "the server shows its own certificate again");
-    // A standby writes no log: what its operator does there is in its log file.
-    if app.node.role() == holdfast_store::node::Role::Active || !caller.is_operator() {
-        note_certificate(&app, caller, (&before, &info)).await?;
-    }
+    note_certificate(&app, caller, (&before, &info)).await?;
     Ok(axum::Json(CertificateInUse::of(&app, info, asked)))
+}
+
+/// Renews this node's built-in CA certificate for ten years, with the same key, and returns it. Devices keep working with the old
+/// one until it expires, and must import the new one before then.
+#[utoipa::path(post, path = "/admin/certificate/ca", tag = "admin", security(("bearer" = [])),
+    responses((status = 200, body = CertificateInfo), (status = "4XX", body = Problem)))]
+pub(crate) async fn renew_ca(
+    State(app): State<App>,
+    Admin(caller): Admin,
+) -> Result<axum::Json<CertificateInfo>, ApiError> {
+    let tls = app.tls.clone().ok_or_else(no_tls)?;
+    let before = tls.ca_info().map_err(ApiError::internal)?;
+    let renewed = tokio::task::spawn_blocking(move || tls.renew_ca(holdfast_base::clock::now_seconds())).await;
+    let info = renewed.map_err(ApiError::internal)?.map_err(|error| {
+        ApiError::new(StatusCode::CONFLICT, error.code(), "The CA certificate cannot be renewed.")
+            .with_detail(error.to_string())
+    })?;
+    tracing::info!(fingerprint = info.sha256_fingerprint, user = %caller.user(), "the CA certificate was renewed");
+    note_certificate(&app, caller, (&before, &info)).await?;
+    Ok(axum::Json(info))
 }
 
 /// Records of the log that cannot be read any more.

@@ -87,6 +87,18 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateCard) -> Ruled<Reply
     Ok(Reply::Card(view))
 }
 
+/// Fills in the card of a new user.
+pub(crate) fn create(ctx: &mut Context<'_>, user: UserId, texts: &[FieldText]) -> Ruled<()> {
+    let mut card = rows::Card::default();
+    for FieldText { field, text } in texts {
+        write(&mut card, (*field, text), (ctx.now_ms, false));
+    }
+    if !card.texts.is_empty() {
+        ctx.changes.put(Key::Card(user), card)?;
+    }
+    Ok(())
+}
+
 /// Writes a text into a card, and gives what stood there; `None`: nothing changed.
 fn write(card: &mut rows::Card, (field, text): (u32, &str), (now_ms, is_late): (u64, bool)) -> Option<String> {
     let new = CardText { field, text: text.to_owned(), changed_ms: now_ms };

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use super::channels::{self, Joining, is_member};
 use super::users::{self, Creation};
-use super::{Context, Reply, Ruled, welcome};
+use super::{Context, Reply, Ruled, cards, welcome};
 use crate::access::channel;
 use crate::audit::{self, Act};
-use crate::command::CreateUsers;
+use crate::command::{CreateUsers, UserDetails};
 use crate::event;
 use crate::ids::{ChannelId, UserId, earlier_id};
 use crate::keys::Key;
@@ -24,7 +24,7 @@ pub(crate) fn create(ctx: &mut Context<'_>, command: &CreateUsers) -> Ruled<Repl
     if ctx.changes.row::<rows::Settings>(Key::Settings)?.is_none() {
         return Err(RefusalCode::SetupRequired.into());
     }
-    if command.people.is_empty() {
+    if command.people.is_empty() || ![0, command.people.len()].contains(&command.details.len()) {
         return Err(RefusalCode::InvalidCommand.into());
     }
     let channels = open_to_actor(ctx, &command.channels)?;
@@ -38,6 +38,9 @@ pub(crate) fn create(ctx: &mut Context<'_>, command: &CreateUsers) -> Ruled<Repl
             return Err(RefusalCode::InvalidCommand.into()); // nobody's account is ever replaced
         }
         let user = users::create(ctx, Creation { new, role })?;
+        if let Some(details) = command.details.get(made.len()) {
+            put_details(ctx, UserId(user.id), details)?;
+        }
         welcome::join(ctx, &user)?;
         for row in &channels {
             let (id, user) = (ChannelId(row.id), UserId(user.id));
@@ -51,6 +54,16 @@ pub(crate) fn create(ctx: &mut Context<'_>, command: &CreateUsers) -> Ruled<Repl
     let after = Some(audit::imported(&made, command));
     ctx.audit(Act { action: "user.import", kind: "user", target: 0, before: None, after });
     Ok(Reply::People(made.iter().map(|row| event::User::of(row, None)).collect()))
+}
+
+/// Stores the profile fields and the email address of a new user.
+pub(crate) fn put_details(ctx: &mut Context<'_>, user: UserId, details: &UserDetails) -> Ruled<()> {
+    cards::create(ctx, user, &details.card)?;
+    if !details.email.is_empty() {
+        let wishes = rows::NoticeWishes { mail_address: details.email.clone(), ..Default::default() };
+        ctx.changes.put(Key::NoticeWishes(user), wishes)?;
+    }
+    Ok(())
 }
 
 /// The channels, if the actor may add others to each.

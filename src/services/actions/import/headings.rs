@@ -22,6 +22,16 @@ pub(super) enum Field {
     Role,
     /// The first password.
     Password,
+    /// For the profile.
+    Department,
+    /// For the profile.
+    Phone,
+    /// For email notifications.
+    Email,
+    /// Whether the person gets an account.
+    Enabled,
+    /// The opposite.
+    Disabled,
 }
 
 impl Field {
@@ -34,7 +44,17 @@ impl Field {
             Self::FamilyName => "family_name",
             Self::Role => "role",
             Self::Password => "password",
+            Self::Department => "department",
+            Self::Phone => "phone",
+            Self::Email => "email",
+            Self::Enabled => "enabled",
+            Self::Disabled => "disabled",
         }
+    }
+
+    /// Whether it is part of the account. A row with other fields only, such as the title of a department, is no person.
+    fn is_of_account(self) -> bool {
+        self <= Self::Password
     }
 }
 
@@ -55,6 +75,18 @@ const KNOWN: &[(Field, &str)] = &[
     (Field::FamilyName, "familyname lastname surname 姓 姓氏"),
     (Field::Role, "role userrole 角色 用户角色 系统角色 权限"),
     (Field::Password, "password initialpassword firstpassword 密码 初始密码 登录密码 口令"),
+    (Field::Department, "department dept departmentname 部门 部门名称 所属部门 所在部门 主部门 科室"),
+    (
+        Field::Phone,
+        "phone phonenumber telephone telephonenumber tel workphone officephone businessphone mobile mobilephone mobilenumber cellphone \
+         电话 联系电话 电话号码 手机 手机号 手机号码 移动电话 办公电话 座机",
+    ),
+    (Field::Email, "email emailaddress mail workemail 邮箱 电子邮箱 电子邮件 邮件 邮箱地址 邮件地址 企业邮箱 工作邮箱"),
+    (
+        Field::Enabled,
+        "enabled isenabled accountenabled active isactive 启用 是否启用 已启用 启用状态 在职 是否在职 在职状态",
+    ),
+    (Field::Disabled, "disabled isdisabled accountdisabled 禁用 是否禁用 停用 是否停用 是否离职"),
 ];
 
 /// The field that a heading stands for, and its rank among the headings for that field.
@@ -98,12 +130,22 @@ impl Columns {
 
     /// Whether it says who somebody is.
     fn names_people(&self) -> bool {
-        self.places.keys().any(|field| !matches!(field, Field::Role | Field::Password))
+        self.places.keys().any(|field| *field < Field::Role)
     }
 
     /// What a row says; empty when it says nothing, or no column does.
     pub(super) fn cell<'a>(&self, row: &'a Row, field: Field) -> &'a str {
         self.places.get(&field).map_or("", |(column, _)| row.cell(*column))
+    }
+
+    /// The column of a field, if there is one.
+    pub(super) fn place(&self, field: Field) -> Option<usize> {
+        self.places.get(&field).map(|(column, _)| *column)
+    }
+
+    /// Whether a column is read.
+    pub(super) fn uses(&self, column: usize) -> bool {
+        self.places.values().any(|(used, _)| *used == column)
     }
 
     /// The heading of a field, if there is one.
@@ -116,9 +158,9 @@ impl Columns {
         self.places.iter().map(|(field, (_, heading))| (field.name(), heading.clone())).collect()
     }
 
-    /// Whether a row says anything of what is known.
+    /// Whether a row says nothing of an account.
     pub(super) fn is_empty_in(&self, row: &Row) -> bool {
-        self.places.values().all(|(column, _)| row.cell(*column).is_empty())
+        self.places.iter().all(|(field, (column, _))| !field.is_of_account() || row.cell(*column).is_empty())
     }
 
     /// Whether a row is the headings once more, as at the top of a printed page.
@@ -170,7 +212,7 @@ mod tests {
         for heading in ["First name", "名"] {
             assert_eq!(field(heading), Some(Field::GivenName), "{heading}");
         }
-        for heading in ["", "部门", "E-mail", "Manager's name", "上级姓名", "序号", "ID"] {
+        for heading in ["", "职位", "Status", "Manager's name", "上级姓名", "序号", "ID"] {
             assert_eq!(field(heading), None, "{heading}");
         }
     }
@@ -183,8 +225,8 @@ mod tests {
             row(3, &["0042", "王小明", "人事", "wang", "三只蓝色的水壶在跳舞"]),
         ];
         let (at, columns) = find(&rows).unwrap();
-        assert_eq!((at, columns.cell(&rows[2], Field::Username), fit(&rows)), (1, "wang", 3));
-        assert_eq!(columns.ignored, ["工号", "部门"]);
+        assert_eq!((at, columns.cell(&rows[2], Field::Username), fit(&rows)), (1, "wang", 4));
+        assert_eq!(columns.ignored, ["工号"]);
         assert_eq!(columns.by_name()["display_name"], "姓名");
         assert_eq!(columns.cell(&rows[2], Field::Role), "");
         assert!(columns.repeats_in(&rows[1]) && !columns.repeats_in(&rows[2]));

@@ -2,16 +2,19 @@
 //! named by line, column and value, so that one look at the spreadsheet is enough.
 
 use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 
-use holdfast_base::input::table::{Row, TableError};
+use holdfast_base::input::table::{Row, Table, TableError};
 use holdfast_core::chat::forms;
-use holdfast_core::rows::Role;
+use holdfast_core::rows::{Role, User};
 use holdfast_core::text;
 use holdfast_core::view::ViewError;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::details::{Cells, Details, EmailVerdict};
 use super::headings::{self, Columns, Field};
+use super::notes::Notes;
 use crate::auth::passwords::PasswordPolicy;
 use crate::limits;
 
@@ -43,6 +46,21 @@ pub struct Person {
     pub exists: bool,
     /// The first password, if the list has one.
     pub password: Option<String>,
+    /// The existing account gets a new initial password.
+    pub new_password: bool,
+    /// Department, phone and email.
+    pub details: Details,
+}
+
+/// What an import does with usernames that exist.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ExistingAccounts {
+    /// Leave the accounts unchanged.
+    Skip,
+    /// As `skip`, but generate a new initial password for each enabled account that has the same display name, no password in the
+    /// file, and none that its user chose. This recovers from an import whose passwords were lost.
+    NewPassword,
 }
 
 /// What the list does not say.
@@ -55,7 +73,19 @@ pub struct Terms<'a> {
     pub policy: PasswordPolicy,
     /// Whether an account has a sign-in name that is one with this.
     pub is_taken: &'a dyn Fn(&str) -> Result<bool, ViewError>,
+    /// That account.
+    pub find_account: &'a dyn Fn(&str) -> FoundAccount,
+    /// What to do with it; `None`: it is a problem.
+    pub existing: Option<ExistingAccounts>,
+    /// How many people there may be.
+    pub people_max: usize,
+    /// Whether details can be stored; not while a pair's other node runs an older version.
+    pub has_details: bool,
+    /// Checks an email address.
+    pub check_email: &'a dyn Fn(&str) -> EmailVerdict,
 }
+
+type FoundAccount = Result<Option<Arc<User>>, ViewError>;
 
 /// A list of people as it was understood.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -68,6 +98,10 @@ pub struct Listed {
     pub columns: BTreeMap<&'static str, String>,
     /// The headings of columns that say nothing of an account.
     pub ignored: Vec<String>,
+    /// The sheet that was read; `None` for a text file.
+    pub sheet: Option<String>,
+    /// What is left out, or is used although it is hidden.
+    pub notes: Notes,
     /// The line on which each name stands first, by what makes two names one.
     lines: HashMap<String, u32>,
 }
@@ -83,15 +117,16 @@ impl From<TableError> for Listed {
 }
 
 /// What spreadsheets show instead of a value that they could not find.
-const CELL_ERRORS: [&str; 7] = ["#N/A", "#NAME?", "#REF!", "#VALUE!", "#DIV/0!", "#NUM!", "#NULL!"];
+pub(super) const CELL_ERRORS: [&str; 7] = ["#N/A", "#NAME?", "#REF!", "#VALUE!", "#DIV/0!", "#NUM!", "#NULL!"];
 
 impl Listed {
     /// The people in the rows of a table.
     ///
     /// # Errors
     /// A failing state.
-    pub fn read(rows: &[Row], terms: &Terms<'_>) -> Result<Self, ViewError> {
-        let mut listed = Self::default();
+    pub fn read(table: &Table, terms: &Terms<'_>) -> Result<Self, ViewError> {
+        let (mut listed, rows) = (Self { sheet: table.sheet.clone(), ..Self::default() }, &table.rows);
+        listed.notes.add_sheets(table);
         let Some((at, columns)) = headings::find(rows) else {
             let first = rows.first().cloned().unwrap_or_default();
             let code = if rows.is_empty() { "no_people" } else { "headings_missing" };
@@ -99,19 +134,58 @@ impl Listed {
             return Ok(listed);
         };
         (listed.columns, listed.ignored) = (columns.by_name(), columns.ignored.clone());
-        let people = rows.iter().skip(at + 1).filter(|row| !columns.is_empty_in(row) && !columns.repeats_in(row));
-        let count = people.clone().count();
-        for (number, row) in people.enumerate() {
-            if number == limits::IMPORT_PEOPLE_MAX {
-                listed.complain((row.line, None), "too_many_people", &count.to_string());
+        listed.notes.add_outline(table, at, &columns);
+        let all = rows.iter().skip(at + 1).map(|row| Cells { table, columns: &columns, row });
+        let people: Vec<Cells<'_>> = all.filter(|cells| listed.includes(cells)).collect();
+        let count = people.len();
+        for (number, cells) in people.iter().enumerate() {
+            if number == terms.people_max {
+                listed.complain((cells.row.line, None), "too_many_people", &count.to_string());
                 break;
             }
-            listed.person(row, &columns, terms)?;
+            listed.person(cells, terms)?;
         }
         if count == 0 {
             listed.complain((0, None), "no_people", "");
         }
         Ok(listed)
+    }
+
+    /// Whether a row is a person to import. If not, a note says why.
+    fn includes(&mut self, cells: &Cells<'_>) -> bool {
+        let Cells { table, columns, row } = *cells;
+        let code = if columns.is_empty_in(row) || columns.repeats_in(row) {
+            "rows_without_person"
+        } else if table.layout.hides_row(row.line) {
+            "hidden_rows"
+        } else if cells.is_enabled() == Ok(false) {
+            "not_enabled"
+        } else {
+            return true;
+        };
+        self.notes.add(code, &row.line);
+        false
+    }
+
+    /// Handles a person whose username exists.
+    fn existing(&mut self, person: &mut Person, heading: Option<&str>, terms: &Terms<'_>) -> Result<(), ViewError> {
+        let Some(existing) = terms.existing else {
+            self.complain((person.line, heading), "username_taken", &person.username);
+            return Ok(());
+        };
+        let Some(user) =
+            (terms.find_account)(&person.username)?.filter(|user| user.display_name == person.display_name)
+        else {
+            self.notes.add("existing_other_name", &person.line);
+            return Ok(());
+        };
+        let may_reset = user.role() < Role::Admin || terms.acting == Role::Owner;
+        let is_unused = user.must_change_password && !user.disabled && person.password.is_none();
+        person.new_password = existing == ExistingAccounts::NewPassword && is_unused && may_reset;
+        if !person.new_password {
+            self.notes.add("existing_skipped", &person.line);
+        }
+        Ok(())
     }
 
     /// Notes a problem; a value that is no value but half a book is cut.
@@ -122,8 +196,12 @@ impl Listed {
         }
     }
 
-    fn person(&mut self, row: &Row, columns: &Columns, terms: &Terms<'_>) -> Result<(), ViewError> {
+    fn person(&mut self, cells: &Cells<'_>, terms: &Terms<'_>) -> Result<(), ViewError> {
+        let Cells { columns, row, .. } = *cells;
         let place = |field: Field| (row.line, columns.heading(field));
+        if let Err(field) = cells.is_enabled() {
+            self.complain(place(field), "unknown_enabled", cells.shown(field));
+        }
         let fields =
             [Field::Username, Field::DisplayName, Field::GivenName, Field::FamilyName, Field::Role, Field::Password];
         for field in fields {
@@ -140,9 +218,21 @@ impl Listed {
             self.complain(place(Field::DisplayName), error.code, shown);
             shown.clone()
         });
-        let exists = (terms.is_taken)(&username)?;
-        if exists {
-            self.complain(place(Field::Username), "username_taken", &username);
+        let password = Some(columns.cell(row, Field::Password)).filter(|password| !password.is_empty());
+        let mut person = Person {
+            line: row.line,
+            exists: (terms.is_taken)(&username)?,
+            username,
+            display_name,
+            role: terms.role,
+            password: password.map(str::to_owned),
+            new_password: false,
+            details: Details::default(),
+        };
+        if person.exists {
+            self.existing(&mut person, columns.heading(Field::Username), terms)?;
+        } else {
+            person.details = cells.details(terms, &mut self.notes);
         }
         let role = match columns.cell(row, Field::Role) {
             "" => Some(terms.role),
@@ -155,12 +245,10 @@ impl Listed {
             }
             Some(_) => {}
         }
-        let password = Some(columns.cell(row, Field::Password)).filter(|password| !password.is_empty());
-        if let Some(Err(refusal)) = password.map(|password| terms.policy.check(&username, password)) {
+        if let Some(Err(refusal)) = password.map(|password| terms.policy.check(&person.username, password)) {
             self.complain(place(Field::Password), refusal.code(), "");
         }
-        let (role, password) = (role.unwrap_or(terms.role), password.map(str::to_owned));
-        self.people.push(Person { line: row.line, username, display_name, role, exists, password });
+        self.people.push(Person { role: role.unwrap_or(terms.role), ..person });
         Ok(())
     }
 
@@ -237,12 +325,100 @@ mod tests {
     use holdfast_base::input::table;
     use holdfast_core::command::{Actor, Command, CreateUsers, Envelope, NewUser};
 
+    /// Olga has chosen her password; Nina and the admin Adam still have an initial one.
+    fn account(name: &str) -> Option<Arc<User>> {
+        let (display_name, role) = [("Olga", Role::Member), ("Nina", Role::Member), ("Adam", Role::Admin)]
+            .into_iter()
+            .find(|(known, _)| known.to_lowercase() == name)?;
+        let (display_name, must_change_password) = (display_name.to_owned(), name != "olga");
+        Some(Arc::new(User { display_name, role: role.into(), must_change_password, ..User::default() }))
+    }
+
+    fn listed_with(text: &str, change: impl FnOnce(&mut Terms<'_>)) -> Listed {
+        let mut terms = Terms {
+            role: Role::Member,
+            acting: Role::Admin,
+            policy: PasswordPolicy::default(),
+            is_taken: &|name| Ok(account(name).is_some()),
+            find_account: &|name| Ok(account(name)),
+            existing: None,
+            people_max: limits::IMPORT_PEOPLE_MAX,
+            has_details: true,
+            check_email: &|typed| match typed.split_once('@') {
+                Some((_, "corp")) => EmailVerdict::Valid(typed.to_owned()),
+                Some(_) => EmailVerdict::OtherDomain,
+                None => EmailVerdict::Invalid,
+            },
+        };
+        change(&mut terms);
+        Listed::read(&table::read(text.as_bytes(), headings::fit).unwrap(), &terms).unwrap()
+    }
+
     fn listed(text: &str) -> Listed {
-        let rows = table::read(text.as_bytes(), headings::fit).unwrap();
-        let is_taken = |name: &str| Ok(name == "olga");
-        let terms =
-            Terms { role: Role::Member, acting: Role::Admin, policy: PasswordPolicy::default(), is_taken: &is_taken };
-        Listed::read(&rows, &terms).unwrap()
+        listed_with(text, |_| {})
+    }
+
+    fn notes(listed: &Listed) -> Vec<String> {
+        listed.notes.0.iter().map(|note| format!("{} {}", note.code, note.items.join(","))).collect()
+    }
+
+    #[test]
+    fn details_are_read_and_unusable_ones_are_noted() {
+        let text = "账号,部门,手机号,E-mail\nwang,人事,13800138000,wang@corp\nli,#N/A,1.38E+10,none\nhan,,,han@other\n";
+        let list = listed(text);
+        let wang = Details { department: "人事".into(), phone: "13800138000".into(), email: "wang@corp".into() };
+        let details: Vec<_> = list.people.iter().map(|person| person.details.clone()).collect();
+        assert_eq!((details, problems(&list)), (vec![wang, Details::default(), Details::default()], vec![]));
+        assert_eq!(
+            notes(&list),
+            ["invalid_department 3", "invalid_phone 3", "invalid_email 3", "email_other_domain 4"]
+        );
+        let older = listed_with(text, |terms| terms.has_details = false);
+        assert_eq!(
+            (notes(&older), &older.people[0].details),
+            (vec!["details_unavailable 2,3,4".into()], &Details::default())
+        );
+    }
+
+    #[test]
+    fn people_who_are_not_enabled_are_left_out_and_noted() {
+        for text in [
+            "Login,Enabled\naa,TRUE\nbb,no\ncc,\n",
+            "账号,是否启用\naa,是\nbb,离职\ncc,１\n",
+            "Login,Disabled\naa,0\nbb,Yes\ncc,\n",
+        ] {
+            let list = listed(text);
+            assert_eq!(
+                (names(&list), notes(&list)),
+                (vec![(2, "aa", "aa"), (4, "cc", "cc")], vec!["not_enabled 3".into()])
+            );
+        }
+        assert_eq!(problems(&listed("Login,Enabled\naa,soon\n")), [(2, Some("Enabled"), "unknown_enabled", "soon")]);
+    }
+
+    #[test]
+    fn every_part_that_is_left_out_is_noted() {
+        let list =
+            listed(&format!("Staff\nLogin,,Department\n,,Sales\nada,x\nLogin,,Department\nbob{}x\n", ",".repeat(300)));
+        let expected = ["rows_above_header 1", "unnamed_columns B", "too_many_columns IW", "rows_without_person 3,5"];
+        assert_eq!((notes(&list), list.people.len()), (expected.map(String::from).to_vec(), 2));
+    }
+
+    #[test]
+    fn only_unused_accounts_of_the_same_person_get_a_new_password() {
+        let renewed = |text: &str, existing| {
+            let list = listed_with(text, |terms| terms.existing = Some(existing));
+            assert_eq!(problems(&list), []);
+            (
+                list.people.iter().filter(|person| person.new_password).map(|person| person.line).collect::<Vec<_>>(),
+                notes(&list),
+            )
+        };
+        let text = "Login,Name\nolga,Olga\nnina,Nina\nadam,Adam\nnew,New\n";
+        assert_eq!(renewed(text, ExistingAccounts::Skip), (vec![], vec!["existing_skipped 2,3,4".into()]));
+        assert_eq!(renewed(text, ExistingAccounts::NewPassword), (vec![3], vec!["existing_skipped 2,4".into()]));
+        let other = renewed("Login,Name\nnina,Nina Other\n", ExistingAccounts::NewPassword);
+        assert_eq!(other, (vec![], vec!["existing_other_name 2".into()]));
     }
 
     fn names(listed: &Listed) -> Vec<(u32, &str, &str)> {
@@ -323,6 +499,7 @@ mod tests {
             people: vec![new; limits::IMPORT_PEOPLE_MAX],
             channels: vec![u64::MAX; limits::IMPORT_CHANNELS_MAX],
             file: "\u{20000}".repeat(limits::IMPORT_FILE_NAME_CHARS_MAX),
+            ..CreateUsers::default()
         };
         let envelope = Envelope { actor: Some(Actor::operator()), command: Some(Command::CreateUsers(import)) };
         assert!(envelope.encoded_len() < limits::LOG_PAYLOAD_BYTES_MAX, "{}", envelope.encoded_len());

@@ -11,6 +11,7 @@ export const ACTS = {
   add_standby: ["pair", { do: "standby" }],
   pair: ["pair", {}],
   certificate: ["security", { do: "certificate" }],
+  security: ["security", {}],
   people: ["people", {}],
   directories: ["directories", {}],
   integrations: ["integrations", {}],
@@ -37,6 +38,7 @@ export const FINDINGS: Record<string, ActName> = {
   log_damaged: "back_up",
   files_missing: "files",
   certificate_expired: "certificate",
+  ca_certificate_expired: "security",
   // Somebody should do something soon.
   exposed: "pair",
   standby_silent: "pair",
@@ -60,6 +62,7 @@ export const FINDINGS: Record<string, ActName> = {
   drill_key_missing: "backups",
   backup_alarm: "backups",
   certificate_ends: "certificate",
+  ca_certificate_ends: "security",
   certificate_other_host: "certificate",
   pair_certificate_ends: "pair",
   clock_differs: "support",

@@ -1,11 +1,8 @@
-// What the server found in a file, before anybody is made, and making them.
+// What the server found in a file, and the button that starts the import.
 import { Button, Loader } from "@mantine/core";
-import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { NETWORK_ERROR, toApiError } from "../../../api/errors";
 import { number } from "../../../i18n/format";
 import { ErrorNote } from "../../../ui/feedback";
-import { span } from "../../format";
 import { useAct, useRead } from "../../reading";
 import { Card, Cards, Facts } from "../../ui/Page";
 import { State } from "../../ui/State";
@@ -13,35 +10,29 @@ import { type Column, Table } from "../../ui/Table";
 import type { ImportedPerson, ImportProblem, ImportReport } from "./calls";
 import * as calls from "./calls";
 import type { ChosenFile, ImportTerms } from "./Import";
-import { Stay } from "./Stay";
+import { JOB_KEY } from "./ImportJob";
+import { ImportNotes } from "./ImportNotes";
 import { useSome } from "./some";
 
-export function Checked({
-  file,
-  terms,
-  onMade,
-}: {
-  file: ChosenFile;
-  terms: ImportTerms;
-  onMade: (report: ImportReport) => void;
-}) {
+export function Checked({ file, terms, onStarted }: { file: ChosenFile; terms: ImportTerms; onStarted: () => void }) {
   const { t } = useTranslation();
   const wanted = {
     name: file.name,
     file: file.content,
     role: terms.role,
     channel_ids: terms.channels.map((channel) => channel.id),
+    existing: terms.newPasswords ? ("new_password" as const) : ("skip" as const),
     ...(terms.locale ? { locale: terms.locale } : {}),
   };
-  const found = useRead(["import", file.number, wanted.role, wanted.locale, wanted.channel_ids], () =>
+  const found = useRead(["import", file.number, wanted.role, wanted.locale, wanted.channel_ids, wanted.existing], () =>
     calls.importPeople({ ...wanted, dry_run: true }),
   );
   const make = useAct(
     () => calls.importPeople({ ...wanted, dry_run: false }),
     // When something went wrong the file is looked through again: it shows who is there by now.
-    [["import"], ["users"], ["acts"]],
+    [["import"], JOB_KEY],
     (report) => {
-      if (report.created > 0) onMade(report);
+      if (report.problems.length === 0) onStarted();
     },
   );
   const report = found.data;
@@ -61,6 +52,7 @@ export function Checked({
   }
   const fresh = report.people.filter((person) => !person.exists).length;
   const old = report.people.length - fresh;
+  const renewed = report.people.filter((person) => person.new_password).length;
   const wrong = report.problems.length;
   return (
     <>
@@ -68,33 +60,32 @@ export function Checked({
         <div className="st-states">
           {fresh > 0 ? <State tone="good">{t("staff.import.fresh", { count: fresh })}</State> : null}
           {old > 0 ? <State tone="off">{t("staff.import.old", { count: old })}</State> : null}
+          {renewed > 0 ? <State tone="warn">{t("staff.import.renewed", { count: renewed })}</State> : null}
           {wrong > 0 ? <State tone="bad">{t("staff.import.wrong", { count: wrong })}</State> : null}
         </div>
-        {make.isPending ? (
-          <Working count={fresh} />
-        ) : (
-          <>
-            <span>
-              {t(wrong > 0 ? "staff.import.correct_first" : fresh > 0 ? "staff.import.ready" : "staff.import.nobody")}
-            </span>
-            <ErrorNote error={make.error ?? found.error} />
-            {/* The answer was lost: nobody knows whether the question was too. */}
-            {make.error && toApiError(make.error).code === NETWORK_ERROR ? (
-              <span>{t("staff.import.failed")}</span>
-            ) : null}
-            <div className="hf-row">
-              <Button
-                disabled={wrong > 0 || fresh === 0 || found.isPlaceholderData}
-                onClick={() => make.mutate(undefined)}
-              >
-                {t("staff.import.make", { count: fresh })}
-              </Button>
-              {found.isFetching ? <Loader size="sm" role="status" aria-label={t("staff.import.checking")} /> : null}
-            </div>
-          </>
-        )}
+        <span>
+          {t(
+            wrong > 0
+              ? "staff.import.correct_first"
+              : fresh + renewed > 0
+                ? "staff.import.ready"
+                : "staff.import.nobody",
+          )}
+        </span>
+        <ErrorNote error={make.error ?? found.error} />
+        <div className="hf-row">
+          <Button
+            disabled={wrong > 0 || fresh + renewed === 0 || found.isPlaceholderData}
+            loading={make.isPending}
+            onClick={() => make.mutate(undefined)}
+          >
+            {renewed > 0 ? t("staff.import.start") : t("staff.import.make", { count: fresh })}
+          </Button>
+          {found.isFetching ? <Loader size="sm" role="status" aria-label={t("staff.import.checking")} /> : null}
+        </div>
       </Card>
       {wrong > 0 ? <Problems problems={report.problems} /> : null}
+      <ImportNotes report={report} />
       {/* Of a file that is no list there is nothing to show but what is wrong. */}
       {Object.keys(report.columns).length > 0 ? (
         <Cards>
@@ -102,33 +93,7 @@ export function Checked({
           <People people={report.people} />
         </Cards>
       ) : null}
-      <Stay
-        needed={make.isPending}
-        title={t("staff.import.leave_work_ask")}
-        text={t("staff.import.leave_work_hint")}
-        leave={t("staff.import.leave")}
-      />
     </>
-  );
-}
-
-/** The server hashes each password with care, which takes its time: this says that it is at work. */
-function Working({ count }: { count: number }) {
-  const { t } = useTranslation();
-  const [began] = useState(Date.now);
-  const [now, setNow] = useState(began);
-  useEffect(() => {
-    const timer = setInterval(() => setNow(Date.now()), 1_000);
-    return () => clearInterval(timer);
-  }, []);
-  return (
-    <div className="hf-note hf-row">
-      <Loader size="sm" />
-      <span>
-        <span role="status">{t("staff.import.working", { count })}</span>{" "}
-        <span className="hf-dim">{now - began >= 1_000 ? span(now - began) : null}</span>
-      </span>
-    </div>
   );
 }
 
@@ -173,11 +138,6 @@ function Columns({ report }: { report: ImportReport }) {
           ([field, heading]) => [heading, t("staff.import.taken", { field: fieldText(field) })] as const,
         )}
       />
-      {report.ignored_columns.length > 0 ? (
-        <span className="hf-dim">
-          {t("staff.import.ignored", { names: report.ignored_columns.join(t("common.list_separator")) })}
-        </span>
-      ) : null}
     </Card>
   );
 }
@@ -189,6 +149,13 @@ function People({ people }: { people: readonly ImportedPerson[] }) {
     { name: t("staff.name"), cell: (person) => person.display_name },
     { name: t("account.username"), cell: (person) => person.username },
     { name: t("staff.role"), cell: (person) => t(`role.${person.role}`) },
+    ...(["department", "phone", "email"] as const)
+      .filter((field) => people.some((person) => person[field]))
+      .map((field) => ({
+        name: t(`staff.import.detail.${field}`),
+        cell: (person: ImportedPerson) => person[field],
+        minor: true,
+      })),
     {
       name: t("staff.account"),
       cell: (person) =>

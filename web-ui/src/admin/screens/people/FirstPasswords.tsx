@@ -1,23 +1,29 @@
-// The people who were made, with their first passwords: shown once, to print and to save.
+// The people who were made, with their first passwords: to print and to save, until the admin discards them.
 import { Button } from "@mantine/core";
-import { useMemo, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
+import { flushSync } from "react-dom";
 import { useTranslation } from "react-i18next";
+import { Confirm } from "../../../ui/Confirm";
 import { saveCsv } from "../../../ui/csv";
 import { Icon } from "../../../ui/icons";
 import { Paper } from "../../../ui/Paper";
-import { PageLink } from "../../address";
 import { Card } from "../../ui/Page";
 import { type Column, Table } from "../../ui/Table";
 import type { ImportReport } from "./calls";
 import { type FirstPassword, PasswordSlips, useSignInAddress } from "./PasswordSlips";
-import { Stay } from "./Stay";
 import { useSome } from "./some";
 
-export function FirstPasswords({ report }: { report: ImportReport }) {
+export function FirstPasswords({ report, onClose }: { report: ImportReport; onClose: () => Promise<unknown> }) {
   const { t } = useTranslation();
   const address = useSignInAddress();
-  /** Printed or saved: whoever leaves now has them. */
-  const [kept, setKept] = useState(false);
+  const [closing, setClosing] = useState(false);
+  // Thousands of slips take seconds to build, so they wait until somebody prints.
+  const [printing, setPrinting] = useState(false);
+  useEffect(() => {
+    const prepare = () => flushSync(() => setPrinting(true));
+    window.addEventListener("beforeprint", prepare);
+    return () => window.removeEventListener("beforeprint", prepare);
+  }, []);
   const people = useMemo<FirstPassword[]>(
     () =>
       report.people.flatMap(({ display_name, username, password }) =>
@@ -37,8 +43,12 @@ export function FirstPasswords({ report }: { report: ImportReport }) {
     const head = [t("staff.name"), t("account.username"), t("staff.sheet.first_password")];
     const rows = people.map((person) => [person.name, person.username, person.password, address]);
     saveCsv(t("staff.import.passwords_name"), [[...head, t("staff.sheet.address")], ...rows]);
-    setKept(true);
   };
+  const finish = (
+    <Button variant="default" onClick={() => setClosing(true)}>
+      {t("staff.import.finish")}
+    </Button>
+  );
   return (
     <Card title={t("staff.import.made", { count: report.created })}>
       {own > 0 ? <span>{t("staff.import.own_passwords", { count: own })}</span> : null}
@@ -48,21 +58,13 @@ export function FirstPasswords({ report }: { report: ImportReport }) {
             {t("staff.import.once")}
           </div>
           <div className="hf-row st-wrap">
-            <Button
-              leftSection={<Icon name="print" size={16} />}
-              onClick={() => {
-                window.print();
-                setKept(true);
-              }}
-            >
+            <Button leftSection={<Icon name="print" size={16} />} onClick={() => window.print()}>
               {t("staff.import.print")}
             </Button>
             <Button variant="default" onClick={save}>
               {t("staff.import.save")}
             </Button>
-            <PageLink to="people" className="ad-open st-link">
-              {t("staff.all_people")}
-            </PageLink>
+            {finish}
           </div>
           <Table
             label={t("staff.import.made", { count: report.created })}
@@ -73,19 +75,19 @@ export function FirstPasswords({ report }: { report: ImportReport }) {
             more={more}
           />
           <Paper>
-            <PasswordSlips people={people} />
+            <PasswordSlips people={printing ? people : []} />
           </Paper>
         </>
       ) : (
-        <PageLink to="people" className="ad-open st-link">
-          {t("staff.all_people")}
-        </PageLink>
+        <div className="hf-row">{finish}</div>
       )}
-      <Stay
-        needed={people.length > 0 && !kept}
-        title={t("staff.import.leave_ask")}
-        text={t("staff.import.leave_hint")}
-        leave={t("staff.import.leave")}
+      <Confirm
+        opened={closing}
+        title={t("staff.import.finish_ask")}
+        text={t(people.length > 0 ? "staff.import.finish_hint" : "staff.import.finish_hint_plain")}
+        confirm={t("staff.import.finish")}
+        onConfirm={onClose}
+        onClose={() => setClosing(false)}
       />
     </Card>
   );

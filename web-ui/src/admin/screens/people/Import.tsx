@@ -1,10 +1,11 @@
-// Many people at once from a file: chosen, looked through by the server, then all of them made or none.
-import { Button, NativeSelect } from "@mantine/core";
+// Importing people from a file: the choice of the file, its preview, the job and its result.
+import { Button, Checkbox, NativeSelect } from "@mantine/core";
 import { useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Channel, Role } from "../../../api/types";
 import { LOCALES, type Locale } from "../../../i18n";
 import { saveCsv } from "../../../ui/csv";
+import { ErrorNote, Loading } from "../../../ui/feedback";
 import { Icon } from "../../../ui/icons";
 import { useAccess } from "../../access";
 import { useAddress } from "../../address";
@@ -12,9 +13,8 @@ import { bytes } from "../../format";
 import { Card, Page } from "../../ui/Page";
 import { ChannelPick } from "./ChannelPick";
 import { Checked } from "./Checked";
-import type { ImportReport } from "./calls";
-import { FirstPasswords } from "./FirstPasswords";
 import { inBase64, useDrop } from "./files";
+import { Result, Running, useLatestImport } from "./ImportJob";
 import { Back } from "./parts";
 import { isHigh, ROLES } from "./roles";
 
@@ -28,6 +28,8 @@ export interface ImportTerms {
   role: Role;
   locale: Locale | "";
   channels: readonly Channel[];
+  /** Existing accounts that were never used get a new initial password. */
+  newPasswords: boolean;
 }
 
 export interface ChosenFile {
@@ -42,21 +44,38 @@ export function Import() {
   const { t } = useTranslation();
   const { params } = useAddress();
   const [file, setFile] = useState<ChosenFile | null>(null);
-  const [terms, setTerms] = useState<ImportTerms>({ role: "member", locale: "", channels: [] });
-  const [made, setMade] = useState<ImportReport | null>(null);
+  const [terms, setTerms] = useState<ImportTerms>({ role: "member", locale: "", channels: [], newPasswords: false });
+  const latest = useLatestImport();
+  const job = latest.data?.job;
+  /** The job was started here. If the server no longer knows it, it has restarted or failed over. */
+  const [started, setStarted] = useState(false);
+  const reset = () => {
+    setStarted(false);
+    setFile(null);
+  };
   return (
     <>
       <Back to="people" params={{ ...params, do: "" }}>
         {t("staff.all_people")}
       </Back>
       <Page title={t("staff.import.title")} intro={t("staff.import.intro")}>
-        {made ? (
-          <FirstPasswords report={made} />
-        ) : (
+        {latest.error ? <ErrorNote error={latest.error} onRetry={() => void latest.refetch()} /> : null}
+        {job?.state === "running" ? (
+          <Running job={job} />
+        ) : job?.has_result ? (
+          <Result key={job.started_ms} job={job} onClosed={reset} />
+        ) : latest.data ? (
           <>
+            {started && !job && !latest.isFetching ? (
+              <div className="hf-note" data-tone="warn" role="alert">
+                {t("staff.import.lost")}
+              </div>
+            ) : null}
             <Choose file={file} onFile={setFile} terms={terms} onTerms={setTerms} />
-            {file ? <Checked key={file.number} file={file} terms={terms} onMade={setMade} /> : null}
+            {file ? <Checked key={file.number} file={file} terms={terms} onStarted={() => setStarted(true)} /> : null}
           </>
+        ) : latest.error ? null : (
+          <Loading />
         )}
       </Page>
     </>
@@ -184,6 +203,12 @@ function Terms({ terms, onTerms }: { terms: ImportTerms; onTerms: (terms: Import
             </option>
           ))}
         </NativeSelect>
+        <Checkbox
+          label={t("staff.import.new_passwords")}
+          description={t("staff.import.new_passwords_hint")}
+          checked={terms.newPasswords}
+          onChange={(event) => onTerms({ ...terms, newPasswords: event.currentTarget.checked })}
+        />
       </div>
       <ChannelPick
         most={CHANNELS_MAX}

@@ -11,6 +11,7 @@ export type PeopleImport = Schemas["PeopleImport"];
 export type ImportReport = Schemas["ImportReport"];
 export type ImportedPerson = Schemas["ImportedPerson"];
 export type ImportProblem = Schemas["ImportProblem"];
+export type ImportJob = Schemas["ImportJob"];
 
 const V1 = "/api/v1";
 /** Rows of a page of a list. */
@@ -63,7 +64,11 @@ export const invites = (cursor: string | undefined) =>
 export const revokeInvite = (id: string) =>
   unwrap(http.DELETE(`${V1}/invites/{invite_id}`, { params: { path: { invite_id: id } } }));
 
-export const importPeople = (body: PeopleImport) => unwrap(http.POST(`${V1}/admin/people/import`, { body }));
+export const importPeople = (body: PeopleImport) => unwrap(http.POST(`${V1}/admin/people/import/job`, { body }));
+export const latestImport = () => unwrap(http.GET(`${V1}/admin/people/import/job`));
+export const cancelImport = () => unwrap(http.DELETE(`${V1}/admin/people/import/job`));
+export const importResult = () => unwrap(http.GET(`${V1}/admin/people/import/result`));
+export const forgetImport = () => unwrap(http.DELETE(`${V1}/admin/people/import/result`));
 
 /** How people find their way in: it has the address that they use. */
 export const welcome = () => unwrap(http.GET(`${V1}/settings/welcome`));

@@ -28,6 +28,8 @@ export function Certificate({ paired }: { paired: boolean }) {
   const [leaving, setLeaving] = useState(false);
   const [changed, setChanged] = useState(false);
   const back = useAct(calls.ownCertificate, [["certificate"], ["server"]], () => setChanged(true));
+  const [renewing, setRenewing] = useState(false);
+  const renew = useAct(calls.renewCa, [["server"]]);
   const certificate = read.data;
   const code = read.error ? toApiError(read.error).code : null;
   const isOwn = certificate?.own_ca === true;
@@ -38,7 +40,11 @@ export function Certificate({ paired }: { paired: boolean }) {
       actions={
         canChange && certificate ? (
           <>
-            {isOwn ? null : (
+            {isOwn ? (
+              <Button variant="default" onClick={() => setRenewing(true)}>
+                {t("security.certificate.renew_ca")}
+              </Button>
+            ) : (
               <Button variant="default" onClick={() => setLeaving(true)}>
                 {t("security.certificate.own")}
               </Button>
@@ -61,6 +67,11 @@ export function Certificate({ paired }: { paired: boolean }) {
       ) : (
         <Loading />
       )}
+      {renew.data ? (
+        <div className="hf-note" data-tone="warn" role="status">
+          {t("security.certificate.ca_renewed", { date: shortDate(renew.data.not_after_unix_seconds * 1_000) })}
+        </div>
+      ) : null}
       {paired && (changed || !isOwn) && certificate ? (
         <div className="hf-note" data-tone={changed ? "warn" : undefined}>
           {t("security.certificate.both")}
@@ -72,6 +83,14 @@ export function Certificate({ paired }: { paired: boolean }) {
             opened={params.do === "certificate"}
             onInstalled={() => setChanged(true)}
             onClose={() => change({ do: "" })}
+          />
+          <Confirm
+            opened={renewing}
+            title={t("security.certificate.renew_ca")}
+            text={t("security.certificate.renew_ca_text")}
+            confirm={t("security.certificate.renew_ca")}
+            onConfirm={() => renew.mutateAsync(undefined)}
+            onClose={() => setRenewing(false)}
           />
           <Confirm
             opened={leaving}

@@ -24,6 +24,7 @@ const V1 = "/api/v1";
 
 export const certificate = () => unwrap(http.GET(`${V1}/admin/certificate`));
 export const installCertificate = (body: CertificateFiles) => unwrap(http.PUT(`${V1}/admin/certificate`, { body }));
+export const renewCa = () => unwrap(http.POST(`${V1}/admin/certificate/ca`));
 export const ownCertificate = () => unwrap(http.DELETE(`${V1}/admin/certificate`));
 
 export const settings = () => unwrap(http.GET(`${V1}/settings`));

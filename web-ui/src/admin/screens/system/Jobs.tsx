@@ -16,7 +16,7 @@ import { State, type Tone } from "../../ui/State";
 import { Table } from "../../ui/Table";
 import { When } from "../../ui/When";
 import { useWords } from "../../words";
-import { cancelJob, stopMessagesRestore, stopServerRestore, type Work, work } from "./calls";
+import { cancelJob, stopImport, stopMessagesRestore, stopServerRestore, type Work, work } from "./calls";
 import { type Machine, useEach, useMachineName, useMachines } from "./machines";
 import { Silent } from "./Silent";
 
@@ -140,6 +140,7 @@ function stopOf({ machine, work: { name, id } }: Row): (() => Promise<unknown>) 
   // The backups know their jobs by a number, and stop them on both servers.
   if (/^\d+$/.test(id)) return () => cancelJob(Number(id), machine.own ? undefined : machine.number);
   if (!machine.own) return null;
+  if (name === "people_import") return stopImport;
   if (name === "restore_messages") return stopMessagesRestore;
   return name === "restore_server" ? stopServerRestore : null;
 }

@@ -36,6 +36,7 @@ export const work = (node: Node) => unwrap(http.GET(`${V1}/admin/work`, { params
 export const cancelJob = (job: number, node: Node) =>
   unwrap(http.DELETE(`${V1}/admin/backups/jobs/{job}`, { params: { path: { job }, query: of(node) } }));
 export const stopMessagesRestore = () => unwrap(http.DELETE(`${V1}/admin/restore/messages`));
+export const stopImport = () => unwrap(http.DELETE(`${V1}/admin/people/import/job`));
 export const stopServerRestore = () => unwrap(http.DELETE(`${V1}/admin/restore/server`));
 export const doctor = (node: Node) => unwrap(http.GET(`${V1}/admin/doctor`, { params: { query: of(node) } }));
 export const configuration = (node: Node) =>
