@@ -17,6 +17,8 @@ pub use holdfast_targets::limits::*;
 
 /// How often the machine's networks are looked at for new addresses.
 pub const ADDRESSES_LOOK_SECONDS: u64 = 60;
+/// How often they are compared with `run/urls`, which the appliance's screen shows. That needs no name lookup.
+pub const ADDRESSES_COMPARE_SECONDS: u64 = 5;
 /// Bytes of an answer of the admin socket: a list of 10,000 users is 3 MiB.
 pub const ADMIN_ANSWER_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Seconds until a request on the admin socket is given up: a checkpoint or a verify on the other side may hold it.
@@ -39,6 +41,10 @@ pub const SHUTDOWN_CONNECTIONS_SECONDS_MAX: u64 = 4;
 
 // ---- the pair ----
 
+/// How long a join command waits for the server on its data directory to start or restart.
+pub const JOIN_START_SECONDS_MAX: u64 = 60;
+/// How often it asks meanwhile.
+pub const JOIN_POLL_MS: u64 = 100;
 /// How long a server that is told to stop tries to hand over to the standby first.
 pub const SHUTDOWN_HAND_OVER_MS: u64 = 1_500;
 

@@ -3,6 +3,7 @@
 mod contract;
 pub mod doctor;
 pub mod insight;
+pub mod joining;
 pub mod limits;
 pub mod maintenance;
 pub mod overview;

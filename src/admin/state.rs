@@ -45,6 +45,8 @@ pub struct AdminParts {
     pub restores: RestoreDesk<LiveReport>,
     /// The restore of the whole server: from the set-up page, or of one that is in use.
     pub first_run: FirstRun,
+    /// Joining a pair from the setup page.
+    pub join_gate: crate::joining::JoinGate,
     /// The data directory.
     pub data: std::path::PathBuf,
     /// The cluster's id.

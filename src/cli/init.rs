@@ -9,7 +9,7 @@ use holdfast_base::ops::lockfile;
 use holdfast_services::auth::setup_link::{SetupError, SetupLink};
 use serde_json::{Value, json};
 
-use super::serve::{load_config, no_flags, other_ways};
+use super::serve::{code_hint, load_config, no_flags, other_ways};
 use super::{CliError, Global, Output, as_owner};
 use crate::server::addresses_file;
 
@@ -24,7 +24,8 @@ Examples:
   holdfast init --data /srv/holdfast
       create the directory and print the link
   holdfast init --data /srv/holdfast --link
-      print the link again, or a new one if too many wrong tokens locked it")]
+      print the link and the setup code again; new ones if wrong tries
+      have locked them")]
 pub struct InitArgs {
     /// Only print the setup link of an existing data directory
     #[arg(long)]
@@ -44,6 +45,9 @@ pub(crate) fn run(global: &Global, args: &InitArgs, output: &Output) -> Result<(
 fn prepare(global: &Global, args: &InitArgs) -> Result<(Value, String), CliError> {
     let config = load_config(&global.data, args.config.as_deref(), no_flags())?.config;
     as_owner(&global.data)?;
+    if super::witness::membership(&global.data)?.is_some() {
+        return Err(CliError::failed("this machine is the witness of a pair and needs no setup"));
+    }
     let (data, link) = if args.link {
         let data = DataDir::open(&global.data).map_err(CliError::failed)?;
         let link = SetupLink::at(data.root());
@@ -52,8 +56,8 @@ fn prepare(global: &Global, args: &InitArgs) -> Result<(Value, String), CliError
         make(global)?
     };
     let urls = addresses(&data, &config)?;
-    let url = match link.print_token() {
-        Ok(token) => Some(SetupLink::url(urls.first().map_or("", String::as_str), &token)),
+    let token = match link.print_token() {
+        Ok(token) => Some(token),
         Err(SetupError::AlreadyDone) if !args.link => None,
         Err(error) => return Err(CliError::failed(error)),
     };
@@ -62,10 +66,11 @@ fn prepare(global: &Global, args: &InitArgs) -> Result<(Value, String), CliError
         "data": data.root(),
         "created": data.created_now(),
         "cluster_id": data.identity().cluster_id,
-        "setup_link": url,
+        "setup_link": token.as_ref().map(|token| SetupLink::url(urls.first().map_or("", String::as_str), token)),
+        "setup_code": token.as_deref().map(SetupLink::code),
         "server_running": running,
     });
-    let text = text(&data, url.as_deref().map(|url| (url, &urls[..])), running);
+    let text = text(&data, token.as_deref(), &urls, running);
     Ok((state, text))
 }
 
@@ -90,21 +95,24 @@ fn make(global: &Global) -> Result<(DataDir, SetupLink), CliError> {
     Ok((data, link))
 }
 
-fn text(data: &DataDir, link: Option<(&str, &[String])>, running: bool) -> String {
+fn text(data: &DataDir, token: Option<&str>, urls: &[String], running: bool) -> String {
     let root = data.root().display();
     let mut text = String::new();
     if data.created_now() {
         text.push_str(&format!("Created data directory: {root}\n"));
     }
-    let Some((url, urls)) = link else {
+    let Some(token) = token else {
         text.push_str("Setup is already complete; nothing to do.\n");
         return text;
     };
     if !running {
         text.push_str(&format!("Start the server:  holdfast serve --data {root}\n"));
     }
+    let url = urls.first().map_or("", String::as_str);
     text.push_str(&format!(
-        "Then open this link to become the first owner (it works once):\n  {url}\n{}",
+        "Then open this link to become the first owner (it works once):\n  {}\n{}{}",
+        SetupLink::url(url, token),
+        code_hint(url, &SetupLink::code(token)),
         other_ways(urls)
     ));
     text
@@ -130,6 +138,7 @@ mod tests {
         let token = SetupLink::at(&data).print_token().unwrap();
         let first = Config::default().reach().unwrap().urls().remove(0);
         assert_eq!(made["setup_link"], format!("{first}/setup#{token}"));
+        SetupLink::at(&data).check(made["setup_code"].as_str().unwrap()).unwrap();
         for link in [false, true] {
             let again = init(&data, link).unwrap();
             assert_eq!((&again["created"], &again["setup_link"]), (&Value::Bool(false), &made["setup_link"]));

@@ -13,6 +13,7 @@ pub(crate) mod doctor;
 pub(crate) mod drill;
 pub(crate) mod figures;
 pub(crate) mod init;
+mod join;
 pub(crate) mod log;
 pub(crate) mod media;
 mod output;

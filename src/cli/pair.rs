@@ -1,24 +1,27 @@
 //! `holdfast pair`: invite a standby or a witness, join, leave, and what the members agree on.
 
 use std::io::{self, IsTerminal, Write as _};
+use std::path::Path;
 
 use clap::{Args, Subcommand};
+use holdfast_admin::joining::{self, MemberOptions};
 use holdfast_base::address::WebAddress;
 use holdfast_base::clock::now_ms;
 use holdfast_base::config::Config;
 use holdfast_base::ops::datadir::DataDir;
 use holdfast_base::ops::durable_file::write_private;
 use holdfast_core::rows::PairMemberKind;
+use holdfast_replication::begin_membership;
 use holdfast_replication::invite::{Applicant, Invitation, join};
 use holdfast_replication::net::TcpNet;
 use holdfast_replication::pki::PairPki;
-use holdfast_replication::{begin_membership, host_name, level_held};
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
+use super::join::{NewMember, is_server_running, through_server, while_stopped};
 use super::serve::{load_config, no_flags};
-use super::{CliError, Global, Output};
+use super::{CliError, Global, Output, as_owner};
 use crate::server::joined_file;
 
 /// `holdfast pair`
@@ -33,6 +36,9 @@ vote and stores no data.
   3. third machine:   holdfast witness --data /srv/witness --join INVITATION
                       (INVITATION from `holdfast pair invite --witness`)
 
+On a machine whose server is running but was never set up, steps 2 and 3 turn
+that server into the standby or the witness. Its setup page can do the same.
+
 `holdfast status` then shows whether the pair is protected.")]
 pub struct PairArgs {
     #[command(subcommand)]
@@ -43,7 +49,7 @@ pub struct PairArgs {
 enum PairCommand {
     /// Create an invitation for a standby or a witness; single use, valid for 15 minutes
     Invite(InviteArgs),
-    /// Join a pair with an invitation: prepares the data directory; `serve` then copies the data
+    /// Join a pair as the standby, with a data directory that is empty or was never set up
     Join(JoinArgs),
     /// Remove the other node, or a member by number; run this on the active node
     Leave(LeaveArgs),
@@ -140,9 +146,9 @@ fn make_invitation(global: &Global, args: &InviteArgs, output: &Output) -> Resul
     let client = AdminClient::new(&global.data);
     let made = client.request_blocking(Method::POST, "/admin/v1/pair/invitations", Some(&body))?;
     let text = |key: &str| made.get(key).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let command = if args.witness { "holdfast witness --data DIR --join" } else { "holdfast pair join --data DIR" };
+    let command = if args.witness { "holdfast witness --join" } else { "holdfast pair join" };
     let shown = format!(
-        "On the other machine, within 15 minutes:\n\n  {command} {}\n\nCheck that it shows this fingerprint:\n\n  {}\n",
+        "Within 15 minutes, paste the invitation on the other machine's setup page, or run this there as root:\n\n  {command} {}\n\nCheck that it shows this fingerprint:\n\n  {}\n",
         text("invitation"),
         text("ca_fingerprint")
     );
@@ -177,78 +183,55 @@ pub(super) fn confirmed(question: &str) -> Result<bool, CliError> {
 }
 
 fn join_pair(global: &Global, args: &JoinArgs, output: &Output) -> Result<(), CliError> {
+    let parse = |url: &str| url.parse::<WebAddress>().map_err(|error| CliError::usage(format!("{url:?}: {error}")));
+    let public_url = args.public_url.as_deref().map(parse).transpose()?;
+    let options = MemberOptions { name: args.applying.name.clone(), public_url };
     let invitation = accepted(&args.invitation, PairMemberKind::Data, args.applying.yes)?;
-    let config = load_config(&global.data, None, no_flags())?.config;
-    let (dir, lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
+    let data = &global.data;
+    as_owner(data)?;
+    let running = is_server_running(data);
+    let NewMember { member, client_url } = if running {
+        through_server(data, &invitation, &options)?
+    } else {
+        join_stopped(data, &load_config(data, None, no_flags())?.config, &invitation, &options)?
+    };
+    let text = if running {
+        format!("This machine is member {member} of the pair. It is running as the standby and syncs automatically.")
+    } else {
+        let data = data.display();
+        format!(
+            "This machine is member {member} of the pair. Start it; it then syncs automatically:\n\n  holdfast serve --data {data}\n"
+        )
+    };
+    output.show(&json!({ "member": member, "data": data, "client_url": client_url, "server_running": running }), &text)
+}
+
+/// Joins with a data directory that is empty, was never set up, or belonged to this pair before.
+fn join_stopped(
+    data: &Path,
+    config: &Config,
+    invitation: &Invitation,
+    options: &MemberOptions,
+) -> Result<NewMember, CliError> {
+    joining::finish(data)?;
+    let (dir, lock) = DataDir::open_locked(data).map_err(CliError::failed)?;
     let pair_dir = dir.path("pair");
     let before = PairPki::load(&pair_dir).map_err(CliError::failed)?.map(|pki| pki.membership());
-    let same = before.is_some_and(|before| before.cluster == invitation.cluster);
-    if !same && !dir.is_unused().map_err(CliError::failed)? {
-        return Err(CliError::failed(format!(
-            "{} holds the messages of another installation: join with an empty data directory",
-            global.data.display()
-        )));
+    let retired_member = before.filter(|before| before.cluster == invitation.cluster).map(|before| before.member);
+    if retired_member.is_none() && !dir.is_unused().map_err(CliError::failed)? {
+        drop(lock);
+        return while_stopped(data, config, invitation, options);
     }
-    let addresses = peer_addresses(&config.pair.addresses, &config.pair.listen, &invitation)?;
-    let client_url = client_url(&config, (args.public_url.as_deref(), &addresses))?;
-    let applicant = Applicant {
-        name: args.applying.name.clone().unwrap_or_else(host_name),
-        addresses,
-        client_url,
-        level: level_held(config.pair.level_max),
-        version: env!("CARGO_PKG_VERSION").to_owned(),
-        retired_member: before.filter(|_| same).map(|before| before.member),
-    };
+    let applicant = Applicant { retired_member, ..joining::applicant(config, invitation, options)? };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
-    let joined = runtime.block_on(Box::pin(join(&TcpNet, &invitation, &applicant, &pair_dir)));
+    let joined = runtime.block_on(Box::pin(join(&TcpNet, invitation, &applicant, &pair_dir)));
     let membership = joined.map_err(CliError::failed)?.membership();
     begin_membership(&pair_dir).map_err(CliError::failed)?;
     dir.adopt(&membership.cluster, membership.member).map_err(CliError::failed)?;
-    if args.public_url.is_some() {
+    if options.public_url.is_some() {
         write_private(&joined_file(dir.root()), applicant.client_url.as_bytes()).map_err(CliError::failed)?;
     }
-    drop(lock);
-    let state = json!({ "member": membership.member, "data": dir.root(), "client_url": applicant.client_url });
-    let text = format!(
-        "This machine is member {} of the pair. Start it; it then syncs automatically:\n\n  holdfast serve --data {}\n",
-        membership.member,
-        dir.root().display()
-    );
-    output.show(&state, &text)
-}
-
-/// Where the others reach the peer port: as configured, else the address from which this machine talks to the inviter.
-pub(super) fn peer_addresses(
-    configured: &[String],
-    listen: &str,
-    invitation: &Invitation,
-) -> Result<Vec<String>, CliError> {
-    if !configured.is_empty() {
-        return Ok(configured.to_vec());
-    }
-    let listen: std::net::SocketAddr = listen.parse().map_err(CliError::usage)?;
-    if !listen.ip().is_unspecified() {
-        return Ok(vec![listen.to_string()]);
-    }
-    let towards = |address: &String| {
-        let socket = std::net::UdpSocket::bind(("0.0.0.0", 0)).ok()?;
-        socket.connect(address.as_str()).ok()?;
-        socket.local_addr().ok().map(|own| std::net::SocketAddr::new(own.ip(), listen.port()).to_string())
-    };
-    let found = invitation.addresses.iter().find_map(towards);
-    let hint = "set pair.addresses in the configuration file to this machine's address";
-    found.map(|address| vec![address]).ok_or_else(|| CliError::failed(hint))
-}
-
-/// What this node says of itself until it runs: as asked for, else where the others reach this machine.
-fn client_url(config: &Config, (asked, addresses): (Option<&str>, &[String])) -> Result<String, CliError> {
-    if let Some(asked) = asked {
-        let address: WebAddress = asked.parse().map_err(|error| CliError::usage(format!("{asked:?}: {error}")))?;
-        return Ok(address.to_string());
-    }
-    let mut config = config.clone();
-    config.pair.addresses = addresses.to_vec();
-    Ok(config.reach().map_err(CliError::usage)?.of_node().to_string())
+    Ok(NewMember { member: membership.member, client_url: applicant.client_url })
 }
 
 fn remove(global: &Global, args: &LeaveArgs, output: &Output) -> Result<(), CliError> {

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use holdfast_admin::insight::Insight;
+use holdfast_admin::joining::{self, Finished};
 use holdfast_backup::restore::first_run;
 use holdfast_base::clock::now_ms;
 use holdfast_base::config::{FlagSettings, Loaded, Sources, load};
@@ -13,7 +14,7 @@ use holdfast_base::ops::disk::DiskReserve;
 use holdfast_base::ops::limits::raise_open_files;
 use holdfast_base::ops::lockfile::DataLock;
 use holdfast_base::ops::log_ring::LogRing;
-use holdfast_base::ops::logging::{self, LogOptions};
+use holdfast_base::ops::logging::{self, LogGuard, LogOptions};
 use holdfast_base::rate_limit::LoginLimits;
 use holdfast_replication::Hooks;
 use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
@@ -21,7 +22,7 @@ use holdfast_services::auth::setup_link::SetupLink;
 
 use tokio_util::sync::CancellationToken;
 
-use super::{CliError, Global, Output, as_owner};
+use super::{CliError, Global, Output, as_owner, witness};
 use crate::server::{Ended, PairSide, Service, ServiceOptions};
 
 /// `holdfast serve`
@@ -29,6 +30,8 @@ use crate::server::{Ended, PairSide, Service, ServiceOptions};
 #[command(after_help = "\
 Precedence, highest first: flags, HOLDFAST_* environment variables, the
 configuration file, defaults.
+
+On the data directory of a witness, it runs the witness.
 
 Examples:
   holdfast serve --data /srv/holdfast
@@ -82,23 +85,18 @@ pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<
         )));
     }
     let full = ballast::give_back(&global.data);
+    let joined = joining::finish(&global.data)?;
+    if let Some(pki) = witness::membership(&global.data)? {
+        let _lock = DataLock::acquire(&global.data).map_err(CliError::failed)?;
+        let _guard = start_logging(&global.data, &loaded, None, &joined)?;
+        return witness::run_as_service(&global.data, &loaded.config, pki, output);
+    }
     let (dir, lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
     ballast::keep(dir.root());
-    let (logging, logs) = (&loaded.config.logging, LogRing::default());
-    let guard = logging::install(&LogOptions {
-        dir: Some(global.data.join("logs")),
-        format: logging.format,
-        filter: logging.level.clone(),
-        files_max: logging.files_max,
-        stderr: logging.stderr,
-        ring: Some(logs.clone()),
-    })
-    .map_err(CliError::failed)?;
+    let logs = LogRing::default();
+    let guard = start_logging(&global.data, &loaded, Some(logs.clone()), &joined)?;
     if full {
         tracing::error!("the data disk is full: starting with the last reserved space; free up disk space");
-    }
-    for warning in &loaded.warnings {
-        tracing::warn!("{warning}");
     }
     match raise_open_files() {
         Ok(files) => tracing::debug!(open_files_max = files.now, "open files"),
@@ -116,6 +114,33 @@ pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<
         Ended::Stopped => Ok(()),
         Ended::StartAgain => Err(start_again()),
     }
+}
+
+/// Starts logging, and logs what happened before it could.
+fn start_logging(data: &Path, loaded: &Loaded, ring: Option<LogRing>, joined: &Finished) -> Result<LogGuard, CliError> {
+    let logging = &loaded.config.logging;
+    let guard = logging::install(&LogOptions {
+        dir: Some(data.join("logs")),
+        format: logging.format,
+        filter: logging.level.clone(),
+        files_max: logging.files_max,
+        stderr: logging.stderr,
+        ring,
+    })
+    .map_err(CliError::failed)?;
+    for warning in &loaded.warnings {
+        tracing::warn!("{warning}");
+    }
+    match joined {
+        Finished::Nothing => {}
+        Finished::Joined(new) => {
+            tracing::info!(member = new.member, kind = ?new.kind, "this machine has joined the pair")
+        }
+        Finished::Abandoned(reason) => {
+            tracing::warn!(%reason, "a join was abandoned; remove this machine from that pair")
+        }
+    }
+    Ok(guard)
 }
 
 /// What was restored from the set-up page, or into a server in use, takes its place before anything is opened.
@@ -188,17 +213,25 @@ fn announce(service: &Service, output: &Output) -> Result<(), CliError> {
     if let Some(fingerprint) = service.ca_fingerprint() {
         text.push_str(&format!("Built-in CA fingerprint (SHA-256): {fingerprint}\n"));
     }
-    if let Some(link) = &setup {
+    let code = token.as_deref().map(SetupLink::code);
+    if let (Some(link), Some(code)) = (&setup, &code) {
         text.push_str(&format!(
-            "\nOpen this link to set up your organisation and owner account:\n\n  {link}\n{}\n\
-             `holdfast init --link` prints it again.\n",
+            "\nOpen this link to create your organisation, restore a backup or join a pair:\n\n  {link}\n\n{}{}\n\
+             `holdfast init --link` prints both again.\n",
+            code_hint(url, code),
             other_ways(&urls)
         ));
     }
     let state = serde_json::json!({
+        "setup_code": code,
         "version": env!("CARGO_PKG_VERSION"), "url": service.url_with_port(), "urls": urls, "setup_link": setup, "fingerprint": fingerprint,
     });
     output.show(&state, &text)
+}
+
+/// The alternative to the link, for someone who cannot copy it.
+pub(super) fn code_hint(url: &str, code: &str) -> String {
+    format!("Or open {url}/setup and enter the setup code {code}\n")
 }
 
 /// A machine in several networks has an address in each: the link works with any of them.

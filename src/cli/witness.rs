@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use holdfast_admin::joining::{self, MemberOptions};
+use holdfast_base::config::Config;
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_base::ops::lockfile::DataLock;
 use holdfast_base::ops::logging::{self, LogOptions};
@@ -11,12 +13,15 @@ use holdfast_core::rows::PairMemberKind;
 use holdfast_replication::invite::{Applicant, Invitation, join};
 use holdfast_replication::net::TcpNet;
 use holdfast_replication::pki::PairPki;
-use holdfast_replication::{Identity, WitnessOptions, WitnessService, host_name};
+use holdfast_replication::{Identity, WitnessOptions, WitnessService};
 use tokio_util::sync::CancellationToken;
 
-use super::pair::{Applying, accepted, peer_addresses};
-use super::{CliError, Global, Output};
+use super::join::{is_server_running, through_server, while_stopped};
+use super::pair::{Applying, accepted};
+use super::{CliError, Global, Output, as_owner};
 use crate::server::serve_witness;
+
+const LISTEN_DEFAULT: &str = "0.0.0.0:8444";
 
 /// `holdfast witness`
 #[derive(Clone, Debug, Args)]
@@ -30,13 +35,16 @@ Examples:
   holdfast witness --data /srv/witness                     run again later
   holdfast status --data /srv/witness                      show its status
 
-The first command also works for later starts.")]
+The first command also works for later starts, and so does `holdfast serve`.
+
+If a server that was never set up is running on the data directory, --join
+turns that server into the witness and returns.")]
 pub struct WitnessArgs {
     /// The invitation that `holdfast pair invite --witness` printed
     #[arg(long, value_name = "INVITATION")]
     join: Option<String>,
     /// Address and port to listen on for the data nodes
-    #[arg(long, value_name = "ADDRESS:PORT", default_value = "0.0.0.0:8444")]
+    #[arg(long, value_name = "ADDRESS:PORT", default_value = LISTEN_DEFAULT)]
     listen: String,
     /// HOST:PORT at which the data nodes reach the witness [default: this machine's address and the port]
     #[arg(long, value_name = "HOST:PORT")]
@@ -45,12 +53,30 @@ pub struct WitnessArgs {
     applying: Applying,
 }
 
-/// Runs it until it is told to stop. Blocks.
+impl WitnessArgs {
+    /// The default configuration with these flags.
+    fn config(&self) -> Config {
+        let mut config = Config::default();
+        config.pair.listen.clone_from(&self.listen);
+        config.pair.addresses.clone_from(&self.address);
+        config
+    }
+
+    fn member_options(&self) -> MemberOptions {
+        MemberOptions { name: self.applying.name.clone(), public_url: None }
+    }
+}
+
+/// Runs it until it is told to stop, unless a running server becomes the witness. Blocks.
 pub(crate) fn run(global: &Global, args: &WitnessArgs, output: &Output) -> Result<(), CliError> {
     let data = &global.data;
+    as_owner(data)?;
+    if let Some(text) = args.join.as_deref().filter(|_| is_server_running(data)) {
+        return convert_running(data, args, text, output);
+    }
+    joining::finish(data)?;
     if data.join("node.toml").exists() {
-        let text = "this is the data directory of a data node: a witness needs one of its own, on another machine";
-        return Err(CliError::failed(text));
+        convert_stopped(data, args)?;
     }
     // Before anything is made: what a refused command leaves behind would be in the way of the right one.
     if args.join.is_none() {
@@ -64,6 +90,46 @@ pub(crate) fn run(global: &Global, args: &WitnessArgs, output: &Output) -> Resul
         before.restore(data);
     }
     ended
+}
+
+/// Turns the running server, if it was never set up, into the witness.
+fn convert_running(data: &Path, args: &WitnessArgs, text: &str, output: &Output) -> Result<(), CliError> {
+    if args.listen != LISTEN_DEFAULT || !args.address.is_empty() {
+        return Err(CliError::usage(
+            "a server is running here: instead of --listen and --address, it uses pair.listen and pair.addresses of its configuration",
+        ));
+    }
+    let invitation = accepted(text, PairMemberKind::Witness, args.applying.yes)?;
+    let member = through_server(data, &invitation, &args.member_options())?.member;
+    remember_invitation(data, text)?;
+    let state = serde_json::json!({ "member": member, "server_running": true });
+    output.show(&state, &format!("This machine is member {member} of the pair. It is running as the witness."))
+}
+
+/// Turns the data directory of a stopped server, if it was never set up, into a witness's.
+fn convert_stopped(data: &Path, args: &WitnessArgs) -> Result<(), CliError> {
+    let Some(text) = args.join.as_deref().filter(|_| joining::check_never_set_up(data).is_ok()) else {
+        let text = "this is the data directory of a data node: a witness needs one of its own, on another machine";
+        return Err(CliError::failed(text));
+    };
+    let invitation = accepted(text, PairMemberKind::Witness, args.applying.yes)?;
+    while_stopped(data, &args.config(), &invitation, &args.member_options())?;
+    remember_invitation(data, text)
+}
+
+/// The certificates of the witness that `data` belongs to; `None` for any other directory.
+pub(super) fn membership(data: &Path) -> Result<Option<PairPki>, CliError> {
+    if data.join("node.toml").exists() || !data.join("pair").is_dir() {
+        return Ok(None);
+    }
+    let found = PairPki::load(&data.join("pair")).map_err(CliError::failed)?;
+    Ok(found.filter(|pki| pki.membership().kind == PairMemberKind::Witness))
+}
+
+/// What `holdfast serve` does on a witness's data directory, whose lock it holds. Blocks.
+pub(super) fn run_as_service(data: &Path, config: &Config, pki: PairPki, output: &Output) -> Result<(), CliError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
+    runtime.block_on(serve(data, config, pki, output))
 }
 
 /// What the data directory was before this run.
@@ -109,15 +175,14 @@ fn run_locked(data: &Path, args: &WitnessArgs, output: &Output) -> Result<(), Cl
             Some(text) => join_pair(data, args, text).await?,
             None => load(data)?,
         };
-        serve(data, args, (pki, output)).await
+        serve(data, &args.config(), pki, output).await
     })
 }
 
 fn load(data: &Path) -> Result<PairPki, CliError> {
-    let found = PairPki::load(&data.join("pair")).map_err(CliError::failed)?;
     let missing = "this witness has not joined a pair yet: make an invitation with `holdfast pair invite --witness` on the \
                    active node, then pass --join INVITATION";
-    found.filter(|pki| pki.membership().kind == PairMemberKind::Witness).ok_or_else(|| CliError::failed(missing))
+    membership(data)?.ok_or_else(|| CliError::failed(missing))
 }
 
 /// In the pair's folder: a fingerprint of the invitation by which this witness joined.
@@ -133,34 +198,34 @@ fn has_joined_by(data: &Path, text: &str) -> bool {
     std::fs::read_to_string(data.join("pair").join(JOINED_BY)).is_ok_and(|known| known == fingerprint(text))
 }
 
+fn remember_invitation(data: &Path, text: &str) -> Result<(), CliError> {
+    write_private(&data.join("pair").join(JOINED_BY), fingerprint(text).as_bytes()).map_err(CliError::failed)
+}
+
 async fn join_pair(data: &Path, args: &WitnessArgs, text: &str) -> Result<PairPki, CliError> {
     let invitation: Invitation = accepted(text, PairMemberKind::Witness, args.applying.yes)?;
     let pair_dir: PathBuf = data.join("pair");
     let before = PairPki::load(&pair_dir).map_err(CliError::failed)?.map(|pki| pki.membership());
     let applicant = Applicant {
-        name: args.applying.name.clone().unwrap_or_else(host_name),
-        addresses: peer_addresses(&args.address, &args.listen, &invitation)?,
-        client_url: String::new(),
-        level: LEVEL,
-        version: env!("CARGO_PKG_VERSION").to_owned(),
         retired_member: before.filter(|before| before.cluster == invitation.cluster).map(|before| before.member),
+        ..joining::applicant(&args.config(), &invitation, &args.member_options())?
     };
     let joined = Box::pin(join(&TcpNet, &invitation, &applicant, &pair_dir)).await.map_err(CliError::failed)?;
     // Under a new number it has no memory of votes: what an earlier member remembered is not its own.
     holdfast_base::ops::durable_file::remove_durably(&pair_dir.join("durable.bin")).map_err(CliError::failed)?;
-    write_private(&pair_dir.join(JOINED_BY), fingerprint(text).as_bytes()).map_err(CliError::failed)?;
+    remember_invitation(data, text)?;
     tracing::info!(member = joined.membership().member, "this witness has joined the pair");
     Ok(joined)
 }
 
-async fn serve(data: &Path, args: &WitnessArgs, (pki, output): (PairPki, &Output)) -> Result<(), CliError> {
+async fn serve(data: &Path, config: &Config, pki: PairPki, output: &Output) -> Result<(), CliError> {
     let membership = pki.membership();
     let identity =
         Identity { member: membership.member, cluster: membership.cluster, client_url: String::new(), level: LEVEL };
     let options = WitnessOptions {
         data: data.to_owned(),
-        listen: args.listen.clone(),
-        addresses: args.address.clone(),
+        listen: config.pair.listen.clone(),
+        addresses: config.pair.addresses.clone(),
         net: std::sync::Arc::new(TcpNet),
         tls: pki.tls(std::sync::Arc::default()).map_err(CliError::failed)?,
         identity,
@@ -179,7 +244,7 @@ async fn serve(data: &Path, args: &WitnessArgs, (pki, output): (PairPki, &Output
         }
         asked.cancel();
     });
-    let state = serde_json::json!({ "member": membership.member, "listen": args.listen });
+    let state = serde_json::json!({ "member": membership.member, "listen": config.pair.listen });
     let text = format!("Holdfast {} is running as witness, member {}.", env!("CARGO_PKG_VERSION"), membership.member);
     output.show(&state, &text)?;
     service.run(shutdown).await;

@@ -10,7 +10,7 @@ use holdfast_base::address::{Home, WebAddress, home_of, same_home};
 use holdfast_base::clock::now_seconds;
 use holdfast_base::ops::durable_file::write_private;
 
-use crate::limits::ADDRESSES_LOOK_SECONDS;
+use crate::limits::{ADDRESSES_COMPARE_SECONDS, ADDRESSES_LOOK_SECONDS};
 
 /// Where a running server writes the addresses that people use, one a line, for commands on the same machine.
 pub(crate) fn file(data: &Path) -> PathBuf {
@@ -25,7 +25,7 @@ pub(crate) fn listen_file(data: &Path) -> PathBuf {
 /// Where `pair join --public-url` keeps the address that people type for this node: it counts as if it were configured, as long as
 /// the configuration has none.
 pub(crate) fn joined_file(data: &Path) -> PathBuf {
-    data.join("pair").join("client-url")
+    data.join("pair").join(holdfast_admin::joining::CLIENT_URL_FILE)
 }
 
 /// That address.
@@ -33,18 +33,21 @@ pub(super) fn joined(data: &Path) -> Option<WebAddress> {
     std::fs::read_to_string(joined_file(data)).ok()?.parse().ok()
 }
 
-/// Writes them down. Only commands of the operator read it, and they do without.
-pub(super) fn write(app: &AdminState) {
-    let text: String = app.reach.urls().iter().map(|url| format!("{url}\n")).collect();
+/// Writes them down and returns them. Only commands of the operator read it, and they do without.
+pub(super) fn write(app: &AdminState) -> Vec<String> {
+    let urls = app.reach.urls();
+    let text: String = urls.iter().map(|url| format!("{url}\n")).collect();
     let written = write_private(&file(&app.data), text.as_bytes())
         .and_then(|()| write_private(&listen_file(&app.data), app.reach.listen().to_string().as_bytes()));
     if let Err(error) = written {
         tracing::warn!(%error, "the server's addresses could not be written to run/");
     }
+    urls
 }
 
 /// Looks every second whether the organisation says another address, and now and then whether the machine has others.
-pub(super) async fn keep_true(app: AdminState) {
+/// `written` is what `run/urls` holds.
+pub(super) async fn keep_true(app: AdminState, mut written: Vec<String>) {
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let (mut known, mut ticks) = (String::new(), 0_u64);
@@ -52,23 +55,23 @@ pub(super) async fn keep_true(app: AdminState) {
         second.tick().await;
         ticks += 1;
         let said = app.said_url();
-        if said != known || ticks.is_multiple_of(ADDRESSES_LOOK_SECONDS) {
-            refresh(&app, &said).await;
+        let has_moved = ticks.is_multiple_of(ADDRESSES_COMPARE_SECONDS) && app.reach.urls() != written;
+        if said != known || has_moved || ticks.is_multiple_of(ADDRESSES_LOOK_SECONDS) {
+            refresh(&app, &said, &mut written).await;
             known = said;
         }
     }
 }
 
-async fn refresh(app: &AdminState, said: &str) {
-    let before = app.reach.urls();
+async fn refresh(app: &AdminState, said: &str, written: &mut Vec<String>) {
     let said = match said.parse::<WebAddress>() {
         Ok(said) if !is_of_other(app, &said).await => Some(said),
         _ => None,
     };
     app.reach.set_said(said);
     app.pair.set_client_url(app.reach.of_node().to_string());
-    if app.reach.urls() != before {
-        write(app);
+    if app.reach.urls() != *written {
+        *written = write(app);
     }
     let Some(tls) = app.tls.clone() else { return };
     let hosts = app.reach.hosts();

@@ -70,9 +70,8 @@ impl Service {
         let (client_url, hub) = (reach.of_node().to_string(), Hub::default());
         let face = Face::alone(client_url.clone());
         let pair = PairService::open(pair_options(&options, (place, client_url), (&hub, &face))).map_err(failed)?;
-        let blobs = pair.blobs().clone();
+        let (blobs, alone, lone) = (pair.blobs().clone(), pair.is_alone(), pair.is_lone());
         let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
-        let (alone, lone) = (pair.is_alone(), pair.is_lone());
         let told = told(&options, hub, (cluster, derived.clone()));
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
         let (runtime, pair) = pair.with_node(node.clone()).map_err(failed)?;
@@ -120,6 +119,7 @@ impl Service {
             figures: told.figures,
             restores: RestoreDesk::default(),
             first_run: FirstRun::at(&data),
+            join_gate: holdfast_admin::joining::JoinGate::default(),
             data: data.clone(),
             cluster,
             scratch: swept_scratch(&data),

@@ -30,7 +30,7 @@ impl Service {
     pub(crate) async fn run(self, shutdown: CancellationToken) -> Result<Ended, ServiceError> {
         let address = self.data.join("run").join("address");
         write_private(&address, format!("{}\n", self.app.reach.local()).as_bytes()).map_err(failed)?;
-        addresses::write(&self.app);
+        let urls = addresses::write(&self.app);
         let stop_listening = CancellationToken::new();
         let Routers { public, socket, peer } = routers(&self.app, &crate::web::client());
         let answering = tokio::spawn(answer_questions(peer, self.app.pair.questions()));
@@ -39,7 +39,7 @@ impl Service {
         let (tasks, operator_tasks) = (listener.tasks().clone(), operator.tasks().clone());
         let accepting = [tokio::spawn(listener.run(self.listen)), tokio::spawn(operator.run_local(self.local))];
         let chores = tokio::spawn(chores(self.app.clone()));
-        let truth = tokio::spawn(addresses::keep_true(self.app.clone()));
+        let truth = tokio::spawn(addresses::keep_true(self.app.clone(), urls));
         let backups = tokio::spawn(self.app.backups.clone().run(self.app.stopping.clone()));
         let files = tokio::spawn(self.app.files.clone().keep_tidy());
         check_files(&self.app).map_err(failed)?;
@@ -99,6 +99,10 @@ async fn end_wanted(app: &AdminState, shutdown: &CancellationToken) -> Ended {
         () = shutdown.cancelled() => Ended::Stopped,
         restart = app.pair.restart_wanted() => {
             tracing::info!(?restart, "restarting to resync the log with the active node");
+            Ended::StartAgain
+        }
+        () = app.join_gate.joined() => {
+            tracing::info!("restarting as a member of the pair");
             Ended::StartAgain
         }
         () = app.first_run.placed() => {

@@ -20,8 +20,14 @@ pub const PASSWORD_BUSY_RETRY_AFTER_SECONDS: u64 = 2;
 pub const SENDS_BURST_SECONDS: u32 = 30;
 /// Users whose rate is remembered: about 2 MiB. Only those count who sent in the last seconds.
 pub const SENDS_BUCKETS_MAX: usize = 100_000;
-/// Wrong set-up tokens before the link locks until the operator prints it again.
+/// Wrong setup codes or tokens before the setup locks.
 pub const SETUP_WRONG_TRIES_MAX: u32 = 10;
+/// How long that lock lasts: an admin without a shell can wait it out, and an address gets under 3,000 guesses a day.
+pub const SETUP_LOCK_SECONDS: u64 = 300;
+/// Addresses that get one try each during a lock. Beyond that, the lock applies to everybody.
+pub const SETUP_GUESSERS_MAX: usize = 1_024;
+/// Characters of the setup code: 52 bits, which the tries that the lock allows would take millions of years to find.
+pub const SETUP_CODE_CHARS: usize = 12;
 
 // ---- realtime ----
 

@@ -36,6 +36,7 @@ mod routes;
 mod rude;
 
 mod search;
+mod setup_join;
 mod shares;
 mod sidebar;
 mod smoke;

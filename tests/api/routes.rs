@@ -165,6 +165,7 @@ fn open() -> Vec<Route> {
         "token": "hfs_x", "place": {"kind": "directory", "path": "/srv"}, "key": "x", "signer": "x", "backup": "x",
         "to_time_ms": 1,
     });
+    let join = json!({"token": "hfs_x", "kind": "standby", "invitation": "x", "name": "x", "public_url": "x"});
     let accept = json!({
         "token": "hfi_x", "username": "xx", "display_name": "X", "password": PASSWORD, "locale": "en", "device": "x",
     });
@@ -180,6 +181,8 @@ fn open() -> Vec<Route> {
         ),
         with_body("POST", "/setup/check", Anyone, json!({"token": "hfs_x"})),
         with_body("POST", "/setup/address", Anyone, json!({"token": "hfs_x", "url": ""})),
+        with_body("POST", "/setup/join/look", Anyone, join.clone()),
+        with_body("POST", "/setup/join", Anyone, join),
         with_body("POST", "/setup/restore/look", Anyone, restore.clone()),
         with_body("POST", "/setup/restore", Anyone, restore),
         with_body("POST", "/setup/restore/job", Anyone, json!({"token": "hfs_x"})),

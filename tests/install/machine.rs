@@ -114,10 +114,15 @@ impl Machine {
         self.net(&["link", "set", "dev", "lan", "up"]);
     }
 
-    fn net(&self, arguments: &[&str]) {
+    /// A program of the host that sees this machine's network.
+    pub(crate) fn on_network(&self, program: &str) -> Command {
         let mut command = Command::new("nsenter");
-        let output =
-            command.args(["--target", &self.leader, "--net", "--", "ip"]).args(arguments).output().expect("ip runs");
+        command.args(["--target", &self.leader, "--net", "--", program]);
+        command
+    }
+
+    fn net(&self, arguments: &[&str]) {
+        let output = self.on_network("ip").args(arguments).output().expect("ip runs");
         assert!(output.status.success(), "ip {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
     }
 }

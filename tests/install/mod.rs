@@ -2,6 +2,7 @@
 //!
 //! Needs root, systemd-nspawn and roots of Debian 12 and 13 (`make install-roots`).
 
+mod console_pair;
 mod life;
 mod machine;
 mod pair;

@@ -171,6 +171,7 @@ async function invite(kind, machine, command, flags) {
   await button(dialog, en.pairing.invite.make).click();
   await seen(dialog.getByText(en.pairing.invite.waiting));
   await audit(page, `the invitation of a ${kind}`);
+  await dialog.getByText(en.pairing.invite.by_hand, { exact: true }).click();
   const line = (await dialog.getByRole("code").first().innerText()).trim();
   assert.ok(line.includes(`./holdfast ${command} `), line);
   machine.run(line.replace(`./holdfast ${command} `, `./holdfast ${command} ${flags} `));

@@ -60,7 +60,7 @@ export class Machine {
   }
 
   /** What the machine has said so far, for a failure's message. */
-  said = () => readFileSync(`${this.folder}/said.txt`, "utf8").slice(-2_000);
+  said = (chars = 2_000) => readFileSync(`${this.folder}/said.txt`, "utf8").slice(-chars);
 
   async listening() {
     await until(`${this.url} to listen`, () => {

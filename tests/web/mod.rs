@@ -362,6 +362,18 @@ fn an_administrator_makes_a_pair_with_backups_in_the_browser() {
 }
 
 #[test]
+fn a_standby_and_a_witness_join_from_their_setup_pages() {
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let ports = std::array::from_fn::<_, 6, _>(|_| free_port().to_string()).join(" ");
+    let variables = [
+        ("HOLDFAST_PROGRAM", PROGRAM),
+        ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
+        ("HOLDFAST_PORTS", &ports),
+    ];
+    run_script("setup-join.mjs", &variables, || {});
+}
+
+#[test]
 fn administrators_keep_files_safe_and_the_audit_log_complete() {
     let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
     let ports = std::array::from_fn::<_, 4, _>(|_| free_port().to_string()).join(" ");

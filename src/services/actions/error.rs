@@ -371,19 +371,18 @@ impl From<PasswordError> for ApiError {
 
 impl From<SetupError> for ApiError {
     fn from(error: SetupError) -> Self {
-        let hint = "`holdfast init --link` on the server prints the link";
         match error {
             SetupError::AlreadyDone => {
                 holdfast_core::refusal::Refusal::from(holdfast_core::refusal::RefusalCode::AlreadySetUp).into()
             }
             SetupError::Wrong { .. } => {
-                Self::new(StatusCode::FORBIDDEN, "setup_token_invalid", "This setup link is not valid.")
+                Self::new(StatusCode::FORBIDDEN, "setup_token_invalid", "This setup code or link is not valid.")
                     .with_detail(error.to_string())
-                    .with_hint(hint)
+                    .with_hint("the code is on the appliance's screen or in the installer's output; `holdfast init --link` prints it again")
             }
             SetupError::Locked => Self::new(StatusCode::LOCKED, "setup_locked", "Setup is locked.")
                 .with_detail(error.to_string())
-                .with_hint(hint),
+                .with_hint("the lock ends by itself; `holdfast init --link` on the server ends it at once with a new code"),
             other => Self::internal(other),
         }
     }

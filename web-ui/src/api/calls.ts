@@ -12,6 +12,9 @@ export const ifMatch = (version: number) => ({ "If-Match": `"${version}"` });
 
 export const server = () => unwrap(http.GET(`${V1}/server`));
 export const setupCheck = (token: string) => unwrap(http.POST(`${V1}/setup/check`, { body: { token } }));
+export const setupJoinLook = (body: Schemas["SetupJoinRequest"]) =>
+  unwrap(http.POST(`${V1}/setup/join/look`, { body }));
+export const setupJoin = (body: Schemas["SetupJoinRequest"]) => unwrap(http.POST(`${V1}/setup/join`, { body }));
 export const setupRestoreLook = (body: Schemas["SetupRestoreAsked"]) =>
   unwrap(http.POST(`${V1}/setup/restore/look`, { body }));
 export const setupRestore = (body: Schemas["SetupRestoreAsked"]) => unwrap(http.POST(`${V1}/setup/restore`, { body }));

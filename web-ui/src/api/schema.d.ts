@@ -2824,8 +2824,42 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Whether a set-up token is the right one. Wrong ones are counted. */
+        /** Whether a setup code or token is the right one. Wrong ones are counted. */
         post: operations["post_setup_check"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/setup/join": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Joins a pair, which takes up to 30 seconds. After the response the server restarts as the standby or the witness. */
+        post: operations["post_setup_join"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/setup/join/look": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Checks an invitation and returns the pair's fingerprint. Connects to nothing and changes nothing. */
+        post: operations["post_setup_join_look"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3235,7 +3269,7 @@ export interface components {
     schemas: {
         /** @description An address that people are to use. */
         AddressBody: {
-            /** @description The token of the printed link. */
+            /** @description The setup code, or the token of the setup link. */
             token: string;
             /** @description What somebody typed; may be empty. */
             url: string;
@@ -8898,7 +8932,7 @@ export interface components {
             public_url?: string;
             /** @description An IANA time zone. */
             time_zone: string;
-            /** @description The token of the printed link. */
+            /** @description The setup code, or the token of the setup link. */
             token: string;
             /** @description The owner's sign-in name. */
             username: string;
@@ -8946,6 +8980,38 @@ export interface components {
             /** @description An IANA time zone. */
             time_zone?: string | null;
         };
+        /** @description The pair that an invitation leads to. */
+        SetupJoinPreview: {
+            /** @description The peer addresses that this machine would connect to, as `host:port`. */
+            addresses: string[];
+            /** @description SHA-256 of the pair's CA, to compare with what the active node shows. */
+            ca_fingerprint: string;
+        };
+        /** @description A request to join a pair. */
+        SetupJoinRequest: {
+            /** @description The invitation from the active node. */
+            invitation: string;
+            /** @description What this machine is to become. */
+            kind: components["schemas"]["InvitedKind"];
+            /** @description The display name of this machine; by default its host name. */
+            name?: string | null;
+            /** @description The URL at which users reach a standby; by default from its configuration. */
+            public_url?: string | null;
+            /** @description The setup code or the token of the setup link. Not needed on the admin socket. */
+            token?: string;
+        };
+        /** @description The new member. */
+        SetupJoined: {
+            /** @description The URL at which users reach it; empty for a witness. */
+            client_url: string;
+            /**
+             * Format: int32
+             * @description Its member number.
+             */
+            member: number;
+            /** @description The URLs of the other data nodes, whose console shows its progress. */
+            nodes: string[];
+        };
         /** @description What is to be restored. */
         SetupRestoreAsked: {
             /** @description The end of this backup; with no `to_time_ms` either: the newest one's. */
@@ -8961,7 +9027,7 @@ export interface components {
              * @description As it was at this time, Unix milliseconds.
              */
             to_time_ms?: number | null;
-            /** @description The token of the printed link. */
+            /** @description The setup code, or the token of the setup link. */
             token: string;
         };
         /** @description What there is, and what would come back. */
@@ -9281,7 +9347,7 @@ export interface components {
         };
         /** @description A set-up token to be checked. */
         TokenBody: {
-            /** @description The token of the printed link. */
+            /** @description The setup code, or the token of the setup link. */
             token: string;
         };
         /** @description From where on one wants to read again. */
@@ -16235,6 +16301,68 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_setup_join: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SetupJoinRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SetupJoined"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_setup_join_look: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SetupJoinRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SetupJoinPreview"];
+                };
             };
             "4XX": {
                 headers: {

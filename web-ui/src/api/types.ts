@@ -35,6 +35,9 @@ export type SignedIn = Schemas["SignedIn"];
 export type Me = Schemas["Me"];
 export type ForceReport = Schemas["ForceReport"];
 export type RestorePlace = Schemas["BackupPlaceWanted"];
+export type SetupJoined = Schemas["SetupJoined"];
+export type SetupJoinPreview = Schemas["SetupJoinPreview"];
+export type SetupJoinRequest = Schemas["SetupJoinRequest"];
 export type SetupRestoreFound = Schemas["SetupRestoreFound"];
 export type SetupRestoreJob = Schemas["RestoreJob_RestoreReport"];
 

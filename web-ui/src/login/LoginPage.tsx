@@ -128,14 +128,10 @@ function NotSetUp({ server }: { server: ServerInfo }) {
   return (
     <Frame title={t("login.not_set_up_title")} footer={<CertificateHelp server={server} />}>
       <div className="lg-body">
-        {server.setup_locked ? (
-          <div className="hf-note" data-tone="warn">
-            {t("login.set_up_locked")}
-          </div>
-        ) : (
-          <span>{t("login.not_set_up")}</span>
-        )}
-        <code className="hf-code">holdfast init --link</code>
+        <span>{t("login.not_set_up")}</span>
+        <Button component="a" href="/setup">
+          {t("login.set_up")}
+        </Button>
       </div>
     </Frame>
   );

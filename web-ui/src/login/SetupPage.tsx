@@ -1,5 +1,5 @@
 // The first run: language, organisation, owner, and a summary with the fingerprint to keep. The one-time token comes in
-// the fragment of the address, which browsers do not send to servers or write into referrers.
+// the fragment of the address, which browsers do not send to servers or write into referrers; without it the page asks for the setup code.
 import { Button, TextInput } from "@mantine/core";
 import { lazy, useEffect, useId, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -15,11 +15,15 @@ import { webAddress } from "./address";
 import { CaDownload, Fingerprint } from "./CertificateHelp";
 import { Frame } from "./Frame";
 import { errorField, useSubmit } from "./fields";
+import { SetupCode } from "./SetupCode";
 
 // Few need it: its fields come when somebody asks.
 const RestorePage = lazy(() => import("./RestorePage"));
+const JoinPage = lazy(() => import("./JoinPage"));
 
 const STEPS = 4;
+const PURPOSES = ["new", "restore", "standby", "witness"] as const;
+type Purpose = (typeof PURPOSES)[number];
 
 interface Props {
   server: ServerInfo;
@@ -29,17 +33,19 @@ interface Props {
 
 export default function SetupPage(props: Props) {
   const { t } = useTranslation();
-  const token = useMemo(() => window.location.hash.slice(1), []);
+  const [token, setToken] = useState(() => window.location.hash.slice(1));
   const [checked, setChecked] = useState<ApiError | "good" | null>(null);
   useEffect(() => {
+    // An empty token would count as a wrong try.
+    if (token === "") return;
     calls.setupCheck(token).then(
       () => setChecked("good"),
       (cause) => setChecked(toApiError(cause)),
     );
   }, [token]);
-  if (checked === null) return <Loading />;
+  if (checked === null && token !== "") return <Loading />;
   if (checked === "good") return <Wizard {...props} token={token} />;
-  if (checked.code === "already_set_up") {
+  if (props.server.set_up || checked?.code === "already_set_up") {
     return (
       <Frame title={t("setup.done_already")} subtitle={t("setup.done_already_hint")}>
         <div className="lg-body">
@@ -48,22 +54,19 @@ export default function SetupPage(props: Props) {
       </Frame>
     );
   }
-  const known = { setup_token_invalid: "bad_link", setup_locked: "locked" } as const;
-  const kind = known[checked.code as keyof typeof known];
-  return (
-    <Frame title={kind ? t(`setup.${kind}`) : t("setup.title")}>
-      <div className="lg-body">
-        {kind ? <span>{t(`setup.${kind}_hint`)}</span> : <ErrorNote error={checked} />}
-        {kind ? <code className="hf-code">holdfast init --link</code> : null}
-      </div>
-    </Frame>
-  );
+  const accept = (code: string) => {
+    // As with the link, a reload keeps it.
+    window.history.replaceState(null, "", `#${code}`);
+    setToken(code);
+    setChecked("good");
+  };
+  return <SetupCode refusal={checked} onAccepted={accept} />;
 }
 
 function Wizard({ server, token, onDone }: Props & { token: string }) {
   const { t } = useTranslation();
   const [step, setStep] = useState(0);
-  const [restoring, setRestoring] = useState(false);
+  const [purpose, setPurpose] = useState<Purpose>("new");
   const [organisation, setOrganisation] = useState("");
   const [timeZone, setTimeZone] = useState(() => Intl.DateTimeFormat().resolvedOptions().timeZone || "UTC");
   const account = useAccount(server.min_password_chars);
@@ -98,7 +101,11 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
     first.current = false;
   }, [step]);
 
-  if (restoring) return <RestorePage token={token} onBack={() => setRestoring(false)} />;
+  if (step > 0 && purpose !== "new") {
+    const onBack = () => setStep(0);
+    if (purpose === "restore") return <RestorePage token={token} onBack={onBack} />;
+    return <JoinPage token={token} kind={purpose} onBack={onBack} />;
+  }
   const titles = [
     t("setup.language_title"),
     t("setup.org_title"),
@@ -116,7 +123,7 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
           <li key={title} data-done={index <= step || undefined} />
         ))}
       </ol>
-      {step === 0 ? <LanguageStep onNext={() => setStep(1)} onRestore={() => setRestoring(true)} /> : null}
+      {step === 0 ? <FirstStep purpose={purpose} onPurpose={setPurpose} onNext={() => setStep(1)} /> : null}
       {step === 1 ? (
         <OrganisationStep
           token={token}
@@ -153,8 +160,17 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
   );
 }
 
-function LanguageStep({ onNext, onRestore }: { onNext: () => void; onRestore: () => void }) {
+function FirstStep({
+  purpose,
+  onPurpose,
+  onNext,
+}: {
+  purpose: Purpose;
+  onPurpose: (purpose: Purpose) => void;
+  onNext: () => void;
+}) {
   const { t } = useTranslation();
+  const id = useId();
   return (
     <form
       onSubmit={(event) => {
@@ -162,7 +178,7 @@ function LanguageStep({ onNext, onRestore }: { onNext: () => void; onRestore: ()
         onNext();
       }}
     >
-      <div className="lg-langs" role="radiogroup" aria-label={t("language.label")}>
+      <div className="lg-langs" data-row role="radiogroup" aria-label={t("language.label")}>
         {LOCALES.map((locale) => (
           <label className="lg-lang" key={locale} lang={locale}>
             <input
@@ -176,10 +192,21 @@ function LanguageStep({ onNext, onRestore }: { onNext: () => void; onRestore: ()
           </label>
         ))}
       </div>
-      <div className="hf-row" data-end style={{ flexWrap: "wrap" }}>
-        <Button variant="subtle" onClick={onRestore}>
-          {t("setup.restore")}
-        </Button>
+      <div className="lg-langs" role="radiogroup" aria-labelledby={id}>
+        <div className="lg-field-label" id={id}>
+          {t("setup.purpose_title")}
+        </div>
+        {PURPOSES.map((one) => (
+          <label className="lg-lang" key={one}>
+            <input type="radio" name="purpose" checked={purpose === one} onChange={() => onPurpose(one)} />
+            <span>
+              {t(`setup.purpose.${one}`)}
+              <small>{t(`setup.purpose_hint.${one}`)}</small>
+            </span>
+          </label>
+        ))}
+      </div>
+      <div className="hf-row" data-end>
         <Button type="submit">{t("common.next")}</Button>
       </div>
     </form>

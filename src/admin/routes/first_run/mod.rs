@@ -1,6 +1,7 @@
 //! First-run set-up.
 
 pub(crate) mod setup;
+pub(crate) mod setup_join;
 pub(crate) mod setup_restore;
 
 use holdfast_api::routes;
@@ -14,6 +15,8 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(setup::set_up))
         .routes(routes!(setup::check))
         .routes(routes!(setup::address))
+        .routes(routes!(setup_join::preview_join))
+        .routes(routes!(setup_join::join_pair))
         .routes(routes!(setup_restore::look))
         .routes(routes!(setup_restore::begin))
         .routes(routes!(setup_restore::job))

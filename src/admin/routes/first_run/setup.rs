@@ -20,7 +20,7 @@ use utoipa::ToSchema;
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SetUpBody {
-    /// The token of the printed link.
+    /// The setup code, or the token of the setup link.
     token: String,
     /// The organisation's name.
     organisation: String,
@@ -46,7 +46,7 @@ pub(crate) struct SetUpBody {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TokenBody {
-    /// The token of the printed link.
+    /// The setup code, or the token of the setup link.
     pub(crate) token: String,
 }
 
@@ -58,7 +58,8 @@ pub(crate) async fn set_up(
     ClientAddress(address): ClientAddress,
     Json(body): Json<SetUpBody>,
 ) -> Result<(StatusCode, axum::Json<SignedIn>), ApiError> {
-    app.setup.check(&body.token)?;
+    app.setup.check_from(&body.token, address)?;
+    let _turn = app.join_gate.enter().await?;
     if app.first_run.is_busy() {
         return Err(super::setup_restore::running());
     }
@@ -96,7 +97,7 @@ pub(crate) async fn set_up(
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct AddressBody {
-    /// The token of the printed link.
+    /// The setup code, or the token of the setup link.
     token: String,
     /// What somebody typed; may be empty.
     url: String,
@@ -107,17 +108,22 @@ pub(crate) struct AddressBody {
     responses((status = 200, body = Judged), (status = "4XX", body = Problem)))]
 pub(crate) async fn address(
     State(app): State<App>,
+    ClientAddress(client): ClientAddress,
     CameBy(asked): CameBy,
     Json(body): Json<AddressBody>,
 ) -> Result<axum::Json<Judged>, ApiError> {
-    app.setup.check(&body.token)?;
+    app.setup.check_from(&body.token, client)?;
     Ok(axum::Json(judge(&app.reach, &body.url, asked.as_ref()).await))
 }
 
-/// Whether a set-up token is the right one. Wrong ones are counted.
+/// Whether a setup code or token is the right one. Wrong ones are counted.
 #[utoipa::path(post, path = "/setup/check", tag = "setup", request_body = TokenBody,
     responses((status = 204), (status = "4XX", body = Problem)))]
-pub(crate) async fn check(State(app): State<App>, Json(body): Json<TokenBody>) -> Result<StatusCode, ApiError> {
-    app.setup.check(&body.token)?;
+pub(crate) async fn check(
+    State(app): State<App>,
+    ClientAddress(client): ClientAddress,
+    Json(body): Json<TokenBody>,
+) -> Result<StatusCode, ApiError> {
+    app.setup.check_from(&body.token, client)?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -3,7 +3,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use holdfast_api::extract::Json;
+use holdfast_api::extract::{ClientAddress, Json};
 use holdfast_api::{ApiError, Problem};
 use holdfast_backup::crypt::{Identity, parse_identities};
 use holdfast_backup::repository::Repository;
@@ -27,7 +27,7 @@ use crate::routes::backup::backup_settings::PlaceSpec;
 #[serde(deny_unknown_fields)]
 #[schema(as = SetupRestoreAsked)]
 pub(crate) struct Asked {
-    /// The token of the printed link.
+    /// The setup code, or the token of the setup link.
     token: String,
     /// Where the backups are.
     place: PlaceSpec,
@@ -127,9 +127,10 @@ pub(crate) async fn blocking<T: Send + 'static>(
     responses((status = 200, body = Found), (status = "4XX", body = Problem)))]
 pub(crate) async fn look(
     State(app): State<AdminState>,
+    ClientAddress(client): ClientAddress,
     Json(asked): Json<Asked>,
 ) -> Result<axum::Json<Found>, ApiError> {
-    app.setup.check(&asked.token)?;
+    app.setup.check_from(&asked.token, client)?;
     blocking(move || {
         let options = options(&app, asked, Patience::short())?;
         Found::by(&options).map(axum::Json)
@@ -142,9 +143,11 @@ pub(crate) async fn look(
     responses((status = 202, body = RestoreJob<RestoreReport>), (status = "4XX", body = Problem)))]
 pub(crate) async fn begin(
     State(app): State<AdminState>,
+    ClientAddress(client): ClientAddress,
     Json(asked): Json<Asked>,
 ) -> Result<(StatusCode, axum::Json<Job>), ApiError> {
-    app.setup.check(&asked.token)?;
+    app.setup.check_from(&asked.token, client)?;
+    let _turn = app.join_gate.enter().await?;
     let (first_run, cancel) = (app.first_run.clone(), app.stopping.child_token());
     let options = blocking(move || options(&app, asked, Patience::default())).await?;
     let job = first_run.begin(options, cancel).ok_or_else(running)?;
@@ -161,9 +164,10 @@ pub(crate) fn running() -> ApiError {
     responses((status = 200, body = RestoreJob<RestoreReport>), (status = "4XX", body = Problem)))]
 pub(crate) async fn job(
     State(app): State<AdminState>,
+    ClientAddress(client): ClientAddress,
     Json(body): Json<TokenBody>,
 ) -> Result<axum::Json<Job>, ApiError> {
-    app.setup.check(&body.token)?;
+    app.setup.check_from(&body.token, client)?;
     newest(&app)
 }
 
@@ -176,8 +180,12 @@ pub(crate) fn newest(app: &AdminState) -> Result<axum::Json<Job>, ApiError> {
 /// Ends the restore that runs. Nothing of it stays.
 #[utoipa::path(post, path = "/setup/restore/cancel", tag = "setup", request_body = TokenBody,
     responses((status = 204), (status = "4XX", body = Problem)))]
-pub(crate) async fn cancel(State(app): State<AdminState>, Json(body): Json<TokenBody>) -> Result<StatusCode, ApiError> {
-    app.setup.check(&body.token)?;
+pub(crate) async fn cancel(
+    State(app): State<AdminState>,
+    ClientAddress(client): ClientAddress,
+    Json(body): Json<TokenBody>,
+) -> Result<StatusCode, ApiError> {
+    app.setup.check_from(&body.token, client)?;
     app.first_run.cancel();
     Ok(StatusCode::NO_CONTENT)
 }

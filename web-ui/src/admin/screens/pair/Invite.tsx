@@ -1,4 +1,4 @@
-// Adding a standby or a witness: one line for the other machine, the fingerprint to compare, then the page watches it come.
+// Adding a standby or a witness: the invitation for the other machine, the fingerprint to compare, then the page watches it come.
 import { Button, Modal, SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -10,28 +10,15 @@ import { State } from "../../ui/State";
 import "../security/security.css";
 import { Print } from "../security/Print";
 import type { InvitedKind, Member, PairStatus } from "./calls";
+import COMMANDS from "./commands.json";
 import type { Inviting } from "./invitation";
 import { isHeard, judge, other } from "./judge";
 import { useNaming } from "./names";
 import { Filling } from "./Summary";
 
-const RUNS = ["by_hand", "service"] as const;
-type Runs = (typeof RUNS)[number];
-
-/** As the manual installs the service. */
-const AS_SERVICE = "runuser -u holdfast -- holdfast --data /var/lib/holdfast/data";
-
-/** What is typed on the other machine; an invitation has no character that a shell would change. */
-const COMMANDS: Record<InvitedKind, Record<Runs, (text: string) => string>> = {
-  standby: {
-    by_hand: (text) => `./holdfast pair join '${text}' && ./holdfast serve`,
-    service: (text) => `${AS_SERVICE} pair join '${text}' && systemctl enable --now holdfast`,
-  },
-  witness: {
-    by_hand: (text) => `./holdfast witness --join '${text}'`,
-    service: (text) => `${AS_SERVICE} witness --join '${text}'`,
-  },
-};
+/** On the setup page or in the shell of an installed machine, or with nothing but the binary. */
+const WAYS = ["page", "command", "by_hand"] as const;
+type Way = (typeof WAYS)[number];
 
 export function Invite({
   kind,
@@ -76,7 +63,7 @@ export function Invite({
         <div className="hf-stack">
           <p className="pr-text">{t(`pairing.invite.${kind}_intro`)}</p>
           <ul className="pr-needs">
-            {(["machine", "file", "port"] as const).map((need) => (
+            {(["machine", "install", "port"] as const).map((need) => (
               <li key={need}>{t(`pairing.invite.need_${need}`)}</li>
             ))}
           </ul>
@@ -105,7 +92,7 @@ function Instructions({
   onAgain: () => void;
 }) {
   const { t } = useTranslation();
-  const [runs, setRuns] = useState<Runs>("by_hand");
+  const [way, setWay] = useState<Way>("page");
   const left = useSecondsLeft(made.expires_ms);
   if (left === 0) {
     return (
@@ -117,19 +104,22 @@ function Instructions({
       </div>
     );
   }
-  const command = COMMANDS[kind][runs](made.invitation);
+  // An invitation has no character that a shell would change.
+  const command = COMMANDS[kind][way].replace("INVITATION", made.invitation);
   return (
     <ol className="pr-steps">
       <li>
         <strong>{t("pairing.invite.paste")}</strong>
         <SegmentedControl
           size="xs"
-          aria-label={t("pairing.invite.runs")}
-          value={runs}
-          onChange={(value) => setRuns(value as Runs)}
-          data={RUNS.map((value) => ({ value, label: t(`pairing.invite.${value}`) }))}
+          aria-label={t("pairing.invite.way")}
+          value={way}
+          onChange={(value) => setWay(value as Way)}
+          data={WAYS.map((value) => ({ value, label: t(`pairing.invite.${value}`) }))}
         />
-        <small className="hf-dim">{t(`pairing.invite.${hintOf(kind, runs)}`)}</small>
+        <small className="hf-dim">
+          {t(way === "page" ? `pairing.invite.page_${kind}` : `pairing.invite.${way}_hint`)}
+        </small>
         <code className="hf-code pr-command">{command}</code>
         <CopyButton text={command} />
       </li>
@@ -152,9 +142,6 @@ function Instructions({
     </ol>
   );
 }
-
-const hintOf = (kind: InvitedKind, runs: Runs) =>
-  runs === "by_hand" ? "by_hand_hint" : kind === "standby" ? "service_hint" : "service_hint_witness";
 
 /** It has come: a standby is filled now, a witness votes at once. */
 function Joined({
