@@ -4,7 +4,7 @@ import { Button, Textarea } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
-import { NETWORK_ERROR } from "../api/errors";
+import { ApiError, NETWORK_ERROR } from "../api/errors";
 import type { SetupJoined, SetupJoinPreview, SetupJoinRequest } from "../api/types";
 import { offerErrorTexts } from "../ui/error-text";
 import { Refused } from "../ui/Refused";
@@ -16,7 +16,7 @@ type Kind = SetupJoinRequest["kind"];
 offerErrorTexts("setup.join.errors");
 
 /** The invitation in what was pasted, which may be a whole command. */
-const invitationIn = (pasted: string) => /holdfast-pair-[^'"]*/.exec(pasted)?.[0] ?? pasted;
+const invitationIn = (pasted: string) => /holdfast-pair-[^'"]*/.exec(pasted)?.[0] ?? "";
 
 export default function JoinPage({ token, kind, onBack }: { token: string; kind: Kind; onBack: () => void }) {
   const { t } = useTranslation();
@@ -24,7 +24,10 @@ export default function JoinPage({ token, kind, onBack }: { token: string; kind:
   const [preview, setPreview] = useState<SetupJoinPreview | null>(null);
   const [joined, setJoined] = useState<SetupJoined | null>(null);
   const request = { token, kind, invitation: invitationIn(pasted) };
-  const { busy, error, submit } = useSubmit(async () => setPreview(await calls.setupJoinLook(request)));
+  const { busy, error, submit } = useSubmit(async () => {
+    if (request.invitation === "") throw new ApiError({ code: "no_invitation" });
+    setPreview(await calls.setupJoinLook(request));
+  });
   if (joined) return <Joined kind={kind} joined={joined} />;
   if (preview)
     return <Confirm request={request} preview={preview} onBack={() => setPreview(null)} onJoined={setJoined} />;
