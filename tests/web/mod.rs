@@ -385,14 +385,24 @@ fn an_administrator_makes_a_pair_with_backups_in_the_browser() {
 
 #[test]
 fn an_import_of_people_outlives_its_tab() {
+    with_own_servers("import.mjs", 2);
+}
+
+#[test]
+fn a_standby_and_a_witness_join_from_their_setup_pages() {
+    with_own_servers("setup-join.mjs", 6);
+}
+
+/// Runs a script that starts its own servers, on `ports` free ports.
+fn with_own_servers(script: &str, ports: usize) {
     let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
-    let ports = format!("{} {}", free_port(), free_port());
+    let ports = (0..ports).map(|_| free_port().to_string()).collect::<Vec<_>>().join(" ");
     let variables = [
         ("HOLDFAST_PROGRAM", PROGRAM),
         ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
         ("HOLDFAST_PORTS", &ports),
     ];
-    run_script("import.mjs", &variables, || {});
+    run_script(script, &variables, || {});
 }
 
 #[test]
