@@ -20,6 +20,7 @@ async fn the_screen_shows_what_the_server_says() {
         let fingerprint = status["certificate"]["sha256_fingerprint"].as_str().unwrap();
         assert!(whole.replace(':', "").contains(&fingerprint.replace(':', "")), "{text}");
         assert!(whole.contains(&format!("{url}/setup#{token}")), "{text}");
+        assert!(text.contains(&holdfast_services::auth::setup_link::SetupLink::code(&token)), "{text}");
 
         screen.press("2\r");
         let total = status["disk"]["total_bytes"].as_u64().unwrap() / 1_000_000_000;

@@ -27,6 +27,7 @@ fn from_installing_to_removing(suite: &str) {
 
     let told = machine.ok(&format!("{install} --yes"));
     assert!(told.contains("https://10.8.0.7:8443/setup#hfs_"), "no link that colleagues can open:\n{told}");
+    assert!(told.contains("https://10.8.0.7:8443/setup and enter the setup code "), "{told}");
     let first = process(&machine);
     let again = machine.ok(&format!("LANG=zh_CN.UTF-8 {install} --yes"));
     assert!(again.contains("已经安装") && again.contains("/setup#hfs_"), "{again}");

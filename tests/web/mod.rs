@@ -373,14 +373,7 @@ fn the_smoke_test_passes_in_firefox() {
 
 #[test]
 fn an_administrator_makes_a_pair_with_backups_in_the_browser() {
-    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
-    let ports = std::array::from_fn::<_, 5, _>(|_| free_port().to_string()).join(" ");
-    let variables = [
-        ("HOLDFAST_PROGRAM", PROGRAM),
-        ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
-        ("HOLDFAST_PORTS", &ports),
-    ];
-    run_script("console.mjs", &variables, || {});
+    with_own_servers("console.mjs", 5);
 }
 
 #[test]
@@ -407,12 +400,5 @@ fn with_own_servers(script: &str, ports: usize) {
 
 #[test]
 fn administrators_keep_files_safe_and_the_audit_log_complete() {
-    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
-    let ports = std::array::from_fn::<_, 4, _>(|_| free_port().to_string()).join(" ");
-    let variables = [
-        ("HOLDFAST_PROGRAM", PROGRAM),
-        ("HOLDFAST_SCRATCH", scratch.path().to_str().unwrap()),
-        ("HOLDFAST_PORTS", &ports),
-    ];
-    run_script("data-safety.mjs", &variables, || {});
+    with_own_servers("data-safety.mjs", 4);
 }

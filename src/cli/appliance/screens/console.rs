@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use holdfast_services::auth::setup_link::SetupLink;
+
 use super::answers::Role;
 use super::ask::{Asked, REFRESH, Stop, Ui};
 use super::menus;
@@ -115,11 +117,10 @@ fn about(ui: &Ui, state: &State, link: &Link) -> Page {
     }
     page = match link {
         Link::Open(link) => {
-            let text = ui.t(
-                "Set-up link: whoever opens it first becomes the owner. It works once.",
-                "设置链接：最先打开它的人成为所有者，只能使用一次。",
-            );
-            page.say(text).say(format!("  {link}"))
+            let code = link.rsplit_once('#').map(|(_, token)| SetupLink::code(token)).unwrap_or_default();
+            let text =
+                ui.t(", or this link. Its first user becomes the owner.", "，或打开此链接。最先使用的人成为所有者。");
+            page.say(format!("{}{code}{text}", ui.t("Setup code ", "设置码 "))).say(format!("  {link}"))
         }
         Link::Locked => page.say(ui.t(
             "The set-up link is locked after too many wrong tries. \"Set-up link\" below makes a new one.",

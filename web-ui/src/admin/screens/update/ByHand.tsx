@@ -8,7 +8,7 @@ import type { Machine } from "./plan";
 const COMMANDS = {
   package: (version: string) => [
     ["debian", `sudo apt install ./holdfast_${version}_amd64.deb`],
-    ["redhat", `sudo dnf install ./holdfast-${version}.x86_64.rpm`],
+    ["redhat", `sudo dnf install ./holdfast-${version}-1.x86_64.rpm`],
   ],
   by_hand: (version: string) => [
     [
