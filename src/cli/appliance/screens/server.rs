@@ -184,7 +184,7 @@ mod tests {
         assert_eq!(english[0], "State: this node is alone");
         assert!(english[1].starts_with("For your information: "), "{english:?}");
         let chinese = sentences(&status, &overview, Language::Chinese);
-        assert_eq!(chinese, ["状态：只有一台服务器，没有备节点", "供参考：没有进行备份"]);
+        assert_eq!(chinese, ["状态：只有一台服务器，没有备节点", "供参考：尚未设置备份"]);
         let witness = sentences(&json!({ "summary": "votes" }), &Value::Null, Language::Chinese);
         assert_eq!(witness, ["状态：votes"], "what nobody translated is said all the same");
     }
