@@ -69,7 +69,8 @@ use super::ids::UserId;
 ///   directories and second factors (tags 130 to 136); phones and mail (`CreateSession::phone`, tags 140 to 143).
 /// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
 ///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
-///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`.
+///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`;
+///   `SetDirectory::by_sync`.
 pub const LEVEL: u32 = 5;
 
 /// Who asked for a change.

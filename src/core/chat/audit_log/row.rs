@@ -15,7 +15,7 @@ pub struct Syslog {
     /// Its TLS port.
     #[prost(uint32, tag = "4")]
     pub port: u32,
-    /// The CA certificates to trust in addition to those of the machine.
+    /// The CA certificates that its certificate is verified with; empty: those of the machine.
     #[prost(string, tag = "5")]
     pub ca_pem: String,
 }
