@@ -131,7 +131,13 @@ test("the setup page opens and lists time zones", async (context) => {
   context.diagnostic(await inPage(() => navigator.userAgent));
   await open(SETUP_LINK);
   await click(`.lg-lang[lang="${LANGUAGE}"]`);
-  await seen('button[type="submit"]', t.common.next);
+  // In a low window the button is below the list of roles.
+  await until("the next button", () =>
+    inPage((text) => {
+      document.querySelector('button[type="submit"]')?.scrollIntoView({ block: "center" });
+      return Boolean(find('button[type="submit"]', text));
+    }, t.common.next),
+  );
   await healthy("setup");
   await click('button[type="submit"]');
   await until("time zones", () => inPage(() => document.querySelector('option[value="Asia/Shanghai"]') !== null));
