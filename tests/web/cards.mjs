@@ -8,9 +8,10 @@
 // run: node --test tests/web/cards.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { audit } from "./audit.mjs";
-import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
+import { WEB, fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
 
 const WAIT_MS = 30_000;
@@ -164,4 +165,24 @@ step("on a phone the card comes from below, and going back closes it", async () 
   await phone.goBack();
   await shown.waitFor({ state: "detached" });
   assert.equal(new URL(phone.url()).pathname, `/c/${channel}`);
+});
+
+step("a name that is clicked before the card's script has loaded opens the card", async () => {
+  const context = await signedIn(browser, people.olivia.token, { patienceMs: WAIT_MS, serviceWorkers: "block" });
+  const page = await context.newPage();
+  let [isHeld, release] = [false, undefined];
+  const clicked = new Promise((resolve) => (release = resolve));
+  await page.route("**/*.js", async (route) => {
+    const script = readFileSync(new URL(`dist${new URL(route.request().url()).pathname}`, WEB), "utf8");
+    if (script.includes("pp-sheet")) {
+      isHeld = true;
+      await clicked;
+    }
+    await route.continue();
+  });
+  await page.goto(`${URL_BASE}/c/${channel}`, { waitUntil: "commit" });
+  await until("the request for the card's script", () => isHeld);
+  await nameIn(page, "我今天值班").click();
+  release();
+  await card(page, en, "林晓雨").waitFor();
 });

@@ -13,6 +13,7 @@ import { useSidebar } from "../sidebar/load";
 import { useLive, useStore } from "../store/live";
 import { isAdmin } from "../store/state";
 import { Icon } from "../ui/icons";
+import { useEarlyClick } from "../ui/later";
 import { ConversationRow } from "./ConversationRow";
 import { useChoices } from "./choices";
 import { keyIn } from "./keys";
@@ -94,6 +95,7 @@ function Rows({ narrow }: { narrow: boolean }) {
   const calls = useLive((state) => state.calls);
   const sections = useLive((state) => state.sidebar.sections);
   const sidebar = useSidebar();
+  useEarlyClick("[data-menu], [data-fold]", sidebar !== null);
   const store = useStore();
   const { channelId } = useParams({ strict: false });
   useEffect(() => store.opened(channelId), [store, channelId]);

@@ -1,5 +1,5 @@
 // Parts of the client that come after the first page. Each is there before somebody needs it.
-import { useEffect, useState } from "react";
+import { useEffect, useRef, useState } from "react";
 
 /** Gives what loads a part, a hook for it, and the part as far as it is there: null for the moment until it is. */
 export function later<Part extends { ready: () => Promise<unknown> }>(load: () => Promise<Part>) {
@@ -19,4 +19,21 @@ export function later<Part extends { ready: () => Promise<unknown> }>(load: () =
     return part;
   };
   return [get, usePart, () => held] as const;
+}
+
+/** Repeats a click on `selector` that came before the part that handles it had loaded. For the component that renders the part. */
+export function useEarlyClick(selector: string, loaded: boolean): void {
+  const clicked = useRef<HTMLElement | null>(null);
+  useEffect(() => {
+    if (loaded) {
+      clicked.current?.click();
+      clicked.current = null;
+      return;
+    }
+    const keep = ({ target }: MouseEvent) => {
+      clicked.current = (target as Element).closest(selector);
+    };
+    document.addEventListener("click", keep);
+    return () => document.removeEventListener("click", keep);
+  }, [selector, loaded]);
 }

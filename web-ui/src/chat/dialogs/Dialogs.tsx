@@ -12,6 +12,7 @@ import { Planned } from "../../planned/dialog";
 import { Search } from "../../search/load";
 import { Followed } from "../../threads/lists";
 import { Loading } from "../../ui/feedback";
+import { useEarlyClick } from "../../ui/later";
 import { Shortcuts } from "../../writing/dialog";
 import { useNav } from "../nav";
 import { arrival, type DialogName, useGo, useView } from "../router";
@@ -69,6 +70,7 @@ export function Dialogs() {
   const wide = name === "search" || name === "find" || name === "files" || name === "threads" || name === "moderation";
   const close = () => go.dialog(undefined);
   const people = usePeople();
+  useEarlyClick("[data-person]", people !== null);
   return (
     <>
       {people ? <people.Cards /> : null}
