@@ -583,12 +583,13 @@ tell_firewall() { # tell_firewall PORTS...
 }
 
 tell_link() {
-  url=$("$program" init --link --json --data "$data" 2>/dev/null | field setup_link) || url=
+  setup=$("$program" init --link --json --data "$data" 2>/dev/null) || setup=
+  url=$(printf '%s\n' "$setup" | field setup_link) || url=
   if [ -n "$url" ]; then
     say "Open this link, on your own computer if you like. Whoever opens it becomes the first owner; it works once:" \
       "请打开下面的链接，在自己的电脑上打开也可以。打开的人成为第一位所有者；链接只能用一次："
     printf '\n  %s\n\n' "$url"
-    setup_code=$("$program" init --link --json --data "$data" 2>/dev/null | field setup_code) || setup_code=
+    setup_code=$(printf '%s\n' "$setup" | field setup_code) || setup_code=
     [ -z "$setup_code" ] || say "Or open ${url%%#*} and enter the setup code $setup_code" "也可以打开 ${url%%#*} 并输入设置码 $setup_code"
   else
     url=$(head -n 1 "$data/run/urls" 2>/dev/null) || url=

@@ -3,19 +3,18 @@
 //! Only addresses that an administrator has allowed are connected to. Connecting, and the response's time and size, have limits.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 use bytes::Bytes;
 use holdfast_base::clock::now_ms;
 use holdfast_base::http::{Client, ClientOptions, HttpError, full_body};
+use holdfast_base::tls::trust::tls_config;
 use holdfast_core::rows::AddressRules;
 use http_body_util::{BodyExt as _, Limited};
 use hyper::body::Incoming;
 use hyper::header::{CONTENT_TYPE, DATE, HOST, HeaderMap, RETRY_AFTER, USER_AGENT};
 use hyper::http::request::Builder;
 use hyper::{Request, Response};
-use parking_lot::Mutex;
-use rustls::ClientConfig;
 use tokio::time::timeout;
 
 use super::{Allowed, Signed};
@@ -100,23 +99,6 @@ impl Place {
     }
 }
 
-/// TLS as the machine and an administrator trust it. Reading the machine's authorities takes a while, so it is kept for some minutes.
-fn trust(ca_pem: &str) -> Result<Arc<ClientConfig>, Trouble> {
-    type Kept = Option<(String, Instant, Arc<ClientConfig>)>;
-    static KEPT: Mutex<Kept> = Mutex::new(None);
-    const KEPT_FOR: Duration = Duration::from_secs(300);
-    let mut kept = KEPT.lock();
-    if let Some((pem, since, config)) = &*kept
-        && pem == ca_pem
-        && since.elapsed() < KEPT_FOR
-    {
-        return Ok(Arc::clone(config));
-    }
-    let config = Arc::new(holdfast_base::tls::trust::tls_config(ca_pem).map_err(|_| Trouble::Certificate)?);
-    *kept = Some((ca_pem.to_owned(), Instant::now(), Arc::clone(&config)));
-    Ok(config)
-}
-
 /// The way to one address.
 pub struct Line {
     place: Place,
@@ -131,7 +113,11 @@ impl Line {
         let client = Client::new(ClientOptions {
             host: host.clone(),
             port,
-            tls: place.tls.then(|| trust(&rules.ca_pem)).transpose()?,
+            tls: place
+                .tls
+                .then(|| tls_config(&rules.ca_pem).map(Arc::new))
+                .transpose()
+                .map_err(|_| Trouble::Certificate)?,
             address_filter: Some(Box::new(move |address| allowed.allows((&host, port), address))),
             connect_timeout: Duration::from_secs(OUTGOING_CONNECT_SECONDS),
             idle_max: 1,
