@@ -264,15 +264,23 @@ iso: $(if $(HOLDFAST),,build) ## Build the appliance installer, target/appliance
 	@mkdir -p $(dir $(ISO))
 	installer/iso/build.sh $(or $(HOLDFAST),$(BINARY)) $(ISO)
 
+# Only unpacked: installed, it would replace this machine's time service.
+CHRONYD := $(abspath $(TARGET_DIR))/appliance/chronyd
+APPLIANCE_TOOLS := qemu-system-x86 ovmf swtpm mtools dosfstools iproute2 openssl samba nfs-ganesha nfs-ganesha-vfs libseccomp2
+
+$(CHRONYD):
+	@mkdir -p $(dir $@) && cd $(dir $@) && { apt-get download -qq chrony || { apt-get update -qq && apt-get download -qq chrony; }; }
+	@dpkg-deb --fsys-tarfile $(dir $@)chrony_*.deb | tar -xO ./usr/sbin/chronyd > $@.new
+	@rm $(dir $@)chrony_*.deb && chmod +x $@.new && mv $@.new $@
+
 # A throwaway key: tests write nothing to the home directory.
 test-appliance: export HOLDFAST_KEY_DIR := $(abspath $(TARGET_DIR))/appliance/test-key
-test-appliance: iso ## Test the ISO in virtual machines: BIOS, UEFI, Secure Boot, updates, pairing (slow)
-	@{ command -v qemu-system-x86_64 && command -v swtpm && command -v mcopy && command -v mkfs.vfat && command -v ip && command -v openssl \
-	  && [ -e /usr/share/OVMF/OVMF_CODE_4M.secboot.fd ]; } >/dev/null || { \
-	  echo "qemu, ovmf, swtpm, mtools, dosfstools, iproute2 or openssl is missing: trying apt-get"; \
-	  apt-get update -qq && apt-get install -y -qq --no-install-recommends qemu-system-x86 ovmf swtpm mtools dosfstools iproute2 openssl \
-	  || { echo "install them: apt-get install qemu-system-x86 ovmf swtpm mtools dosfstools iproute2 openssl"; exit 1; }; }
-	python3 installer/iso/test/appliance.py $(ISO) $(PARTS)
+test-appliance: iso $(CHRONYD) ## Test the ISO in virtual machines: BIOS, UEFI, Secure Boot, updates, pairing, menus, restore (slow)
+	@dpkg -s $(APPLIANCE_TOOLS) >/dev/null 2>&1 || { \
+	  echo "QEMU, its firmware, a file server or a disk tool is missing: trying apt-get"; \
+	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends $(APPLIANCE_TOOLS) \
+	  || { echo "install them: apt-get install $(APPLIANCE_TOOLS)"; exit 1; }; }
+	HOLDFAST_CHRONYD=$(CHRONYD) python3 installer/iso/test/appliance.py $(ISO) $(PARTS)
 
 clean: ## Remove build output and node_modules; keep the data directory
 	cargo clean

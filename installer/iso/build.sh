@@ -41,7 +41,7 @@ unpack_release() {
   tarball=$given
   if ! gzip -t "$given" 2>/dev/null; then
     tarball=$work/tarball
-    if [ -x "$source/packaging/tarball.sh" ]; then "$source/packaging/signed-tarball.sh" "$given" "$tarball"; else pack_program; fi
+    "$source/packaging/signed-tarball.sh" "$given" "$tarball"
   fi
   tar -xzf "$tarball" -C "$work/release" --no-same-owner
   release=$(echo "$work"/release/holdfast-*)
@@ -49,13 +49,6 @@ unpack_release() {
   version=$(sed -n 's/^version=//p' "$release/VERSION")
   [ -n "$version" ] || fail "$given names no version"
   install -m 0644 "$tarball" "$iso/holdfast-$version-linux-x86_64.tar.gz"
-}
-pack_program() {
-  version=$("$given" --version | cut -d' ' -f2)
-  install -D -m 0755 "$given" "$work/program/holdfast-$version/bin/holdfast"
-  printf 'version=%s\n' "$version" >"$work/program/holdfast-$version/VERSION"
-  tar --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner -C "$work/program" -cf - "holdfast-$version" |
-    gzip -n >"$tarball"
 }
 
 # Debian with systemd, our steps and units, the program, the drivers.
@@ -71,6 +64,11 @@ fill_root() {
   ln -s /opt/holdfast/current/bin/holdfast "$root/usr/local/bin/holdfast"
   cp -R "$files/usr/share/keymaps/i386" "$files/usr/share/keymaps/include" "$root/usr/share/keymaps/"
   gzip -n -9 <"$files/usr/share/unifont/unifont.hex" >"$root/usr/share/holdfast/console-font.hex.gz"
+  install -m 0755 "$source/installer/hooks/virtual-ip" "$root/usr/lib/holdfast/"
+  # Only the mount helpers: their packages would bring Python and RPC services.
+  install -m 0755 "$files/usr/sbin/mount.nfs" "$files/usr/sbin/mount.cifs" "$root/usr/sbin/"
+  for package in nfs-common cifs-utils; do install -D -m 0644 -t "$root/usr/share/doc/$package" "$files/usr/share/doc/$package/copyright"; done
+  for helper in mount.nfs mount.cifs; do chroot "$root" "$helper" -V >/dev/null || fail "$helper does not run in the root"; done
   python3 "$here/pick_modules.py" "$files" "$root"
   kernel=$(ls "$root/usr/lib/modules")
   chroot "$root" depmod "$kernel"
@@ -85,9 +83,10 @@ set_up_root() {
   printf 'NAME="Holdfast"\nPRETTY_NAME="Holdfast %s"\nID=holdfast\nID_LIKE=debian\nVERSION_ID=%s\n' "$version" "$version" \
     >"$root/usr/lib/os-release"
   : >"$root/etc/machine-id"
+  rm -f "$root/etc/localtime"
   echo holdfast >"$root/etc/hostname"
   printf '127.0.0.1 localhost\n127.0.1.1 holdfast\n::1 localhost ip6-localhost\n' >"$root/etc/hosts"
-  in_root enable holdfast holdfast-update.path holdfast-keep-slot holdfast-keyboard holdfast-unattended \
+  in_root enable holdfast holdfast-update.path holdfast-keep-slot holdfast-keyboard holdfast-storage holdfast-unattended \
     holdfast-screen@tty1 holdfast-screen@ttyS0 systemd-networkd systemd-resolved systemd-timesyncd
   in_root mask systemd-firstboot.service apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer \
     e2scrub_reap.service systemd-ask-password-console.path systemd-ask-password-wall.path
@@ -148,7 +147,8 @@ make_starters() {
 
 make_medium() {
   cp "$cache/packages.tsv" "$iso/appliance/packages.tsv"
-  cp "$source"/docs/APPLIANCE*.md "$iso/"
+  cp -R "$release/manual" "$iso/"
+  for page in "$source"/docs/APPLIANCE*.md; do sed -E 's|\]\(([A-Z][A-Za-z.-]*\.md)|](manual/\1|g' "$page" >"$iso/${page##*/}"; done
   chmod -R u=rwX,go=rX "$iso"
   find "$work/fat" "$iso" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +
   truncate -s 8M "$work/efi.img"

@@ -1,15 +1,16 @@
 #!/bin/sh
 # Fetches what the ISO takes from Debian 13 and keeps it, so that the next build needs no network and gives the same bytes.
 #
-#   debian.sh CACHE     makes CACHE/root.tar, CACHE/files/ (kernel, signed boot files, firmware, keyboards), CACHE/packages.tsv
+#   debian.sh CACHE     makes CACHE/root.tar, CACHE/files/ (kernel, signed boot files, firmware, keyboards, mount helpers), CACHE/packages.tsv
 #
 # HOLDFAST_DEBIAN_MIRROR   as in apt.sh
-# Delete CACHE to take newer packages.
+# Delete CACHE to take newer packages. A change to this file or to packages.txt also fetches them again.
 set -eu
 export LC_ALL=C
 
 cache=$(realpath -m "$1") here=$(cd "$(dirname "$0")" && pwd)
-[ ! -e "$cache/complete" ] || exit 0
+wanted=$(cat "$0" "$here/packages.txt" | sha256sum)
+[ "$(cat "$cache/complete" 2>/dev/null)" != "$wanted" ] || exit 0
 rm -rf "$cache"
 mkdir -p "$cache/debs" "$cache/files"
 "$here/apt.sh" "$cache/apt" deb
@@ -21,7 +22,8 @@ kernel=$(apt-cache depends linux-image-amd64 | sed -n 's/.*Depends: \(linux-imag
 firmware="firmware-bnx2 firmware-bnx2x firmware-cavium firmware-intel-misc firmware-misc-nonfree firmware-myricom
   firmware-netronome firmware-netxen firmware-qlogic firmware-realtek intel-microcode amd64-microcode"
 # shellcheck disable=SC2086  # a list of names
-(cd "$cache/debs" && apt-get download -qq "$kernel" shim-signed shim-helpers-amd64-signed grub-efi-amd64-signed console-data unifont $firmware)
+(cd "$cache/debs" && apt-get download -qq "$kernel" shim-signed shim-helpers-amd64-signed grub-efi-amd64-signed console-data unifont \
+  nfs-common cifs-utils $firmware)
 for deb in "$cache"/debs/*.deb; do dpkg-deb -x "$deb" "$cache/files"; done
 for deb in "$cache"/debs/*.deb; do
   dpkg-deb -W --showformat='${Package}\t${Version}\t${source:Package}\t${source:Version}\n' "$deb"
@@ -45,4 +47,4 @@ awk -v RS= -v OFS='\t' '{ p = v = s = ""; n = split($0, line, "\n")
   print p, v, (s == "" ? p : s), sv }' "$cache/apt/root-status" >>"$cache/packages.tsv"
 sort -u -o "$cache/packages.tsv" "$cache/packages.tsv"
 rm -rf "$cache/apt" "$cache/debs"
-touch "$cache/complete"
+echo "$wanted" >"$cache/complete"

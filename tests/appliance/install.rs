@@ -1,26 +1,7 @@
 //! The installation: every answer, wrong ones, the way back, a refused confirmation, a disk that fails; in both languages.
 
-use super::Machine;
-use super::screen::Screen;
+use super::{Machine, to_network};
 use crate::support::{Options, Server};
-
-/// From the beginning to the choice between DHCP and a fixed address. A machine with one network card is not asked for it.
-fn to_network(screen: &mut Screen, (card, kind): (&str, &str)) {
-    let text = screen.sees(&[]);
-    drop(text);
-    loop {
-        let text = screen.text();
-        if text.contains(kind) {
-            return;
-        }
-        if text.contains(card) {
-            screen.press("\r");
-            screen.sees(&[kind]);
-            return;
-        }
-        std::thread::sleep(std::time::Duration::from_millis(10));
-    }
-}
 
 /// The answers without the network card, which is the machine's.
 fn answers(machine: &Machine) -> Vec<String> {
@@ -30,6 +11,7 @@ fn answers(machine: &Machine) -> Vec<String> {
 #[test]
 fn wrong_answers_are_named_and_right_ones_stay() {
     let machine = Machine::new();
+    machine.prints("clock.show", "timezone=Europe/Berlin\nntp=192.168.1.1\n");
     let mut screen = machine.line(&["install", "--language", "en"]);
     screen.answer("English", "\r");
     screen.answer("Which keyboard", "3\r");
@@ -41,13 +23,18 @@ fn wrong_answers_are_named_and_right_ones_stay() {
     screen.answer("It is not in the network 192.168.1.10/24", "\x15192.168.1.1\r");
     screen.answer("DNS servers", "192.168.1.2 192.168.1.3\r");
     // Back to the address and forward again: nothing has to be typed a second time.
-    screen.answer("Name of this machine", "\x1b");
+    screen.answer("Europe/Berlin", "\x1b");
     screen.answer("DNS servers", "\x1b");
     screen.answer("Gateway, or nothing:", "\r");
     screen.answer("DNS servers", "\r");
+    screen.answer("The time is correct", "\r");
     screen.answer("Name:", "\x15chat 1\r");
     screen.answer("A name has letters, digits and hyphens", "\x7f\x7f-1\r");
-    let text = screen.sees(&["Which disk", "480 GB  SAMSUNG MZ7", "Not offered: sdz, the installation medium."]);
+    let text = screen.sees(&[
+        "Which disk",
+        "480 GB  [HOLDFAST SERVER]  SAMSUNG MZ7",
+        "Not offered: sdz, the installation medium.",
+    ]);
     assert!(!text.contains("Stick"), "{text}");
     screen.press("1\r");
     screen.answer("A new server", "\r");
@@ -59,7 +46,7 @@ fn wrong_answers_are_named_and_right_ones_stay() {
 
     let text =
         screen.sees(&["Type sda to install:", "192.168.1.10/24  192.168.1.1  192.168.1.2,192.168.1.3", "chat-1"]);
-    assert!(!text.contains("correct"), "{text}");
+    assert!(!text.contains("correct") && text.contains("This disk holds a Holdfast server."), "{text}");
     screen.press("yes\r");
     screen.sees(&["That is not sda: nothing was changed."]);
     assert!(!machine.path("answers").exists());
@@ -80,9 +67,13 @@ fn wrong_answers_are_named_and_right_ones_stay() {
         "language=en",
         "keyboard=de",
         "network=static",
+        "bond=",
+        "vlan=",
         "address=192.168.1.10/24",
         "gateway=192.168.1.1",
         "dns=192.168.1.2,192.168.1.3",
+        "timezone=Europe/Berlin",
+        "ntp=192.168.1.1",
         "hostname=chat-1",
         &disk,
         "role=new",
@@ -111,6 +102,8 @@ async fn a_standby_is_installed_in_chinese_on_the_text_console() {
         screen.answer("本机连接的是哪种键盘？", "1\r");
         to_network(&mut screen, ("哪块网卡", "自动获取（DHCP）"));
         screen.press("1\r");
+        screen.answer("时间正确", "\r");
+        assert!(machine.said("clock.set.answers").contains("timezone=Asia/Shanghai\n"));
         screen.answer("管理员通过这个名称区分它们。", "\r");
         screen.answer("把系统写入哪块磁盘？", "\r");
         screen.answer("加入双机", "2\r");
@@ -137,6 +130,44 @@ async fn a_standby_is_installed_in_chinese_on_the_text_console() {
     assert_eq!((machine.said("keys").as_str(), machine.said("ended").as_str()), ("us\n", "poweroff\n"));
     assert!(machine.said("sticks").ends_with("mount\nrelease\n"));
     server.stop().await;
+}
+
+#[test]
+fn a_backup_is_checked_before_the_disk_is_erased() {
+    let machine = Machine::new();
+    machine.step(
+        "write-disk",
+        "echo progress 0 Verifying; cp \"$1\" \"${0%/*}/../answers\"; echo 'a part is damaged'; exit 1",
+    );
+    let mut screen = machine.line(&["install", "--language", "en"]);
+    screen.answer("English", "\r");
+    screen.answer("Which keyboard", "\r");
+    to_network(&mut screen, ("Which network card", "Automatic (DHCP)"));
+    screen.press("\r");
+    screen.answer("The time is correct", "\r");
+    screen.answer("Name:", "\r");
+    screen.answer("Which disk", "\r");
+    screen.answer("A server from a backup", "4\r");
+    screen.sees(&["No backups were found"]);
+    machine.prints("backups.list", "UUID=AB-CD:holdfast\tsdb1 STICK /holdfast\n");
+    machine.prints("backups.check.error", "The backup is encrypted.");
+    screen.press("1\r");
+    screen.answer("sdb1 STICK /holdfast", "1\r");
+    screen.sees(&["The backup is encrypted."]);
+    std::fs::remove_file(machine.path("backups.check.error")).unwrap();
+    machine.prints(
+        "backups.check",
+        r#"{"organisation":"Harbour","until_ms":1795269900000,"bytes":2500000,"encrypted":false}"#,
+    );
+    screen.press("1\r");
+    screen.sees(&["Harbour", "2026-11-21 14:05 +00:00", "3 MB", "must trust the server's new CA certificate"]);
+    let checked = format!("language=en\nrestore=UUID=AB-CD:holdfast\ndisk={}\n", machine.path("sda").display());
+    assert_eq!(machine.said("backups.check.answers"), checked);
+    screen.press("\r");
+    screen.answer("Should the messages on the disk be unreadable", "\r");
+    screen.answer("Type sda to install:", "sda\r");
+    screen.sees(&["The disk was not changed.", "a part is damaged"]);
+    assert!(machine.said("answers").contains("role=restore\njoin=\nrestore=UUID=AB-CD:holdfast\n"));
 }
 
 #[test]

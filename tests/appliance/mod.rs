@@ -3,12 +3,24 @@
 
 mod console;
 mod install;
+mod maintenance;
 mod screen;
 
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use screen::Screen;
+
+/// Up to the choice between DHCP and a fixed address. A machine with one network card is not asked for it.
+fn to_network(screen: &mut Screen, (card, kind): (&str, &str)) {
+    while !screen.text().contains(kind) {
+        if screen.text().contains(card) {
+            screen.press("\r");
+            screen.sees(&[kind]);
+        }
+        std::thread::sleep(std::time::Duration::from_millis(10));
+    }
+}
 
 /// A machine that is none: its steps write down what they do.
 struct Machine {
@@ -31,7 +43,7 @@ impl Machine {
         machine.step(
             "disks",
             &format!(
-                "printf '{root}/sda\\t480103981056\\tSAMSUNG MZ7\\t\\n{root}/sdz\\t8000000000\\tStick\\tremovable\\n'"
+                "printf '{root}/sda\\t480103981056\\tSAMSUNG MZ7\\t\\tserver\\n{root}/sdz\\t8000000000\\tStick\\tremovable\\n'"
             ),
         );
         let fails = format!("[ ! -e {root}/full ] || {{ echo 'no room on the disk' >&2; exit 1; }}");
@@ -45,7 +57,12 @@ impl Machine {
             "role",
             &format!("if [ $# = 0 ]; then cat {root}/role 2>/dev/null; else cp \"$1\" {root}/role-answers; fi"),
         );
-        machine.step("network", &format!("cp \"$1\" {root}/network"));
+        // These print the file `NAME.ACTION` and fail with `NAME.ACTION.error`; their answers go to `NAME.ACTION.answers`.
+        for name in ["backups", "clock", "machine", "network", "server", "storage"] {
+            let file = format!("[ $# = 2 ] || set -- apply \"$1\"; file={root}/{name}.${{1#--}}");
+            let fails = "if [ -e $file.error ]; then cat $file.error; exit 1; fi";
+            machine.step(name, &format!("{file}; cp \"$2\" $file.answers; {fails}; [ ! -e $file ] || cat $file"));
+        }
         machine.step("stick", &format!("echo $1 >>{root}/sticks; echo {root}/stick"));
         for name in ["reboot", "poweroff"] {
             machine.step(name, &format!("echo {name} >>{root}/ended"));
@@ -65,6 +82,11 @@ impl Machine {
 
     fn path(&self, name: &str) -> PathBuf {
         self.place.path().join(name)
+    }
+
+    /// Sets what a step prints.
+    fn prints(&self, name: &str, text: &str) {
+        std::fs::write(self.path(name), text).unwrap();
     }
 
     /// What a step wrote down.

@@ -1,138 +1,25 @@
 #!/usr/bin/env python3
 """Boots the ISO in virtual machines: installs without questions, restarts, chats, updates the system, makes a pair.
 
-usage: appliance.py ISO [bios] [efi] [secure] [asked] [slots] [tpm] [pair]     without names: all of them
+usage: appliance.py ISO [bios] [efi] [secure] [asked] [slots] [tpm] [pair] [menus] [restore] [clone]
+       without names: all of them
 
-Needs root, qemu-system-x86, ovmf, swtpm, mtools and dosfstools. It runs in a network namespace of its own. Disks and logs stay in
+Needs root, qemu-system-x86, ovmf, swtpm, mtools, dosfstools, and the servers of services.py.
+It runs in a network namespace of its own. Disks and logs stay in
 target/appliance/run until the next run."""
 
-import json
 import os
 import re
 import shutil
-import ssl
 import subprocess
 import sys
 import time
-import urllib.error
-import urllib.request
-import uuid
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
-from vm import Vm, answers, cd, chip
-
-BEGIN = time.monotonic()
-PASSWORD = "correct horse battery staple"
-USER_NETWORK = "user,id=net,restrict=on,hostfwd=tcp:127.0.0.1:8443-:8443"
-# Seconds for whatever needs a start of a machine: without virtualisation and on a busy computer that takes long.
-PATIENCE = 2400
-BRIDGE = "10.77.0."
-
-
-def step(text: str) -> None:
-    """Says how far it is."""
-    print(f"{time.monotonic() - BEGIN:6.0f} s  {text}", flush=True)
-
-
-class Server:
-    """The server in a machine, over HTTPS."""
-
-    def __init__(self, address: str) -> None:
-        self.url, self.token = f"https://{address}:8443", ""
-        self.tls = ssl.create_default_context()
-        self.tls.check_hostname, self.tls.verify_mode = False, ssl.CERT_NONE
-
-    def ask(self, method: str, path: str, body: dict[str, Any] | None = None) -> Any:
-        """One request; its JSON."""
-        request = urllib.request.Request(self.url + path, method=method)
-        request.add_header("content-type", "application/json")
-        if self.token:
-            request.add_header("authorization", f"Bearer {self.token}")
-        data = None if body is None else json.dumps(body).encode()
-        with urllib.request.urlopen(request, data, timeout=20, context=self.tls) as answer:
-            return json.loads(answer.read() or b"null")
-
-    def wait_ready(self, seconds: float) -> None:
-        """Until /readyz says yes."""
-        end = time.monotonic() + seconds
-        while True:
-            try:
-                self.ask("GET", "/readyz")
-                return
-            except (OSError, urllib.error.URLError) as error:
-                if time.monotonic() > end:
-                    raise TimeoutError(f"{self.url} is not ready after {seconds} s: {error}") from error
-                time.sleep(1)
-
-    def set_up(self, token: str) -> None:
-        """Makes the first owner, as whoever opens the link does."""
-        person = {"username": "olga", "display_name": "Olga", "password": PASSWORD}
-        place = {"token": token, "organisation": "Tide & Sons", "time_zone": "Asia/Shanghai", "locale": "en"}
-        self.token = self.ask("POST", "/api/v1/setup", person | place)["token"]
-
-    def invite(self, name: str, channel: str) -> "Server":
-        """Lets a colleague in by a link; the server as that person sees it."""
-        terms = {"role": "member", "channel_ids": [channel], "expires_in_seconds": 3600, "uses_max": 1}
-        link: str = self.ask("POST", "/api/v1/invites", terms)["link"]
-        person = {"username": name, "display_name": name.title(), "password": PASSWORD, "locale": "en", "device": "test"}
-        colleague = Server(self.url.removeprefix("https://").removesuffix(":8443"))
-        colleague.token = colleague.ask("POST", "/api/v1/invites/accept", person | {"token": link.partition("#")[2]})["token"]
-        return colleague
-
-
-class Lab:
-    """Where the machines of one run lie."""
-
-    def __init__(self, iso: Path, folder: Path) -> None:
-        self.iso, self.folder = iso, folder
-        self.hash = subprocess.run(["openssl", "passwd", "-6", PASSWORD], check=True, capture_output=True, text=True).stdout.strip()
-
-    def start(self, name: str, firmware: str, link: str, *more: str) -> Vm:
-        """A new machine with an empty disk, started from the ISO."""
-        with (self.folder / f"{name}.disk").open("wb") as disk:
-            disk.truncate(9 << 30)
-        return Vm(self.folder, name, firmware, link, *cd(self.iso), *more)
-
-    def install(self, name: str, firmware: str, link: str, *devices: str, **more: str) -> Vm:
-        """The same, installed without questions; it restarts from its disk."""
-        told = {"disk": "/dev/vda", "role": "new", "network": "dhcp", "language": "en", "root_password": self.hash} | more
-        vm = self.start(name, firmware, link, *answers(self.folder, name, **told), *devices)
-        if vm.console.expect("installed; starting from the disk|installation failed", PATIENCE)[0].startswith("installation"):
-            raise RuntimeError(f"the installation failed; see {self.folder}/{name}.log")
-        step(f"{name}: installed")
-        return vm
-
-
-def sign_in(vm: Vm) -> None:
-    """As root, with the password of the answers file."""
-    vm.login.say("")
-    vm.login.expect("login: ", PATIENCE)
-    vm.login.say("root")
-    vm.login.expect("Password: ", 300)
-    vm.login.say(PASSWORD)
-    vm.login.expect("# ", 300)
-    vm.login.say("stty cols 1000")  # a long line would come back in pieces
-    vm.login.expect("# ", 300)
-
-
-def run(vm: Vm, command: str, seconds: float = 600) -> str:
-    """A command in the machine; what it printed."""
-    vm.login.say(f"{command}; echo ended-$?")
-    found = vm.login.expect(r"ended-\$\?(.*?)ended-(\d+)\r", seconds)
-    if found[2] != "0":
-        raise RuntimeError(f"{command}: {found[1]}")
-    return found[1]
-
-
-def link_token(vm: Vm) -> str:
-    """The token of the set-up link."""
-    sign_in(vm)
-    found = re.search(r"#(hfs_[a-z0-9]+)", run(vm, "holdfast init --link --data /var/lib/holdfast/data"))
-    if not found:
-        raise RuntimeError("there is no set-up link")
-    return found[1]
+import maintenance
+from lab import BRIDGE, PATIENCE, USER_NETWORK, Lab, Server, link_token, run, sign_in, step, tap
+from vm import chip
 
 
 def starts(lab: Lab, firmware: str) -> None:
@@ -143,15 +30,11 @@ def starts(lab: Lab, firmware: str) -> None:
         server.wait_ready(PATIENCE)
         step(f"{firmware}: /readyz answers from the disk")
         server.set_up(link_token(vm))
-        channel = server.ask("POST", "/api/v1/channels", {"kind": "public", "name": "harbour"})["channel"]["id"]
-        server.ask("POST", f"/api/v1/channels/{channel}/messages", {"client_id": str(uuid.uuid4()), "body": "hello"})
-        colleague = server.invite("mia", channel)
-        said = colleague.ask("GET", f"/api/v1/channels/{channel}/messages")["items"]
-        if [message["body"] for message in said] != ["hello"]:
-            raise AssertionError(f"the colleague reads {said}")
+        channel = server.write_first_message()
+        server.invite("mia", channel).check_first_message(channel)
         step(f"{firmware}: set up by its link; an invited colleague reads the first message")
     finally:
-        vm.stop()
+        vm.close()
 
 
 def asked(lab: Lab) -> None:
@@ -162,6 +45,7 @@ def asked(lab: Lab) -> None:
         ("简体中文", "2"),
         ("本机连接的是哪种键盘", "1"),
         ("自动获取（DHCP）", "1"),
+        ("Asia/Shanghai", "1"),
         ("管理员通过这个名称区分它们", ""),
         ("把系统写入哪块磁盘", "1"),
         ("新建服务器", "1"),
@@ -186,7 +70,7 @@ def asked(lab: Lab) -> None:
         vm.console.expect("只有一台服务器，没有备节点", 300)
         step("asked: the pass phrase opens the data; the screen showed the set-up link and shows the state")
     finally:
-        vm.stop()
+        vm.close()
 
 
 def slots(lab: Lab) -> None:
@@ -213,7 +97,7 @@ def slots(lab: Lab) -> None:
             vm.login.say("exit")
             step(f"slots: a system that {name}: the machine runs from slot {slot}")
     finally:
-        vm.stop()
+        vm.close()
 
 
 def tpm(lab: Lab) -> None:
@@ -229,25 +113,26 @@ def tpm(lab: Lab) -> None:
             server.set_up(link_token(vm))
             run(vm, "cryptsetup status hf-data | grep -q LUKS2")
             step("tpm: the encrypted data open by themselves; the recovery key was shown")
+            run(vm, "efibootmgr | grep Holdfast")
+            maintenance.grow(vm, "restart the machine to use the new space")
+            maintenance.restart(vm, server)
+            maintenance.check_grown(vm)
+            step("tpm: the encrypted data partition grew")
         finally:
-            vm.stop()
+            vm.close()
 
 
 def pair(lab: Lab) -> None:
     """Two machines with addresses of their own become a pair."""
-    network = "tap,id=net,script=no,downscript=no,ifname="
-    for tap in ("one", "two"):
-        subprocess.run(["ip", "tuntap", "add", "dev", tap, "mode", "tap"], check=True)
-        subprocess.run(["ip", "link", "set", tap, "master", "lan", "up"], check=True)
     static = {"network": "static", "gateway": f"{BRIDGE}1"}
-    machines = [lab.install("one", "bios", f"{network}one", address=f"{BRIDGE}11/24", hostname="one", **static)]
+    machines = [lab.install("one", "bios", tap("one"), address=f"{BRIDGE}11/24", hostname="one", **static)]
     try:
         first = Server(f"{BRIDGE}11")
         first.wait_ready(PATIENCE)
         first.set_up(link_token(machines[0]))
         line = first.ask("POST", "/api/v1/admin/pair/invitations", {"kind": "standby"})["invitation"]
         more = static | {"role": "join", "join": line}
-        machines.append(lab.install("two", "bios", f"{network}two", address=f"{BRIDGE}12/24", hostname="two", **more))
+        machines.append(lab.install("two", "bios", tap("two"), address=f"{BRIDGE}12/24", hostname="two", **more))
         end = time.monotonic() + PATIENCE
         while not (state := first.ask("GET", "/api/v1/admin/status")["pair"])["protected"]:
             if time.monotonic() > end:
@@ -256,7 +141,7 @@ def pair(lab: Lab) -> None:
         step("pair: the second machine joined, the pair is protected")
     finally:
         for vm in machines:
-            vm.stop()
+            vm.close()
 
 
 PARTS: dict[str, Callable[[Lab], None]] = {
@@ -267,6 +152,9 @@ PARTS: dict[str, Callable[[Lab], None]] = {
     "slots": slots,
     "tpm": tpm,
     "pair": pair,
+    "menus": maintenance.menus,
+    "restore": maintenance.restore,
+    "clone": maintenance.clone,
 }
 
 
@@ -284,7 +172,7 @@ def main() -> None:
     for name in names:
         try:
             PARTS[name](lab)
-        except (OSError, RuntimeError, subprocess.SubprocessError) as error:
+        except (AssertionError, OSError, RuntimeError, subprocess.SubprocessError) as error:
             step(f"{name} FAILED: {error}")
             failed += 1
     print(f"{len(names) - failed} passed, {failed} failed")

@@ -64,7 +64,16 @@ class Line:
 
     def say(self, text: str) -> None:
         """Types a line."""
-        self.socket.sendall(text.encode() + b"\r")
+        self.press(f"{text}\r")
+
+    def press(self, keys: str) -> None:
+        """Types without Enter."""
+        self.socket.sendall(keys.encode())
+
+    def forget(self) -> None:
+        """Drops what has come so far."""
+        with self.news:
+            self.text = ""
 
 
 class Vm:
@@ -75,9 +84,9 @@ class Vm:
         base = folder / name
         args = ["qemu-system-x86_64", "-name", name, *processor(), "-m", "1536", "-display", "none"]
         args += ["-nodefaults", "-device", "VGA", "-device", "virtio-rng-pci"]
-        for line in ("console", "login"):
+        for line, device in (("monitor", "-monitor"), ("console", "-serial"), ("login", "-serial")):
             Path(f"{base}.{line}").unlink(missing_ok=True)
-            args += ["-chardev", f"socket,id={line},path={base}.{line},server=on,wait=off", "-serial", f"chardev:{line}"]
+            args += ["-chardev", f"socket,id={line},path={base}.{line},server=on,wait=off", device, f"chardev:{line}"]
         args += ["-machine", "q35,smm=on" if firmware == "secure" else "q35"]
         if firmware != "bios":
             args += self.uefi(firmware == "secure")
@@ -91,6 +100,7 @@ class Vm:
                 break
             time.sleep(0.1)
         self.console, self.login = Line(Path(f"{base}.console")), Line(Path(f"{base}.login"))
+        self.monitor = Line(Path(f"{base}.monitor"))
 
     def uefi(self, secure: bool) -> list[str]:
         """The firmware's code, and a copy of its variables that stays with the disk."""
@@ -102,15 +112,31 @@ class Vm:
         args += ["-drive", f"if=pflash,format=raw,unit=1,file={variables}"]
         return args + (["-global", "driver=cfi.pflash01,property=secure,value=on"] if secure else [])
 
-    def stop(self) -> None:
+    def close(self) -> None:
         """A power cut."""
         self.process.kill()
         self.process.wait()
 
 
-def cd(iso: Path) -> list[str]:
-    """The ISO in the drive; started from only while the disk is empty."""
-    return ["-drive", f"if=none,id=cd,format=raw,media=cdrom,readonly=on,file={iso}", "-device", "ide-cd,drive=cd,bootindex=2"]
+def cd(iso: Path, is_first: bool = False) -> list[str]:
+    """The ISO in the drive. Unless it is first in the boot order, it is started only while the disk is empty."""
+    drive = f"ide-cd,drive=cd,bootindex={0 if is_first else 2}"
+    return ["-drive", f"if=none,id=cd,format=raw,media=cdrom,readonly=on,file={iso}", "-device", drive]
+
+
+def empty_disk(image: Path, size: int) -> Path:
+    """A sparse file of so many bytes."""
+    with image.open("wb") as disk:
+        disk.truncate(size)
+    return image
+
+
+def usb(*images: Path) -> list[str]:
+    """USB drives, plugged in in this order."""
+    args = ["-device", "qemu-xhci"]
+    for number, image in enumerate(images):
+        args += ["-drive", f"if=none,id=usb{number},format=raw,file={image}", "-device", f"usb-storage,drive=usb{number}"]
+    return args
 
 
 @contextmanager

@@ -17,15 +17,17 @@ installed machine runs `console`. Both also work in an 80x24 terminal.
 
 Steps that need root are run by programs in the directory named by
 HOLDFAST_APPLIANCE_STEPS [default: /usr/lib/holdfast/appliance]:
-  disks               one per line: name, size in bytes, model, removable (tabs)
+  disks               one per line: name, bytes, model, removable, contents
   write-disk ANSWERS  installs; prints lines such as: progress 40 Copying
   keyboard NAME       changes the keyboard layout
   network ANSWERS     changes the network settings
   role                prints the role the machine could not assume yet, and why
-  role ANSWERS        supplies a new invitation for that role
+  role ANSWERS        replaces that role
   stick mount         mounts a USB drive and prints its mount point
   stick release       syncs and unmounts the USB drive
   reboot, poweroff    restart and power off
+  backups, clock, machine, server, storage
+                      each takes ACTION ANSWERS; see the top of its file
 
 To show Chinese on the kernel's text console, `setfont` loads a font for each
 page. The font is a .hex file in GNU Unifont format, such as
@@ -74,11 +76,10 @@ pub(crate) fn run(global: &Global, args: &ApplianceArgs) -> Result<(), CliError>
     let terminal = Terminal::open(kind, &screen.font(), &screen.run).map_err(CliError::failed)?;
     let mut ui = Ui::new(terminal, Language::of(&screen.language));
     let steps = Steps::found();
+    let machine = Machine { data: &global.data, steps: &steps, run: &screen.run };
     match &args.command {
-        ApplianceCommand::Install(_) => install(&mut ui, &steps, &screen.run),
-        ApplianceCommand::Console(_) => {
-            run_console(&mut ui, &Machine { data: &global.data, steps: &steps, run: &screen.run })
-        }
+        ApplianceCommand::Install(_) => install(&mut ui, &machine),
+        ApplianceCommand::Console(_) => run_console(&mut ui, &machine),
     }
 }
 

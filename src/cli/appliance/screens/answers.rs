@@ -2,13 +2,18 @@
 
 use std::path::PathBuf;
 
+use super::clock::ClockSettings;
 use super::language::Language;
 
 /// How the machine is to be reached.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct NetworkAnswers {
-    /// The network card; empty: the first one.
+    /// The network card, or those of the bond with blanks between; empty: the first one.
     pub(super) interface: String,
+    /// The bonding mode; empty: no bond.
+    pub(super) bond: String,
+    /// The VLAN ID; empty: untagged.
+    pub(super) vlan: String,
     /// Address, gateway and name servers; none: DHCP.
     pub(super) fixed: Option<[String; 3]>,
 }
@@ -23,6 +28,8 @@ impl NetworkAnswers {
         for (name, value) in [
             ("network", kind.to_owned()),
             ("interface", interface),
+            ("bond", self.bond.clone()),
+            ("vlan", self.vlan.clone()),
             ("address", address),
             ("gateway", gateway),
             ("dns", dns),
@@ -30,6 +37,19 @@ impl NetworkAnswers {
             text.push_str(&format!("{name}={value}\n"));
         }
         text
+    }
+
+    /// The cards, with bond and VLAN.
+    pub(super) fn link_text(&self) -> String {
+        let bond = if self.bond.is_empty() { String::new() } else { format!("  bond {}", self.bond) };
+        let vlan = if self.vlan.is_empty() { String::new() } else { format!("  VLAN {}", self.vlan) };
+        format!("{}{bond}{vlan}", self.interface)
+    }
+
+    /// The address, gateway and DNS servers.
+    pub(super) fn address_text(&self, language: Language) -> String {
+        let automatic = || language.t("automatic (DHCP)", "自动获取（DHCP）").to_owned();
+        self.fixed.as_ref().map_or_else(automatic, |fixed| fixed.join("  "))
     }
 }
 
@@ -115,10 +135,11 @@ pub(super) struct Answers {
     pub(super) language: Language,
     pub(super) keyboard: &'static str,
     pub(super) network: NetworkAnswers,
+    pub(super) clock: ClockSettings,
     pub(super) host_name: String,
     pub(super) disk: PathBuf,
     pub(super) role: Role,
-    /// The invitation, or the folder of the backups on a USB disk; by the role.
+    /// The invitation, or the place of the backups; by the role.
     pub(super) from: String,
     pub(super) encryption: Encryption,
 }
@@ -128,10 +149,12 @@ impl Answers {
     pub(super) fn text(&self) -> String {
         let from = |role: &[Role]| if role.contains(&self.role) { self.from.as_str() } else { "" };
         format!(
-            "language={}\nkeyboard={}\n{}hostname={}\ndisk={}\nrole={}\njoin={}\nrestore={}\nencrypt={}\n",
+            "language={}\nkeyboard={}\n{}timezone={}\nntp={}\nhostname={}\ndisk={}\nrole={}\njoin={}\nrestore={}\nencrypt={}\n",
             self.language.name(),
             self.keyboard,
             self.network.lines(),
+            self.clock.zone,
+            self.clock.servers,
             self.host_name,
             self.disk.display(),
             self.role.name(),

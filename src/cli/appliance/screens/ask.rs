@@ -44,6 +44,14 @@ impl From<Stop> for CliError {
 /// An answer, or why there is none.
 pub(crate) type Asked<T> = Result<T, Stop>;
 
+/// For a menu that is shown again when the person goes back from one of its pages.
+pub(super) fn stay(asked: Asked<()>) -> Asked<()> {
+    match asked {
+        Err(Stop::Back) => Ok(()),
+        other => other,
+    }
+}
+
 /// Checks a text that is typed: what it will mean, or what is wrong with it.
 pub(super) type Check<'a> = &'a dyn Fn(&str) -> Result<String, String>;
 
@@ -177,6 +185,37 @@ impl Ui {
                 key => edit(field.text, &mut at, key),
             }
         }
+    }
+
+    /// Asks for a text, starting from `initial`, and returns what `check` makes of it.
+    pub(super) fn ask_value(&mut self, page: &Page, label: &str, initial: &str, check: Check<'_>) -> Asked<String> {
+        let mut text = initial.to_owned();
+        self.ask(page, &mut Field { label, text: &mut text, is_secret: false, check })?;
+        Ok(check(&text).unwrap_or_default())
+    }
+
+    /// Has `word` typed before something is erased. `label` has `{}` in its place.
+    pub(super) fn confirm_word(&mut self, page: &Page, label: &str, word: &str) -> Asked<()> {
+        let refused = self.t(
+            "That is not {}: nothing was changed. Esc: change an answer.",
+            "输入的不是 {}，未作任何更改。按 Esc 可以修改之前的回答。",
+        );
+        let check = |text: &str| if text.trim() == word { Ok(String::new()) } else { Err(refused.replace("{}", word)) };
+        self.ask_value(page, &label.replace("{}", word), "", &check).map(drop)
+    }
+
+    /// Shows that work is under way.
+    pub(super) fn show_busy(&mut self, title: &str) -> Asked<()> {
+        self.show(&Page::new(title).say(self.t("Please wait ...", "请稍候……")))
+    }
+
+    /// Shows the result of something and waits for Enter.
+    pub(super) fn tell_result(&mut self, mut page: Page, result: Result<String, String>) -> Asked<()> {
+        match result {
+            Ok(text) => page = page.say(text),
+            Err(error) => page.notice = error,
+        }
+        self.tell(page)
     }
 
     /// A page that waits for Enter.

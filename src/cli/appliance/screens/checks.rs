@@ -12,6 +12,10 @@ use super::language::Language;
 
 /// The fewest characters of a pass phrase.
 const PHRASE_CHARS_MIN: usize = 12;
+/// The highest VLAN ID of IEEE 802.1Q.
+const VLAN_ID_MAX: u16 = 4094;
+/// The port on which the members of a pair listen.
+const PAIR_PORT: u16 = 8444;
 /// Characters at the end of an invitation, behind its last dot.
 const INVITATION_END: usize = 13;
 
@@ -121,6 +125,61 @@ pub(super) fn name_servers(text: &str, language: Language) -> Result<Vec<IpAddr>
     parts.map(read).collect()
 }
 
+/// A VLAN ID; empty for none.
+pub(super) fn vlan(text: &str, language: Language) -> Result<String, String> {
+    match half_width(text).trim() {
+        "" => Ok(String::new()),
+        text => text.parse().ok().filter(|id| (1..=VLAN_ID_MAX).contains(id)).map(|id: u16| id.to_string()).ok_or_else(
+            || language.t("A VLAN ID is a number from 1 to 4094.", "VLAN ID 是 1 到 4094 之间的数字。").to_owned(),
+        ),
+    }
+}
+
+/// The port for browsers.
+pub(super) fn port(text: &str, language: Language) -> Result<String, String> {
+    match half_width(text).trim().parse::<u16>() {
+        Ok(PAIR_PORT) => Err(language.t("Port 8444 is used by the pair.", "端口 8444 供双机使用。").to_owned()),
+        Ok(port @ 1..) => Ok(port.to_string()),
+        _ => Err(language.t("A port is a number from 1 to 65535.", "端口是 1 到 65535 之间的数字。").to_owned()),
+    }
+}
+
+/// Host names or addresses, with blanks between; there may be none.
+pub(super) fn hosts(text: &str, language: Language) -> Result<String, String> {
+    let text = half_width(text).replace('、', ",");
+    let hosts: Vec<&str> = text.split([' ', ',', ';']).filter(|part| !part.is_empty()).collect();
+    match hosts.iter().find(|host| !is_host(host)) {
+        Some(wrong) => {
+            Err(language.t("{} is not a host name or address.", "{} 不是有效的主机名或地址。").replace("{}", wrong))
+        }
+        None => Ok(hosts.join(" ")),
+    }
+}
+
+fn is_host(text: &str) -> bool {
+    let is_numeric = text.chars().all(|letter| letter.is_ascii_digit() || letter == '.');
+    text.parse::<IpAddr>().is_ok() || !is_numeric && is_host_name(&text.to_ascii_lowercase())
+}
+
+/// An NFS export as `mount` takes it: `host:/path`.
+pub(super) fn nfs_export(text: &str, language: Language) -> Result<String, String> {
+    let text = half_width(text);
+    let parts = text.trim().trim_start_matches("nfs://").split_once('/');
+    let parts = parts.map(|(host, path)| (host.trim_end_matches(':'), path));
+    let wrong = language.t("Write it as nas.lan:/volume1/backups.", "请按 nas.lan:/volume1/backups 的格式输入。");
+    let (host, path) = parts.filter(|(host, _)| is_host(host.trim_matches(['[', ']']))).ok_or(wrong)?;
+    Ok(format!("{host}:/{}", path.trim_matches('/')))
+}
+
+/// An SMB share as `mount` takes it: `//host/share`.
+pub(super) fn smb_share(text: &str, language: Language) -> Result<String, String> {
+    let text = half_width(text).replace('\\', "/");
+    let parts = text.trim().trim_start_matches("smb:").trim_matches('/').split_once('/');
+    let wrong = language.t(r"Write it as \\nas.lan\backups.", r"请按 \\nas.lan\backups 的格式输入。");
+    let (host, share) = parts.filter(|(host, _)| is_host(host)).ok_or(wrong)?;
+    Ok(format!("//{host}/{share}"))
+}
+
 /// What the machine is called.
 pub(super) fn host_name(text: &str, language: Language) -> Result<String, String> {
     let name = half_width(text).trim().to_ascii_lowercase();
@@ -220,6 +279,30 @@ mod tests {
         assert_eq!(name_servers("10.1.0.1, 10.1.0.2", EN).unwrap().len(), 2);
         assert_eq!(name_servers("", EN), Ok(Vec::new()));
         assert!(name_servers("10.1.0.1 dns", EN).unwrap_err().starts_with("dns is no"));
+    }
+
+    #[test]
+    fn shares_are_read_as_windows_and_file_servers_show_them() {
+        for text in [r"\\nas.lan\backups\chat\", "//nas.lan/backups/chat", " smb://nas.lan/backups/chat "] {
+            assert_eq!(smb_share(text, EN).as_deref(), Ok("//nas.lan/backups/chat"), "{text}");
+        }
+        for text in ["10.0.0.5:/volume1/b", "nfs://10.0.0.5/volume1/b/", "１０.０.０.５：／volume1/b"] {
+            assert_eq!(nfs_export(text, EN).as_deref(), Ok("10.0.0.5:/volume1/b"), "{text}");
+        }
+        assert_eq!(nfs_export("[fd00::5]:/", EN).as_deref(), Ok("[fd00::5]:/"));
+        for text in ["", "nas.lan", r"\\nas.lan\", "10.0.0/share", "-o x/share"] {
+            assert!(smb_share(text, EN).is_err() && nfs_export(text, EN).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn numbers_and_time_servers_are_checked() {
+        assert_eq!((vlan(" ０１０", EN), vlan("", EN)), (Ok("10".to_owned()), Ok(String::new())));
+        assert!(["0", "4095", "ten"].iter().all(|text| vlan(text, EN).is_err()));
+        assert_eq!(port("443", EN).as_deref(), Ok("443"));
+        assert!(["", "0", "65536", "8444"].iter().all(|text| port(text, EN).is_err()));
+        assert_eq!(hosts("NTP.lan，10.0.0.1", EN).as_deref(), Ok("NTP.lan 10.0.0.1"));
+        assert!(hosts("10.0.0.1 10.0.0", EN).unwrap_err().starts_with("10.0.0 is not"));
     }
 
     #[test]

@@ -1,26 +1,18 @@
 //! What the screen of an installed machine shows: where colleagues reach the server, how it is, and what can be done here.
 
-use std::path::Path;
-
 use holdfast_services::auth::setup_link::SetupLink;
+use jiff::Timestamp;
 
 use super::answers::Role;
 use super::ask::{Asked, REFRESH, Stop, Ui};
-use super::menus;
+use super::machine::{Machine, Values};
 use super::page::Page;
+use super::role::Stage;
 use super::server::{Link, Server, State};
 use super::steps::Steps;
+use super::{clock, menus, network_menu, role, storage};
 use crate::cli::CliError;
-
-/// The machine that the pages are about.
-pub(crate) struct Machine<'a> {
-    /// Its data directory.
-    pub(crate) data: &'a Path,
-    /// What only root can do.
-    pub(crate) steps: &'a Steps,
-    /// A folder in memory.
-    pub(crate) run: &'a Path,
-}
+use crate::cli::admin_client::AdminError;
 
 /// Shows the state and the menus until somebody leaves with Ctrl-C.
 pub(crate) fn run_console(ui: &mut Ui, machine: &Machine<'_>) -> Result<(), CliError> {
@@ -39,54 +31,94 @@ fn home(ui: &mut Ui, machine: &Machine<'_>, (server, selected): (&Server, &mut u
     let link = server.link();
     let state = server.state(ui.language());
     let waits = if state.is_err() { first_start(machine.steps) } else { None };
-    let mut page = match &state {
-        Ok(state) => about(ui, state, &link),
-        Err(_) if waits.is_some() => {
-            let text = ui.t("This machine is not ready yet.", "本机尚未就绪。");
-            Page::new("Holdfast").say(text).say(waits.as_ref().map_or("", |(_, why)| why))
+    let asked = if state.is_err() { "service=yes\n" } else { "" };
+    let system = machine.values(ui, "machine status", asked).unwrap_or_default();
+    let mut page = match (&state, &waits) {
+        (Ok(state), _) => about(ui, state, &link),
+        (Err(_), Some((_, progress))) => {
+            let mut page = Page::new("Holdfast").say(ui.t("This machine is not ready yet.", "本机尚未就绪。"));
+            page.text.extend(progress.lines().map(str::to_owned));
+            page
         }
-        Err(error) => {
-            let text = ui.t(
-                "The server does not answer. Server log and support bundle tell more:",
-                "服务器没有响应。可以查看服务器日志或导出支持包：",
-            );
-            Page::new("Holdfast").say(text).say(error.to_string())
-        }
+        (Err(error), None) => not_answering(ui, error, &system),
     };
-    page.is_wide = true;
+    let now = Timestamp::now().to_zoned(clock::local_zone());
+    page.place = format!("{}  {}", now.strftime("%Y-%m-%d %H:%M UTC%:z"), page.place).trim_end().to_owned();
+    (page.is_wide, page.notice) = (true, hardware_warning(ui, &system));
     let joins = waits.as_ref().map(|(role, _)| *role).filter(|role| matches!(role, Role::Join | Role::Witness));
     let account = if joins.is_some() {
         ui.t("Another invitation", "更换邀请")
     } else if link == Link::Done {
-        ui.t("Owner's password", "重置所有者密码")
+        ui.t("Owner's sign-in", "恢复所有者登录")
     } else {
         ui.t("Set-up link", "设置链接")
     };
     for choice in [
         ui.t("Network", "网络"),
-        ui.t("Disk", "磁盘"),
+        ui.t("Disks and backup storage", "磁盘与备份存储"),
         ui.t("Server log", "服务器日志"),
         ui.t("Support bundle onto a USB stick", "导出支持包到 U 盘"),
         account,
         ui.t("中文 (Chinese)", "English（英语）"),
         ui.t("Restart the machine", "重新启动"),
         ui.t("Switch the machine off", "关机"),
+        ui.t("Clock", "时钟"),
+        ui.t("Role and reset", "角色与重置"),
     ] {
         page = page.choice(choice);
     }
     let Some(chosen) = ui.choose_within(&page, selected, REFRESH)? else { return Ok(()) };
-    let has_standby = state.is_ok_and(|state| state.has_standby);
+    let state = state.unwrap_or_default();
+    let stage = match link {
+        _ if waits.is_some() => Stage::Pending,
+        Link::Done => Stage::InUse,
+        Link::Open(_) | Link::Locked => Stage::NotSetUp,
+    };
     match chosen {
-        0 => menus::network(ui, machine),
-        1 => menus::disk(ui, server),
+        0 => network_menu::menu(ui, machine, state.is_paired),
+        1 => storage::menu(ui, machine, server),
         2 => menus::log(ui, server),
-        3 => menus::support(ui, machine.steps, server),
-        4 if let Some(role) = joins => menus::invitation(ui, machine, role),
-        4 if link == Link::Done => menus::password(ui, server),
+        3 => menus::support(ui, machine, server),
+        4 if let Some(role) = joins => role::assume(ui, machine, role),
+        4 if link == Link::Done => menus::sign_in(ui, server),
         4 => menus::link(ui, server),
         5 => menus::language(ui),
-        6 => menus::stop(ui, machine.steps, ("reboot", has_standby)),
-        _ => menus::stop(ui, machine.steps, ("poweroff", has_standby)),
+        6 => menus::stop(ui, machine.steps, ("reboot", state.has_standby)),
+        7 => menus::stop(ui, machine.steps, ("poweroff", state.has_standby)),
+        8 => clock::ask(ui, machine, &Page::new(ui.t("Clock", "时钟")), ui.t("Back", "返回")).map(drop),
+        _ => role::menu(ui, machine, stage, system.get("moved") == "yes"),
+    }
+}
+
+fn not_answering(ui: &Ui, error: &AdminError, system: &Values) -> Page {
+    let page = Page::new("Holdfast");
+    if system.get("starting") == "yes" {
+        return page.say(ui.t("The server is starting ...", "服务器正在启动……"));
+    }
+    let text = ui.t(
+        "The server does not answer. Server log and support bundle tell more:",
+        "服务器没有响应。可以查看服务器日志或导出支持包：",
+    );
+    match error {
+        // Its own text names a shell command.
+        AdminError::NotRunning { .. } => page.say(text).say(system.get("error")),
+        other => page.say(text).say(other.to_string()),
+    }
+}
+
+/// What changed about the hardware and needs a decision; empty if nothing did.
+fn hardware_warning(ui: &Ui, system: &Values) -> String {
+    match (system.get("moved"), system.get("missing_card")) {
+        ("yes", _) => ui
+            .t(
+                "This disk was cloned or moved. Open \"Role and reset\".",
+                "本机磁盘经过克隆或迁移，请打开“角色与重置”。",
+            )
+            .to_owned(),
+        (_, "") => String::new(),
+        (_, card) => {
+            ui.t("Network card {} is missing. Open \"Network\".", "找不到网卡 {}，请打开“网络”。").replace("{}", card)
+        }
     }
 }
 

@@ -4,13 +4,15 @@ use std::path::Path;
 
 use super::answers::{Answers, Encryption, NetworkAnswers, Role};
 use super::ask::{Asked, Field, Stop, Ui};
-use super::checks;
+use super::clock::{self, ClockSettings};
 use super::invitation::ask_invitation;
 use super::language::Language;
+use super::machine::Machine;
 use super::network::{NetworkDraft, walk};
 use super::page::Page;
-use super::steps::{Disk, Steps};
+use super::steps::{Contents, Disk};
 use super::write::{Order, write};
+use super::{backups, checks};
 use crate::cli::CliError;
 
 /// Keyboards: what `loadkeys` calls them, and people.
@@ -31,6 +33,7 @@ enum Question {
     Language,
     Keyboard,
     Network,
+    Clock,
     Name,
     Disk,
     Role,
@@ -44,11 +47,11 @@ enum Question {
 
 /// What was answered so far. It stays when somebody goes back.
 struct Wizard<'a> {
-    steps: &'a Steps,
-    run: &'a Path,
+    machine: &'a Machine<'a>,
     keyboard: usize,
     network: NetworkDraft,
     network_answers: NetworkAnswers,
+    clock: ClockSettings,
     name: String,
     disk: Option<Disk>,
     role: Role,
@@ -59,14 +62,14 @@ struct Wizard<'a> {
     again: String,
 }
 
-/// Asks everything and installs. `run` is a folder in memory for the answers.
-pub(crate) fn install(ui: &mut Ui, steps: &Steps, run: &Path) -> Result<(), CliError> {
+/// Asks everything and installs.
+pub(crate) fn install(ui: &mut Ui, machine: &Machine<'_>) -> Result<(), CliError> {
     let mut wizard = Wizard {
-        steps,
-        run,
+        machine,
         keyboard: 0,
         network: NetworkDraft::new(),
         network_answers: NetworkAnswers::default(),
+        clock: ClockSettings::default(),
         name: "holdfast".to_owned(),
         disk: None,
         role: Role::New,
@@ -99,17 +102,23 @@ impl Wizard<'_> {
             Question::Keyboard => self.keyboard(ui, page(ui.t("Keyboard", "键盘")))?,
             Question::Network => {
                 self.network_answers = self.network.ask(ui, &place)?;
-                Question::Name
+                Question::Clock
             }
+            Question::Clock => self.clock(ui, &page(ui.t("Clock", "时钟")))?,
             Question::Name => self.name(ui, &page(ui.t("Name of this machine", "本机名称")))?,
             Question::Disk => self.disk(ui, &page(ui.t("Disk", "磁盘")))?,
             Question::Role => self.role(ui, page(ui.t("What this machine will be", "本机的角色")))?,
             Question::Invitation => {
                 let page = page(ui.t("Join a pair", "加入双机"));
-                ask_invitation(ui, &page, (self.steps, self.role, &mut self.invitation))?;
+                ask_invitation(ui, &page, (self.machine.steps, self.role, &mut self.invitation))?;
                 Question::Encryption
             }
-            Question::Backups => self.backups(ui, &page(ui.t("Restore from a backup", "从备份恢复")))?,
+            Question::Backups => {
+                let page = page(ui.t("Restore from a backup", "从备份恢复"));
+                let erased = self.disk.as_ref().map(|disk| disk.path.as_path());
+                self.backups = backups::choose(ui, self.machine, &page, erased)?;
+                Question::Encryption
+            }
             Question::Encryption => self.encryption(ui, page(ui.t("Encryption", "加密")))?,
             Question::Phrase | Question::Again => self.phrase(ui, &page(ui.t("Pass phrase", "口令")), question)?,
             Question::Summary => {
@@ -148,7 +157,7 @@ impl Wizard<'_> {
             if !ui.terminal.is_console() {
                 return Ok(Question::Network);
             }
-            match self.steps.run("keyboard", &[Path::new(name)]) {
+            match self.machine.steps.run("keyboard", &[Path::new(name)]) {
                 Err(error) if self.keyboard > 0 => page.notice = error,
                 _ => return Ok(Question::Network),
             }
@@ -174,7 +183,8 @@ impl Wizard<'_> {
                 "Which disk is the system written to? Everything on it will be erased.",
                 "把系统写入哪块磁盘？该磁盘上的所有数据都会被清除。",
             ));
-            let found = self.steps.run("disks", &[]);
+            ui.show_busy(&page.title)?;
+            let found = self.machine.steps.run("disks", &[]);
             let listed = found.clone().unwrap_or_default();
             let (media, disks): (Vec<Disk>, Vec<Disk>) =
                 listed.lines().filter_map(Disk::of_line).partition(|disk| disk.is_medium);
@@ -196,7 +206,8 @@ impl Wizard<'_> {
                 page = page.choice(disk.line(ui.language()));
             }
             page = page.choice(ui.t("Look again", "重新查找"));
-            let before = disks.iter().position(|disk| Some(disk) == self.disk.as_ref()).unwrap_or(0);
+            let before = disks.iter().position(|disk| Some(disk) == self.disk.as_ref());
+            let before = before.or_else(|| disks.iter().position(|disk| disk.contents == Contents::Empty)).unwrap_or(0);
             if let Some(disk) = disks.get(ui.choose(&page, before)?) {
                 self.disk = Some(disk.clone());
                 return Ok(Question::Role);
@@ -217,26 +228,14 @@ impl Wizard<'_> {
         })
     }
 
-    fn backups(&mut self, ui: &mut Ui, page: &Page) -> Asked<Question> {
-        let text = ui.t(
-            "Plug the USB disk with the backups into this machine and leave it there until the server runs. Backups that lie elsewhere are \
-             restored after the installation: choose a new server, and then the page Backups of the console.",
-            "请把存有备份的 USB 磁盘插入本机，在服务器运行之前不要拔出。备份存放在其他位置时，请选择新建服务器，安装后在控制台的“备份”页面恢复。",
-        );
-        let language = ui.language();
-        let check = |text: &str| match text.trim().trim_matches('/') {
-            "" => Err(language.t("Say in which folder they are.", "请输入备份所在的文件夹。").to_owned()),
-            folder if folder.split('/').any(|part| part == "..") => {
-                Err(language.t("A folder of the disk itself.", "请输入该磁盘上的文件夹。").to_owned())
-            }
-            folder => Ok(folder.to_owned()),
-        };
-        let label = ui.t("Folder on the USB disk, such as holdfast:", "USB 磁盘上的文件夹，例如 holdfast：");
-        ui.ask(
-            &page.clone().say(text),
-            &mut Field { label, text: &mut self.backups, is_secret: false, check: &check },
-        )?;
-        Ok(Question::Encryption)
+    fn clock(&mut self, ui: &mut Ui, page: &Page) -> Asked<Question> {
+        let is_unset = || self.machine.values(ui, "clock show", "").is_ok_and(|shown| shown.get("timezone").is_empty());
+        if ui.wanted() == Language::Chinese && is_unset() {
+            // If this fails, the page shows UTC.
+            drop(self.machine.run_step(ui, "clock set", &format!("timezone={}\n", clock::CHINA)));
+        }
+        self.clock = clock::ask(ui, self.machine, page, ui.t("The time is correct", "时间正确"))?;
+        Ok(Question::Name)
     }
 
     fn encryption(&mut self, ui: &mut Ui, mut page: Page) -> Asked<Question> {
@@ -278,13 +277,14 @@ impl Wizard<'_> {
 
     fn answers(&self, ui: &Ui) -> Option<Answers> {
         let from = match self.role {
-            Role::Restore => self.backups.trim().trim_matches('/').to_owned(),
+            Role::Restore => self.backups.clone(),
             _ => self.invitation.split_whitespace().collect(),
         };
         Some(Answers {
             language: ui.wanted(),
             keyboard: KEYBOARDS[self.keyboard].0,
             network: self.network_answers.clone(),
+            clock: self.clock.clone(),
             host_name: checks::host_name(&self.name, ui.language()).ok()?,
             disk: self.disk.as_ref()?.path.clone(),
             role: self.role,
@@ -296,20 +296,17 @@ impl Wizard<'_> {
     /// Shows all of it, takes the confirmation and installs. False: somebody wants to change an answer.
     fn summary(&mut self, ui: &mut Ui, mut page: Page) -> Asked<bool> {
         let (Some(answers), Some(disk)) = (self.answers(ui), &self.disk) else { return Err(Stop::Back) };
-        let network = match &answers.network.fixed {
-            Some([address, gateway, names]) => [address.as_str(), gateway, names].join("  "),
-            None => ui.t("automatic (DHCP)", "自动获取（DHCP）").to_owned(),
-        };
+        let network = answers.network.address_text(ui.language());
         let (_, english, chinese) = KEYBOARDS[self.keyboard];
         for (name, value) in [
             (ui.t("Keyboard", "键盘"), ui.t(english, chinese).to_owned()),
-            (ui.t("Network", "网络"), format!("{}  {network}", answers.network.interface)),
+            (ui.t("Network", "网络"), format!("{}  {network}", answers.network.link_text())),
             (ui.t("Name", "名称"), answers.host_name.clone()),
             (ui.t("Disk", "磁盘"), disk.line(ui.language())),
             (ui.t("Role", "角色"), answers.role.title(ui.language()).to_owned()),
             (ui.t("Messages", "消息数据"), answers.encryption.title(ui.language()).to_owned()),
         ] {
-            page = page.say(format!("{}{}", super::page::padded(name, 12), value.trim()));
+            page = page.fact(name, &value);
         }
         let name = disk.name();
         let erased = ui.t(
@@ -317,14 +314,9 @@ impl Wizard<'_> {
             "{} 上的所有数据都会被清除。目前尚未作任何更改。",
         );
         page = page.say("").say(erased.replace("{}", &name));
-        let label = ui.t("Type {} to install:", "输入 {} 开始安装：").replace("{}", &name);
-        let refused = ui.t(
-            "That is not {}: nothing was changed. Esc: change an answer.",
-            "输入的不是 {}，未作任何更改。按 Esc 可以修改之前的回答。",
-        );
-        let refused = refused.replace("{}", &name);
-        let check = |text: &str| if text.trim() == name { Ok(String::new()) } else { Err(refused.clone()) };
-        ui.ask(&page, &mut Field { label: &label, text: &mut String::new(), is_secret: false, check: &check })?;
-        write(ui, &Order { steps: self.steps, run: self.run, answers: &answers, phrase: &self.phrase })
+        page = page.say(disk.contents.warning(ui.language()));
+        ui.confirm_word(&page, ui.t("Type {} to install:", "输入 {} 开始安装："), &name)?;
+        let Machine { steps, run, .. } = self.machine;
+        write(ui, &Order { steps, run, answers: &answers, phrase: &self.phrase })
     }
 }

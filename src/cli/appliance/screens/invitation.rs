@@ -63,7 +63,7 @@ pub(super) fn ask_invitation(ui: &mut Ui, page: &Page, (steps, role, line): (&St
 }
 
 fn read_stick(ui: &Ui, steps: &Steps) -> Result<String, String> {
-    let stick = Stick::open(steps)?;
+    let stick = Stick::open(steps, ui.language())?;
     let found = stick.text_with(INVITATION);
     stick.release()?;
     // What follows in the file is no part of it.

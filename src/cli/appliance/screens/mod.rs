@@ -6,24 +6,31 @@
 
 mod answers;
 mod ask;
+mod backups;
 mod checks;
+mod clock;
 mod console;
 mod font;
 mod install;
 mod invitation;
 mod language;
+mod machine;
 mod menus;
 mod network;
+mod network_menu;
 mod page;
+mod role;
 mod server;
 mod steps;
 mod stick;
+mod storage;
 mod terminal;
 mod write;
 
 pub(crate) use ask::Ui;
-pub(crate) use console::{Machine, run_console};
+pub(crate) use console::run_console;
 pub(crate) use install::install;
 pub(crate) use language::Language;
+pub(crate) use machine::Machine;
 pub(crate) use steps::Steps;
 pub(crate) use terminal::{Screen, Terminal};

@@ -1,11 +1,17 @@
-//! The questions about the network: which card, DHCP or an address of its own, gateway, name servers.
+//! The questions about the network: which card or bond, VLAN, DHCP or an address of its own, gateway, name servers.
 
 use std::path::Path;
 
 use super::answers::NetworkAnswers;
-use super::ask::{Asked, Field, Stop, Ui};
+use super::ask::{Asked, Field, Stop, Ui, stay};
 use super::checks::{self, Network};
+use super::machine::Values;
 use super::page::Page;
+
+/// More cards than this are listed in two columns.
+const CARDS_IN_COLUMN_MAX: usize = 10;
+/// The kernel's names of the bonding modes that are offered.
+const BOND_MODES: [&str; 2] = ["active-backup", "802.3ad"];
 
 /// Asks one question after the other. Back leads to the one before, and from the first one out. `path` has the questions so far: it is
 /// kept, so that whoever comes back from a later page stands before the last one.
@@ -31,6 +37,8 @@ pub(super) fn walk<S: Copy>(
 #[derive(Clone, Copy, Debug)]
 enum Question {
     Card,
+    BondCards,
+    BondMode,
     Kind,
     Address,
     Gateway,
@@ -41,7 +49,13 @@ enum Question {
 #[derive(Debug, Default)]
 pub(super) struct NetworkDraft {
     cards: Vec<String>,
-    card: usize,
+    /// The chosen card, or those of the bond.
+    chosen: Vec<String>,
+    /// The bonding mode; empty: no bond.
+    bond: String,
+    vlan: String,
+    /// The system has no step for bonds and VLANs.
+    is_basic: bool,
     is_fixed: bool,
     texts: [String; 3],
     path: Vec<Question>,
@@ -53,6 +67,21 @@ impl NetworkDraft {
         Self { cards: cards(Path::new("/sys/class/net")), ..Self::default() }
     }
 
+    /// Starts from the settings that `network --show` printed. An older system prints none.
+    pub(super) fn of_settings(settings: &Values) -> Self {
+        let mut draft = Self::new();
+        let is_present = |card: &String| draft.cards.contains(card);
+        draft.chosen = settings.get("interface").split_whitespace().map(str::to_owned).filter(is_present).collect();
+        if draft.cards.len() > 1 {
+            settings.get("bond").clone_into(&mut draft.bond);
+        }
+        settings.get("vlan").clone_into(&mut draft.vlan);
+        draft.is_basic = settings.get("network").is_empty();
+        draft.is_fixed = settings.get("network") == "static";
+        draft.texts = ["address", "gateway", "dns"].map(|name| settings.get(name).to_owned());
+        draft
+    }
+
     /// Asks them all.
     pub(super) fn ask(&mut self, ui: &mut Ui, place: &str) -> Asked<NetworkAnswers> {
         let first = if self.cards.len() > 1 { Question::Card } else { Question::Kind };
@@ -60,8 +89,12 @@ impl NetworkDraft {
         let asked = walk(&mut path, first, |question, _| self.one(ui, place, question));
         self.path = path;
         asked?;
-        let interface = self.cards.get(self.card).cloned().unwrap_or_default();
-        Ok(NetworkAnswers { interface, fixed: self.is_fixed.then(|| self.tidy(ui)) })
+        Ok(NetworkAnswers {
+            interface: if self.cards.len() > 1 { &self.chosen } else { &self.cards }.join(" "),
+            bond: self.bond.clone(),
+            vlan: self.vlan.clone(),
+            fixed: self.is_fixed.then(|| self.tidy(ui)),
+        })
     }
 
     /// The texts as programs read them.
@@ -83,37 +116,89 @@ impl NetworkDraft {
         let mut page = Page::new(ui.t("Network", "网络"));
         page.place = place.to_owned();
         match question {
-            Question::Card => {
-                page = page.say(ui.t("Which network card leads to your colleagues?", "哪块网卡连接同事所在的网络？"));
-                for card in &self.cards {
-                    let has_cable = std::fs::read_to_string(format!("/sys/class/net/{card}/carrier"))
-                        .is_ok_and(|one| one.trim() == "1");
-                    let cable = if has_cable {
-                        ui.t("cable plugged in", "已插网线")
-                    } else {
-                        ui.t("no cable", "未插网线")
-                    };
-                    page = page.choice(format!("{card}  {cable}"));
-                }
-                self.card = ui.choose(&page, self.card)?;
-                Ok(Some(Question::Kind))
-            }
-            Question::Kind => {
-                let text = ui.t(
-                    "Colleagues type the address of this machine, so it should stay the same: give it a fixed one, or have your DHCP \
-                     server reserve one.",
-                    "同事要输入本机的地址，因此地址最好保持不变：请设置固定地址，或在 DHCP 服务器上为本机保留地址。",
-                );
-                page = page
-                    .say(text)
-                    .choice(ui.t("Automatic (DHCP)", "自动获取（DHCP）"))
-                    .choice(ui.t("A fixed address", "固定地址"));
-                self.is_fixed = ui.choose(&page, usize::from(self.is_fixed))? == 1;
-                Ok(self.is_fixed.then_some(Question::Address))
-            }
+            Question::Card => self.card(ui, page).map(Some),
+            Question::BondCards => self.bond_cards(ui, &page).map(|()| Some(Question::BondMode)),
+            Question::BondMode => self.bond_mode(ui, page).map(|()| Some(Question::Kind)),
+            Question::Kind => self.kind(ui, &page).map(|()| self.is_fixed.then_some(Question::Address)),
             Question::Address => self.text(ui, &page, question).map(|()| Some(Question::Gateway)),
             Question::Gateway => self.text(ui, &page, question).map(|()| Some(Question::Names)),
             Question::Names => self.text(ui, &page, question).map(|()| None),
+        }
+    }
+
+    fn card(&mut self, ui: &mut Ui, mut page: Page) -> Asked<Question> {
+        page = page.say(ui.t("Which network card leads to your colleagues?", "哪块网卡连接同事所在的网络？"));
+        page.is_wide = self.cards.len() > CARDS_IN_COLUMN_MAX;
+        page.choices = self.cards.iter().map(|card| card_line(ui, card)).collect();
+        if !self.is_basic {
+            page = page.choice(ui.t("Several cards as a bond", "多块网卡绑定（bond）"));
+        }
+        let position = |wanted: &dyn Fn(&String) -> bool| self.cards.iter().position(wanted);
+        let single = position(&|card| self.chosen.contains(card)).or_else(|| position(&|card| has_cable(card)));
+        let first = if self.bond.is_empty() { single.unwrap_or(0) } else { self.cards.len() };
+        let Some(card) = self.cards.get(ui.choose(&page, first)?) else { return Ok(Question::BondCards) };
+        self.chosen = vec![card.clone()];
+        self.bond.clear();
+        Ok(Question::Kind)
+    }
+
+    fn bond_cards(&mut self, ui: &mut Ui, page: &Page) -> Asked<()> {
+        let mut page = page.clone().say(ui.t(
+            "Which cards form the bond? Enter selects or deselects a card.",
+            "绑定哪些网卡？按回车选中或取消选中。",
+        ));
+        page.is_wide = self.cards.len() > CARDS_IN_COLUMN_MAX;
+        let mut selected = if self.chosen.len() > 1 { self.cards.len() } else { 0 };
+        loop {
+            let mark = |card: &String| if self.chosen.contains(card) { 'x' } else { ' ' };
+            page.choices = self.cards.iter().map(|card| format!("[{}] {}", mark(card), card_line(ui, card))).collect();
+            page = page.choice(ui.t("Go on", "继续"));
+            selected = ui.choose(&page, selected)?;
+            page.notice.clear();
+            match self.cards.get(selected) {
+                Some(card) if self.chosen.contains(card) => self.chosen.retain(|other| other != card),
+                Some(card) => self.chosen.push(card.clone()),
+                None if self.chosen.len() > 1 => return Ok(()),
+                None => ui.t("Select at least two cards.", "请至少选中两块网卡。").clone_into(&mut page.notice),
+            }
+        }
+    }
+
+    fn bond_mode(&mut self, ui: &mut Ui, page: Page) -> Asked<()> {
+        let page = page
+            .say(ui.t("Which bonding mode?", "使用哪种绑定模式？"))
+            .choice(ui.t("Active-backup: works with any switch", "主备（active-backup）：适用于任何交换机"))
+            .choice(ui.t("LACP (802.3ad): must be configured on the switch", "LACP（802.3ad）：需要在交换机上配置"));
+        let first = BOND_MODES.iter().position(|mode| *mode == self.bond).unwrap_or(0);
+        BOND_MODES[ui.choose(&page, first)?].clone_into(&mut self.bond);
+        Ok(())
+    }
+
+    /// DHCP or a fixed address. Few networks need a VLAN, so it is a choice here and no question of its own.
+    fn kind(&mut self, ui: &mut Ui, page: &Page) -> Asked<()> {
+        let text = ui.t(
+            "Colleagues type the address of this machine, so it should stay the same: give it a fixed one, or have your DHCP \
+             server reserve one.",
+            "同事要输入本机的地址，因此地址最好保持不变：请设置固定地址，或在 DHCP 服务器上为本机保留地址。",
+        );
+        let language = ui.language();
+        loop {
+            let mut kinds = page.clone().say(text);
+            kinds =
+                kinds.choice(ui.t("Automatic (DHCP)", "自动获取（DHCP）")).choice(ui.t("A fixed address", "固定地址"));
+            if !self.is_basic {
+                let vlan = if self.vlan.is_empty() { ui.t("none", "无") } else { &self.vlan };
+                kinds = kinds
+                    .choice(ui.t("Change the VLAN first (now: {})", "先更改 VLAN（当前：{}）").replace("{}", vlan));
+            }
+            let chosen = ui.choose(&kinds, usize::from(self.is_fixed))?;
+            if chosen < 2 {
+                self.is_fixed = chosen == 1;
+                return Ok(());
+            }
+            let label = ui.t("VLAN ID, or nothing for an untagged port:", "VLAN ID；端口不带标签时留空：");
+            let asked = ui.ask_value(page, label, &self.vlan, &|text| checks::vlan(text, language));
+            stay(asked.map(|vlan| self.vlan = vlan))?;
         }
     }
 
@@ -152,6 +237,16 @@ impl NetworkDraft {
         };
         ui.ask(page, &mut Field { label, text, is_secret: false, check })
     }
+}
+
+fn has_cable(card: &str) -> bool {
+    std::fs::read_to_string(format!("/sys/class/net/{card}/carrier")).is_ok_and(|one| one.trim() == "1")
+}
+
+fn card_line(ui: &Ui, card: &str) -> String {
+    let cable =
+        if has_cable(card) { ui.t("cable plugged in", "已插网线") } else { ui.t("no cable", "未插网线") };
+    format!("{card}  {cable}")
 }
 
 /// The cards that are hardware, in the order of their names.

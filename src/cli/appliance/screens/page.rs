@@ -7,6 +7,8 @@ use icu_properties::props::EastAsianWidth;
 pub(super) const COLUMNS: usize = 79;
 /// Rows of a terminal on a serial line; the text console has one more.
 pub(super) const ROWS: usize = 24;
+/// Columns of the name before a value.
+const FACT_NAME_COLUMNS: usize = 12;
 
 /// A page as its author thinks of it.
 #[derive(Clone, Debug, Default)]
@@ -122,6 +124,11 @@ impl Page {
     pub(super) fn say(mut self, text: impl Into<String>) -> Self {
         self.text.push(text.into());
         self
+    }
+
+    /// The same with another row of a table of names and values.
+    pub(super) fn fact(self, name: &str, value: &str) -> Self {
+        self.say(format!("{}{}", padded(name, FACT_NAME_COLUMNS), value.trim()))
     }
 
     /// The same with another choice.

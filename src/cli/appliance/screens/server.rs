@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::language::Language;
 use crate::cli::admin_client::{AdminClient, AdminError};
+use crate::cli::user::take_away;
 use crate::server::addresses_file;
 
 /// The server of this machine.
@@ -32,6 +33,8 @@ pub(super) struct State {
     pub(super) version: String,
     /// The standby would take over.
     pub(super) has_standby: bool,
+    /// It is a data node of a pair.
+    pub(super) is_paired: bool,
 }
 
 /// The set-up link of a new server.
@@ -47,7 +50,7 @@ pub(super) enum Link {
 
 /// The disk with the messages.
 #[derive(Debug, Deserialize)]
-pub(super) struct Disk {
+pub(super) struct DiskUsage {
     pub(super) free_bytes: u64,
     pub(super) total_bytes: u64,
     pub(super) reserve_bytes: u64,
@@ -82,6 +85,7 @@ impl Server {
             sentences: sentences(&status, &overview, language),
             version: text(status.get("version")).unwrap_or_default(),
             has_standby: has("protected") && has("automatic_failover"),
+            is_paired: has("has_standby"),
         })
     }
 
@@ -112,7 +116,7 @@ impl Server {
     }
 
     /// How full its disk is.
-    pub(super) fn disk(&self) -> Result<Disk, String> {
+    pub(super) fn disk(&self) -> Result<DiskUsage, String> {
         let overview = self.get("/api/v1/admin/overview").map_err(|error| error.to_string())?;
         let disk = overview.get("disk").cloned().unwrap_or_default();
         serde_json::from_value(disk).map_err(|error| error.to_string())
@@ -146,6 +150,11 @@ impl Server {
         let password = answer.get("password").and_then(Value::as_str);
         password.map(str::to_owned).ok_or_else(|| "the server gave no password".to_owned())
     }
+
+    /// Turns off a user's two-factor authentication.
+    pub(super) fn reset_second_factor(&self, name: &str) -> Result<(), String> {
+        take_away(&self.client, name, "second-factor").map_err(|error| error.to_string())
+    }
 }
 
 /// The state as `holdfast status` says it, and what is most urgent as the browser says it.
@@ -159,7 +168,8 @@ fn sentences(status: &Value, overview: &Value, language: Language) -> Vec<String
         () => "by_hand",
     };
     let translated = language.of_overview(&format!("protection/{how}/name")).filter(|_| overview.is_object());
-    let state = if language == Language::Chinese { translated.or(said) } else { said };
+    // Of a single server, the status names a shell command.
+    let state = if language == Language::Chinese || how == "alone" { translated.or(said) } else { said };
     let mut sentences: Vec<String> =
         state.map(|state| format!("{}{state}", language.t("State: ", "状态："))).into_iter().collect();
     if let Some(finding) = overview.pointer("/findings/0") {
@@ -181,7 +191,7 @@ mod tests {
         let finding = json!({ "code": "no_backups", "level": "info", "detail": "No backups are made. If" });
         let overview = json!({ "has_standby": false, "findings": [finding] });
         let english = sentences(&status, &overview, Language::English);
-        assert_eq!(english[0], "State: this node is alone");
+        assert_eq!(english[0], "State: One server, no standby");
         assert!(english[1].starts_with("For your information: "), "{english:?}");
         let chinese = sentences(&status, &overview, Language::Chinese);
         assert_eq!(chinese, ["状态：只有一台服务器，没有备节点", "供参考：尚未设置备份"]);

@@ -23,6 +23,11 @@ impl Steps {
         Self(std::env::var_os(VARIABLE).map_or_else(|| FOLDER.into(), PathBuf::from))
     }
 
+    /// Whether the system has this step: the program may be newer than the system.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.0.join(name).is_file()
+    }
+
     /// Runs one to its end and gives what it printed, or why it failed in its own words.
     pub(super) fn run(&self, name: &str, arguments: &[&Path]) -> Result<String, String> {
         let mut printed = String::new();
@@ -83,10 +88,63 @@ pub(super) struct Disk {
     pub(super) is_removable: bool,
     /// The installation medium is on it.
     pub(super) is_medium: bool,
+    /// What erasing it would destroy.
+    pub(super) contents: Contents,
+}
+
+/// What a disk holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Contents {
+    /// The step does not say.
+    Unknown,
+    Empty,
+    /// An installed appliance.
+    Server,
+    /// A backup repository.
+    Backups,
+    /// Any other partition or file system.
+    Data,
+}
+
+impl Contents {
+    fn of_name(name: &str) -> Self {
+        match name {
+            "empty" => Self::Empty,
+            "server" => Self::Server,
+            "backups" => Self::Backups,
+            "data" => Self::Data,
+            _ => Self::Unknown,
+        }
+    }
+
+    fn label(self, language: Language) -> &'static str {
+        match self {
+            Self::Unknown => "",
+            Self::Empty => language.t("[empty]  ", "[空]  "),
+            Self::Server => language.t("[HOLDFAST SERVER]  ", "[磐信服务器]  "),
+            Self::Backups => language.t("[HOLDFAST BACKUPS]  ", "[磐信备份]  "),
+            Self::Data => language.t("[other data]  ", "[其他数据]  "),
+        }
+    }
+
+    /// What to say before it is erased; empty if the general warning is enough.
+    pub(super) fn warning(self, language: Language) -> &'static str {
+        match self {
+            Self::Server => language.t(
+                "WARNING: This disk holds a Holdfast server. Its messages and files will be lost.",
+                "警告：这块磁盘上有一台磐信服务器，其中的消息和文件都会丢失。",
+            ),
+            Self::Backups => language.t(
+                "WARNING: This disk holds Holdfast backups. They will be lost.",
+                "警告：这块磁盘上有磐信的备份，这些备份都会丢失。",
+            ),
+            Self::Unknown | Self::Empty | Self::Data => "",
+        }
+    }
 }
 
 impl Disk {
-    /// Reads a line: name, size in bytes, model, `removable` or nothing; between them tabs.
+    /// Reads a line: name, size in bytes, model, `removable` or nothing, contents; between them tabs.
     pub(super) fn of_line(line: &str) -> Option<Self> {
         let mut fields = line.split('\t').map(str::trim);
         let name = fields.next().filter(|name| !name.is_empty())?;
@@ -96,7 +154,8 @@ impl Disk {
         let model = fields.next().unwrap_or_default().to_owned();
         let is_removable = matches!(fields.next(), Some("removable" | "1" | "yes" | "true"));
         let is_medium = is_medium(&path);
-        Some(Self { path, size, model, is_removable, is_medium })
+        let contents = Contents::of_name(fields.next().unwrap_or_default());
+        Some(Self { path, size, model, is_removable, is_medium, contents })
     }
 
     /// Its short name, which people type to confirm.
@@ -107,7 +166,7 @@ impl Disk {
     /// It in a line.
     pub(super) fn line(&self, language: Language) -> String {
         let removable = if self.is_removable { language.t("  (removable)", "（可移动）") } else { "" };
-        format!("{}  {}  {}{removable}", self.name(), self.size, self.model)
+        format!("{}  {}  {}{}{removable}", self.name(), self.size, self.contents.label(language), self.model)
     }
 }
 
@@ -116,7 +175,7 @@ pub(super) fn size_of(bytes: u64) -> String {
     match bytes {
         10_000_000_000.. => format!("{} GB", bytes / 1_000_000_000),
         1_000_000_000.. => format!("{:.1} GB", bytes as f64 / 1e9),
-        _ => format!("{} MB", bytes / 1_000_000),
+        _ => format!("{} MB", bytes.div_ceil(1_000_000)),
     }
 }
 

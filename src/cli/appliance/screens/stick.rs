@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use holdfast_base::input::text_of;
 
+use super::language::Language;
 use super::steps::Steps;
 
 /// The longest text file that is looked into.
@@ -19,8 +20,8 @@ pub(super) struct Stick<'a> {
 
 impl<'a> Stick<'a> {
     /// Takes the stick that is plugged in, or says why there is none.
-    pub(super) fn open(steps: &'a Steps) -> Result<Self, String> {
-        let printed = steps.run("stick", &[Path::new("mount")])?;
+    pub(super) fn open(steps: &'a Steps, language: Language) -> Result<Self, String> {
+        let printed = steps.run("stick", &[Path::new("mount"), Path::new(language.name())])?;
         let folder = printed.lines().rfind(|line| !line.is_empty()).map(PathBuf::from);
         let folder =
             folder.filter(|folder| folder.is_dir()).ok_or_else(|| format!("stick mount: {}", printed.trim()))?;

@@ -24,7 +24,8 @@ pub(super) struct Order<'a> {
 
 impl Order<'_> {
     /// Writes the files that the step reads, and runs it. Gives the recovery key, if the step has made one.
-    fn carry_out(&self, ui: &mut Ui) -> Result<Option<String>, String> {
+    /// `has_written` is set once the step is past its checks.
+    fn carry_out(&self, ui: &mut Ui, has_written: &mut bool) -> Result<Option<String>, String> {
         let text = |error: std::io::Error| format!("{}: {error}", self.run.display());
         create_private_dir(self.run).map_err(text)?;
         let lock = File::create(self.run.join("lock")).map_err(text)?;
@@ -43,6 +44,7 @@ impl Order<'_> {
         let _ = ui.show(&page);
         let done = self.steps.follow(("write-disk", &[&answers]), &mut |line| {
             if let Some((part, text)) = progress_of(line) {
+                *has_written |= part > 0;
                 let full = usize::from(part) * BAR / 100;
                 let bar = format!("[{}{}] {part} %", "#".repeat(full), ".".repeat(BAR - full));
                 // The work goes on when nobody can see it.
@@ -59,16 +61,17 @@ impl Order<'_> {
 
 /// Installs. False: it failed, and somebody wants to change an answer.
 pub(super) fn write(ui: &mut Ui, order: &Order<'_>) -> Asked<bool> {
+    let mut has_written = false;
     let recovery = loop {
-        let error = match order.carry_out(ui) {
+        let error = match order.carry_out(ui, &mut has_written) {
             Ok(key) => break key,
             Err(error) => error,
         };
         let mut page = Page::new(ui.t("The installation failed", "安装失败"));
-        page = page.say(ui.t(
+        page = page.say(if has_written { ui.t(
             "The disk may be half written: the machine does not start from it until an installation succeeds. The cause:",
             "磁盘可能只写入了一部分，在安装成功之前无法从它启动。原因：",
-        ));
+        ) } else { ui.t("The disk was not changed. The cause:", "磁盘未作任何更改。原因：") });
         page = page.choice(ui.t("Try again", "重试")).choice(ui.t("Change an answer", "修改之前的回答"));
         page.notice = error;
         match ui.choose(&page, 0) {
@@ -109,8 +112,9 @@ fn keep_key(ui: &mut Ui, key: &str) -> Asked<()> {
 fn finished(ui: &mut Ui, steps: &Steps) -> Asked<()> {
     let mut page = Page::new(ui.t("Installed", "安装完成"));
     page = page.say(ui.t(
-        "Take out the installation medium (USB stick or disc) and restart. The screen then shows the address for the browser.",
-        "请取出安装介质（U 盘或光盘），然后重新启动。之后屏幕会显示用浏览器访问的地址。",
+        "Take out the installation medium (USB stick or disc) once the restart has begun. If it stays in, the installed system starts all \
+         the same. The screen then shows the address for the browser.",
+        "重新启动开始后，请取出安装介质（U 盘或光盘）；即使不取出，也会启动已安装的系统。之后屏幕会显示用浏览器访问的地址。",
     ));
     page = page.choice(ui.t("Restart", "重新启动")).choice(ui.t("Switch off", "关机"));
     loop {
