@@ -1,6 +1,7 @@
 //! `holdfast update`: install a new version on this machine, go back, be content. Root's helper is a hidden part of it, and what
 //! whoever makes releases signs them with.
 
+use std::env::consts::ARCH;
 use std::fs::{self, File};
 use std::io::{self, IsTerminal as _, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -30,15 +31,15 @@ const LEVEL_OF_0_1: u32 = 4;
 
 /// `holdfast update`
 #[derive(Clone, Debug, Args)]
-#[command(after_help = "\
-A release is one signed file, holdfast-VERSION-linux-x86_64.tar.gz. In a pair,
+#[command(after_help = format!("\
+A release is one signed file, holdfast-VERSION-linux-{ARCH}.tar.gz. In a pair,
 update the standby first.
 
 Examples:
   holdfast update look              show versions and check results
   sudo holdfast update apply FILE   install; rolls back automatically on failure
   holdfast update accept            keep the new version; no rollback afterwards
-  holdfast update back              roll back to the previous version")]
+  holdfast update back              roll back to the previous version"))]
 pub struct UpdateArgs {
     #[command(subcommand)]
     command: UpdateCommand,
@@ -82,7 +83,7 @@ struct LookArgs {
 
 #[derive(Clone, Debug, Args)]
 struct ApplyArgs {
-    /// The new version: holdfast-VERSION-linux-x86_64.tar.gz
+    #[arg(help = format!("The new version: holdfast-VERSION-linux-{ARCH}.tar.gz"))]
     file: PathBuf,
     /// Allow installing a version older than the running one
     #[arg(long)]

@@ -15,6 +15,8 @@ const PROGRAM: &str = "holdfast";
 /// The note beside it, in English and Chinese. It is written last: while it is there, the program is whole.
 const NOTE: &str = "README.txt";
 const TEXT: &str = include_str!("README.txt");
+/// The architecture that the program runs on, as the note names it.
+const ARCHITECTURE: &str = if cfg!(target_arch = "x86_64") { "x86-64" } else { std::env::consts::ARCH };
 /// What the note begins with, before its version.
 const BEGINS: &str = "Holdfast ";
 /// Bytes of a note that is read back.
@@ -37,7 +39,7 @@ pub(super) fn leave(place: &dyn Place, folder: &Path) -> Result<bool, BackupErro
 fn leave_as(place: &dyn Place, folder: &Path, (program, version): (&Path, &str)) -> Result<bool, BackupError> {
     let mut file = File::open(program).map_err(BackupError::io("open", program))?;
     let bytes = file.metadata().map_err(BackupError::io("look up", program))?.len();
-    let note = TEXT.replace("VERSION", version);
+    let note = TEXT.replace("VERSION", version).replace("ARCHITECTURE", ARCHITECTURE);
     if bytes > PROGRAM_BYTES_MAX || !is_wanted(place, (&note, version), bytes)? {
         return Ok(false);
     }
@@ -98,6 +100,7 @@ mod tests {
         assert_eq!(fs::metadata(folder.join(PROGRAM)).unwrap().permissions().mode() & 0o777, 0o755);
         let note = fs::read_to_string(folder.join(NOTE)).unwrap();
         assert!(note.starts_with("Holdfast 0.10.0: ") && note.contains("磐信 0.10.0"), "{note}");
+        assert_eq!(note.matches(ARCHITECTURE).count(), 2, "in both languages: {note}");
         fs::write(folder.join(PROGRAM), "half").unwrap();
         assert!(leave(&new, "0.10.0"), "damaged");
         fs::write(folder.join(NOTE), "my holiday photos").unwrap();

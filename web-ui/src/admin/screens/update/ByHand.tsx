@@ -14,7 +14,7 @@ const COMMANDS = {
     [
       "replace",
       [
-        `tar -xf holdfast-${version}-linux-x86_64.tar.gz`,
+        `tar -xf holdfast-${version}-linux-$(uname -m).tar.gz`,
         "sudo systemctl stop holdfast",
         `sudo install -m 0755 holdfast-${version}/bin/holdfast /usr/local/bin/holdfast`,
         "sudo systemctl start holdfast",
