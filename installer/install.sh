@@ -202,9 +202,23 @@ version_of() { "$1" --version 2>/dev/null | sed -n 's/^holdfast \([^ ]*\).*/\1/p
 
 # --- Checks: nothing is changed before all of them have passed ------------------------------------------------------------
 
+check_machine() {
+  case $(uname -sm) in
+  "Linux x86_64" | "Linux aarch64") machine=$(uname -m) ;;
+  *) fail "Holdfast runs on x86-64 and aarch64 Linux; this machine is $(uname -sm)" "磐信只能在 x86-64 和 aarch64 Linux 上运行，本机是 $(uname -sm)" ;;
+  esac
+  # The ELF header: the magic number, and the architecture at byte 18. check_files reports a missing or damaged binary.
+  case $(od -An -v -tx1 -N20 "$here/bin/holdfast" 2>/dev/null | tr -d ' \n') in
+  7f454c46*3e00) built_for=x86_64 ;;
+  7f454c46*b700) built_for=aarch64 ;;
+  *) return 0 ;;
+  esac
+  [ "$built_for" = "$machine" ] ||
+    fail "this archive is for $built_for, but this machine is $machine: use the archive whose name ends in linux-$machine.tar.gz" \
+      "这个安装包适用于 $built_for，而本机是 $machine：请使用文件名以 linux-$machine.tar.gz 结尾的安装包"
+}
+
 check_files() {
-  [ "$(uname -sm)" = "Linux x86_64" ] ||
-    fail "Holdfast runs on x86-64 Linux; this machine is $(uname -sm)" "磐信只能在 x86-64 Linux 上运行，本机是 $(uname -sm)"
   for file in bin/holdfast $RELEASE_FILES; do require "$file"; done
   version=$(sed -n 's/^version=//p' "$here/VERSION")
   case $version in '' | *[!0-9A-Za-z.+-]* | .*) fail "$here/VERSION is damaged: copy the archive again" "$here/VERSION 已损坏：请重新复制安装包" ;; esac
@@ -271,6 +285,7 @@ check_what_is_there() {
 }
 
 check_all() {
+  check_machine
   check_signature "$@"
   check_files
   check_clock
@@ -292,6 +307,7 @@ tell_plan() {
   elif [ "$before" = "$version" ]; then say "Holdfast $version is installed. What is missing will be put right:" "磐信 $version 已经安装。将检查并补全："
   else say "Holdfast $before will be replaced by $version:" "将把磐信 $before 换成 $version："; fi
   plan "the program: $lib/$version" "程序：$lib/$version"
+  [ "$machine" != aarch64 ] || plan "the aarch64 build is a preview: it has been tested only under emulation" "aarch64 版本是预览版：只在模拟器中测试过"
   [ -z "$by_hand" ] || plan "the installation made by hand is taken over, with its data and settings" "接管手动安装的版本，数据和设置都保留"
   [ -z "$signed_by" ] || plan "the release is signed by $signed_by" "这个版本由 $signed_by 签名"
   [ -z "$skips_signature" ] || plan "the signature is NOT verified, and the release's update keys are trusted from now on" \

@@ -29,6 +29,15 @@ fn each_refusal_names_the_cause_and_changes_nothing() {
         machine.refused(1, &script, says);
     };
     broken("truncate -s 1000000 bin/holdfast", "bin/holdfast is damaged");
+    broken(r"printf '\267' | dd of=bin/holdfast bs=1 seek=18 conv=notrunc", "for aarch64, but this machine is x86_64");
+    let pretend = |name: &str| {
+        format!(
+            "mkdir fake && echo '[ $1 = -m ] || printf \"Linux \"; echo {name}' >fake/uname && chmod +x fake/uname &&
+            PATH=$PWD/fake:$PATH"
+        )
+    };
+    broken(&pretend("aarch64"), "for x86_64, but this machine is aarch64");
+    broken(&pretend("riscv64"), "this machine is Linux riscv64");
     broken("rm holdfast.service", "unpack the archive again");
     broken("sed -i 's/^released=.*/released=2999-01-01/' VERSION", "the clock is wrong");
     broken("mkdir /var/lib/holdfast && mount -t tmpfs -o size=90m none /var/lib/holdfast", "make room");
