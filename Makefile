@@ -8,6 +8,7 @@ TRIPLE := x86_64-unknown-linux-gnu
 TARGET_DIR := $(or $(CARGO_TARGET_DIR),target)
 BINARY := $(TARGET_DIR)/$(TRIPLE)/release/holdfast
 DEV_BINARY := $(TARGET_DIR)/$(TRIPLE)/debug/holdfast
+ARM_BINARY := $(TARGET_DIR)/arm/shipped/aarch64-unknown-linux-gnu/release/holdfast
 UI_STAMP := web-ui/node_modules/.holdfast-installed
 UI_DIST := web-ui/dist/index.html
 UI_SOURCES := $(wildcard $(shell git ls-files web-ui docs 2>/dev/null))
@@ -41,6 +42,28 @@ ui: tools $(UI_DIST)
 build: ui ## Build the static release binary with the embedded web client
 	cargo build --release --locked
 	@ls -l $(BINARY)
+
+ARM_COMPILER := gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+
+.PHONY: arm-compiler qemu-user build-arm test-arm
+arm-compiler:
+	@{ command -v aarch64-linux-gnu-gcc && [ -e "$$(aarch64-linux-gnu-gcc -print-file-name=libc.a)" ]; } >/dev/null || { \
+	  echo "the aarch64 C compiler or C library is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq --no-install-recommends $(ARM_COMPILER) || { echo "install them: apt-get install $(ARM_COMPILER)"; exit 1; }; }
+
+# Without the recommended packages, which register binfmt_misc handlers.
+qemu-user:
+	@command -v qemu-aarch64 >/dev/null || { \
+	  echo "qemu-aarch64 is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq --no-install-recommends qemu-user || { echo "install it: apt-get install qemu-user"; exit 1; }; }
+
+build-arm: ui arm-compiler ## Cross-compile the static aarch64 binary, a preview (installs Debian packages)
+	packaging/dist/build-arm.sh
+	@ls -l $(ARM_BINARY)
+
+# HOLDFAST and HOLDFAST_ARM name existing binaries to test instead of building them.
+test-arm: qemu-user $(if $(HOLDFAST),,build) $(if $(HOLDFAST_ARM),,build-arm) ## Test the aarch64 binary under qemu-user on data written by the x86-64 binary
+	python3 tests/arm/preview.py $(or $(HOLDFAST),$(BINARY)) $(or $(HOLDFAST_ARM),$(ARM_BINARY))
 
 # Naming a test makes Cargo choose the same features as for `make test`, so that the two share every compiled crate.
 dev: ui ## Build the debug binary (fast build, unoptimised)
@@ -249,9 +272,11 @@ packers:
 
 # KEY=FILE signs it; the default key is in ~/.config/holdfast, and is created if it is missing.
 # As root it makes the ISO, too, and SOURCES=no leaves out the disc with that one's sources (1 GB from Debian).
-dist: ui packers ## Build the release artefacts in target/dist: tarball, packages, ISO, sources, SBOM, licences
+# ARM=no leaves out the aarch64 tarball.
+WITH_ARM := $(filter-out no,$(or $(ARM),yes))
+dist: ui packers $(if $(WITH_ARM),build-arm) ## Build the release artefacts in target/dist: tarballs, packages, ISO, sources, SBOM, licences
 	packaging/dist/build.sh
-	packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/dist
+	packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/dist $(if $(WITH_ARM),$(ARM_BINARY))
 
 dist-twice: ui ## Check that the release build is reproducible (slow)
 	packaging/dist/twice.sh

@@ -5,6 +5,7 @@
 #
 # SOURCE_DATE_EPOCH      when it was released, Unix time [default: the time of the latest commit]
 # HOLDFAST_BUILD         12 hex digits of the commit [default: as the program says, else the latest commit]
+# HOLDFAST_CROSS_BINARY  the same build for another architecture, packed in place of BINARY, which is still the one that is run
 # HOLDFAST_LICENCES      a folder whose contents lie beside LICENSE in licences/
 # HOLDFAST_PACK_LEVEL    how hard to compress, 0 to 9 [default: 9]
 # HOLDFAST_SYSTEM        an ISO of the appliance, whose system lies in system/: an update then replaces that, too
@@ -29,7 +30,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 dir=$work/holdfast-$version
 mkdir -p "$dir/bin" "$dir/manual" "$dir/licences"
-cp "$binary" "$dir/bin/holdfast"
+cp "${HOLDFAST_CROSS_BINARY:-$binary}" "$dir/bin/holdfast"
 cp "$source/installer/install.sh" "$source"/installer/systemd/holdfast.service "$source"/installer/systemd/holdfast-update.* "$dir/"
 cp -R "$source/installer/lib" "$dir/"
 printf 'version=%s\nbuild=%s\nreleased=%s\n' "$version" "$build" "$(date -d "@$time" +%Y-%m-%d)" >"$dir/VERSION"

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Makes everything that somebody without internet gets from a built program: packaging/dist/dist.sh BINARY FOLDER
+# Makes everything that somebody without internet gets from a built program: packaging/dist/dist.sh BINARY FOLDER [ARM-BINARY]
+# ARM-BINARY is the aarch64 build of the same commit. It is packed, but never run.
 #
 # KEY          private key of `holdfast update keygen`: signs the tarball [default: see packaging/release-key.sh]
 # SOURCES      no: without the disc that has the sources of what the ISO takes from Debian
@@ -9,8 +10,9 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 tree=$(cd "$here/../.." && pwd)
 fail() { echo "make dist: $*" >&2; exit 1; }
-[ $# = 2 ] || { echo "usage: packaging/dist/dist.sh BINARY FOLDER" >&2; exit 2; }
-binary=$(realpath "$1") out=$2
+[ $# = 2 ] || [ $# = 3 ] || { echo "usage: packaging/dist/dist.sh BINARY FOLDER [ARM-BINARY]" >&2; exit 2; }
+binary=$(realpath "$1") out=$2 arm=${3:-}
+[ -z "$arm" ] || readelf -h "$arm" | grep -q AArch64 || fail "$arm is not an aarch64 binary: run make build-arm"
 commit=$(git -C "$tree" rev-parse HEAD) || fail "the source archive is made by git: run this in a clone"
 command -v rpmbuild >/dev/null || fail "rpmbuild is missing: apt-get install rpm"
 command -v dpkg-deb >/dev/null || fail "dpkg-deb is missing: install the package dpkg"
@@ -22,6 +24,8 @@ export SOURCE_DATE_EPOCH
 said=$("$binary" --version)
 version=$(echo "$said" | cut -d' ' -f2)
 case $said in *"($(echo "$commit" | cut -c1-12))") ;; *) echo "make dist: the program is $said, and the sources are $commit" >&2 ;; esac
+build=$(echo "$said" | sed 's/.*(\(.*\))/\1/')
+[ -z "$arm" ] || grep -qF "$build" "$arm" || fail "$arm is not built from commit $build, as $binary is: build both again"
 rm -rf "$out"
 mkdir -p "$out"
 out=$(realpath "$out")
@@ -38,6 +42,13 @@ cp "$HOLDFAST_LICENCES/sbom.cdx.json" "$out/holdfast-$version.cdx.json"
 echo "Tarball"
 bundle=$out/holdfast-$version-linux-x86_64.tar.gz
 "$tree/packaging/signed-tarball.sh" "$binary" "$bundle"
+
+if [ -n "$arm" ]; then
+  echo "Tarball for aarch64 (preview)"
+  node "$here/parts.mjs" "$work/licences-arm" "$version" aarch64
+  HOLDFAST_CROSS_BINARY=$arm HOLDFAST_LICENCES=$work/licences-arm \
+    "$tree/packaging/signed-tarball.sh" "$binary" "$out/holdfast-$version-linux-aarch64.tar.gz"
+fi
 
 echo "Packages"
 "$tree/packaging/deb/build.sh" "$binary" "$out/holdfast_${version}_amd64.deb"

@@ -17,6 +17,11 @@ const PURPOSES = [
     "适用于所有 x86-64 Linux，也用于更新：程序、安装脚本、系统服务和手册。推荐从这里开始。",
   ],
   [
+    /linux-aarch64\.tar\.gz$/,
+    "Preview for 64-bit ARM Linux (Kunpeng, Phytium), and for its updates. Tested only under emulation, not on hardware.",
+    "预览版，适用于 64 位 ARM Linux（鲲鹏、飞腾），也用于更新。只在模拟器中测试过，尚未在真实硬件上运行。",
+  ],
+  [
     /appliance\.tar\.gz$/,
     "Update for machines that were installed from the ISO: the program, and a newer system around it.",
     "用于更新通过安装光盘安装的机器：包含程序和较新的系统。",

@@ -1,5 +1,6 @@
 // Lists what others wrote and what is in the program: the licence texts, and the same as an SBOM (CycloneDX 1.5). One list for both,
-// of Rust, of npm and of the C library. usage: node packaging/dist/parts.mjs FOLDER VERSION; SOURCE_DATE_EPOCH is the SBOM's time.
+// of Rust, of npm and of the C library. usage: node packaging/dist/parts.mjs FOLDER VERSION [aarch64]
+// SOURCE_DATE_EPOCH is the SBOM's time.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -15,7 +16,10 @@ import { dirname, join, resolve } from "node:path";
  */
 
 const tree = resolve(import.meta.dirname, "../..");
-const [folder = "", version = ""] = process.argv.slice(2);
+const [folder = "", version = "", architecture = "x86_64"] = process.argv.slice(2);
+/** The C compiler, and the suffix of the Debian packages with its libraries. */
+const toolchain =
+  architecture === "aarch64" ? { cc: "aarch64-linux-gnu-gcc", suffix: "-arm64-cross" } : { cc: "cc", suffix: "" };
 const LICENCE = /^(licen[cs]es?|copying|copyright|notice|unlicense)([-_.].*)?$/i;
 const SOURCE = /\.(rs|c|h|js|ts|py|json|html)$/;
 
@@ -46,7 +50,7 @@ function texts(of) {
 function crates() {
   /** @type {Metadata} */
   const { packages, resolve: graph } = JSON.parse(
-    said("cargo", "metadata", "--format-version=1", "--locked", "--filter-platform=x86_64-unknown-linux-gnu"),
+    said("cargo", "metadata", "--format-version=1", "--locked", `--filter-platform=${architecture}-unknown-linux-gnu`),
   );
   const lock = readFileSync(join(tree, "Cargo.lock"), "utf8");
   const sums = new Map(
@@ -105,13 +109,14 @@ function modules() {
 /** What the compilers add to every static program. @returns {Part[]} */
 function runtime() {
   const rust = said("rustc", "--version").split(" ")[1] ?? "";
-  const gcc = said("cc", "-dumpversion");
+  const gcc = said(toolchain.cc, "-dumpversion");
   const read = (/** @type {string} */ path) => {
     if (existsSync(path)) return [readFileSync(path, "utf8").trim()];
     throw new Error(`${path} is missing, and with it a licence of what is in the program: build on Debian or Ubuntu`);
   };
   const own = { authors: [], needs: [] };
-  const glibc = said("getconf", "GNU_LIBC_VERSION").split(" ")[1] ?? "";
+  const macros = said(toolchain.cc, "-E", "-dM", "-include", "features.h", "-x", "c", "/dev/null");
+  const glibc = ["__GLIBC__", "__GLIBC_MINOR__"].map((name) => macros.match(`#define ${name} (\\d+)`)?.[1]).join(".");
   const apache = readFileSync(join(tree, "LICENSE"), "utf8").trim();
   return [
     {
@@ -128,7 +133,7 @@ function runtime() {
       version: glibc,
       licence: "LGPL-2.1-or-later",
       purl: `pkg:generic/glibc@${glibc}`,
-      texts: [...read("/usr/share/doc/libc6-dev/copyright"), ...read("/usr/share/common-licenses/LGPL-2.1")],
+      texts: [...read(`/usr/share/doc/libc6-dev${toolchain.suffix}/copyright`), ...read("/usr/share/common-licenses/LGPL-2.1")],
     },
     {
       ...own,
@@ -136,7 +141,7 @@ function runtime() {
       version: gcc,
       licence: "GPL-3.0-or-later WITH GCC-exception-3.1",
       purl: `pkg:generic/libgcc@${gcc}`,
-      texts: read(`/usr/share/doc/libgcc-${gcc}-dev/copyright`),
+      texts: read(`/usr/share/doc/libgcc-${gcc}-dev${toolchain.suffix}/copyright`),
     },
   ];
 }
