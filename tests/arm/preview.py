@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from http.client import HTTPSConnection
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlsplit
@@ -74,7 +75,8 @@ def server(program: list[str], data: Path) -> Iterator[Client]:
     with tempfile.TemporaryFile("w+") as log, subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log) as process:
         try:
             assert process.stdout and select.select([process.stdout], [], [], TIMEOUT_SECONDS)[0], "the server did not start"
-            started = json.loads(process.stdout.readline())
+            # One indented JSON object.
+            started = json.loads(b"".join(takewhile(lambda line: line != b"}\n", process.stdout)) + b"}")
             yield Client(urlsplit(started["url"]).port, started.get("setup_link"))
             process.terminate()
             assert process.wait(TIMEOUT_SECONDS) == 0, f"the server exited with {process.returncode}"

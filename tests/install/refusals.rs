@@ -33,7 +33,7 @@ fn each_refusal_names_the_cause_and_changes_nothing() {
     let pretend = |name: &str| {
         format!(
             "mkdir fake && echo '[ $1 = -m ] || printf \"Linux \"; echo {name}' >fake/uname && chmod +x fake/uname &&
-            PATH=$PWD/fake:$PATH"
+            export PATH=$PWD/fake:$PATH"
         )
     };
     broken(&pretend("aarch64"), "for x86_64, but this machine is aarch64");
