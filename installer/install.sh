@@ -241,8 +241,8 @@ check_clock() {
   today=$(date -u +%Y%m%d)
   [ "$today" -lt "${released:-0}" ] || return 0
   now=$(date '+%Y-%m-%d %H:%M')
-  fail "the clock is wrong: it says $now, before this version was made. Set it: date -s '2027-01-31 14:05'" \
-    "时钟不对：现在显示 $now，早于这个版本的发布日期。请先校准：date -s '2027-01-31 14:05'"
+  fail "the clock is wrong: it says $now, before this version was made. Set it: date -s 'YYYY-MM-DD HH:MM'" \
+    "时钟不对：现在显示 $now，早于这个版本的发布日期。请先校准：date -s '年-月-日 时:分'"
 }
 
 free_mib() { # of the disk on which a path is or will be

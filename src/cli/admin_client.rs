@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_admin::update::service_data;
 use holdfast_base::http::{full_body, handshake};
 use holdfast_base::ops::datadir::{admin_socket, with_short_path};
 use http_body_util::{BodyExt, Limited};
@@ -83,6 +84,10 @@ impl fmt::Display for Problem {
 impl fmt::Display for AdminError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            AdminError::NotRunning { data } if *data == service_data(Path::new("/")) => f.write_str(
+                "no server is running on this data directory: start it with systemctl enable --now holdfast; if it does not stay up, \
+                 holdfast doctor says why",
+            ),
             AdminError::NotRunning { data } => {
                 let data = data.display();
                 write!(f, "no server is running on this data directory: start it with holdfast serve --data {data}")

@@ -176,7 +176,9 @@ pub(super) fn confirmed(question: &str) -> Result<bool, CliError> {
         ));
     }
     let mut out = io::stderr().lock();
-    write!(out, "{question} [yes/no] ").and_then(|()| out.flush()).map_err(CliError::failed)?;
+    write!(out, "{question} Type yes in full to go on [yes/no]: ")
+        .and_then(|()| out.flush())
+        .map_err(CliError::failed)?;
     let mut answer = String::new();
     io::stdin().read_line(&mut answer).map_err(CliError::failed)?;
     Ok(answer.trim().eq_ignore_ascii_case("yes"))

@@ -424,7 +424,9 @@ fn summary(condition: PairCondition, status: &Status, settings: &PairSettings) -
     let active = status.active.map(name).unwrap_or_default();
     match condition {
         PairCondition::Alone => "this node is alone: `holdfast pair invite` adds a standby".to_owned(),
-        PairCondition::NoActive => "no node is active: nothing can be sent until one is".to_owned(),
+        PairCondition::NoActive => {
+            "no node is active as far as this one knows: nothing can be sent until one is".to_owned()
+        }
         PairCondition::NotTakenOver => {
             format!("{active} is silent, and this node has not taken over: the notices say why")
         }

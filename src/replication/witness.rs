@@ -410,8 +410,10 @@ impl WitnessHandle {
         let certificate_warning = self.shared.certificate_warning();
         let mut summary = if silent.is_empty() {
             "both data nodes are heard".to_owned()
+        } else if let [member] = silent.as_slice() {
+            format!("member {member} is not heard")
         } else {
-            format!("member {} is not heard", silent.join(" and "))
+            format!("members {} are not heard", silent.join(" and "))
         };
         if let Some(warning) = &certificate_warning {
             summary = format!("{summary}; {warning}");

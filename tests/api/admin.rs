@@ -192,6 +192,7 @@ async fn a_certificate_is_uploaded_and_new_connections_get_it() {
     let (mut server, owner) = Server::start_set_up(Options::default()).await;
     let own = owner.api.get("/admin/certificate").await.expect(200);
     assert_eq!(own["own_ca"], true);
+    assert!(own["ca_not_after_unix_seconds"].as_i64() > own["not_after_unix_seconds"].as_i64(), "{own}");
     let ca = server.api().get("/tls/ca.pem").await;
     assert_eq!((ca.status, ca.header("content-type")), (200, "application/x-pem-file"));
     assert_eq!(ca.text(), std::fs::read_to_string(server.data().join("tls/ca.pem")).unwrap());

@@ -64,7 +64,12 @@ async fn who_is_disabled_there_is_cut_off_and_the_directory_undoes_only_that() {
         corp.chat(json!({"sync_seconds": 1, "disabled_filter": "employeeType=left"})).await;
     let zhang = enter(&owner.api, "zhang.wei").await;
     let mut socket = Ws::connect(&zhang.api).await;
+    let body = corp.body(json!({"disabled_filter": "employeeType=left"}));
+    let warnings =
+        async || owner.api.post("/admin/directories/test", body.clone()).await.expect(200)["warnings"].clone();
+    assert_eq!(warnings().await[0]["code"], "disabled_filter_unmatched");
     corp.set(ZHANG, "employeeType", "left");
+    assert_eq!(warnings().await, json!([]));
     socket.closed().await;
     assert!(!is_in(&zhang).await);
     log_in(&owner.api, "zhang.wei", SECRET).await.refused(403, "user_disabled");

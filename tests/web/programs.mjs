@@ -97,6 +97,9 @@ step("nothing is sent until its address is allowed", async () => {
   await audit(olivia, "programs-failing", until);
   assert.equal(got.length, 0);
   const addresses = card(olivia, en.programs.addresses);
+  await addresses.getByRole("textbox", { name: en.programs.allowed }).fill(`https://${address}/`);
+  await addresses.getByRole("button", { name: en.common.save }).click();
+  await addresses.getByText(en.programs.errors.invalid_allowed_address).waitFor();
   await addresses.getByRole("textbox", { name: en.programs.allowed }).fill(address);
   await addresses.getByRole("button", { name: "Save" }).click();
   await until("the message arrives", () => got.some((one) => one.data.message?.body === "第一条"));
@@ -158,6 +161,7 @@ step("on a phone an answer is for all, and an error can be tried again", async (
   await xiaoyu.getByRole("button", { name: zh.composer.send, exact: true }).tap();
   const answers = xiaoyu.getByRole("log", { name: zh.slash.answers });
   await answers.getByText(zh.slash.errors.command_unanswered).waitFor();
+  await answers.getByText(fill(zh.slash.cause.status, { status: 500 })).waitFor();
   await audit(xiaoyu, "programs-away-phone", until);
   says = { status: 200, text: JSON.stringify({ response_type: "in_channel", text: "db 已上线" }) };
   await answers.getByRole("button", { name: zh.common.retry }).tap();
@@ -176,4 +180,14 @@ step("the console on a phone, in Chinese", async () => {
   const phone = await open("olivia", "/admin/integrations", PHONE);
   await card(phone, zh.programs.outgoing).getByText("Deployer").waitFor();
   await audit(phone, "programs-console-phone", until);
+});
+
+step("the language that is chosen in the console lasts", async () => {
+  const page = await open("olivia", "/admin/integrations");
+  const locale = async () => (await ask(people.olivia.token, "GET", "/me")).user.locale;
+  assert.equal(await locale(), "en");
+  await page.getByRole("combobox", { name: en.language.label }).selectOption("zh-CN");
+  await until("the account's language", async () => (await locale()) === "zh-CN");
+  await page.reload();
+  await card(page, zh.programs.outgoing).waitFor();
 });

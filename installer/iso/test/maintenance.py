@@ -161,8 +161,8 @@ def menus(lab: Lab) -> None:
             go_home(vm, "HTTPS port +443")
             power_off(vm)
         # The card is in another slot, the drives come in the other order, and the ISO is first in the boot order.
-        hardware = [*disk, *usb(*reversed(sticks)), *cd(lab.iso, is_first=True), "-global", "virtio-net-pci.addr=12.0"]
-        with closing(Vm(lab.folder, "menus", "bios", tap("first"), *hardware)) as vm:
+        hardware = [*disk, *usb(*reversed(sticks)), *cd(lab.iso, is_first=True)]
+        with closing(Vm(lab.folder, "menus", "bios", tap("first"), *hardware, card_slot=18)) as vm:
             Server(FIRST, 443).wait_ready(PATIENCE)
             step("menus: with the ISO in the drive the installed system starts, at its address although its card moved, on port 443")
             sign_in(vm)

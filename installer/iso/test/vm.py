@@ -79,7 +79,7 @@ class Line:
 class Vm:
     """A machine with a disk, and perhaps the ISO in its drive. `firmware`: bios, efi or secure."""
 
-    def __init__(self, folder: Path, name: str, firmware: str, network: str, *more: str) -> None:
+    def __init__(self, folder: Path, name: str, firmware: str, network: str, *more: str, card_slot: int = 4) -> None:
         self.folder, self.name = folder, name
         base = folder / name
         args = ["qemu-system-x86_64", "-name", name, *processor(), "-m", "1536", "-display", "none"]
@@ -92,7 +92,7 @@ class Vm:
             args += self.uefi(firmware == "secure")
         args += ["-drive", f"if=none,id=disk,format=raw,file={base}.disk,cache=writeback"]
         args += ["-device", "virtio-blk-pci,drive=disk,bootindex=1"]
-        args += ["-netdev", network, "-device", f"virtio-net-pci,netdev=net,mac=52:54:00:00:00:{sum(name.encode()) % 256:02x}"]
+        args += ["-netdev", network, "-device", f"virtio-net-pci,netdev=net,addr={card_slot:x},mac=52:54:00:00:00:{sum(name.encode()) % 256:02x}"]
         self.errors = Path(f"{base}.err").open("wb")
         self.process = subprocess.Popen([*args, *more], stderr=self.errors)
         for _ in range(100):

@@ -161,20 +161,22 @@ pub(super) async fn groups_of(
     Ok(all)
 }
 
-/// Marks those of these people below `base` whom the admin's own filter calls disabled.
+/// Marks those of these people below `base` whom the admin's own filter calls disabled. Returns how many entries the filter
+/// matched, if it was used.
 pub(super) async fn mark_disabled(
     wire: &mut Wire,
     settings: &DirectorySettings,
     base: &str,
     people: &mut [Person],
-) -> Result<(), Trouble> {
-    if !settings.disabled_filter.is_empty() && !people.is_empty() {
-        let filter = format!("(&{}{})", settings.people_filter, settings.disabled_filter);
-        let found = wire.all(Search { base, filter: Some(&filter), attributes: &id_attributes(settings) }).await?;
-        let disabled: HashSet<Bytes> = found.iter().flat_map(|entry| ids(settings, entry)).collect();
-        people.iter_mut().for_each(|person| person.disabled |= disabled.contains(&person.id));
+) -> Result<Option<usize>, Trouble> {
+    if settings.disabled_filter.is_empty() || people.is_empty() {
+        return Ok(None);
     }
-    Ok(())
+    let filter = format!("(&{}{})", settings.people_filter, settings.disabled_filter);
+    let found = wire.all(Search { base, filter: Some(&filter), attributes: &id_attributes(settings) }).await?;
+    let disabled: HashSet<Bytes> = found.iter().flat_map(|entry| ids(settings, entry)).collect();
+    people.iter_mut().for_each(|person| person.disabled |= disabled.contains(&person.id));
+    Ok(Some(found.len()))
 }
 
 /// Reads all of a directory. `links` are those of its accounts.
@@ -202,7 +204,15 @@ async fn read_whole(directory: &Directory, links: &[&Link], purpose: Purpose) ->
     let attributes = &attributes(settings);
     let search = Search { base: &settings.base, filter: Some(&settings.people_filter), attributes };
     wire.each(search, &mut |entry| reading.people.push(whole(&entry))).boxed().await?;
-    mark_disabled(&mut wire, settings, &settings.base, &mut reading.people).await?;
+    let matched = mark_disabled(&mut wire, settings, &settings.base, &mut reading.people).await?;
+    // A server answers a filter on an attribute that it hides as if no entry matched.
+    if purpose == Purpose::Test && matched == Some(0) {
+        reading.warnings.push(WarningCode::DisabledFilterUnmatched.with(format!(
+            "The disabled filter {} matches no one. If someone is disabled, check that the service account may read the filter's \
+             attributes: otherwise they can still sign in.",
+            settings.disabled_filter
+        )));
+    }
     if reading.people.iter().all(|person| person.id.is_empty() || person.name.is_empty()) {
         let (count, id, name) = (reading.people.len(), &settings.id_attribute, &settings.username_attribute);
         reading.doubt =

@@ -51,36 +51,39 @@ impl Cause {
 
     fn told(self, said: &str) -> Trouble {
         let (what, help) = match self {
-            Self::Unreachable => ("It cannot be reached", "Check its address, DNS and the firewall."),
-            Self::Timeout => ("It does not answer in time", "See whether it runs, and check the firewall."),
+            Self::Unreachable => ("The directory cannot be reached", "Check its address, DNS and the firewall."),
+            Self::Timeout => ("The directory did not respond in time", "See whether it runs, and check the firewall."),
             // Their explanations come with advice.
             Self::Certificate => ("Its certificate is not trusted", ""),
             Self::TlsHandshake => ("No encrypted connection could be established", ""),
-            Self::Unavailable => ("It is busy or unavailable", "Look into its own log, or enter a second server."),
+            Self::Unavailable => ("The directory is busy or unavailable", "Check its log, or enter a second server."),
             Self::Signature => (
                 "Its ID tokens cannot be verified",
                 "Give the client a signing key at the provider, such as RSA with 2048 bits for RS256.",
             ),
-            Self::NoTls => {
-                ("It does not speak TLS there", "Use ldaps:// with port 636, or give it a certificate for StartTLS.")
-            }
+            Self::NoTls => (
+                "The directory does not offer TLS on this port",
+                "Use ldaps:// with port 636, or give it a certificate for StartTLS.",
+            ),
             Self::AccountRefused => {
-                ("It refuses the service account", "Check name and password, and whether they have expired.")
+                ("The directory refused the service account", "Check name and password, and whether they have expired.")
             }
             Self::SizeLimit => (
-                "It gives only some of its entries",
+                "The directory returned only some of its entries",
                 "Lift the limit of the service account. OpenLDAP: limits dn.exact=\"ACCOUNT\" size.prtotal=unlimited",
             ),
-            Self::BaseMissing => ("It has no such base", "Check the base, and that the service account may read it."),
+            Self::BaseMissing => {
+                ("The base DN does not exist", "Check the base, and that the service account may read it.")
+            }
             Self::GroupMissing => {
                 ("A group cannot be read", "Choose it again if it was renamed, or let the service account read it.")
             }
             Self::Nobody => {
-                ("It gives nobody", "Check base, filter and attributes, and what the service account may read.")
+                ("No users were found", "Check base, filter and attributes, and what the service account may read.")
             }
-            Self::TooMuch => ("It gives too much", "Narrow the base or the filter."),
-            Self::IssuerDiffers => ("It names another issuer", "Enter exactly that one."),
-            Self::Broken => ("Its answer is of no use", "Look into its own log."),
+            Self::TooMuch => ("The directory returned too much data", "Narrow the base or the filter."),
+            Self::IssuerDiffers => ("The provider reports a different issuer", "Enter it exactly as reported."),
+            Self::Broken => ("The response is invalid", "Check the directory's log."),
         };
         let said: String = said.chars().filter(|c| !c.is_control()).take(500).collect();
         let detail = format!("{what} ({}). {help}", said.trim()).trim_end().to_owned();

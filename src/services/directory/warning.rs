@@ -8,6 +8,7 @@ use utoipa::ToSchema;
 #[serde(rename_all = "snake_case")]
 pub(super) enum WarningCode {
     StatusUnreadable,
+    DisabledFilterUnmatched,
     LockoutCount,
     SecretUnverified,
     UsernameClaim,

@@ -187,8 +187,11 @@ fn entries<'a>(fields: &'a Fields, name: &str) -> impl Iterator<Item = (&'a str,
 /// The labels that a heading does not show, as `name=value`.
 fn other_labels(fields: &Fields) -> Vec<String> {
     let place = PLACES.into_iter().find(|name| inner(fields, ["labels", name]).is_some());
-    let others = entries(fields, "labels")
-        .filter(|(name, _)| !matches!(*name, "alertname" | "severity") && Some(*name) != place);
+    let is_shown = |name: &str, value: &str| match name {
+        "severity" => ["critical", "warning", "info"].iter().any(|coloured| value.eq_ignore_ascii_case(coloured)),
+        _ => name == "alertname" || Some(name) == place,
+    };
+    let others = entries(fields, "labels").filter(|(name, value)| !is_shown(name, value));
     others.map(|(name, value)| markdown::one_line(&format!("{name}={value}"))).collect()
 }
 

@@ -1,5 +1,7 @@
 //! Pieces of Markdown. The chat's own rules leave a text as it is where it would mean nothing, so little has to be escaped.
 
+use holdfast_base::input::calls;
+
 use crate::limits::WEBHOOK_TEXT_BYTES_MAX;
 
 /// A line in bold, without what would end it.
@@ -38,6 +40,20 @@ pub(super) fn push_mention(out: &mut String, mention: &str, next: &str) {
     out.extend(out.ends_with(is_word).then_some(' '));
     out.push_str(mention);
     out.extend(next.starts_with(is_word).then_some(' '));
+}
+
+/// A text in which `@all`, `@here` and their like notify no one: they get a blank after the sign.
+pub(super) fn without_group_mentions(text: &str) -> String {
+    let is_group = |rest: &str| {
+        let starts = |name: &str| rest.get(..name.len()).is_some_and(|start| start.eq_ignore_ascii_case(name));
+        calls::ALL.iter().chain(&calls::ONLINE).any(|name| starts(name) && calls::ends(name, rest))
+    };
+    let (mut out, mut copied) = (String::with_capacity(text.len()), 0);
+    for (at, sign) in text.match_indices(['@', '＠']).filter(|(at, sign)| is_group(&text[at + sign.len()..])) {
+        out.extend([&text[copied..at], sign, " "]);
+        copied = at + sign.len();
+    }
+    out + &text[copied..]
 }
 
 /// A text on one line.

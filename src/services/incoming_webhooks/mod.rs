@@ -179,7 +179,9 @@ fn of_value(value: &Value, language: Language) -> Posted {
     };
     let has = |name: &str| fields.contains_key(name);
     let (manners, text) = if has("object_kind") || has("event_name") {
-        (Manners::Text, gitlab::text(fields).or_else(|| Some(as_it_came(value))))
+        // Anyone who can comment or commit there writes this text.
+        let text = gitlab::text(fields).unwrap_or_else(|| as_it_came(value));
+        (Manners::Text, Some(markdown::without_group_mentions(&text)))
     } else if has("msgtype") {
         (Manners::Robot, robots::text(fields))
     } else if has("msg_type") {

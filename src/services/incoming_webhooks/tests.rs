@@ -358,6 +358,19 @@ fn a_pipelines_sign_follows_its_status_and_not_its_label() {
 }
 
 #[test]
+fn a_comment_in_gitlab_does_not_notify_the_whole_channel() {
+    let note = "@ALL ＠所有人 @here, @anna @allison ops@all.example";
+    let text = posted(&json!({ "object_kind": "note", "object_attributes": { "note": note } })).text.unwrap();
+    assert!(text.ends_with("> @ ALL ＠ 所有人 @ here, @anna @allison ops@all.example"), "{text}");
+}
+
+#[test]
+fn a_severity_that_the_colour_does_not_name_stays_a_label() {
+    let text = |severity| posted(&json!({ "alerts": [alert("firing", severity)] })).text.unwrap();
+    assert!(text("P1").contains("`severity=P1`") && !text("Critical").contains("severity"));
+}
+
+#[test]
 fn gitlab() {
     let project = json!({ "path_with_namespace": "mike/diaspora", "web_url": "http://git.example/mike/diaspora" });
     let event = |kind: &str, more: Value| {

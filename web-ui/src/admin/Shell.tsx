@@ -4,6 +4,7 @@ import { useMediaQuery } from "@mantine/hooks";
 import { Outlet } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { me, updateMe } from "../api/calls";
 import { LanguageChoice, ThemeChoice } from "../ui/choices";
 import { useFreshPage } from "../ui/fresh-page";
 import { useAccess } from "./access";
@@ -15,6 +16,12 @@ import { Icon } from "./ui/icons";
 
 /** Below this width the navigation is behind a button. */
 const NARROW = "(max-width: 900px)";
+
+/** The account's language wins over the browser's choice at the next page load. If this fails, the choice lasts until then. */
+async function saveLanguage(locale: string): Promise<void> {
+  const { user } = await me();
+  if (user.locale !== "" && user.locale !== locale) await updateMe(user, { locale });
+}
 
 export function Shell() {
   const { t } = useTranslation();
@@ -100,7 +107,7 @@ function Navigation({ onGo, onFind }: { onGo: () => void; onFind: () => void }) 
           <span>{t("console.to_chat")}</span>
         </a>
         <div className="hf-row">
-          <LanguageChoice />
+          <LanguageChoice onChosen={(locale) => void saveLanguage(locale).catch(() => undefined)} />
           <ThemeChoice />
         </div>
       </div>

@@ -4152,6 +4152,11 @@ export interface components {
         };
         /** @description A certificate, and whether people get here with it. */
         CertificateInUse: components["schemas"]["CertificateInfo"] & {
+            /**
+             * Format: int64
+             * @description When the built-in CA's certificate expires, in Unix seconds; null while an installed certificate is in use.
+             */
+            ca_not_after_unix_seconds?: number | null;
             /** @description Hosts that people type and the certificate does not name: their browsers warn them, and programs refuse. */
             unnamed_hosts: string[];
         };
@@ -4675,7 +4680,7 @@ export interface components {
         /** @description A limitation that does not prevent signing in, or that only a sign-in can rule out. */
         DirectoryWarning: {
             /** @description Stable, for programs and translations. */
-            code: "status_unreadable" | "lockout_count" | "secret_unverified" | "username_claim" | "groups_scope";
+            code: "status_unreadable" | "disabled_filter_unmatched" | "lockout_count" | "secret_unverified" | "username_claim" | "groups_scope";
             /** @description What was found and what to do, in English. */
             detail: string;
         };

@@ -124,3 +124,16 @@ test("texts that are needed while the language changes are loaded in the new one
   await changing;
   expect(i18next.t("nav.search")).toBe(read("zh-CN.chat.json").get("nav.search"));
 });
+
+test("every group of error texts is offered by the code", () => {
+  const paths = readdirSync(ROOT, { recursive: true, encoding: "utf8" }).filter((path) => /\.tsx?$/.test(path));
+  const code = paths.map((path) => readFileSync(join(ROOT, path), "utf8")).join("\n");
+  const keys = readdirSync(LOCALES).flatMap((file) => [
+    ...flat(JSON.parse(readFileSync(join(LOCALES, file), "utf8"))).keys(),
+  ]);
+  const groups = new Set(
+    keys.map((key) => /^(.+\.errors)\.[^.]+$/.exec(key)?.[1]).filter((group) => group !== undefined),
+  );
+  expect(groups.size).toBeGreaterThan(10);
+  expect([...groups].filter((group) => !code.includes(`offerErrorTexts("${group}")`))).toEqual([]);
+});

@@ -1,7 +1,8 @@
 // Above the message field: what programs have answered to oneself alone.
 import { Button, Loader } from "@mantine/core";
-import type { RefObject } from "react";
+import { type RefObject, useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
+import { toApiError } from "../api/errors";
 import { Body } from "../chat/MessageRow";
 import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
@@ -15,12 +16,30 @@ interface Props {
 export function Answers({ channelId, area }: Props) {
   const { t } = useTranslation();
   const answers = useAnswers(channelId);
+  const list = useRef<HTMLDivElement>(null);
+  const newest = answers.at(-1);
+  useEffect(() => {
+    if (newest && list.current) list.current.scrollTop = list.current.scrollHeight;
+  }, [newest]);
   return (
-    <div role="log" aria-label={t("slash.answers")} className="sl-answers" hidden={answers.length === 0}>
+    <div ref={list} role="log" aria-label={t("slash.answers")} className="sl-answers" hidden={answers.length === 0}>
       {answers.map((answer) => (
         <One key={answer.key} answer={answer} onDone={() => area.current?.focus()} />
       ))}
     </div>
+  );
+}
+
+const CAUSES = ["not_allowed", "unknown_host", "unreachable", "certificate", "timeout", "broken"] as const;
+
+/** What to tell the administrator. The server's detail is one of the causes, or the program's HTTP status. */
+function Cause({ error }: { error: unknown }) {
+  const { t } = useTranslation();
+  const { code, message } = toApiError(error);
+  if (code !== "command_unanswered") return null;
+  const cause = CAUSES.find((known) => known === message);
+  return (
+    <div className="hf-dim">{cause ? t(`slash.cause.${cause}`) : t("slash.cause.status", { status: message })}</div>
   );
 }
 
@@ -52,6 +71,7 @@ function One({ answer, onDone }: { answer: Answer; onDone: () => void }) {
       ) : error ? (
         <>
           <ErrorNote error={error} />
+          <Cause error={error} />
           <Button variant="subtle" size="compact-sm" onClick={() => again(answer)}>
             {t("common.retry")}
           </Button>

@@ -3,14 +3,18 @@ import { type MantineColorScheme, useMantineColorScheme } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { currentLocale, LOCALES, type Locale, setLocale } from "../i18n";
 
-export function LanguageChoice() {
+export function LanguageChoice({ onChosen }: { onChosen?: (locale: Locale) => void }) {
   const { t } = useTranslation();
   return (
     <select
       className="hf-select"
       aria-label={t("language.label")}
       value={currentLocale()}
-      onChange={(event) => void setLocale(event.currentTarget.value as Locale)}
+      onChange={(event) => {
+        const locale = event.currentTarget.value as Locale;
+        void setLocale(locale);
+        onChosen?.(locale);
+      }}
     >
       {LOCALES.map((locale) => (
         <option key={locale} value={locale} lang={locale}>

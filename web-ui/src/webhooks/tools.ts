@@ -10,7 +10,8 @@ export const TO_COPY: Partial<Record<Tool, (url: string) => string>> = {
 receivers:
   - name: chat
     webhook_configs:
-      - url: ${url}`,
+      - url: ${url}
+        max_alerts: 5000`,
   zabbix: () => `var p = JSON.parse(value), request = new HttpRequest();
 request.addHeader('Content-Type: application/json');
 var answer = request.post(p.URL, JSON.stringify({ text: p.Subject + '\\n' + p.Message }));

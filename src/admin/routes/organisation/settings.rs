@@ -95,13 +95,16 @@ pub(crate) struct CertificateInUse {
     certificate: CertificateInfo,
     /// Hosts that people type and the certificate does not name: their browsers warn them, and programs refuse.
     unnamed_hosts: Vec<String>,
+    /// When the built-in CA's certificate expires, in Unix seconds; null while an installed certificate is in use.
+    ca_not_after_unix_seconds: Option<i64>,
 }
 
 impl CertificateInUse {
     /// `asked` is the address by which whoever asks came here.
     fn of(app: &App, certificate: CertificateInfo, asked: Option<WebAddress>) -> Self {
         let unnamed_hosts = unnamed_hosts(app, &certificate, asked);
-        Self { certificate, unnamed_hosts }
+        let ca = app.tls.as_ref().filter(|_| certificate.own_ca).and_then(|tls| tls.ca_info().ok());
+        Self { certificate, unnamed_hosts, ca_not_after_unix_seconds: ca.map(|ca| ca.not_after_unix_seconds) }
     }
 }
 

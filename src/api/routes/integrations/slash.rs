@@ -237,6 +237,7 @@ pub(crate) async fn run(
     let signed = Signed::new(&secret, (&post.id, now / 1_000), &post.body);
     let url = command.spec.as_ref().map(|spec| spec.url.as_str()).unwrap_or_default();
     let rules = outgoing::rules(view)?;
+    let silent = |why: &str| unanswered(&body.command, why);
     let answer = Line::ask((url, &rules), &signed, &post.body).await.map_err(|trouble| silent(trouble.code()))?;
     if !(200..300).contains(&answer.status) {
         return Err(silent(&answer.status.to_string()));
@@ -259,7 +260,8 @@ fn place_of(stream: &Stream, id: ChannelId) -> (ChannelId, Option<ChannelId>) {
 }
 
 /// The program is away, or answers nothing that is an answer.
-fn silent(why: &str) -> ApiError {
+fn unanswered(command: &str, why: &str) -> ApiError {
+    tracing::warn!(command, cause = why, "a slash command failed");
     let title = "The integration for this command is not responding.";
     ApiError::new(StatusCode::BAD_GATEWAY, "command_unanswered", title).with_detail(why)
 }

@@ -49,7 +49,7 @@ impl Cells<'_> {
     /// Whether the person is to get an account. `Err` has the field whose value is neither yes nor no.
     pub(super) fn is_enabled(&self) -> Result<bool, Field> {
         let read = |field| parse_enabled(self.shown(field), field == Field::Enabled).ok_or(field);
-        Ok(read(Field::Enabled)? && read(Field::Disabled)?)
+        Ok(read(Field::Enabled)? && read(Field::Disabled)? && !means_disabled(self.shown(Field::Status)))
     }
 
     /// The details. A value that cannot be used is left empty and noted: it must not keep the person from getting an account.
@@ -85,15 +85,21 @@ impl Cells<'_> {
     }
 }
 
+/// Whether a cell has a word for a disabled account or a former employee.
+fn means_disabled(cell: &str) -> bool {
+    const WORDS: &str = "disabled inactive deactivated terminated resigned retired left former deleted \
+                         禁用 已禁用 停用 已停用 未启用 离职 已离职 退休 已退休 注销 已注销 已删除";
+    let cell = half_width(cell).trim().to_lowercase();
+    WORDS.split(' ').any(|word| word == cell)
+}
+
 /// Whether a cell says that somebody is enabled; `yes` is what "yes" means in its column. An empty cell says so.
 fn parse_enabled(cell: &str, yes: bool) -> Option<bool> {
     Some(match half_width(cell).trim().to_lowercase().as_str() {
         "yes" | "y" | "true" | "1" | "是" | "√" | "✓" => yes,
         "no" | "n" | "false" | "0" | "否" | "×" => !yes,
         "" | "enabled" | "active" | "启用" | "已启用" | "正常" | "在职" | "试用" | "试用期" => true,
-        "disabled" | "inactive" | "禁用" | "已禁用" | "停用" | "已停用" | "未启用" | "离职" | "已离职" => {
-            false
-        }
+        _ if means_disabled(cell) => false,
         _ => return None,
     })
 }

@@ -32,6 +32,8 @@ pub(super) enum Field {
     Enabled,
     /// The opposite.
     Disabled,
+    /// Any word for the state of the account or the employment; some of them mean disabled.
+    Status,
 }
 
 impl Field {
@@ -49,6 +51,7 @@ impl Field {
             Self::Email => "email",
             Self::Enabled => "enabled",
             Self::Disabled => "disabled",
+            Self::Status => "status",
         }
     }
 
@@ -87,6 +90,10 @@ const KNOWN: &[(Field, &str)] = &[
         "enabled isenabled accountenabled active isactive 启用 是否启用 已启用 启用状态 在职 是否在职 在职状态",
     ),
     (Field::Disabled, "disabled isdisabled accountdisabled 禁用 是否禁用 停用 是否停用 是否离职"),
+    (
+        Field::Status,
+        "employmentstatus employeestatus accountstatus status 员工状态 人员状态 账号状态 帐号状态 用户状态 状态",
+    ),
 ];
 
 /// The field that a heading stands for, and its rank among the headings for that field.
@@ -212,7 +219,7 @@ mod tests {
         for heading in ["First name", "名"] {
             assert_eq!(field(heading), Some(Field::GivenName), "{heading}");
         }
-        for heading in ["", "职位", "Status", "Manager's name", "上级姓名", "序号", "ID"] {
+        for heading in ["", "职位", "Marital status", "Manager's name", "上级姓名", "序号", "ID"] {
             assert_eq!(field(heading), None, "{heading}");
         }
     }

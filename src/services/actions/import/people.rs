@@ -381,6 +381,20 @@ mod tests {
     }
 
     #[test]
+    fn a_status_column_leaves_out_former_staff_and_no_one_else() {
+        for text in
+            ["Login,Status\naa,Active\nbb,Terminated\ncc,On leave\n", "账号,员工状态\naa,在职\nbb,离职\ncc,实习\n"]
+        {
+            let list = listed(text);
+            assert_eq!(
+                (names(&list), notes(&list)),
+                (vec![(2, "aa", "aa"), (4, "cc", "cc")], vec!["not_enabled 3".into()])
+            );
+            assert_eq!(problems(&list), []);
+        }
+    }
+
+    #[test]
     fn people_who_are_not_enabled_are_left_out_and_noted() {
         for text in [
             "Login,Enabled\naa,TRUE\nbb,no\ncc,\n",

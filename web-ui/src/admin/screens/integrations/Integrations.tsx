@@ -4,6 +4,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as server from "../../../api/calls";
 import type { Channel } from "../../../api/types";
+import { offerErrorTexts } from "../../../ui/error-text";
 import { NewWebhook, Row } from "../../../webhooks";
 import { all, type Webhook } from "../../../webhooks/calls";
 import { usePages, useRead } from "../../reading";
@@ -17,6 +18,8 @@ import { Bots } from "./Bots";
 import { Commands } from "./Commands";
 import { OutgoingWebhooks } from "./Outgoing";
 import { Paused } from "./Paused";
+
+offerErrorTexts("programs.errors");
 
 export default function Integrations() {
   const { t } = useTranslation();

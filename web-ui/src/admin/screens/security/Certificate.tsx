@@ -1,6 +1,6 @@
 // The certificate in use: for which names, until when, and which addresses of people it leaves out.
 import { Button } from "@mantine/core";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { toApiError } from "../../../api/errors";
 import { shortDate } from "../../../i18n/format";
@@ -19,6 +19,8 @@ import { Print } from "./Print";
 const DAY_MS = 86_400_000;
 /** From here on somebody has to get another one; the server renews its own by itself. */
 const SOON_DAYS = 30;
+/** As the overview: every device has to import the renewed one. */
+const CA_SOON_DAYS = 180;
 
 export function Certificate({ paired }: { paired: boolean }) {
   const { t } = useTranslation();
@@ -29,7 +31,7 @@ export function Certificate({ paired }: { paired: boolean }) {
   const [changed, setChanged] = useState(false);
   const back = useAct(calls.ownCertificate, [["certificate"], ["server"]], () => setChanged(true));
   const [renewing, setRenewing] = useState(false);
-  const renew = useAct(calls.renewCa, [["server"]]);
+  const renew = useAct(calls.renewCa, [["certificate"], ["server"]]);
   const certificate = read.data;
   const code = read.error ? toApiError(read.error).code : null;
   const isOwn = certificate?.own_ca === true;
@@ -110,8 +112,23 @@ export function InUse({ certificate }: { certificate: calls.Certificate }) {
   const { t } = useTranslation();
   const ends = certificate.not_after_unix_seconds * 1_000;
   const days = Math.floor((ends - Date.now()) / DAY_MS);
-  const state = days < 0 ? "expired" : days < SOON_DAYS && !certificate.own_ca ? "soon" : "valid";
-  const tones: Record<typeof state, Tone> = { expired: "bad", soon: "warn", valid: "good" };
+  const caEnds = certificate.ca_not_after_unix_seconds ? certificate.ca_not_after_unix_seconds * 1_000 : null;
+  const caDays = caEnds === null ? Number.POSITIVE_INFINITY : (caEnds - Date.now()) / DAY_MS;
+  const ofCa = caDays < 0 ? "ca_expired" : caDays < CA_SOON_DAYS ? "ca_soon" : "valid";
+  const state = days < 0 ? "expired" : days < SOON_DAYS && !certificate.own_ca ? "soon" : ofCa;
+  const tones: Record<typeof state, Tone> = {
+    expired: "bad",
+    soon: "warn",
+    ca_expired: "bad",
+    ca_soon: "warn",
+    valid: "good",
+  };
+  const until = (ms: number) => (
+    <span>
+      {shortDate(ms)} (<When ms={ms} />)
+    </span>
+  );
+  const caFacts: [string, ReactNode][] = caEnds === null ? [] : [[t("security.certificate.ca_until"), until(caEnds)]];
   return (
     <>
       <div className="hf-row se-wrap">
@@ -135,12 +152,8 @@ export function InUse({ certificate }: { certificate: calls.Certificate }) {
               ))}
             </ul>,
           ],
-          [
-            t("security.certificate.until"),
-            <span key="until">
-              {shortDate(ends)} (<When ms={ends} />)
-            </span>,
-          ],
+          [t("security.certificate.until"), until(ends)],
+          ...caFacts,
           [t("security.certificate.issuer"), certificate.issuer],
           [t("security.certificate.fingerprint"), <Print key="print" value={certificate.sha256_fingerprint} />],
         ]}
