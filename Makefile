@@ -209,6 +209,20 @@ verify: ui ## Check formatting, lints, rustdoc, dependencies and TypeScript type
 	cargo test --locked --workspace --quiet --test tidy dependencies::
 	cd web-ui && npm run check
 
+RUFF := $(TARGET_DIR)/ruff/bin/ruff
+
+$(RUFF):
+	@python3 -m venv $(TARGET_DIR)/ruff && $(TARGET_DIR)/ruff/bin/pip install --quiet --disable-pip-version-check ruff==0.17.8
+
+# SC2034 and SC2154 are about variables that one script shares with another that it sources.
+.PHONY: verify-scripts
+verify-scripts: $(RUFF) ## Lint the shell and Python scripts (installs ShellCheck and Ruff)
+	@command -v shellcheck >/dev/null || { \
+	  echo "shellcheck is missing: trying apt-get"; \
+	  apt-get update -qq && apt-get install -y -qq shellcheck || { echo "install it: apt-get install shellcheck"; exit 1; }; }
+	git grep -lE '^#!/bin/sh|^# shellcheck shell=' -- installer packaging | xargs shellcheck --severity=warning --exclude=SC2034,SC2154
+	git ls-files '*.py' ':!tests/fixtures' | xargs $(RUFF) check --quiet --no-cache --isolated --select E4,E7,E9,F,B
+
 fix: tools $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the OpenAPI document and client types
 	cargo fmt --all
 	cargo clippy --fix --allow-dirty --allow-staged --workspace --all-targets

@@ -61,7 +61,10 @@ fn wrong_answers_are_named_and_right_ones_stay() {
     screen.answer("The paper says something else", "\x7fi\r");
     screen.answer("Take out the installation medium", "1\r");
     assert_eq!(screen.ends(), Some(0));
+    check_what_was_installed(&machine);
+}
 
+fn check_what_was_installed(machine: &Machine) {
     let disk = format!("disk={}", machine.path("sda").display());
     let expected = [
         "language=en",
@@ -81,7 +84,7 @@ fn wrong_answers_are_named_and_right_ones_stay() {
         "restore=",
         "encrypt=passphrase",
     ];
-    assert_eq!(answers(&machine), expected);
+    assert_eq!(answers(machine), expected);
     assert_eq!((machine.said("phrase").as_str(), machine.said("ended").as_str()), ("correct horse", "reboot\n"));
     for secret in ["answers", "passphrase", "recovery-key"] {
         assert!(!machine.path("run").join(secret).exists(), "{secret} stays behind");
