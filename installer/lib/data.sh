@@ -21,6 +21,7 @@ find_data() {
 }
 
 is_paired() { [ -e "${1:-$data}/pair/pair.toml" ]; }
+# shellcheck disable=SC2120  # install.sh passes a directory
 has_data() { [ -e "${1:-$data}/node.toml" ] || is_paired "$@"; }
 # The setup link exists from the first start until the first owner does.
 is_set_up() {
@@ -47,7 +48,7 @@ check_wanted_data() {
   ! is_set_up "$known_data" ||
     fail "this server's data is in $known_data. To move it, stop the service, move that directory to $data, and run this command again" \
       "本服务器的数据在 $known_data。如需迁移，请先停止服务，把该目录移到 $data，再重新执行本命令"
-  [ ! -e "$data" ] || { [ -d "$data" ] && ! ls -A "$data" | grep -qvx -e 'lost+found' -e holdfast.toml; } ||
+  [ ! -e "$data" ] || { [ -d "$data" ] && [ -z "$(find "$data/" -mindepth 1 -maxdepth 1 ! -name 'lost+found' ! -name holdfast.toml)" ]; } ||
     fail "$data is neither empty nor a Holdfast data directory: choose a directory below it, such as ${data%/}/holdfast" \
       "$data 既不是空目录，也不是磐信的数据目录：请使用它下面的目录，例如 ${data%/}/holdfast"
 }
