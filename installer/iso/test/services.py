@@ -17,7 +17,9 @@ SMB_PASSWORD = "a comma, a blank and a $ign"
 def running(folder: Path, name: str, *command: str | Path) -> Iterator[None]:
     """A program that runs meanwhile."""
     with (folder / f"{name}.log").open("wb") as log:
-        process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True)
+        # It also ends if the test is killed. A session of its own: smbd signals its whole process group.
+        guarded = ["setpriv", "--pdeathsig", "KILL", *command]
+        process = subprocess.Popen(guarded, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True)
         try:
             yield
         finally:
