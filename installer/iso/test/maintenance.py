@@ -126,6 +126,7 @@ def add_storage(vm: Vm) -> None:
     converse(vm, (menu, "4"), ("Server and path", f"{ADDRESS}:/backups"), ("/mnt/nfs/holdfast", ""))
     for password, result in (("wrong", "Permission denied"), (SMB_PASSWORD, "/mnt/smb/holdfast")):
         converse(vm, (menu, "5"), ("Share, such as", rf"\\{ADDRESS}\backups"), ("DOMAIN", SMB_USER), ("Password:", password), (result, ""))
+    vm.console.expect(r"/mnt/disk/holdfast  \d+ MB free.*/mnt/usb2/holdfast  \d+ MB free", PATIENCE)
     go_home(vm, menu)
 
 
@@ -268,6 +269,7 @@ def clone(lab: Lab) -> None:
             for vm in (first, second):
                 sign_in(vm)
             run(second, "grep -c 'Slave Interface' /proc/net/bonding/bond0 | grep -x 2 && hostname | grep -x second")
+            run(second, "grep -x $(cat /sys/class/net/bond0/address) /sys/class/net/enp*/bonding_slave/perm_hwaddr")
             second.monitor.say("set_link net off")
             run(first, f"until ping -c 1 -I vlan10 {SECOND} && ping -c 1 {VIRTUAL}; do sleep 1; done")
             run(first, f"until {HOLDFAST} status --json | grep -q '\"protected\": true'; do sleep 1; done")
