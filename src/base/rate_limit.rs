@@ -158,12 +158,26 @@ pub struct Buckets<K> {
     refill: u64,
     buckets_max: usize,
     map: HashMap<K, u64>,
+    /// The latest time at which a token was taken.
+    latest: u64,
 }
 
 impl<K: Hash + Eq + Clone> Buckets<K> {
     /// Buckets of `burst` tokens, of which one comes back every `refill`.
     pub fn new((burst, refill): (u32, u64), buckets_max: usize) -> Self {
-        Buckets { burst: burst.max(1), refill: refill.max(1), buckets_max: buckets_max.max(1), map: HashMap::new() }
+        Buckets {
+            burst: burst.max(1),
+            refill: refill.max(1),
+            buckets_max: buckets_max.max(1),
+            map: HashMap::new(),
+            latest: 0,
+        }
+    }
+
+    /// Whether the clock was set back by more than an empty bucket needs to fill. The debts would then last for the whole step, so
+    /// they no longer count.
+    fn is_clock_set_back(&self, now: u64) -> bool {
+        self.latest.saturating_sub(now) > u64::from(self.burst).saturating_mul(self.refill)
     }
 
     /// The same, counting in milliseconds.
@@ -175,11 +189,16 @@ impl<K: Hash + Eq + Clone> Buckets<K> {
     pub fn wait(&self, key: &K, now: u64) -> Option<u64> {
         let debt = self.map.get(key).copied().unwrap_or(0).saturating_sub(now);
         let allowed_debt = u64::from(self.burst - 1) * self.refill;
-        (debt > allowed_debt).then(|| debt - allowed_debt)
+        (debt > allowed_debt && !self.is_clock_set_back(now)).then(|| debt - allowed_debt)
     }
 
     /// Takes a token from the bucket of `key`.
     pub fn take(&mut self, key: K, now: u64) {
+        if self.is_clock_set_back(now) {
+            self.map.clear();
+            self.latest = now;
+        }
+        self.latest = self.latest.max(now);
         if self.map.len() >= self.buckets_max && !self.map.contains_key(&key) {
             self.make_room(now);
         }
@@ -253,6 +272,17 @@ mod tests {
         assert_eq!(limiter.attempt("li.lei", address(1), 10_000), LoginDecision::Allowed);
         assert_eq!(limiter.attempt("li.lei", address(1), 10_000), limited(10));
         assert_eq!(limiter.attempt("han.meimei", address(1), 10_000), LoginDecision::Allowed);
+    }
+
+    #[test]
+    fn a_clock_that_is_set_back_locks_no_one_out() {
+        let (limiter, eight_hours) = (limiter(3, 100, 10), 8 * 3_600_000);
+        assert_eq!(limiter.attempt("a", address(1), eight_hours), LoginDecision::Allowed);
+        for _ in 0..3 {
+            assert_eq!(limiter.attempt("a", address(1), 5_000), LoginDecision::Allowed);
+        }
+        assert_eq!(limiter.attempt("a", address(1), 5_000), limited(10), "the limit holds on the new clock");
+        assert_eq!(limiter.attempt("a", address(1), 4_000), limited(11), "a small step resets nothing");
     }
 
     #[test]

@@ -14,10 +14,11 @@ async fn the_screen_shows_what_the_server_says() {
     let token = server.setup_token();
     let (data, url) = (server.data().display().to_string(), server.url());
     let machine = Machine::new();
+    machine.prints("machine.status", "urls=https://10.0.0.9\n");
     machine.prints("machine.report", "# uname -a\n");
     let shown = tokio::task::spawn_blocking(move || {
         let mut screen = machine.line(&["console", "--language", "en", "--data", &data]);
-        let text = screen.sees(&[&url, "One server, no standby"]);
+        let text = screen.sees(&[&url, "One server, no standby", "if that fails: https://10.0.0.9"]);
         let whole: String = text.split_whitespace().collect();
         let fingerprint = status["certificate"]["sha256_fingerprint"].as_str().unwrap();
         assert!(whole.replace(':', "").contains(&fingerprint.replace(':', "")), "{text}");

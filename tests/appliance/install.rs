@@ -35,7 +35,7 @@ fn wrong_answers_are_named_and_right_ones_stay() {
         "480 GB  [HOLDFAST SERVER]  SAMSUNG MZ7",
         "Not offered: sdz, the installation medium.",
     ]);
-    assert!(!text.contains("Stick"), "{text}");
+    assert!(!text.contains("Stick") && text.contains("sdy, smaller than 8 GB"), "{text}");
     screen.press("1\r");
     screen.answer("A new server", "\r");
     screen.answer("Should the messages on the disk be unreadable", "2\r");

@@ -43,7 +43,7 @@ impl Machine {
         machine.step(
             "disks",
             &format!(
-                "printf '{root}/sda\\t480103981056\\tSAMSUNG MZ7\\t\\tserver\\n{root}/sdz\\t8000000000\\tStick\\tremovable\\n'"
+                "printf '{root}/sda\\t480103981056\\tSAMSUNG MZ7\\t\\tserver\\n{root}/sdz\\t8000000000\\tStick\\tremovable\\n{root}/sdy\\t4000000000\\tSmall\\t\\n'"
             ),
         );
         let fails = format!("[ ! -e {root}/full ] || {{ echo 'no room on the disk' >&2; exit 1; }}");

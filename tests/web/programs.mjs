@@ -185,9 +185,9 @@ step("the console on a phone, in Chinese", async () => {
 step("the language that is chosen in the console lasts", async () => {
   const page = await open("olivia", "/admin/integrations");
   const locale = async () => (await ask(people.olivia.token, "GET", "/me")).user.locale;
-  assert.equal(await locale(), "en");
-  await page.getByRole("combobox", { name: en.language.label }).selectOption("zh-CN");
-  await until("the account's language", async () => (await locale()) === "zh-CN");
+  assert.equal(await locale(), "zh-CN");
+  await page.getByRole("combobox", { name: zh.language.label }).selectOption("en");
+  await until("the account's language", async () => (await locale()) === "en");
   await page.reload();
-  await card(page, zh.programs.outgoing).waitFor();
+  await card(page, en.programs.outgoing).waitFor();
 });

@@ -66,9 +66,9 @@ def go_home(vm: Vm, shown: str) -> None:
     vm.console.expect(HOME, PATIENCE)
 
 
-def stick(lab: Lab, name: str) -> Path:
+def stick(lab: Lab, name: str, size: int = 256 << 20) -> Path:
     """An empty USB drive with FAT."""
-    image = empty_disk(lab.folder / f"{name}.usb", 256 << 20)
+    image = empty_disk(lab.folder / f"{name}.usb", size)
     subprocess.run(["mkfs.vfat", "-n", name.upper(), image], check=True, stdout=subprocess.DEVNULL)
     return image
 
@@ -181,7 +181,7 @@ def choice(vm: Vm, pattern: str) -> None:
 
 def restore(lab: Lab) -> None:
     """An encrypted backup goes to a USB drive. The server's disk is then installed anew from it, by the installer's questions."""
-    server, drive, key = copy_original(lab, "restore"), stick(lab, "backups"), lab.folder / "key.txt"
+    server, drive, key = copy_original(lab, "restore"), stick(lab, "backups", 8 << 30), lab.folder / "key.txt"
     with closing(Vm(lab.folder, "restore", "bios", tap("first"), *usb(drive))) as vm:
         server.wait_ready(PATIENCE)
         sign_in(vm)

@@ -166,6 +166,7 @@ impl Ui {
         loop {
             let checked = (field.check)(field.text);
             let said = match &checked {
+                Ok(meaning) if meaning == field.text => String::new(),
                 Ok(meaning) => meaning.clone(),
                 Err(_) if field.text.is_empty() && !has_failed => String::new(),
                 Err(wrong) => wrong.clone(),

@@ -27,8 +27,8 @@ struct Preview {
 pub(super) fn choose(ui: &mut Ui, machine: &Machine<'_>, base: &Page, erased: Option<&Path>) -> Asked<String> {
     let text = ui.t(
         "Connect the disk with the backups, and leave it connected until the server runs. For S3, WebDAV, SFTP or an earlier backup, \
-         install a new server and restore on its setup page.",
-        "请连接存有备份的磁盘，在服务器运行之前不要拔出。如果备份在 S3、WebDAV 或 SFTP 上，或要恢复较早的备份，请新建服务器，再在设置页面恢复。",
+         restore on the setup page of a new server.",
+        "请连接存有备份的磁盘，在服务器运行之前不要拔出。如果备份在 S3、WebDAV 或 SFTP 上，或要恢复较早的备份，请在新建服务器的设置页面恢复。",
     );
     let mut notice = String::new();
     loop {

@@ -34,7 +34,7 @@ fn home(ui: &mut Ui, machine: &Machine<'_>, (server, selected): (&Server, &mut u
     let asked = if state.is_err() { "service=yes\n" } else { "" };
     let system = machine.values(ui, "machine status", asked).unwrap_or_default();
     let mut page = match (&state, &waits) {
-        (Ok(state), _) => about(ui, state, &link),
+        (Ok(state), _) => about(ui, state, &link, system.get("urls")),
         (Err(_), Some((_, progress))) => {
             let mut page = Page::new("Holdfast").say(ui.t("This machine is not ready yet.", "本机尚未就绪。"));
             page.text.extend(progress.lines().map(str::to_owned));
@@ -129,8 +129,8 @@ fn first_start(steps: &Steps) -> Option<(Role, String)> {
     Some((Role::of_name(role)?, why.trim().to_owned()))
 }
 
-/// Where the server is reached, and how it is.
-fn about(ui: &Ui, state: &State, link: &Link) -> Page {
+/// Where the server is reached, and how it is. `own_urls` are those by the machine's present addresses.
+fn about(ui: &Ui, state: &State, link: &Link, own_urls: &str) -> Page {
     let mut page = Page::new("Holdfast 磐信");
     page.place = state.version.clone();
     if let Some((first, others)) = state.addresses.split_first() {
@@ -139,6 +139,12 @@ fn about(ui: &Ui, state: &State, link: &Link) -> Page {
             .say(format!("  {first}"));
         if !others.is_empty() {
             page = page.say(format!("  {}{}", ui.t("also ", "也可以用 "), others.join("  ")));
+        }
+        // A public URL in the settings does not follow a change of address or port.
+        let own: Vec<&str> = own_urls.split_whitespace().collect();
+        if !own.is_empty() && !state.addresses.iter().any(|address| own.contains(&address.as_str())) {
+            let text = ui.t("This machine's own address, if that fails: ", "如果打不开，请使用本机地址：");
+            page = page.say(format!("{text}{}", own.join("  ")));
         }
     }
     if let Some(fingerprint) = &state.fingerprint {

@@ -186,10 +186,14 @@ impl Wizard<'_> {
             ui.show_busy(&page.title)?;
             let found = self.machine.steps.run("disks", &[]);
             let listed = found.clone().unwrap_or_default();
-            let (media, disks): (Vec<Disk>, Vec<Disk>) =
-                listed.lines().filter_map(Disk::of_line).partition(|disk| disk.is_medium);
-            for disk in &media {
-                let text = ui.t("Not offered: {}, the installation medium.", "{} 是安装介质，不能选择。");
+            let (unfit, disks): (Vec<Disk>, Vec<Disk>) =
+                listed.lines().filter_map(Disk::of_line).partition(|disk| disk.is_medium || disk.is_too_small);
+            for disk in &unfit {
+                let text = if disk.is_medium {
+                    ui.t("Not offered: {}, the installation medium.", "{} 是安装介质，不能选择。")
+                } else {
+                    ui.t("Not offered: {}, smaller than 8 GB.", "{} 小于 8 GB，不能选择。")
+                };
                 page = page.say(text.replace("{}", &disk.name()));
             }
             page.notice = match found {
@@ -229,6 +233,7 @@ impl Wizard<'_> {
     }
 
     fn clock(&mut self, ui: &mut Ui, page: &Page) -> Asked<Question> {
+        ui.show_busy(&page.title)?;
         let is_unset = || self.machine.values(ui, "clock show", "").is_ok_and(|shown| shown.get("timezone").is_empty());
         if ui.wanted() == Language::Chinese && is_unset() {
             // If this fails, the page shows UTC.

@@ -246,7 +246,8 @@ fn has_cable(card: &str) -> bool {
 fn card_line(ui: &Ui, card: &str) -> String {
     let cable =
         if has_cable(card) { ui.t("cable plugged in", "已插网线") } else { ui.t("no cable", "未插网线") };
-    format!("{card}  {cable}")
+    let mac = std::fs::read_to_string(format!("/sys/class/net/{card}/address")).unwrap_or_default();
+    format!("{card}  {cable}  {}", mac.trim())
 }
 
 /// The cards that are hardware, in the order of their names.

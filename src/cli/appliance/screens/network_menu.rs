@@ -10,6 +10,7 @@ use super::page::Page;
 /// Shows the menu until the person goes back.
 pub(super) fn menu(ui: &mut Ui, machine: &Machine<'_>, is_paired: bool) -> Asked<()> {
     loop {
+        ui.show_busy(ui.t("Network", "网络"))?;
         let network = machine.values(ui, "network --show", "").unwrap_or_default();
         let server = machine.values(ui, "server show", "").unwrap_or_default();
         let page = overview(ui, &network, &server)
@@ -82,7 +83,10 @@ fn change_virtual_ip(ui: &mut Ui, machine: &Machine<'_>, present: &str, is_paire
     let (title, language) = (ui.t("Virtual IP address", "虚拟 IP 地址"), ui.language());
     // Two machines that are not a pair yet would both take the address.
     if !is_paired && present.is_empty() {
-        let text = ui.t("This machine is not a data node of a running pair.", "本机不是正在运行的双机中的数据节点。");
+        let text = ui.t(
+            "Make the pair first: this is not a data node of a running pair.",
+            "请先组成双机，并确认服务器正在运行。",
+        );
         return ui.tell_result(Page::new(title), Err(text.to_owned()));
     }
     let page = Page::new(title).say(ui.t(

@@ -49,7 +49,7 @@ pub(super) fn menu(ui: &mut Ui, machine: &Machine<'_>, stage: Stage, has_moved: 
             Action::KeepHardware => {
                 ui.t("Not a clone: the disk or machine was moved", "不是克隆：只是迁移了磁盘或机器")
             }
-            Action::Reset => ui.t("Reset this machine (for a clone)", "重置本机（用于克隆的机器）"),
+            Action::Reset => ui.t("Reset this machine: erase its data", "重置本机：清除本机的数据"),
         });
     }
     match ui.choose(&page, 0)?.checked_sub(1).map(|index| actions[index]) {
@@ -85,8 +85,8 @@ fn reset(ui: &mut Ui, machine: &Machine<'_>) -> Asked<()> {
     let (page, language) = (Page::new(ui.t("Reset this machine", "重置本机")), ui.language());
     let warning = ui.t(
         "A reset erases all messages, files, users and certificates on this machine. Backups and other machines are not changed. \
-         Make sure that this is the clone, not the original.",
-        "重置会清除本机上的所有消息、文件、用户和证书，不影响备份和其他机器。请确认本机是克隆出来的机器，而不是原机。",
+         The port, the clock and the backup storage stay. If this machine was cloned, make sure that it is the clone.",
+        "重置会清除本机上的所有消息、文件、用户和证书，不影响备份和其他机器。端口、时钟和备份存储保持不变。如果做过克隆，请确认本机不是原机。",
     );
     let label = ui.t("New name of this machine:", "本机的新名称：");
     let name = ui.ask_value(&page.clone().say(warning), label, "", &|text| checks::host_name(text, language))?;

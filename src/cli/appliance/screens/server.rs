@@ -176,7 +176,10 @@ fn sentences(status: &Value, overview: &Value, language: Language) -> Vec<String
         let text = |name: &str| finding.get(name).and_then(Value::as_str).unwrap_or_default();
         let title = language.of_overview(&format!("finding/{}/title", text("code"))).unwrap_or(text("detail"));
         let level = language.of_overview(&format!("level/{}", text("level"))).unwrap_or(text("level"));
-        sentences.push(format!("{level}{}{title}", language.t(": ", "：")));
+        let others = overview.get("findings").and_then(Value::as_array).map_or(0, |all| all.len() - 1);
+        let more = language.t(" (and {} more: see the console's Overview)", "（另有 {} 项，见控制台的“概览”）");
+        let more = if others > 0 { more.replace("{}", &others.to_string()) } else { String::new() };
+        sentences.push(format!("{level}{}{title}{more}", language.t(": ", "：")));
     }
     sentences
 }
@@ -195,6 +198,10 @@ mod tests {
         assert!(english[1].starts_with("For your information: "), "{english:?}");
         let chinese = sentences(&status, &overview, Language::Chinese);
         assert_eq!(chinese, ["状态：只有一台服务器，没有备节点", "供参考：尚未设置备份"]);
+        let several = json!({ "findings": [finding, finding, finding] });
+        assert!(
+            sentences(&status, &several, Language::English)[1].ends_with("(and 2 more: see the console's Overview)")
+        );
         let witness = sentences(&json!({ "summary": "votes" }), &Value::Null, Language::Chinese);
         assert_eq!(witness, ["状态：votes"], "what nobody translated is said all the same");
     }

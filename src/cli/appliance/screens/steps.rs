@@ -13,6 +13,8 @@ const FOLDER: &str = "/usr/lib/holdfast/appliance";
 const VARIABLE: &str = "HOLDFAST_APPLIANCE_STEPS";
 /// Lines that are kept to say why one failed.
 const LAST_LINES: usize = 4;
+/// The smallest disk that `write-disk` accepts.
+const SYSTEM_DISK_BYTES_MIN: u64 = 8_000_000_000;
 
 /// The steps of this machine.
 pub(crate) struct Steps(PathBuf);
@@ -88,6 +90,8 @@ pub(super) struct Disk {
     pub(super) is_removable: bool,
     /// The installation medium is on it.
     pub(super) is_medium: bool,
+    /// The system does not fit on it.
+    pub(super) is_too_small: bool,
     /// What erasing it would destroy.
     pub(super) contents: Contents,
 }
@@ -150,12 +154,13 @@ impl Disk {
         let name = fields.next().filter(|name| !name.is_empty())?;
         let path = Path::new("/dev").join(name);
         let size = fields.next().unwrap_or_default();
+        let is_too_small = size.parse().is_ok_and(|bytes: u64| bytes < SYSTEM_DISK_BYTES_MIN);
         let size = size.parse().map_or_else(|_| size.to_owned(), |bytes: u64| size_of(bytes));
         let model = fields.next().unwrap_or_default().to_owned();
         let is_removable = matches!(fields.next(), Some("removable" | "1" | "yes" | "true"));
         let is_medium = is_medium(&path);
         let contents = Contents::of_name(fields.next().unwrap_or_default());
-        Some(Self { path, size, model, is_removable, is_medium, contents })
+        Some(Self { path, size, model, is_removable, is_medium, is_too_small, contents })
     }
 
     /// Its short name, which people type to confirm.

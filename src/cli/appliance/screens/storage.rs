@@ -41,7 +41,8 @@ impl Volume {
 /// Shows the menu until the person goes back.
 pub(super) fn menu(ui: &mut Ui, machine: &Machine<'_>, server: &Server) -> Asked<()> {
     loop {
-        let mut page = Page::new(ui.t("Disks", "磁盘"));
+        let mut page = Page::new(ui.t("Disks and backup storage", "磁盘与备份存储"));
+        ui.show_busy(&page.title)?;
         match server.disk() {
             Ok(usage) => page = with_usage(ui, page, &usage),
             Err(_) => page = page.say(ui.t("The server reports no disk usage.", "服务器没有报告磁盘用量。")),
