@@ -114,7 +114,7 @@ def tpm(lab: Lab) -> None:
             run(vm, "cryptsetup status hf-data | grep -q LUKS2")
             step("tpm: the encrypted data open by themselves; the recovery key was shown")
             run(vm, "efibootmgr | grep Holdfast")
-            maintenance.grow(vm, "restart the machine to use the new space")
+            maintenance.grow(vm, "It is encrypted: restart the machine")
             maintenance.restart(vm, server)
             maintenance.check_grown(vm)
             step("tpm: the encrypted data partition grew")

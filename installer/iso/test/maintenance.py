@@ -126,7 +126,7 @@ def add_storage(vm: Vm) -> None:
     converse(vm, (menu, "4"), ("Server and path", f"{ADDRESS}:/backups"), ("/mnt/nfs/holdfast", ""))
     for password, result in (("wrong", "Permission denied"), (SMB_PASSWORD, "/mnt/smb/holdfast")):
         converse(vm, (menu, "5"), ("Share, such as", rf"\\{ADDRESS}\backups"), ("DOMAIN", SMB_USER), ("Password:", password), (result, ""))
-    vm.console.expect(r"/mnt/disk/holdfast  \d+ MB free.*/mnt/usb2/holdfast  \d+ MB free", PATIENCE)
+    vm.console.expect(r"/mnt/disk/holdfast  [\d.]+ GB free.*/mnt/usb2/holdfast  \d+ MB free", PATIENCE)
     go_home(vm, menu)
 
 
