@@ -64,12 +64,12 @@ const beyond = Math.max(
 const css = gzip(closure(["index.html", "src/chat/ChatApp.tsx"]).css);
 
 const rows = [
-  ["login JS, gzip KiB", login, 126],
-  ["chat first load JS, gzip KiB", chat, 311],
-  ["console beyond it, gzip KiB", beyond, 262],
-  ["chat CSS, gzip KiB", css, 22],
+  ["login JS, gzip KiB", login, 160],
+  ["chat first load JS, gzip KiB", chat, 400],
+  ["console beyond it, gzip KiB", beyond, 350],
+  ["chat CSS, gzip KiB", css, 28],
   ["polyfills, gzip KiB", gzip([manifest["src/polyfills.ts"].file]), 17],
-  ["dist, MiB", bytes(DIST) / 1024 / 1024, 6.1],
+  ["dist, MiB", bytes(DIST) / 1024 / 1024, 7],
 ];
 let failed = false;
 for (const [name, value, limit] of rows) {

@@ -3,6 +3,7 @@
 import { createRootRoute, createRoute, createRouter, useNavigate, useRouter, useSearch } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { PhonesPage } from "../phones/load";
+import { type Place, threadPanel } from "../store/place";
 import { Failure } from "../ui/failure";
 import { Conversation } from "./Conversation";
 import { Shell } from "./Shell";
@@ -46,9 +47,6 @@ export interface ViewSearch {
   /** Whose card is open. */
   person?: string | undefined;
 }
-
-/** The panel with the replies to the message of this number, perhaps at one of them. */
-export const threadPanel = (seq: number, at?: number) => (at ? `thread-${seq}-${at}` : `thread-${seq}`);
 
 function readSearch(raw: Record<string, unknown>): ViewSearch {
   const m = Number(raw.m);
@@ -138,7 +136,7 @@ export function useGo() {
         router.history.back();
       }
     };
-    return {
+    const go = {
       channel: (channelId: string, m?: number) => {
         const { pathname, search, state } = held();
         const inDialog = isOver(search);
@@ -160,6 +158,8 @@ export function useGo() {
           open({ panel, dialog: undefined }, window.matchMedia(BESIDE).matches);
         }
       },
+      /** To a message: in its conversation, or in its thread. */
+      place: ({ channel_id, seq, root }: Place): void => (root ? go.thread(root, seq) : go.channel(channel_id, seq)),
       phones: () => {
         const { pathname, search, state } = held();
         const replace = isOver(search) && state.opened === true;
@@ -192,5 +192,6 @@ export function useGo() {
           state: true,
         }),
     };
+    return go;
   }, [navigate, router]);
 }

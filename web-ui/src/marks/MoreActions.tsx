@@ -3,12 +3,12 @@ import { Menu } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
-import { threadPanel } from "../chat/router";
 import { useModeration } from "../moderation/load";
 import { plan } from "../planned/calls";
 import { usePlanned } from "../planned/load";
 import { useSidebar } from "../sidebar/load";
 import { useLive, useStore } from "../store/live";
+import { pathOf } from "../store/place";
 import { copyText } from "../ui/feedback";
 import { Icon as Common, type IconName } from "../ui/icons";
 import { Earlier } from "./Earlier";
@@ -32,9 +32,6 @@ export function MoreActions({ message, opened, onOpen }: Props) {
   const sidebar = useSidebar();
   const store = useStore();
   const { root, channel_id, seq } = message;
-  const place = root
-    ? `${root.channel_id}?m=${root.seq}&panel=${threadPanel(root.seq, seq)}`
-    : `${channel_id}?m=${seq}`;
   const item = (icon: IconName, label: string, act: () => void) => (
     <Menu.Item leftSection={<Common name={icon} size={16} />} onClick={act}>
       {label}
@@ -67,7 +64,7 @@ export function MoreActions({ message, opened, onOpen }: Props) {
           {opener("send", t("marks.forward"), "forward")}
           {planned ? opener("bell", t("planned.remind"), "remind") : null}
           {message.body ? item("copy", t("chat.copy_text"), () => void copyText(message.body)) : null}
-          {item("link", t("chat.copy_link"), () => void copyText(`${window.location.origin}/c/${place}`))}
+          {item("link", t("chat.copy_link"), () => void copyText(`${window.location.origin}${pathOf(message)}`))}
           {root || !sidebar
             ? null
             : item("back", t("sidebar.unread_from"), () => sidebar.markUnread(store, channel_id, seq))}

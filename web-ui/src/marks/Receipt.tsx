@@ -9,7 +9,7 @@ import { useNames } from "../chat/names";
 import { fullDate, shortDate } from "../i18n/format";
 import { useSubmit } from "../login/fields";
 import { useLive, useStore } from "../store/live";
-import { heardIn } from "../store/state";
+import { channelOf } from "../store/place";
 import { Avatar } from "../ui/Avatar";
 import { saveCsv } from "../ui/csv";
 import { ErrorNote } from "../ui/feedback";
@@ -23,7 +23,7 @@ const CALLED_MAX = 50;
 export function Receipt({ message }: { message: Message }) {
   const { t } = useTranslation();
   const own = useLive((state) => state.me.id === message.sender_id);
-  const members = useLive((state) => state.channels[heardIn(message)]?.channel.member_count ?? 0);
+  const members = useLive((state) => state.channels[channelOf(message)]?.channel.member_count ?? 0);
   const [asking, setAsking] = useState(false);
   const { busy, error, submit } = useSubmit(async () => {
     await calls.confirm(message);

@@ -5,7 +5,7 @@ import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useTitles } from "../chat/names";
 import { useLive, useStore } from "../store/live";
-import { heardIn } from "../store/state";
+import { channelOf } from "../store/place";
 import { ErrorNote } from "../ui/feedback";
 import { More } from "../ui/More";
 import * as calls from "./calls";
@@ -68,7 +68,7 @@ function List({ name, empty, what, ask, remove }: Props) {
     <>
       <ul className="mk-list" aria-label={name}>
         {messages.map((message) => {
-          const entry = channels[heardIn(message)];
+          const entry = channels[channelOf(message)];
           return entry ? (
             <Line
               key={message.id}

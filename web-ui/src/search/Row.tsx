@@ -5,7 +5,8 @@ import { channelIcon, useNames, useTitles } from "../chat/names";
 import { useFiles } from "../files/load";
 import { fullDate, number } from "../i18n/format";
 import { useLive } from "../store/live";
-import { directPeer, heardIn, unreadCount } from "../store/state";
+import { channelOf } from "../store/place";
+import { directPeer, unreadCount } from "../store/state";
 import { Avatar } from "../ui/Avatar";
 import { Icon, type IconName } from "../ui/icons";
 import type { Hit } from "./calls";
@@ -101,7 +102,7 @@ function HitContent({ hit, inFile }: { hit: Hit; inFile: boolean }) {
   const { message } = hit;
   const names = useNames();
   const titles = useTitles();
-  const entry = useLive((state) => state.channels[heardIn(message)]);
+  const entry = useLive((state) => state.channels[channelOf(message)]);
   const files = useFiles();
   const name = names(message.sender_id);
   const meId = useLive((state) => state.me.id);

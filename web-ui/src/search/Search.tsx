@@ -6,9 +6,10 @@ import { useTranslation } from "react-i18next";
 import { useOpenDirect } from "../chat/join";
 import type { Act } from "../chat/keys";
 import { useTitles } from "../chat/names";
-import { threadPanel, useGo, useView, type ViewSearch } from "../chat/router";
+import { useGo, useView, type ViewSearch } from "../chat/router";
 import { useLive } from "../store/live";
-import { directPeer, heardIn } from "../store/state";
+import { channelOf, viewOf } from "../store/place";
+import { directPeer } from "../store/state";
 import { ErrorNote } from "../ui/feedback";
 import { useAsked } from "./asked";
 import { Box } from "./Box";
@@ -215,10 +216,8 @@ export function useOpenHit(question: string, replace = false): (hit: Hit) => voi
     ({ message }) =>
       void navigate({
         to: "/c/$channelId",
-        params: { channelId: heardIn(message) },
-        search: message.root
-          ? { m: message.root.seq, panel: threadPanel(message.root.seq, message.seq), q: question }
-          : { m: message.seq, q: question },
+        params: { channelId: channelOf(message) },
+        search: { ...viewOf(message), q: question },
         replace,
         state: replace ? true : { fromSearch: true },
       }),

@@ -138,10 +138,6 @@ export function entryOf(state: Pick<LiveState, "channels" | "threads">, id: stri
   return entry;
 }
 
-/** The conversation whose members read a message: that of its thread, when it is a reply. */
-export const heardIn = ({ root, channel_id }: Pick<Message, "root" | "channel_id">): string =>
-  root?.channel_id ?? channel_id;
-
 /** How many of the threads that this user follows have answers to be read. */
 export function unreadThreads({ threads, channels }: Pick<LiveState, "channels" | "threads">): number {
   const isUnread = ({ root, last_seq, read_seq }: Thread) =>

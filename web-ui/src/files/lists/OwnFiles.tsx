@@ -7,7 +7,7 @@ import { useTitles } from "../../chat/names";
 import { useGo, useView } from "../../chat/router";
 import { bytes, limit } from "../../i18n/bytes";
 import { useLive, useStore } from "../../store/live";
-import { heardIn } from "../../store/state";
+import { channelOf } from "../../store/place";
 import { Confirm } from "../../ui/Confirm";
 import { ErrorNote } from "../../ui/feedback";
 import { rules } from "../calls";
@@ -71,9 +71,9 @@ export function OwnFiles() {
         kind={kind}
         onKind={(next) => go.dialog("files", { q: next ?? undefined })}
         empty={t("listed.none_own")}
-        isReachable={(message) => channels[heardIn(message)] !== undefined}
+        isReachable={(message) => channels[channelOf(message)] !== undefined}
         about={(message) => {
-          const entry = channels[heardIn(message)];
+          const entry = channels[channelOf(message)];
           return entry ? titles(entry) : t("listed.left");
         }}
         acts={acts}

@@ -4,10 +4,11 @@ import { useTranslation } from "react-i18next";
 import type { Message } from "../../api/types";
 import { BESIDE, useGo, useView } from "../../chat/router";
 import { whenMarked } from "../../search/marked";
+import type { Place } from "../../store/place";
 import { Icon } from "../icons";
 
 /** The list stays where it stands beside the conversation; else it is one step back. The message takes the focus. */
-export function useShow(): (message: Message) => void {
+export function useShow(): (place: Place) => void {
   const go = useGo();
   const { dialog, picture } = useView();
   const stays = !dialog && !picture;
