@@ -368,6 +368,8 @@ records! {
     51 Planned(user: UserId, id: u64) => Planned = 1, Long, "planned", since 3;
     /// Whose plan is due when, by its time and id.
     52 DueAt(at_ms: u64, id: u64) => Reference, Small, "due_at", since 3;
+    /// The messages of a channel and of its threads that request confirmation, by the message's id.
+    53 ReceiptRequest(channel: ChannelId, message: u64) => Place, Small, "receipt_requests", since 4;
     /// A webhook by id.
     60 Webhook(id: WebhookId) => Webhook = 1, Long, "webhooks", since 3;
     /// A webhook's id by token.

@@ -541,6 +541,7 @@ fn samples_of_format_4() -> Vec<Sample> {
     let syslog = rows::Syslog { version: 2, on: true, host: "siem".into(), port: 6514, ca_pem: "PEM".into() };
     let name = rows::Earlier { body: "董事会".into(), at_ms: 4 };
     vec![
+        ("receipt_request", Key::ReceiptRequest(ChannelId(8), 10), rows::Place { channel: 11, seq: 3 }.into()),
         ("restore_checklist", Key::RestoreChecklist, checklist.into()),
         ("file_purge", Key::FilePurge, rows::Reference { id: 12 }.into()),
         ("syslog", Key::Syslog, syslog.into()),

@@ -26,6 +26,7 @@ pub(super) async fn chores(app: AdminState) {
         planned::keep(app.app.clone()),
         app.directories.keep(&app.pair),
         app.mailer.keep(&app.node, || app.notifier(None)),
+        holdfast_services::notifications::pages::dispatch(app.node.clone(), app.hub.clone()),
         wake_phones(&app),
         holdfast_api::audit_notes::keep(&app),
         app.syslog.keep(&app.node),

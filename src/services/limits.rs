@@ -132,6 +132,14 @@ pub const PHONE_ACTIVE_MS: u64 = 60_000;
 pub const PHONE_HOLD_MS: u64 = 15_000;
 /// A conversation in which nothing was said for so long is not looked at.
 pub const NOTICE_AGE_MS_MAX: u64 = 30 * 86_400_000;
+/// Followed threads of one user that are looked at, the newest.
+pub const NOTICE_THREADS_MAX: usize = 2_000;
+/// Entries of the list that a page fetches.
+pub const NOTIFICATIONS_LISTED_MAX: usize = 500;
+/// Characters of a message's text in that list.
+pub const NOTIFICATION_CHARS_MAX: usize = 300;
+/// Messages that wait to be announced to pages; beyond it, the pages are told to fetch their lists.
+pub const NOTIFICATION_QUEUE_MAX: usize = 16_384;
 /// People of an OpenID provider, which does not tell who has left, are notified for so long after a sign-in.
 pub const NOTICE_PROVIDER_MS_MAX: u64 = 7 * 86_400_000;
 /// Of the text of a message.

@@ -62,6 +62,8 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
     frames.push(ws.event("sidebar.updated").await);
     member.api.put(&format!("/channels/{channel}/unread"), json!({"seq": 1})).await.expect(204);
     frames.push(ws.event("unread.marked").await);
+    owner.say(&owner.channel("private", &[member]).await, "@all The tide turns at six.").await;
+    frames.push(ws.event("notification").await);
     frames
 }
 
@@ -69,7 +71,7 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
 async fn the_examples_are_what_the_server_sends() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let member = owner.invite("member", &[]).await;
-    let mut ws = Ws::connect(&member.api).await;
+    let mut ws = Ws::page(&member.api).await;
     let mut frames = Vec::new();
     let channel = owner.channel("private", &[&member]).await;
     frames.push(ws.event("channel.created").await);

@@ -25,6 +25,7 @@ mod manual;
 mod marks;
 mod moderation;
 mod names;
+mod notifications;
 mod openapi;
 mod outgoing;
 mod overview;

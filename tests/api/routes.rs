@@ -282,6 +282,7 @@ fn messages() -> Vec<Route> {
         route("DELETE", "/channels/{channel_id}/pins/{seq}", Guest),
         route("GET", "/saved", Guest),
         route("GET", "/mentions", Guest),
+        route("GET", "/notifications", Guest),
         route("GET", "/linked", Guest),
         route("GET", "/drafts", Guest),
         with_body("PUT", "/channels/{channel_id}/draft", Guest, json!({"body": "text", "seen_ms": null})),

@@ -31,6 +31,10 @@ pub(crate) fn agree(node: &Node, messages: &Messages) {
                 assert_eq!(messages[&row.channel][&row.seq].id, *message);
                 called.insert((row.channel, row.seq, user.0));
             }
+            (Key::ReceiptRequest(_, message), Value::Place(row)) => {
+                let asking = &messages[&row.channel][&row.seq];
+                assert_eq!((asking.id, asking.deleted_ms), (*message, 0));
+            }
             (Key::Earlier(message, version), Value::Earlier(row)) => {
                 let edited = messages.values().flat_map(BTreeMap::values).find(|one| one.id == *message).unwrap();
                 assert!(edited.deleted_ms == 0 && *version <= edited.edits.into() && !row.body.is_empty());

@@ -105,6 +105,13 @@ impl Naive {
         self.said.entry(stream).or_default().push(Said { id, sender, text, confirmed, ..Said::default() });
         let seq = self.last(stream);
         self.call((sender, (stream, seq)), &beside.calls.unwrap_or_default(), view);
+        if let Some((channel, _)) = self.roots.get(&stream).filter(|_| seq == 1)
+            && holdfast::core::machine::rules_in_force(view).unwrap() >= 3
+        {
+            for user in &view.row::<rows::Channel>(Key::Channel(ChannelId(*channel))).unwrap().unwrap().direct {
+                self.read.entry((stream, *user)).or_insert(0);
+            }
+        }
         if self.roots.contains_key(&stream) || self.read.contains_key(&(stream, sender)) {
             self.read.insert((stream, sender), seq);
         }

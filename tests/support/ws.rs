@@ -34,8 +34,19 @@ pub(crate) struct Ws {
 impl Ws {
     /// Connects and upgrades, with a bearer token in the header if one is given. Says no hello.
     pub(crate) async fn open(endpoint: &Endpoint, token: Option<&str>) -> Result<Self, String> {
+        Self::open_at(endpoint, token, "").await
+    }
+
+    /// Connects as a page does, which asks for `notification` events, and says hello.
+    pub(crate) async fn page(api: &Api) -> Self {
+        let mut ws = Self::open_at(api.endpoint(), None, "?notifications=true").await.unwrap();
+        ws.pos = number(&ws.ask(json!({"op": "hello", "token": api.token()})).await["pos"]);
+        ws
+    }
+
+    async fn open_at(endpoint: &Endpoint, token: Option<&str>, query: &str) -> Result<Self, String> {
         let stream = endpoint.connect(None).await.map_err(|error| error.to_string())?;
-        let mut request = format!("ws://{}/api/v1/ws", endpoint.authority()).into_client_request().unwrap();
+        let mut request = format!("ws://{}/api/v1/ws{query}", endpoint.authority()).into_client_request().unwrap();
         if let Some(token) = token {
             request.headers_mut().insert("authorization", format!("Bearer {token}").parse().unwrap());
         }

@@ -208,6 +208,11 @@ fn people_reply_in_threads() {
 }
 
 #[test]
+fn notifications_reach_the_page_and_the_inbox() {
+    with_a_server("inbox.mjs", &[]);
+}
+
+#[test]
 fn drafts_and_threads_are_the_same_on_all_devices() {
     with_a_server("drafts.mjs", &[]);
 }

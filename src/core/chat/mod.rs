@@ -28,6 +28,7 @@ pub mod pictures;
 pub mod pins;
 pub mod planned;
 pub mod reactions;
+pub mod receipt_requests;
 pub mod reports;
 pub mod restores;
 pub mod saved;

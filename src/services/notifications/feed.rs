@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::notices::phone_rules;
-use holdfast_core::ids::{ChannelId, SessionId, UserId};
+use holdfast_core::ids::{SessionId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Shows};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
@@ -17,7 +17,8 @@ use serde_json::{Value, json};
 
 use super::Notifier;
 use super::phones::{Bell, Ear};
-use super::waiting::{Note, Talk, followed, is_resting};
+use super::rule::{Reason, Stream};
+use super::waiting::{Note, Source, Sources, followed, is_resting};
 use super::words::{Words, by_talk, link};
 use crate::limits;
 
@@ -48,13 +49,13 @@ pub(super) struct Feed {
     /// Everything has to be looked at, and not only the news.
     is_behind: bool,
     /// Messages that are held back.
-    held: Vec<(ChannelId, u64)>,
+    held: Vec<(Source, u64)>,
     /// Until when; 0: none are.
     held_until_ms: u64,
     /// The message that each notification shows.
-    shown: BTreeMap<ChannelId, u64>,
+    shown: BTreeMap<Source, u64>,
     /// Those of them that one summary stands for.
-    summed: BTreeSet<ChannelId>,
+    summed: BTreeSet<Source>,
 }
 
 impl Drop for Feed {
@@ -165,31 +166,26 @@ impl Feed {
     fn gather(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
         let mut notes = if self.is_behind { self.catch_up(view, now_ms)? } else { Vec::new() };
         for (talk, seq) in std::mem::take(&mut self.held) {
-            notes.extend(self.note(view, talk, seq)?);
+            notes.extend(Note::find(view, self.ear.user, talk, seq)?);
         }
-        notes.retain(|note| note.waits() && self.shown.get(&note.talk.id).is_none_or(|shown| *shown < note.seq));
-        notes.sort_by_key(|note| (note.mark(), note.talk.id));
-        notes.dedup_by_key(|note| note.row.id);
+        notes.retain(|note| note.waits && self.shown.get(&note.source).is_none_or(|shown| *shown < note.number));
+        notes.sort_by_key(|note| (note.mark(), note.source, note.number));
+        notes.dedup_by_key(|note| (note.source, note.number));
         Ok(notes)
-    }
-
-    fn note(&self, view: &dyn View, talk: ChannelId, seq: u64) -> Result<Option<Note>, ViewError> {
-        Talk::of(view, self.ear.user, talk)?.map_or(Ok(None), |talk| talk.note(view, seq))
     }
 
     /// What is behind the mark; and learns what the phone may show from before.
     fn catch_up(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
-        let (talks, mut missed) = (Talk::all(view, self.ear.user)?, Vec::new());
-        self.by.phones.hear(self.ear.user, talks.iter().filter(|talk| talk.is_loud).map(|talk| talk.id));
+        let (sources, mut missed) = (Sources::of(view, self.ear.user, now_ms)?, Vec::new());
+        let loud = sources.subscriptions.iter().filter(|own| own.every.is_some());
+        self.by.phones.hear(self.ear.user, loud.map(|own| own.stream.id));
         // Also those of a muted channel: no event names them when it is muted no more.
         self.by.phones.hear(self.ear.user, followed(view, self.ear.user)?);
-        for talk in talks {
-            for note in talk.notes(view, self.mark, now_ms)? {
-                if note.mark() > self.mark {
-                    missed.push(note);
-                } else if note.mark() > self.ear.session.0 {
-                    self.shown.insert(talk.id, note.seq);
-                }
+        for note in sources.recent(view, self.mark)? {
+            if note.mark() > self.mark {
+                missed.push(note);
+            } else if note.mark() > self.ear.session.0 {
+                self.shown.insert(note.source, note.number);
             }
         }
         self.is_behind = false;
@@ -197,11 +193,11 @@ impl Feed {
     }
 
     /// Takes a notification away when its message waits no more.
-    fn settle(&mut self, view: &dyn View, talk: ChannelId) -> Result<Vec<Value>, ViewError> {
+    fn settle(&mut self, view: &dyn View, talk: Source) -> Result<Vec<Value>, ViewError> {
         let Some(seq) = self.shown.get(&talk) else { return Ok(Vec::new()) };
-        let kind = match self.note(view, talk, *seq)? {
-            Some(note) if note.waits() => return Ok(Vec::new()),
-            Some(note) if note.row.deleted_ms == 0 => "message_clear",
+        let kind = match Note::find(view, self.ear.user, talk, *seq)? {
+            Some(note) if note.waits => return Ok(Vec::new()),
+            _ if is_readable(view, self.ear.user, talk, *seq)? => "message_clear",
             // Out of the app's list, too.
             _ => "message_delete",
         };
@@ -212,7 +208,7 @@ impl Feed {
             event["sequence_id"] = which.into();
             event
         };
-        Ok([format!("c{talk}")].into_iter().chain(summary).map(over).collect())
+        Ok([talk.to_string()].into_iter().chain(summary).map(over).collect())
     }
 
     fn is_at_page(&self, now_ms: u64) -> bool {
@@ -224,25 +220,25 @@ impl Feed {
     fn hold_back(&mut self, notes: &mut Vec<Note>, now_ms: u64) -> u64 {
         let is_fresh = |note: &Note| now_ms.abs_diff(note.arrived_ms()) < limits::PHONE_HOLD_MS;
         let fresh = notes.split_off(notes.iter().position(is_fresh).unwrap_or(notes.len()));
-        self.held = fresh.iter().map(|note| (note.talk.id, note.seq)).collect();
+        self.held = fresh.iter().map(|note| (note.source, note.number)).collect();
         fresh.first().map_or(0, |first| first.arrived_ms() + limits::PHONE_HOLD_MS)
     }
 
     fn tell(&mut self, words: &Words<'_>, mut notes: Vec<Note>) -> Result<Vec<Value>, ViewError> {
-        self.shown.extend(notes.iter().map(|note| (note.talk.id, note.seq)));
+        self.shown.extend(notes.iter().map(|note| (note.source, note.number)));
         self.mark = notes.iter().map(Note::mark).fold(self.mark, u64::max);
         let (topic, site) = (&self.topic, &*self.by.site);
         if notes.len() <= limits::PHONE_NOTICES_MAX {
             let one = |note: &Note| {
                 Ok(json!({
                     "id": note.mark().to_string(), "time": note.arrived_ms() / 1_000, "event": "message", "topic": topic,
-                    "sequence_id": format!("c{}", note.talk.id), "title": words.title(note)?, "message": words.line(note)?,
-                    "priority": if note.is_personal { 4 } else { 3 }, "click": link(site, note),
+                    "sequence_id": note.source.to_string(), "title": words.title(note)?, "message": words.line(note)?,
+                    "priority": priority(note), "click": link(site, note),
                 }))
             };
             return notes.iter().map(one).collect();
         }
-        self.summed.extend(notes.iter().map(|note| note.talk.id));
+        self.summed.extend(notes.iter().map(|note| note.source));
         let mut lines = vec![words.count(notes.len())];
         if words.shows != Shows::Nothing {
             lines = by_talk(&mut notes)
@@ -256,6 +252,22 @@ impl Feed {
             "title": words.organisation, "message": lines.join("\n"), "priority": 3, "click": site,
         })])
     }
+}
+
+/// High for what is for the user in person; the default for the traffic of a channel, group or thread.
+fn priority(note: &Note) -> u8 {
+    let is_traffic = note.reason == Reason::Channel
+        || note.reason == Reason::Direct && note.stream.channel.is_group()
+        || note.reason == Reason::Reply && note.stream.root.is_some();
+    if is_traffic && note.stream.channel.kind() != rows::ChannelKind::Direct { 3 } else { 4 }
+}
+
+/// Whether a message is still there and in one of the user's channels.
+fn is_readable(view: &dyn View, user: UserId, source: Source, seq: u64) -> Result<bool, ViewError> {
+    let Source::Stream(id) = source else { return Ok(false) };
+    let Some(stream) = Stream::find(view, id)? else { return Ok(false) };
+    let is_there = view.row::<rows::Message>(Key::Message(id, seq))?.is_some_and(|row| row.deleted_ms == 0);
+    Ok(is_there && view.get(&Key::Membership(user, stream.channel_id()))?.is_some())
 }
 
 /// Makes the app show the last of the events that share a `sequence_id`. At a poll it keeps only the one with the greatest `time`, and

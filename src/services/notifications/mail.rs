@@ -20,7 +20,7 @@ use utoipa::ToSchema;
 use super::Notifier;
 use super::letter::Letter;
 use super::smtp::{Address, MailTrouble, Outcome, Smtp, address};
-use super::waiting::{Note, Talk, is_resting};
+use super::waiting::{Note, Sources, is_resting};
 use super::words::Words;
 use crate::actions::ApiError;
 use crate::limits::{MAIL_PAUSE_TIMES, MAIL_PER_CONNECTION_MAX};
@@ -157,10 +157,8 @@ impl Notifier {
         if is_soon || self.phones.active_ms(user).is_some() || is_resting(view, user, now_ms)? {
             return Ok(None);
         }
-        let (since, mut notes) = (last.mark.max(rules.since), Vec::new());
-        for talk in Talk::all(view, user)? {
-            notes.extend(talk.waiting(view, since, now_ms)?);
-        }
+        let since = last.mark.max(rules.since);
+        let mut notes = Sources::of(view, user, now_ms)?.waiting(view, since)?;
         // Of a flood only the latest are seen, and they never get old.
         if notes.len() <= crate::limits::PHONE_NOTICES_MAX
             && notes.iter().all(|note| note.arrived_ms() + after_ms > now_ms)

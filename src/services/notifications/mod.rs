@@ -1,4 +1,4 @@
-//! Tells people of messages while no page is open: on a phone, by the subscribe side of ntfy, or by mail.
+//! Notifies users, by one rule: in open pages, on a phone by the subscribe side of ntfy, and by email.
 //!
 //! - Nothing is queued. What somebody is told is read from the state when it leaves, with the rights of that moment; so it is the same
 //!   after a restart and on the other node.
@@ -8,7 +8,9 @@ mod feed;
 mod letter;
 pub mod line;
 pub mod mail;
+pub mod pages;
 mod phones;
+mod rule;
 pub mod smtp;
 mod smtp_connection;
 mod smtp_reply;
@@ -17,6 +19,7 @@ mod words;
 
 pub use feed::Since;
 pub use phones::Phones;
+pub use rule::Reason;
 
 /// What phones and mail work with.
 #[derive(Clone)]

@@ -12,15 +12,16 @@ use holdfast_store::node::Published;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
+use super::waiting::Source;
 use crate::limits::{PHONE_CONNECTIONS_MAX, PHONE_NEWS_MAX};
 
 /// What has happened for a phone since it last looked.
 #[derive(Default)]
 pub(super) struct News {
     /// Messages that may notify it.
-    pub(super) messages: Vec<(ChannelId, u64)>,
+    pub(super) messages: Vec<(Source, u64)>,
     /// Conversations whose notification may be over.
-    pub(super) touched: BTreeSet<ChannelId>,
+    pub(super) touched: BTreeSet<Source>,
     /// More than can be noted.
     pub(super) is_flood: bool,
 }
@@ -52,6 +53,10 @@ struct Person {
 impl Person {
     /// Tells of a new message, or of something else in a conversation.
     fn tell(&self, talk: ChannelId, seq: Option<u64>) {
+        self.tell_of(Source::Stream(talk), seq);
+    }
+
+    fn tell_of(&self, talk: Source, seq: Option<u64>) {
         for ear in &self.ears {
             let mut news = ear.news.lock();
             match seq {
@@ -98,7 +103,9 @@ impl State {
             return self.people.values().for_each(|person| person.tell(talk, seq));
         }
         let loud = self.loud.range((talk, UserId(0))..=(talk, UserId(u64::MAX))).map(|(_, user)| *user);
-        loud.chain(message.mentions.iter().map(|called| called.user_id)).for_each(|user| self.tell(user, talk, seq));
+        let named = message.mentions.iter().map(|called| called.user_id);
+        let quoted = message.quote.as_ref().map(|quote| quote.sender_id);
+        loud.chain(named).chain(quoted).for_each(|user| self.tell(user, talk, seq));
     }
 
     fn follow(&mut self, Published { event, at_ms, .. }: &Published) {
@@ -109,6 +116,13 @@ impl State {
             }
             Event::MessageUpdated { message } if message.deleted_ms.is_some() => {
                 self.people.values().for_each(|person| person.tell(message.channel_id, None));
+            }
+            // An edit may add a mention.
+            Event::MessageUpdated { message } => self.arrives(message),
+            Event::PlannedUpdated { user, planned, ended } => {
+                if let Some((person, id)) = self.people.get(user).zip(planned.id.parse().ok()) {
+                    person.tell_of(Source::Plan(id), (planned.due && !ended).then_some(planned.at_ms));
+                }
             }
             Event::Read { channel_id, user_id, .. } | Event::MessageConfirmed { channel_id, user_id, .. } => {
                 self.has_read(*user_id, *channel_id, *at_ms);

@@ -1,166 +1,261 @@
-//! Which messages wait for somebody: direct ones, those of channels set to all and of followed threads, those that call the person, and
-//! those that ask for a receipt. A muted conversation has none. Reads the state only.
+//! Finds what waits for a user: the messages that [the rule](super::rule) picks, due reminders and scheduled messages that were refused.
+//! Reads the state only.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use holdfast_core::chat::{extras, links, marks, notices, sessions};
+use holdfast_core::chat::{calls, links, marks, notices, planned, receipt_requests, sessions};
 use holdfast_core::ids::{ChannelId, UserId, first_id_at};
 use holdfast_core::keys::Key;
-use holdfast_core::rows::{self, ChannelKind, Everybody, NotifyLevel};
+use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
 use jiff::tz::TimeZone;
 
-use crate::limits::{NOTICE_AGE_MS_MAX, NOTICE_PROVIDER_MS_MAX, PAGE_CHUNK_ROWS, PHONE_NOTICES_MAX};
+use super::rule::{Facts, Reason, Stream, Subscription};
+use crate::limits::{
+    NOTICE_AGE_MS_MAX, NOTICE_PROVIDER_MS_MAX, NOTICE_THREADS_MAX, PAGE_CHUNK_ROWS, PHONE_NOTICES_MAX,
+};
 
-/// A channel or a thread that may notify somebody.
-#[derive(Clone)]
-pub(super) struct Talk {
-    pub(super) id: ChannelId,
-    pub(super) channel: Arc<rows::Channel>,
-    /// Of a thread: the place of the message that it answers.
-    pub(super) root: Option<u64>,
-    /// Every message notifies.
-    pub(super) is_loud: bool,
-    user: UserId,
-    read_seq: u64,
+/// What a notification stands for. A phone shows one for each.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Source {
+    /// A channel or a thread.
+    Stream(ChannelId),
+    /// A reminder or a scheduled message, by its id.
+    Plan(u64),
 }
 
-/// A message that notifies.
+impl std::fmt::Display for Source {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Stream(id) => write!(out, "c{id}"),
+            Self::Plan(id) => write!(out, "p{id}"),
+        }
+    }
+}
+
+/// Something that notifies a user.
 pub(super) struct Note {
-    pub(super) talk: Talk,
+    pub(super) source: Source,
+    /// Orders the notes of a source: a message's `seq`, or the time of a plan, which grows when it is snoozed.
+    pub(super) number: u64,
+    pub(super) reason: Reason,
+    pub(super) stream: Stream,
+    /// 0 for a scheduled message.
     pub(super) seq: u64,
+    /// Of a plan: the scheduled text, or the message of the reminder, without its text if the user cannot read it any more.
     pub(super) row: Arc<rows::Message>,
-    /// It asks for a receipt that the person has not given.
-    pub(super) asks: bool,
-    /// It is for this person more than for others.
-    pub(super) is_personal: bool,
-}
-
-/// What orders messages by their arrival: the id, but for one that came late.
-fn mark(row: &rows::Message, seq: u64) -> u64 {
-    if row.late_ms == 0 { row.id } else { row.id.max(first_id_at(row.late_ms) + seq % 4_096) }
+    /// The user has yet to read, confirm or dismiss it.
+    pub(super) waits: bool,
 }
 
 impl Note {
-    pub(super) fn mark(&self) -> u64 {
-        mark(&self.row, self.seq)
-    }
-
-    pub(super) fn arrived_ms(&self) -> u64 {
-        self.row.created_ms.max(self.row.late_ms)
-    }
-
-    /// Whether the person has yet to read or to confirm it.
-    pub(super) fn waits(&self) -> bool {
-        self.row.deleted_ms == 0 && (self.asks || self.seq > self.talk.read_seq)
-    }
-}
-
-impl Talk {
-    /// None: the person is not in it, or has muted it.
-    pub(super) fn of(view: &dyn View, user: UserId, id: ChannelId) -> Result<Option<Self>, ViewError> {
-        let (own, mut following, mut thread) = (view.row::<rows::Membership>(Key::Membership(user, id))?, None, None);
-        if own.is_none() {
-            following = view.row::<rows::Following>(Key::Following(user, id))?.filter(|row| !row.quiet);
-            thread = following.as_ref().map_or(Ok(None), |_| view.row::<rows::Thread>(Key::Thread(id)))?;
+    /// Finds one by its source and number, whether it waits or not.
+    pub(super) fn find(view: &dyn View, user: UserId, source: Source, number: u64) -> Result<Option<Self>, ViewError> {
+        match source {
+            Source::Plan(id) => {
+                let plan = view.row::<rows::Planned>(Key::Planned(user, id))?.filter(|plan| plan.at_ms == number);
+                plan.map_or(Ok(None), |plan| Self::of_plan(view, user, id, &plan))
+            }
+            Source::Stream(id) => {
+                let Some((own, message)) = subscription(view, user, id)?.zip(Facts::of(view, id, number)?) else {
+                    return Ok(None);
+                };
+                Self::of_message(view, &own, &message)
+            }
         }
-        let home = thread.as_ref().map_or(id, |thread| ChannelId(thread.channel));
-        let own = if home == id { own } else { view.row(Key::Membership(user, home))? };
-        let Some(own) = own.filter(|own| own.notify() != NotifyLevel::Muted) else { return Ok(None) };
-        Ok(view.row::<rows::Channel>(Key::Channel(home))?.map(|channel| Self {
-            is_loud: thread.is_some() || own.notify() == NotifyLevel::All || channel.kind() == ChannelKind::Direct,
-            read_seq: following.map_or(own.read_seq, |row| row.read_seq),
-            root: thread.map(|thread| thread.seq),
-            id,
-            channel,
-            user,
+    }
+
+    pub(super) fn of_message(view: &dyn View, own: &Subscription, message: &Facts) -> Result<Option<Self>, ViewError> {
+        Ok(own.reason(view, message)?.map(|reason| Self {
+            source: Source::Stream(own.stream.id),
+            number: message.seq,
+            reason,
+            stream: own.stream.clone(),
+            seq: message.seq,
+            row: Arc::clone(&message.row),
+            waits: message.row.deleted_ms == 0 && (reason == Reason::Confirm || message.seq > own.read_seq),
         }))
     }
 
-    /// All of somebody's: channels, and the latest threads.
-    pub(super) fn all(view: &dyn View, user: UserId) -> Result<Vec<Self>, ViewError> {
-        let (first, last, mut all) = (ChannelId(0), ChannelId(u64::MAX), Vec::new());
-        let channels =
-            view.scan(Key::Membership(user, first)..=Key::Membership(user, last), Direction::Up, usize::MAX)?;
-        let channels =
-            channels.into_iter().filter_map(|(key, _)| if let Key::Membership(_, id) = key { Some(id) } else { None });
-        for id in channels.chain(followed(view, user)?) {
-            all.extend(Self::of(view, user, id)?);
+    /// The user asked for it, so muting a channel does not silence it.
+    fn of_plan(view: &dyn View, user: UserId, id: u64, plan: &rows::Planned) -> Result<Option<Self>, ViewError> {
+        let stream = if plan.due { Stream::find(view, ChannelId(plan.channel))? } else { None };
+        let Some(stream) = stream else { return Ok(None) };
+        let is_readable = plan.seq > 0 && view.get(&Key::Membership(user, stream.channel_id()))?.is_some();
+        let message = if is_readable { view.row::<rows::Message>(Key::Message(stream.id, plan.seq))? } else { None };
+        let own = || Arc::new(rows::Message { sender: user.0, body: plan.body.clone(), ..rows::Message::default() });
+        Ok(Some(Self {
+            source: Source::Plan(id),
+            number: plan.at_ms,
+            reason: if plan.seq > 0 { Reason::Reminder } else { Reason::Unsent },
+            stream,
+            seq: plan.seq,
+            row: message.unwrap_or_else(own),
+            waits: true,
+        }))
+    }
+
+    /// What orders notes by their arrival: the message's id, except for one that came late.
+    pub(super) fn mark(&self) -> u64 {
+        match self.source {
+            Source::Plan(id) => first_id_at(self.number) + id % 4_096,
+            Source::Stream(_) if self.row.late_ms == 0 => self.row.id,
+            Source::Stream(_) => self.row.id.max(first_id_at(self.row.late_ms) + self.seq % 4_096),
         }
-        Ok(all)
     }
 
-    fn calls(&self, extras: &rows::Extras) -> bool {
-        extras.calls.as_ref().is_some_and(|calls| {
-            calls.everybody() == Everybody::All || calls.people.iter().any(|one| one.user == self.user.0)
-        })
+    pub(super) fn arrived_ms(&self) -> u64 {
+        match self.source {
+            Source::Plan(_) => self.number,
+            Source::Stream(_) => self.row.created_ms.max(self.row.late_ms),
+        }
     }
 
-    /// A message, if it notifies; whether it was read or not.
-    pub(super) fn note(&self, view: &dyn View, seq: u64) -> Result<Option<Note>, ViewError> {
-        let row = view.row::<rows::Message>(Key::Message(self.id, seq))?;
-        let Some(row) = row.filter(|row| row.sender != self.user.0) else { return Ok(None) };
-        let extras = extras::of_message(view, (self.id, seq))?.unwrap_or_default();
-        let asks = extras.receipt && view.get(&Key::Confirmed(row.id, self.user))?.is_none();
-        let is_personal = extras.receipt || self.calls(&extras) || self.channel.kind() == ChannelKind::Direct;
-        Ok((self.is_loud || is_personal).then(|| Note { talk: self.clone(), seq, row, asks, is_personal }))
+    /// The files of its message, if the user may see them.
+    pub(super) fn files(&self, view: &dyn View) -> Result<Arc<rows::Files>, ViewError> {
+        let files = if self.row.id == 0 { None } else { view.row(Key::Files(self.stream.id, self.seq))? };
+        Ok(files.unwrap_or_default())
+    }
+}
+
+fn subscription(view: &dyn View, user: UserId, id: ChannelId) -> Result<Option<Subscription>, ViewError> {
+    Stream::find(view, id)?.map_or(Ok(None), |stream| Subscription::of(view, user, &stream))
+}
+
+/// The streams that may notify a user, and the user's plans.
+pub(super) struct Sources {
+    user: UserId,
+    now_ms: u64,
+    pub(super) subscriptions: Vec<Subscription>,
+    /// The messages that request confirmation, by stream.
+    requests: BTreeMap<ChannelId, Vec<u64>>,
+}
+
+impl Sources {
+    pub(super) fn of(view: &dyn View, user: UserId, now_ms: u64) -> Result<Self, ViewError> {
+        let (mut subscriptions, mut requests) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
+        let channels = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
+        let mut threads = BTreeSet::new();
+        for (key, _) in view.scan(channels, Direction::Up, usize::MAX)? {
+            let Key::Membership(_, id) = key else { continue };
+            let Some(own) = subscription(view, user, id)? else { continue };
+            subscriptions.push(own);
+            let beside = marks::of_channel(view, id)?;
+            if beside.extras + beside.threads > 0 {
+                for place in receipt_requests::since(view, id, now_ms.saturating_sub(NOTICE_AGE_MS_MAX))? {
+                    requests.entry(ChannelId(place.channel)).or_default().push(place.seq);
+                    threads.extend((place.channel != id.0).then_some(ChannelId(place.channel)));
+                }
+            }
+        }
+        threads.extend(followed(view, user)?);
+        for id in threads {
+            if recent_head(view, id, now_ms)?.is_some() {
+                subscriptions.extend(subscription(view, user, id)?);
+            }
+        }
+        Ok(Self { user, now_ms, subscriptions, requests })
     }
 
-    /// The messages behind the mark `since` that wait. Where all is read, which is usual, only receipts are looked for.
-    pub(super) fn waiting(mut self, view: &dyn View, since: u64, now_ms: u64) -> Result<Vec<Note>, ViewError> {
-        self.is_loud &=
-            view.row::<rows::ChannelHead>(Key::ChannelHead(self.id))?.is_some_and(|head| head.last_seq > self.read_seq);
-        Ok(self.notes(view, since, now_ms)?.into_iter().filter(|note| note.waits() && note.mark() > since).collect())
+    /// What waits behind the mark `since`.
+    pub(super) fn waiting(&self, view: &dyn View, since: u64) -> Result<Vec<Note>, ViewError> {
+        let mut notes = self.plans(view)?;
+        for own in &self.subscriptions {
+            notes.extend(self.messages(view, own, since, own.read_seq)?);
+        }
+        notes.retain(|note| note.waits && note.mark() > since);
+        Ok(notes)
     }
 
-    /// The messages that notify, the newest first: those behind the mark `since`, at most one more than a phone is told, and the one before.
-    pub(super) fn notes(&self, view: &dyn View, since: u64, now_ms: u64) -> Result<Vec<Note>, ViewError> {
-        let head = view.row::<rows::ChannelHead>(Key::ChannelHead(self.id))?.unwrap_or_default();
-        let places: Vec<u64> = if head.last_ms + NOTICE_AGE_MS_MAX < now_ms {
-            Vec::new()
-        } else if self.is_loud {
-            (1..=head.last_seq).rev().take(PAGE_CHUNK_ROWS).collect()
-        } else if marks::of_channel(view, self.id)?.extras > 0 {
-            // A little of what was read: its notification may still be there, or its receipt missing.
-            let first = self.read_seq.saturating_sub(PHONE_NOTICES_MAX as u64);
-            let beside = view.rows::<rows::Extras>(
-                Key::Extras(self.id, first)..=Key::Extras(self.id, u64::MAX),
-                Direction::Down,
-                PAGE_CHUNK_ROWS,
-            )?;
-            let personal = beside.iter().filter(|(_, extras)| extras.receipt || self.calls(extras));
-            personal.filter_map(|(key, _)| if let Key::Extras(_, seq) = key { Some(*seq) } else { None }).collect()
-        } else {
-            Vec::new()
-        };
+    /// What notifies behind the mark `since`, read or not, and of each stream the note before it.
+    pub(super) fn recent(&self, view: &dyn View, since: u64) -> Result<Vec<Note>, ViewError> {
+        let mut notes = self.plans(view)?;
+        for own in &self.subscriptions {
+            // A little of what was read: a phone may still show its notification.
+            notes.extend(self.messages(view, own, since, own.read_seq.saturating_sub(PHONE_NOTICES_MAX as u64))?);
+        }
+        Ok(notes)
+    }
+
+    fn plans(&self, view: &dyn View) -> Result<Vec<Note>, ViewError> {
+        let mut notes = Vec::new();
+        // A mark in the future would hide every message until then.
+        for (id, plan) in planned::of_user(view, self.user)?.iter().filter(|(_, plan)| plan.at_ms <= self.now_ms) {
+            notes.extend(Note::of_plan(view, self.user, *id, plan)?);
+        }
+        Ok(notes)
+    }
+
+    /// The notes of a stream after the message `after` and of its confirmation requests, the newest first, down to the first that is not
+    /// behind the mark `since`. Of those that notify only because every message does, one more than a phone is told.
+    fn messages(&self, view: &dyn View, own: &Subscription, since: u64, after: u64) -> Result<Vec<Note>, ViewError> {
+        let id = own.stream.id;
+        let Some(head) = recent_head(view, id, self.now_ms)? else { return Ok(Vec::new()) };
+        let range = (after.saturating_add(1), head.last_seq);
+        let mut personal = personal(view, own, range)?;
+        personal.extend(self.requests.get(&id).into_iter().flatten());
+        let mut places = personal.clone();
+        if own.every.is_some() {
+            places.extend((range.0..=range.1).rev().take(PAGE_CHUNK_ROWS));
+        }
         let mut notes: Vec<Note> = Vec::new();
-        for seq in places {
-            notes.extend(self.note(view, seq)?);
-            if notes.len() > PHONE_NOTICES_MAX || notes.last().is_some_and(|note| note.mark() <= since) {
+        for seq in places.into_iter().rev() {
+            if notes.len() > PHONE_NOTICES_MAX && !personal.contains(&seq) {
+                continue;
+            }
+            if let Some(message) = Facts::of(view, id, seq)? {
+                notes.extend(Note::of_message(view, own, &message)?);
+            }
+            if notes.last().is_some_and(|note| note.mark() <= since) {
                 break;
             }
         }
         // Whoever has left meanwhile gets nothing that was said after that.
-        Ok(if notes.is_empty() || Self::of(view, self.user, self.id)?.is_some() { notes } else { Vec::new() })
+        let is_member = notes.is_empty() || Subscription::of(view, self.user, &own.stream)?.is_some();
+        Ok(if is_member { notes } else { Vec::new() })
     }
+}
+
+/// The latest messages in a range that may be for the user in person.
+fn personal(view: &dyn View, own: &Subscription, (first, last): (u64, u64)) -> Result<BTreeSet<u64>, ViewError> {
+    let id = own.stream.id;
+    if first > last || marks::of_channel(view, id)?.extras == 0 {
+        return Ok(BTreeSet::new());
+    }
+    let mentions = calls::between(view, (id, own.user), (first, last))?;
+    let mut found: BTreeSet<u64> = mentions.into_iter().rev().take(PAGE_CHUNK_ROWS).collect();
+    let range = Key::Extras(id, first)..=Key::Extras(id, last);
+    for (key, extras) in view.rows::<rows::Extras>(range, Direction::Down, PAGE_CHUNK_ROWS)? {
+        let Key::Extras(_, seq) = key else { continue };
+        found.extend((extras.quote > 0 || extras.receipt).then_some(seq));
+    }
+    Ok(found)
+}
+
+/// `None`: nothing was said there for too long.
+fn recent_head(view: &dyn View, id: ChannelId, now_ms: u64) -> Result<Option<Arc<rows::ChannelHead>>, ViewError> {
+    Ok(view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.filter(|head| head.last_ms + NOTICE_AGE_MS_MAX >= now_ms))
 }
 
 /// The latest threads that somebody follows.
 pub(super) fn followed(view: &dyn View, user: UserId) -> Result<impl Iterator<Item = ChannelId>, ViewError> {
-    let all = view.scan(
-        Key::Following(user, ChannelId(0))..=Key::Following(user, ChannelId(u64::MAX)),
-        Direction::Down,
-        PAGE_CHUNK_ROWS,
-    )?;
+    let range = Key::Following(user, ChannelId(0))..=Key::Following(user, ChannelId(u64::MAX));
+    let all = view.scan(range, Direction::Down, NOTICE_THREADS_MAX)?;
     Ok(all.into_iter().filter_map(|(key, _)| if let Key::Following(_, id) = key { Some(id) } else { None }))
 }
 
-/// Whether somebody is to be left in peace now.
+/// Whether phones and email are paused for somebody.
 pub(super) fn is_resting(view: &dyn View, user: UserId, now_ms: u64) -> Result<bool, ViewError> {
     let is_fresh = |session: &Arc<rows::Session>| session.created_ms + NOTICE_PROVIDER_MS_MAX > now_ms;
     if links::is_of_provider(view, user)? && !sessions::of_user(view, user)?.iter().any(is_fresh) {
         return Ok(true);
     }
+    is_in_quiet_hours(view, user, now_ms)
+}
+
+/// Whether the user's quiet hours are in effect.
+pub(super) fn is_in_quiet_hours(view: &dyn View, user: UserId, now_ms: u64) -> Result<bool, ViewError> {
     let wishes = notices::wishes(view, user)?;
     if wishes.quiet_from == wishes.quiet_to {
         return Ok(false);

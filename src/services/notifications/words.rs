@@ -6,6 +6,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Shows};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
+use super::rule::Reason;
 use super::waiting::Note;
 use crate::limits::{NOTICE_CHARS_MAX, PHONE_NOTICES_MAX};
 use crate::outgoing_webhooks::sender_name;
@@ -30,29 +31,38 @@ impl<'a> Words<'a> {
         if self.is_chinese { chinese } else { english }
     }
 
+    const fn kind(&self, note: &Note) -> &'static str {
+        match note.reason {
+            Reason::Reminder => self.say("Reminder", "提醒"),
+            Reason::Unsent => self.say("Scheduled message not sent", "定时消息未发送"),
+            _ => self.say("New message", "新消息"),
+        }
+    }
+
     /// Where a message is.
     pub(super) fn title(&self, note: &Note) -> Result<String, ViewError> {
-        let name = match (self.shows, note.talk.channel.kind()) {
+        let name = match (self.shows, note.stream.channel.kind()) {
             (Shows::Nothing, _) => return Ok(self.organisation.clone()),
+            _ if matches!(note.reason, Reason::Reminder | Reason::Unsent) => return Ok(self.kind(note).to_owned()),
             (_, ChannelKind::Direct) => sender_name(self.view, UserId(note.row.sender))?,
-            _ => groups::title(self.view, &note.talk.channel)?,
+            _ => groups::title(self.view, &note.stream.channel)?,
         };
-        Ok(if note.talk.root.is_some() { name + self.say(" (thread)", "（话题）") } else { name })
+        Ok(if note.stream.root.is_some() { name + self.say(" (thread)", "（话题）") } else { name })
     }
 
     /// A message on one line.
     pub(super) fn line(&self, note: &Note) -> Result<String, ViewError> {
-        let new = self.say("New message", "新消息");
+        let new = self.kind(note);
         let text = match self.shows {
             Shows::Nothing => return Ok(new.to_owned()),
             Shows::Sender => new.to_owned(),
             Shows::Text if note.row.body.is_empty() => {
-                let files = self.view.row::<rows::Files>(Key::Files(note.talk.id, note.seq))?.unwrap_or_default();
+                let files = note.files(self.view)?;
                 shortened(&files.files.iter().map(|file| format!("[{}] ", file.name)).collect::<String>())
             }
             Shows::Text => shortened(&note.row.body),
         };
-        let asks = if note.asks { self.say("[Please confirm] ", "[请确认] ") } else { "" };
+        let asks = if note.reason == Reason::Confirm { self.say("[Please confirm] ", "[请确认] ") } else { "" };
         Ok(format!("{asks}{}{}{text}", sender_name(self.view, UserId(note.row.sender))?, self.say(": ", "：")))
     }
 
@@ -76,15 +86,18 @@ fn shortened(text: &str) -> String {
 }
 
 /// Where the web client shows a message.
-pub(super) fn link(site: &str, Note { talk, seq, .. }: &Note) -> String {
-    let place = talk.root.map_or_else(|| seq.to_string(), |root| format!("{root}&panel=thread-{root}-{seq}"));
-    format!("{site}/c/{}?m={place}", talk.channel.id)
+pub(super) fn link(site: &str, Note { stream, seq, reason, .. }: &Note) -> String {
+    if *reason == Reason::Unsent {
+        return format!("{site}/?dialog=planned");
+    }
+    let place = stream.root.map_or_else(|| seq.to_string(), |root| format!("{root}&panel=thread-{root}-{seq}"));
+    format!("{site}/c/{}?m={place}", stream.channel.id)
 }
 
 /// Messages by their conversations, the latest conversation first.
 pub(super) fn by_talk(notes: &mut [Note]) -> Vec<&[Note]> {
-    notes.sort_by_key(|note| (note.talk.id, note.seq));
-    let mut talks: Vec<_> = notes.chunk_by(|one, next| one.talk.id == next.talk.id).collect();
+    notes.sort_by_key(|note| (note.source, note.number));
+    let mut talks: Vec<_> = notes.chunk_by(|one, next| one.source == next.source).collect();
     talks.sort_by_key(|notes| std::cmp::Reverse(notes.last().map(Note::mark)));
     talks
 }

@@ -10,6 +10,7 @@ use utoipa::openapi::{Ref, RefOr};
 use utoipa::{PartialSchema, ToSchema};
 
 use crate::limits;
+use crate::notifications::pages::Notification;
 
 /// One frame of each event, a line each, as a server sent it.
 const EXAMPLES: &str = include_str!("events.jsonl");
@@ -61,6 +62,14 @@ pub(super) enum PassingEvent {
         command: String,
         /// Markdown.
         text: String,
+    },
+    /// Something notifies the user. Sent only to a connection that was opened with `?notifications=true`.
+    #[serde(rename = "notification")]
+    Notification {
+        /// It replaces an earlier one with the same id. Null: some were lost, fetch `GET /notifications`.
+        notification: Option<Notification>,
+        /// The user's quiet hours are in effect: show no pop-up and play no sound.
+        quiet: bool,
     },
     /// People came or went.
     #[serde(rename = "presence")]

@@ -21,13 +21,16 @@ use holdfast_core::rows::Role;
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 use holdfast_store::node::{EventSink, Published};
 use parking_lot::Mutex;
+use tokio::sync::Notify;
 
+use super::changes::{Change, Changes};
 use super::events::{DurableEvent, PassingEvent, encode, encode_event, write_json};
 use super::outbox::CloseReason;
 use super::ring::Subject;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
 use crate::limits;
+use crate::notifications::pages::Notification;
 
 /// Numbers for the status page and the metrics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -55,6 +58,9 @@ struct State {
     presence_before: HashMap<UserId, bool>,
     /// How often each user has said "typing" in this second.
     typed: HashMap<UserId, u32>,
+    /// How many sessions get `notification` events.
+    notified: usize,
+    changes: Changes,
 }
 
 /// The hub. Clones share it.
@@ -62,6 +68,8 @@ struct State {
 pub struct Hub {
     state: Arc<Mutex<State>>,
     deliveries: Arc<AtomicU64>,
+    /// Wakes whoever waits in [`Hub::next_changes`].
+    changed: Arc<Notify>,
     /// How many messages each person may send a minute; 0: as the configuration says.
     messages_per_minute: Arc<AtomicU32>,
 }
@@ -106,6 +114,7 @@ impl Hub {
         for channel in channels {
             state.channels.entry(*channel).or_default().push(session.clone());
         }
+        state.notified += usize::from(session.notified);
         let devices = state.users.entry(session.user).or_default();
         devices.push(session.clone());
         if devices.len() == 1 {
@@ -131,6 +140,7 @@ impl Hub {
         for channel in channels {
             state.unsubscribe(channel, |other| Arc::ptr_eq(other, session));
         }
+        state.notified -= usize::from(session.notified);
         let Some(devices) = state.users.get_mut(&session.user) else { return };
         devices.retain(|other| !Arc::ptr_eq(other, session));
         if devices.is_empty() {
@@ -166,6 +176,41 @@ impl Hub {
         let state = self.state.lock();
         let devices = state.users.get(&user).into_iter().flatten();
         let wakes: Vec<Waker> = devices.filter_map(|session| session.outbox.push(bytes.clone())).collect();
+        drop(state);
+        wakes.into_iter().for_each(Waker::wake);
+    }
+
+    /// Waits for changes that may notify somebody.
+    pub(crate) async fn next_changes(&self) -> Vec<Change> {
+        self.changed.notified().await;
+        let changes = self.state.lock().changes.take();
+        if changes.is_none() {
+            let frame = encode(&PassingEvent::Notification { notification: None, quiet: false });
+            self.online().into_iter().for_each(|user| self.send_notification(user, &frame));
+        }
+        changes.unwrap_or_default()
+    }
+
+    /// The members of a channel who have a session that gets `notification` events.
+    pub(crate) fn notified_members(&self, channel: ChannelId) -> Vec<UserId> {
+        let state = self.state.lock();
+        let sessions = state.channels.get(&channel).into_iter().flatten();
+        let mut users: Vec<_> = sessions.filter(|session| session.notified).map(|session| session.user).collect();
+        drop(state);
+        users.sort_unstable();
+        users.dedup();
+        users
+    }
+
+    /// Sends a `notification` event. Not durable, not kept.
+    pub(crate) fn notify(&self, user: UserId, notification: Notification, quiet: bool) {
+        self.send_notification(user, &encode(&PassingEvent::Notification { notification: Some(notification), quiet }));
+    }
+
+    fn send_notification(&self, user: UserId, frame: &Bytes) {
+        let state = self.state.lock();
+        let devices = state.users.get(&user).into_iter().flatten().filter(|session| session.notified);
+        let wakes: Vec<Waker> = devices.filter_map(|session| session.outbox.push(frame.clone())).collect();
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
     }
@@ -420,7 +465,7 @@ impl EventSink for Hub {
         };
         let frames = encode_all(events, &wanted);
         let mut state = self.state.lock();
-        let mut count = 0;
+        let (mut count, mut has_changes) = (0, false);
         for (at, (published, frame)) in events.iter().zip(frames).enumerate() {
             let event = &published.event;
             // Somebody may have come since, also by an event before this one.
@@ -433,6 +478,12 @@ impl EventSink for Hub {
             // Whoever is removed still learns of it; whoever is added hears of it by `channel.created`.
             count += state.deliver(event.audience(), &frame, wakes);
             state.tell_read(event, wakes);
+            if state.notified > 0
+                && let Some(change) = Change::of(event)
+            {
+                state.changes.push(change);
+                has_changes = true;
+            }
             state.follow(event);
             if let Event::ChatRulesUpdated { rules } = event {
                 self.messages_per_minute.store(rules.messages_per_minute, Ordering::Relaxed);
@@ -441,6 +492,9 @@ impl EventSink for Hub {
         }
         state.pos = state.pos.max(pos);
         drop(state);
+        if has_changes {
+            self.changed.notify_one();
+        }
         self.deliveries.fetch_add(count as u64, Ordering::Relaxed);
     }
 }

@@ -3,6 +3,7 @@
 //! An event is encoded once, as a complete WebSocket frame, and the same bytes go to every session: what a session's
 //! queue holds are references. A session that does not read is closed with `resync` when its queue is full.
 
+mod changes;
 mod events;
 mod hub;
 mod outbox;
@@ -13,6 +14,7 @@ mod session;
 mod socket;
 pub mod takeover;
 
+pub(crate) use changes::Change;
 pub use events::LiveEvent;
 pub use hub::Hub;
 pub use outbox::CloseReason;

@@ -59,6 +59,8 @@ pub struct Arrival {
     pub token: Option<String>,
     /// Where it came from.
     pub address: IpAddr,
+    /// It asked for `notification` events.
+    pub notified: bool,
 }
 
 /// The part of a session that the hub and the node's threads see.
@@ -70,6 +72,8 @@ pub(super) struct Session {
     pub(super) user: UserId,
     pub(super) session: SessionId,
     address: IpAddr,
+    /// Gets `notification` events.
+    pub(super) notified: bool,
     /// When the session ends, in Unix milliseconds.
     pub(super) expires_ms: u64,
     /// Sees only what concerns its channels; follows the user's role.
@@ -86,13 +90,14 @@ pub(super) struct Session {
 }
 
 impl Session {
-    fn new(identity: &Identity, address: IpAddr, (share, sponsor): (Arc<Share>, Option<UserId>)) -> Self {
+    fn new(identity: &Identity, arrival: &Arrival, (share, sponsor): (Arc<Share>, Option<UserId>)) -> Self {
         Self {
             share,
             sponsor,
             user: UserId(identity.user.id),
             session: SessionId(identity.session.id),
-            address,
+            address: arrival.address,
+            notified: arrival.notified,
             expires_ms: identity.session.expires_ms,
             guest: AtomicBool::new(identity.user.role() == Role::Guest),
             admin: AtomicBool::new(identity.user.role() >= Role::Admin),
@@ -206,7 +211,7 @@ async fn greet<S: AsyncRead + AsyncWrite + Unpin>(
         let error = ApiError::from(&ProposeError::NotActive).with_nodes(&context.face);
         return refuse(socket, Some(&id), &error, CloseReason::NotActive);
     }
-    let Some(token) = token.or(arrival.token) else {
+    let Some(token) = token.or_else(|| arrival.token.clone()) else {
         return refuse(socket, Some(&id), &ApiError::unauthenticated(), CloseReason::Unauthenticated);
     };
     let identity = match authenticate(context.node.projection(), &token, now_ms()) {
@@ -225,7 +230,7 @@ async fn greet<S: AsyncRead + AsyncWrite + Unpin>(
     }
     let bot = context.node.projection().row::<rows::Bot>(Key::Bot(user)).map_err(|_| CloseReason::ShuttingDown)?;
     let sponsor = bot.filter(|_| identity.session.expires_ms == NEVER_MS).map(|bot| UserId(bot.creator));
-    let session = Arc::new(Session::new(&identity, arrival.address, (context.shares.of(Party::User(user.0)), sponsor)));
+    let session = Arc::new(Session::new(&identity, &arrival, (context.shares.of(Party::User(user.0)), sponsor)));
     join(context, &session, (&id, pos)).await.map_err(|error| {
         tracing::error!(%error, "a session could not be opened");
         CloseReason::ShuttingDown

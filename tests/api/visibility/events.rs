@@ -41,6 +41,7 @@ const EVENTS: &[(&str, Audience)] = &[
     ("planned.updated", Insiders),
     ("webhook.updated", Insiders),
     ("typing", Insiders),
+    ("notification", Insiders),
     ("command.answered", Insiders),
     ("user.created", NotGuests),
     ("user.updated", NotGuests),
@@ -52,7 +53,7 @@ const EVENTS: &[(&str, Audience)] = &[
 ];
 
 /// Events that are not kept, so a resume does not have them.
-const PASSING: [&str; 4] = ["typing", "read_by", "presence", "command.answered"];
+const PASSING: [&str; 5] = ["notification", "typing", "read_by", "presence", "command.answered"];
 
 fn expected(reader: Reader) -> BTreeSet<&'static str> {
     let gets = |audience: Audience| match audience {
@@ -69,13 +70,14 @@ fn kinds(frames: &[Value]) -> BTreeSet<&str> {
 
 /// Makes every event happen.
 async fn cause_all(world: &World) {
-    let mut listener = Ws::connect(&world.insider.api).await;
+    let mut listener = Ws::page(&world.insider.api).await;
     let (insider, colleague, owner) = (&world.insider, &world.colleague, &world.owner);
     let patch = async |path: String, body: Value| {
         insider.api.send(Call::new("PATCH", &format!("/api/v1{path}")).json(&body)).await.expect(200)
     };
     let sent = json!({"client_id": client_id(), "body": format!("{DELETED} again"), "receipt": true});
     let seq = colleague.api.post(&world.at("messages"), sent).await.expect(201)["seq"].clone();
+    listener.event("notification").await;
     for rest in [format!("messages/{seq}/receipt"), format!("pins/{seq}"), format!("messages/{seq}/saved")] {
         insider.api.put(&world.at(&rest), json!({})).await.expect(204);
     }
@@ -138,7 +140,7 @@ async fn every_event_reaches_only_its_audience_live_and_on_resume() {
     let mut world = World::new().await;
     let mut sockets = Vec::new();
     for (reader, api) in world.readers().into_iter().filter(|(reader, _)| *reader != Reader::Stranger) {
-        sockets.push((reader, api, Ws::connect(api).await));
+        sockets.push((reader, api, Ws::page(api).await));
     }
     world.remove().await;
     // A change of its account must not give a bot more than a guest's rights.

@@ -59,6 +59,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/files", Own),
     ("/linked", Own),
     ("/mentions", Own),
+    ("/notifications", Own),
     ("/planned", Own),
     ("/saved", Own),
     ("/search", Own),

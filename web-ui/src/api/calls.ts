@@ -143,6 +143,7 @@ export const markRead = (id: string, seq: number) =>
   unwrap(http.POST(`${V1}/channels/{channel_id}/read`, { params: { path: { channel_id: id } }, body: { seq } }));
 
 export type ThreadEntry = Schemas["ThreadEntry"];
+export const notifications = () => unwrap(http.GET(`${V1}/notifications`));
 export const followedThreads = () => unwrap(http.GET(`${V1}/threads/followed`));
 export const thread = (thread_id: string) =>
   unwrap(http.GET(`${V1}/threads/{thread_id}`, { params: { path: { thread_id } } }));

@@ -2416,6 +2416,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/notifications": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** What notifies you and is not yet read, confirmed or dismissed. Phones and email follow the same rule. */
+        get: operations["get_notifications"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/outgoing": {
         parameters: {
             query?: never;
@@ -5300,7 +5317,7 @@ export interface components {
             last_ms: number;
             /**
              * Format: int64
-             * @description The newest answer.
+             * @description The newest answer; 0: none yet.
              */
             last_seq: number;
             /** @description One is not notified of answers. */
@@ -6372,6 +6389,19 @@ export interface components {
          *         "1764314100000002048"
          *       ]
          *     }
+         * @example {
+         *       "event": "notification",
+         *       "notification": {
+         *         "at_ms": 1764317100000,
+         *         "body": "@all The tide turns at six.",
+         *         "channel_id": "1764316800000001024",
+         *         "id": "1764317100000004096",
+         *         "reason": "mention",
+         *         "sender_id": "1764313200000000001",
+         *         "seq": 1
+         *       },
+         *       "quiet": false
+         *     }
          */
         LiveEvent: components["schemas"]["DurableEvent"] | components["schemas"]["PassingEvent"];
         /** @description The last reading of the whole log that somebody asked for. */
@@ -7031,7 +7061,7 @@ export interface components {
             mail_off: boolean;
             /**
              * Format: int32
-             * @description From this minute of the day on, phone and mail wait...
+             * @description From this minute of the day on, pages are silent and phone and mail wait...
              * @default 0
              */
             quiet_from: number;
@@ -7046,6 +7076,44 @@ export interface components {
              * @default
              */
             time_zone: string;
+        };
+        /** @description Something that waits for a user. */
+        Notification: {
+            /**
+             * Format: int64
+             * @description When it arrived or became due, in Unix milliseconds.
+             */
+            at_ms: number;
+            /** @description The first 300 characters of the text. Empty for a reminder of a message that the user can no longer read. */
+            body: string;
+            /** @description The channel or thread. */
+            channel_id: string;
+            /** @description The name of the first file, if there is no text. */
+            file?: string | null;
+            /** @description The id of the message, or of the reminder or scheduled message. */
+            id: string;
+            /** @description Why the user is notified. */
+            reason: components["schemas"]["NotificationReason"];
+            root?: null | components["schemas"]["Root"];
+            /** @description The author. */
+            sender_id: string;
+            /**
+             * Format: int64
+             * @description The message there; 0 for a scheduled message.
+             */
+            seq: number;
+        };
+        /**
+         * @description Why a user is notified. If several apply, it is the first.
+         * @enum {string}
+         */
+        NotificationReason: "confirm" | "mention" | "reply" | "direct" | "channel" | "reminder" | "unsent";
+        /** @description What waits for a user. */
+        Notifications: {
+            /** @description The newest first, up to 500. Beyond that, ordinary messages of channels and direct conversations are left out first. */
+            items: components["schemas"]["Notification"][];
+            /** @description The user's quiet hours are in effect: show no pop-up and play no sound. */
+            quiet: boolean;
         };
         /**
          * @description When a channel may notify its member.
@@ -8076,6 +8144,12 @@ export interface components {
             event: "command.answered";
             /** @description Markdown. */
             text: string;
+        } | {
+            /** @enum {string} */
+            event: "notification";
+            notification?: null | components["schemas"]["Notification"];
+            /** @description The user's quiet hours are in effect: show no pop-up and play no sound. */
+            quiet: boolean;
         } | {
             /** @enum {string} */
             event: "presence";
@@ -15566,6 +15640,33 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Moderation"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_notifications: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Notifications"];
                 };
             };
             "4XX": {

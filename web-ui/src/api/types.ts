@@ -35,6 +35,7 @@ export type SignedIn = Schemas["SignedIn"];
 export type Me = Schemas["Me"];
 export type ForceReport = Schemas["ForceReport"];
 export type RestorePlace = Schemas["BackupPlaceWanted"];
+export type Notification = Schemas["Notification"];
 export type SetupJoined = Schemas["SetupJoined"];
 export type SetupJoinPreview = Schemas["SetupJoinPreview"];
 export type SetupJoinRequest = Schemas["SetupJoinRequest"];

@@ -84,10 +84,11 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
     area.current?.focus();
   };
   const callsMany = useEntry(channelId)?.channel.member_count ?? 0;
+  const inThread = useLive((state) => channelId in state.threads);
   const [asking, setAsking] = useState(false);
   const send = (sure = false) => {
     if (closed) return;
-    if (!sure && callsMany > CALLS_MANY && callsEverybody(text)) return setAsking(true);
+    if (!sure && (inThread || callsMany > CALLS_MANY) && callsEverybody(text)) return setAsking(true);
     const typed = trimmed(text);
     const say = () => onSend(typed);
     if (attached.length === 0 && isSlashed(typed)) loadSlash().then((part) => part.use(channelId, typed, say), say);
@@ -156,8 +157,8 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
       <Confirm
         opened={asking}
         calm
-        title={t("composer.call_title")}
-        text={t("composer.call_text", { count: callsMany })}
+        title={t(inThread ? "composer.thread_all_title" : "composer.call_title")}
+        text={inThread ? t("composer.thread_all_text") : t("composer.call_text", { count: callsMany })}
         confirm={t("composer.send")}
         onClose={() => setAsking(false)}
         onConfirm={async () => send(true)}

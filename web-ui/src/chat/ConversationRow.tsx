@@ -15,6 +15,7 @@ import { excerpt, lineOf } from "./excerpt";
 import { channelIcon, useNames } from "./names";
 
 const BADGE_MAX = 99;
+export const badge = (count: number): string => (count > BADGE_MAX ? `${BADGE_MAX}+` : number(count));
 
 interface Props {
   entry: ChannelEntry;
@@ -33,6 +34,7 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
   const online = useLive((state) => (peer === null ? undefined : state.online.has(peer)));
   const calls = useLive((state) => callCount(state, entry));
   const among = isAmongPeople(entry);
+  const mentions = among ? 0 : calls;
   const people = usePeople();
   const muted = entry.member.notify === "muted";
   const unread = unreadCount(entry);
@@ -84,13 +86,19 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
         ) : null}
         {unread > 0 && !muted ? (
           <>
-            <span className="ch-badge" data-calls={calls > 0 || undefined} aria-hidden="true">
-              {calls > 0 && !among ? "@" : null}
-              {unread > BADGE_MAX ? `${BADGE_MAX}+` : number(unread)}
-            </span>
+            {mentions > 0 ? (
+              <span className="ch-badge" data-calls aria-hidden="true">
+                @{badge(mentions)}
+              </span>
+            ) : null}
+            {unread > mentions ? (
+              <span className="ch-badge" data-calls={(among && calls > 0) || undefined} aria-hidden="true">
+                {badge(unread)}
+              </span>
+            ) : null}
             <VisuallyHidden>
               {t("nav.unread", { count: unread })}
-              {calls > 0 && !among ? ` ${t("nav.calls", { count: calls })}` : null}
+              {mentions > 0 ? ` ${t("nav.calls", { count: mentions })}` : null}
             </VisuallyHidden>
           </>
         ) : null}

@@ -7,8 +7,8 @@ import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react"
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { currentLocale } from "../i18n";
+import { InboxRow } from "../inbox/InboxRow";
 import { useModeration } from "../moderation/load";
-import { usePlanned } from "../planned/load";
 import { useSidebar } from "../sidebar/load";
 import { useLive, useStore } from "../store/live";
 import { isAdmin } from "../store/state";
@@ -35,7 +35,6 @@ const DIRECT_ROWS = 8;
 export function Sidebar() {
   const { t } = useTranslation();
   const go = useGo();
-  const planned = usePlanned();
   const moderation = useModeration();
   const { narrow } = useNav();
   const organisation = useLive((state) => state.settings.organisation);
@@ -59,8 +58,8 @@ export function Sidebar() {
         <span>{t("nav.search_hint")}</span>
         {narrow ? null : <kbd>{navigator.platform.startsWith("Mac") ? "⌘K" : "Ctrl K"}</kbd>}
       </UnstyledButton>
+      <InboxRow />
       <ThreadsRow />
-      {planned ? <planned.DueRow /> : null}
       {moderation ? <moderation.NewsRow /> : null}
       {narrow && none ? (
         <div className="ch-welcome">
@@ -92,7 +91,7 @@ function Rows({ narrow }: { narrow: boolean }) {
   const { t } = useTranslation();
   const titles = useTitles();
   const channels = useLive((state) => state.channels);
-  const calls = useLive((state) => state.calls);
+  const notifications = useLive((state) => state.notifications);
   const sections = useLive((state) => state.sidebar.sections);
   const sidebar = useSidebar();
   useEarlyClick("[data-menu], [data-fold]", sidebar !== null);
@@ -104,9 +103,9 @@ function Rows({ narrow }: { narrow: boolean }) {
   const scroller = useRef<HTMLDivElement>(null);
   const rows = useMemo(() => {
     const collator = new Intl.Collator(currentLocale(), { numeric: true, sensitivity: "base" });
-    const order: Order = { titles, calls, collator, open, sections, directRows: allDirect ? 0 : DIRECT_ROWS };
+    const order: Order = { titles, notifications, collator, open, sections, directRows: allDirect ? 0 : DIRECT_ROWS };
     return (narrow ? listByTime : listRows)(Object.values(channels), order);
-  }, [channels, titles, calls, open, sections, allDirect, narrow]);
+  }, [channels, titles, notifications, open, sections, allDirect, narrow]);
   const { density } = useChoices();
   const virtual = useVirtualizer({
     count: rows.length,

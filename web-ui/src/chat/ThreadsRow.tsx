@@ -12,7 +12,9 @@ export const THREAD = "M4 5h16v10h-9l-5 4v-4H4zM8 8.8h8M8 11.6h5";
 export function ThreadsRow() {
   const { t } = useTranslation();
   const go = useGo();
-  const follows = useLive((state) => Object.values(state.threads).some((thread) => thread.read_seq !== null));
+  const follows = useLive((state) =>
+    Object.values(state.threads).some((thread) => thread.read_seq !== null && thread.last_seq > 0),
+  );
   const unread = useLive(unreadThreads);
   if (!follows) return null;
   return (

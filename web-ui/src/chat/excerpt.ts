@@ -1,6 +1,6 @@
 // A message on one line without its marks, for lists and pop-ups.
 import type { TFunction } from "i18next";
-import type { Message } from "../api/types";
+import type { Message, Notification } from "../api/types";
 
 const CHARS_MAX = 200;
 /** A word consumes the mark that follows it, so that mark opens no emphasis: `snake_case_name`. */
@@ -12,6 +12,8 @@ export function lineOf({ body, files }: Message, t: TFunction): string {
   const pictures = files.every((file) => file.media_type.startsWith("image/"));
   return t(pictures ? "chat.sent_pictures" : "chat.sent_files", { count: files.length });
 }
+
+export const notificationText = ({ body, file }: Notification): string => excerpt(body) || (file ?? "");
 
 export function excerpt(body: string): string {
   const text = body

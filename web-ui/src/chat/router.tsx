@@ -17,6 +17,7 @@ export const DIALOGS = [
   "preferences",
   "files",
   "threads",
+  "inbox",
   "saved",
   "mentions",
   "planned",

@@ -26,7 +26,7 @@ function entry(
 
 const order: Order = {
   titles: (held) => held.channel.name,
-  calls: {},
+  notifications: [],
   collator: new Intl.Collator("en", { numeric: true }),
   open: null,
   directRows: 3,
@@ -48,7 +48,11 @@ describe("the list of conversations", () => {
       entry("called", { unread: 9, at: 50 }),
       entry("ben", { kind: "direct", unread: 1, at: 10 }),
     ];
-    const rows = listRows(entries, { ...order, calls: { called: [8] } });
+    const notifications = [
+      { reason: "mention", channel_id: "called", seq: 8 },
+      { reason: "direct", channel_id: "ben", seq: 10 },
+    ] as unknown as Order["notifications"];
+    const rows = listRows(entries, { ...order, notifications });
     expect(keys(rows).slice(0, 4)).toEqual(["unread", "called", "ben", "busy"]);
   });
   test("keeps the open conversation in its place until it is left, and muted ones where they are", () => {

@@ -13,7 +13,7 @@ export type Row =
 
 export interface Order {
   titles: (entry: ChannelEntry) => string;
-  calls: LiveState["calls"];
+  notifications: LiveState["notifications"];
   collator: Intl.Collator;
   /**
    * The open conversation, and whether it was unread when it was opened. It stays in its place until it is left: a list
@@ -39,9 +39,10 @@ export const isLoud = (entry: ChannelEntry) => entry.member.notify !== "muted" &
 
 /** What calls the reader first, then the latest. */
 const pressing =
-  (calls: LiveState["calls"]) =>
+  (notifications: LiveState["notifications"]) =>
   (a: ChannelEntry, b: ChannelEntry): number =>
-    Number(callCount({ calls }, b) > 0) - Number(callCount({ calls }, a) > 0) || b.channel.last_ms - a.channel.last_ms;
+    Number(callCount({ notifications }, b) > 0) - Number(callCount({ notifications }, a) > 0) ||
+    b.channel.last_ms - a.channel.last_ms;
 
 /** When something happened last; a conversation in which nobody wrote yet has begun when one came into it. */
 const latest = (entry: ChannelEntry) => entry.channel.last_ms || entry.member.joined_ms;
@@ -87,7 +88,7 @@ export function listRows(entries: readonly ChannelEntry[], order: Order): Row[] 
       ...(any(true) ? [] : [{ type: "empty", key: "empty_direct" } as Row]),
     ];
   };
-  unread.sort(pressing(order.calls));
+  unread.sort(pressing(order.notifications));
   archived.sort(byName);
   return [
     ...(unread.length > 0 ? rows("unread", unread) : []),
@@ -106,7 +107,7 @@ export function listByTime(entries: readonly ChannelEntry[], order: Order): Row[
     return isAmongPeople(entry) || entry.channel.last_seq > 0 ? 1 : 2;
   };
   return [...entries]
-    .sort((a, b) => rank(a) - rank(b) || (rank(a) === 0 ? pressing(order.calls)(a, b) : latest(b) - latest(a)))
+    .sort((a, b) => rank(a) - rank(b) || (rank(a) === 0 ? pressing(order.notifications)(a, b) : latest(b) - latest(a)))
     .map(
       (entry): Row => ({
         type: "entry",

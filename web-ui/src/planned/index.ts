@@ -3,7 +3,6 @@ import "./planned.css";
 import { needTexts, offerTexts } from "../i18n";
 import { offerErrorTexts } from "../ui/error-text";
 
-export { DueRow } from "./DueRow";
 export { heardOf, refresh } from "./held";
 export { Later } from "./Later";
 export { Planned } from "./Planned";

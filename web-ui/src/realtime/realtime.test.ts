@@ -162,7 +162,7 @@ describe("the socket", () => {
     test("goes to the other node with the same token and position", async () => {
       last().onclose?.({ code: 1006 });
       await vi.advanceTimersByTimeAsync(500);
-      expect([last().url, here()]).toEqual([`${other.replace(/^http/, "ws")}/api/v1/ws`, other]);
+      expect([last().url, here()]).toEqual([`${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true`, other]);
       welcome(true);
       expect(last().sent[0]).toMatchObject({ op: "hello", token: "hf_t", pos: "12" });
       expect([statuses.at(-1), TestSocket.all.length, over]).toEqual(["online", 2, 0]);
@@ -177,7 +177,7 @@ describe("the socket", () => {
       asked = [];
       last().says({ id: "1", error: { code: "not_active", active: other, addresses: [own, other] } });
       await vi.advanceTimersByTimeAsync(200);
-      expect([asked, last().url]).toEqual([[other], `${other.replace(/^http/, "ws")}/api/v1/ws`]);
+      expect([asked, last().url]).toEqual([[other], `${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true`]);
     });
 
     test("looks until one is active, and says that it waits", async () => {
@@ -200,7 +200,7 @@ describe("the socket", () => {
     test("follows when a request found the other node first", async () => {
       settle(other);
       await vi.advanceTimersByTimeAsync(200);
-      expect([last().url, asked]).toEqual([`${other.replace(/^http/, "ws")}/api/v1/ws`, []]);
+      expect([last().url, asked]).toEqual([`${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true`, []]);
     });
 
     test("that says it is active and takes no connection is tried in growing pauses", async () => {

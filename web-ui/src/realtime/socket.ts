@@ -107,7 +107,7 @@ export class LiveSocket {
     this.node = here();
     let socket: WebSocket;
     try {
-      socket = new WebSocket(`${this.node.replace(/^http/, "ws")}/api/v1/ws`);
+      socket = new WebSocket(`${this.node.replace(/^http/, "ws")}/api/v1/ws?notifications=true`);
     } catch {
       // A page that was loaded before the pair existed may not go to the other node.
       this.lost(0);

@@ -18,6 +18,8 @@ import { loadSidebar } from "../sidebar/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
 import { loadOutbox } from "./keep";
+import { NotificationFeed } from "./notification-feed";
+import { endsByReading } from "./notifications";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
 import {
@@ -54,7 +56,6 @@ export class LiveStore {
   private readonly fetching = new Map<string, Promise<void>>();
   private readonly askedUsers = new Set<string>();
   private readonly askedNewest = new Set<string>();
-  private readonly messageListeners = new Set<(message: Message) => void>();
   private readonly counting = new Map<string, { again: boolean }>();
   private readonly readTimers = new Map<string, ReturnType<typeof setTimeout>>();
   private readonly typingSentMs = new Map<string, number>();
@@ -85,7 +86,6 @@ export class LiveStore {
       startPos: pos,
       onEvent: (event) => {
         const touched = reduce.rightsTouched(this.state, event);
-        const fresh = event.event === "message.created" && reduce.isNews(this.state, event.message);
         if (event.event === "following.updated" && event.read_seq != null) this.needThread(event.thread_id);
         this.set(reduce.reduceEvent(this.state, event, Date.now()));
         if (event.event.startsWith("message.") || event.event === "read_by")
@@ -100,7 +100,7 @@ export class LiveStore {
         if (event.event === "status.updated") withPart(loadPeople, ({ hear }) => hear(event));
         for (const id of touched) void this.askAgain(id);
         if (event.event === "message.created") this.needUsers([event.message.sender_id]);
-        if (fresh) for (const listener of this.messageListeners) listener(event.message);
+        this.notifications.hear(event);
       },
       onStatus: (status, retryAtMs) => {
         const everOnline = this.state.link.everOnline || status === "online";
@@ -121,6 +121,7 @@ export class LiveStore {
     clearInterval(this.ticker);
     for (const timer of this.readTimers.values()) clearTimeout(timer);
     this.hub?.stop();
+    this.notifications.stop();
     this.uploader?.then((uploads) => uploads.stop());
   }
 
@@ -131,11 +132,15 @@ export class LiveStore {
     return () => this.listeners.delete(listener);
   };
 
-  /** Hears of every new message of others, once, as it arrives. */
-  readonly onMessage = (listener: (message: Message) => void): (() => void) => {
-    this.messageListeners.add(listener);
-    return () => this.messageListeners.delete(listener);
-  };
+  readonly notifications = new NotificationFeed({
+    get: this.get,
+    apply: (change) => this.apply(change),
+    prepare: (items) => {
+      this.needUsers(items.map((item) => item.sender_id));
+      for (const id of new Set(items.filter((item) => item.root && endsByReading(item)).map((item) => item.channel_id)))
+        this.needThread(id);
+    },
+  });
 
   reconnectNow(): void {
     this.hub?.retryNow();
@@ -441,6 +446,7 @@ export class LiveStore {
   }
 
   private fetchPresence(): void {
+    this.notifications.catchUp();
     withPart(loadPeople, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadPlanned, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadModeration, ({ refresh }) => refresh().catch(() => undefined));

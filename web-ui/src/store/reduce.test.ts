@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ChannelEntry, Message, User } from "../api/types";
 import * as reduce from "./reduce";
-import { callCount, initialState, type LiveState, unreadCount } from "./state";
+import { initialState, type LiveState, unreadCount } from "./state";
 
 const person = (id: string, over: Partial<User> = {}): User => ({
   id,
@@ -192,33 +192,11 @@ describe("what one may do", () => {
 });
 
 describe("what a list of conversations shows", () => {
-  const read = (state: LiveState, seq: number) => reduce.readTo(state, "7", seq);
   test("the last line is the newest message, as it was edited", () => {
     let state = reduce.reduceEvent(start(), created(message(4, { body: "first" })), 0);
     state = reduce.reduceEvent(state, created(message(3, { body: "older" })), 0);
     expect(state.newest["7"]?.body).toBe("first");
     const edited = { event: "message.updated", pos: "9", message: message(4, { body: "better", version: 2 }) } as const;
     expect(reduce.reduceEvent(state, edited, 0).newest["7"]?.body).toBe("better");
-  });
-  test("a mention counts until it is read or deleted, however often it arrives", () => {
-    const call = message(4, { body: "@u1 look" });
-    let state = reduce.reduceEvent(start(), created(call), 0);
-    state = reduce.reduceEvent(state, created(call), 0);
-    state = reduce.reduceEvent(state, created(message(5, { body: "@u1 mine", sender_id: "1" })), 0);
-    const held = () => callCount(state, state.channels["7"] as ChannelEntry);
-    expect(state.calls["7"]).toEqual([4]);
-    expect(held()).toBe(0);
-    state = reduce.reduceEvent(start(), created(call), 0);
-    expect(held()).toBe(1);
-    const gone = { event: "message.updated", pos: "9", message: message(4, { version: 2, deleted_ms: 1 }) } as const;
-    expect(callCount(reduce.reduceEvent(state, gone, 0), state.channels["7"] as ChannelEntry)).toBe(0);
-    state = read(state, 4);
-    expect(held()).toBe(0);
-  });
-  test("only a new message of somebody else is news", () => {
-    const state = start();
-    expect(reduce.isNews(state, message(4))).toBe(true);
-    expect(reduce.isNews(state, message(4, { sender_id: "1" }))).toBe(false);
-    expect(reduce.isNews(state, message(3))).toBe(false);
   });
 });

@@ -2,7 +2,7 @@
 // a resume and a fetched state may already contain them.
 import type { ChannelEntry, Message, MessagePage, Sidebar, User } from "../api/types";
 import type { LiveEvent } from "../realtime/events";
-import { mentions } from "./mention";
+import { notificationsRead } from "./notifications";
 import { entryOf, type LiveState, type OutboxItem, type Thread } from "./state";
 import { addCreated, applyUpdated, type Merge, mergePage, type Timeline } from "./timeline";
 
@@ -118,7 +118,8 @@ export function putThreads(state: LiveState, threads: Readonly<Record<string, Th
     const read = Math.max(held?.read_seq ?? 0, thread.read_seq ?? 0);
     next[id] = {
       ...thread,
-      last_seq: Math.max(held?.last_seq ?? 0, thread.last_seq),
+      // A reply may have come while the thread was being fetched.
+      last_seq: Math.max(held?.last_seq ?? 0, thread.last_seq, state.newest[id]?.seq ?? 0),
       last_ms: Math.max(held?.last_ms ?? 0, thread.last_ms),
       read_seq: thread.read_seq === null ? null : read,
     };
@@ -126,64 +127,34 @@ export function putThreads(state: LiveState, threads: Readonly<Record<string, Th
   return { ...state, threads: next };
 }
 
-/** Whether a message of somebody else has not been seen in any way before: the stream may repeat it. */
-export function isNews(state: LiveState, message: Message): boolean {
-  const entry = entryOf(state, message.channel_id);
-  const known = Math.max(entry?.channel.last_seq ?? 0, entry?.member.read_seq ?? 0);
-  return message.sender_id !== state.me.id && message.deleted_ms == null && message.seq > known;
-}
-
-/** Keeps of messages what lists of conversations show: the last line, and which of them call this user. */
+/** Keeps of messages what lists of conversations show: the last line. */
 export function messagesSeen(state: LiveState, messages: readonly Message[]): LiveState {
   const newest = { ...state.newest };
-  let calls = state.calls;
   for (const message of messages) {
     const { channel_id: id, seq } = message;
     if (seq >= (newest[id]?.seq ?? 0)) newest[id] = message;
-    if (isCalled(state, message)) calls = withCalls(calls, id, [seq]);
   }
-  return { ...state, newest, calls };
+  return { ...state, newest };
 }
 
-/** Whether a message calls this user. One of a server before this version names nobody: then its text says it. */
-export function isCalled({ me, users }: LiveState, message: Message): boolean {
-  if (message.sender_id === me.id || message.deleted_ms != null) return false;
-  if (message.everybody || message.mentions?.some((one) => one.user_id === me.id)) return true;
-  return !message.mentions && !message.forwarded && mentions(message.body, me, Object.values(users));
-}
-
-function withCalls(calls: LiveState["calls"], id: string, seqs: readonly number[]): LiveState["calls"] {
-  const more = seqs.filter((seq) => !calls[id]?.includes(seq));
-  return more.length > 0 ? { ...calls, [id]: [...(calls[id] ?? []), ...more] } : calls;
-}
-
-/** An edited last line changes in the lists too; a message that was deleted or changed may call this user no more. */
+/** An edited last line changes in the lists too. */
 function newestChanged(state: LiveState, message: Message): LiveState {
   const { channel_id: id, seq } = message;
   const held = state.newest[id];
-  const newest =
-    held?.seq === seq && held.version <= message.version ? { ...state.newest, [id]: message } : state.newest;
-  const called = isCalled(state, message);
-  const calls = called
-    ? withCalls(state.calls, id, [seq])
-    : state.calls[id]?.includes(seq)
-      ? { ...state.calls, [id]: (state.calls[id] ?? []).filter((held) => held !== seq) }
-      : state.calls;
-  return newest === state.newest && calls === state.calls ? state : { ...state, newest, calls };
+  if (held?.seq !== seq || held.version > message.version) return state;
+  return { ...state, newest: { ...state.newest, [id]: message } };
 }
 
 /** The own list of channels as fetched; read marks and heads never go back. */
 export function setChannels(state: LiveState, entries: readonly ChannelEntry[]): LiveState {
   const channels: Record<string, ChannelEntry> = {};
-  let { calls } = state;
   for (const entry of entries) {
     const { id } = entry.channel;
     channels[id] = mergeEntry(state.channels[id], entry);
-    calls = withCalls(calls, id, entry.mention_seqs ?? []);
   }
   const timelines: Record<string, Timeline> = {};
   for (const [id, timeline] of Object.entries(state.timelines)) if (channels[id]) timelines[id] = timeline;
-  return { ...state, channels, timelines, calls };
+  return { ...state, channels, timelines };
 }
 
 /** How one arranges the list, and what is marked as unread, as fetched. */
@@ -237,11 +208,11 @@ export function dropChannel(state: LiveState, id: string): LiveState {
   const { [id]: _entry, ...channels } = state.channels;
   const { [id]: _timeline, ...timelines } = state.timelines;
   const { [id]: _newest, ...newest } = state.newest;
-  const { [id]: _calls, ...calls } = state.calls;
-  return { ...state, channels, timelines, newest, calls };
+  return { ...state, channels, timelines, newest };
 }
 
-export function readTo(state: LiveState, channelId: string, seq: number): LiveState {
+export function readTo(held: LiveState, channelId: string, seq: number): LiveState {
+  const state = notificationsRead(held, channelId, seq);
   if (state.threads[channelId]) {
     return withThread(state, channelId, (thread) =>
       thread.read_seq === null || seq <= thread.read_seq ? thread : { ...thread, read_seq: seq },

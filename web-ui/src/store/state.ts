@@ -1,6 +1,7 @@
 // The live state of one signed-in tab: plain immutable data, changed only by the pure functions beside this file.
-import type { ChannelEntry, May, Message, Settings, Sidebar, User } from "../api/types";
+import type { ChannelEntry, May, Message, Notification, Settings, Sidebar, User } from "../api/types";
 import type { LinkStatus } from "../realtime/socket";
+import { isPersonal, isPlan } from "./notifications";
 import type { Timeline } from "./timeline";
 
 /** A file that somebody sends. */
@@ -91,8 +92,8 @@ export interface LiveState {
   memberEpoch: Readonly<Record<string, number>>;
   /** The newest message of a channel, where it is known: the last line in a list of conversations. */
   newest: Readonly<Record<string, Message>>;
-  /** The sequence numbers of messages that call this user; those up to the read mark are read. */
-  calls: Readonly<Record<string, readonly number[]>>;
+  /** What waits for this user, as the server decides it; the newest first. */
+  notifications: readonly Notification[];
 }
 
 export function initialState(me: User, settings: Settings): LiveState {
@@ -114,7 +115,7 @@ export function initialState(me: User, settings: Settings): LiveState {
     link: { status: "connecting", retryAtMs: null, everOnline: false },
     memberEpoch: {},
     newest: {},
-    calls: {},
+    notifications: [],
   };
 }
 
@@ -169,10 +170,11 @@ export function firstUnread(entry: ChannelEntry): number | null {
 export const isAmongPeople = ({ channel }: Pick<ChannelEntry, "channel">): boolean =>
   channel.kind === "direct" || channel.group != null;
 
-/** How many unread messages call this user: among certain people all of them, elsewhere those with a mention. */
-export function callCount(state: Pick<LiveState, "calls">, entry: ChannelEntry): number {
-  if (isAmongPeople(entry) && entry.member.notify !== "mentions") return unreadCount(entry);
-  return (state.calls[entry.channel.id] ?? []).filter((seq) => seq > readUpTo(entry)).length;
+/** How many unread messages of a conversation are for this user in person. */
+export function callCount({ notifications }: Pick<LiveState, "notifications">, entry: ChannelEntry): number {
+  const unread = (item: Notification) => item.channel_id === entry.channel.id && item.seq > entry.member.read_seq;
+  const counts = (item: Notification) => item.reason === "direct" || (isPersonal(item) && !isPlan(item));
+  return notifications.filter((item) => unread(item) && counts(item)).length;
 }
 
 /** Whether the server lets this user do it here. One of the version before does not tell: then it says so when it refuses. */

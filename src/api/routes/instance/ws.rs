@@ -22,7 +22,8 @@ pub(crate) async fn upgrade(
 ) -> Result<Response, ApiError> {
     let headers = request.headers();
     let answer = handshake(headers)?;
-    let arrival = Arrival { token: bearer(headers).map(str::to_owned), address };
+    let notified = request.uri().query().is_some_and(|query| query.split('&').any(|pair| pair == "notifications=true"));
+    let arrival = Arrival { token: bearer(headers).map(str::to_owned), address, notified };
     let on_upgrade = hyper::upgrade::on(&mut request);
     let context = app.session_context();
     tokio::spawn(async move {

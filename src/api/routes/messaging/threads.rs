@@ -118,7 +118,7 @@ pub(crate) struct Followed {
     read_seq: u64,
     /// One is not notified of answers.
     quiet: bool,
-    /// The newest answer.
+    /// The newest answer; 0: none yet.
     last_seq: u64,
     /// When that was, in Unix milliseconds.
     last_ms: u64,
@@ -143,7 +143,7 @@ fn followed<V: View>(view: &V, person: (UserId, Role)) -> Result<Vec<Followed>, 
         let Key::Following(_, id) = key else { continue };
         let Some(root) = threads::root(view, id)? else { continue };
         let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
-        if head.last_seq > 0 && readable.channel(root.channel_id)?.is_some() {
+        if readable.channel(root.channel_id)?.is_some() {
             let (last_seq, last_ms) = (head.last_seq, head.last_ms);
             let (read_seq, quiet) = (row.read_seq, row.quiet);
             found.push(Followed { thread_id: id, root, read_seq, quiet, last_seq, last_ms });
@@ -192,7 +192,7 @@ pub(crate) async fn list(
     let before = page::cursor_down(params.cursor.as_deref())?;
     let work = move |app: &App| {
         let all = followed(app.node.projection(), who)?;
-        let mut rest = all.into_iter().filter(|one| one.last_ms < before).peekable();
+        let mut rest = all.into_iter().filter(|one| one.last_seq > 0 && one.last_ms < before).peekable();
         let mut page = Page { items: Vec::new(), next_cursor: None };
         while let Some(one) = rest.next() {
             page.items.push(entry(app, who.0, one.thread_id)?);

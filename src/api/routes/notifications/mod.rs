@@ -1,5 +1,6 @@
-//! Mobile notifications.
+//! The inbox and mobile notifications.
 
+pub(crate) mod inbox;
 pub(crate) mod phones;
 pub(crate) mod topics;
 
@@ -10,6 +11,7 @@ use crate::{App, routes};
 /// The routes of this area, with their OpenAPI description if `DESCRIBED`.
 pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
+        .routes(routes!(inbox::list))
         .routes(routes!(phones::own, phones::wish))
         .routes(routes!(phones::add))
         .routes(routes!(phones::download))

@@ -11,7 +11,7 @@ pub(crate) mod row;
 
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, files, habits, head, marks, threads};
+use super::{Context, Reply, Ruled, files, habits, head, marks, receipt_requests, threads};
 use crate::access::{Seat, Stream, stream};
 use crate::command::{ConfirmMessage, SendMessage};
 use crate::event::{self, Event, Message};
@@ -79,6 +79,9 @@ pub(crate) fn attach(
         return Ok(extras);
     }
     keep(ctx, place, false, extras.clone())?;
+    if extras.receipt {
+        receipt_requests::add(ctx, place, ctx.id)?;
+    }
     Ok(extras)
 }
 
@@ -174,6 +177,9 @@ pub(super) fn restore(
             ctx.changes.put(Key::CallOfAll(id, seq), rows::Reference { id: message })?;
         }
     }
+    if extras.receipt {
+        receipt_requests::add(ctx, (id, seq), message)?;
+    }
     keep(ctx, (id, seq), before.is_some(), extras.clone())
 }
 
@@ -192,6 +198,9 @@ pub(super) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message
     let Some(row) = of_message(&ctx.changes, (id, seq))? else { return Ok(false) };
     if let Some(calls) = &row.calls {
         uncall(ctx, ((id, seq), message.id), calls)?;
+    }
+    if row.receipt {
+        receipt_requests::remove(ctx, id, message.id)?;
     }
     if row.confirmed > 0 {
         let people = Key::Confirmed(message.id, UserId(0))..=Key::Confirmed(message.id, UserId(u64::MAX));

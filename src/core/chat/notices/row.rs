@@ -108,7 +108,7 @@ pub struct MailRules {
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct NoticeWishes {
-    /// From this minute of the day on, phone and mail wait...
+    /// From this minute of the day on, pages are silent and phone and mail wait...
     #[prost(uint32, tag = "1")]
     pub quiet_from: u32,
     /// ...until this one. Equal: they never do.

@@ -3,6 +3,7 @@
 //! - A thread has an id like a channel's, its own `seq`, and its messages are found under that id. Who may read and write in it is said by the
 //!   channel of the message that it answers, so it has no members.
 //! - Who writes in a thread follows it, and so does whoever wrote the message that it answers. Who follows it has a read mark.
+//! - In a direct or group conversation, every participant follows a thread from its first reply.
 
 pub(crate) mod commands;
 pub(crate) mod row;
@@ -134,6 +135,12 @@ pub(crate) fn answered(
     people.truncate(limits::THREAD_PEOPLE_SHOWN);
     if people != row.people {
         ctx.changes.put(Key::Thread(id), rows::Thread { people, ..row.clone() })?;
+    }
+    if seq == 1 && ctx.has_third_rules()? {
+        let channel = channel(&ctx.changes, ChannelId(row.channel))?;
+        for user in channel.direct.iter().filter(|user| **user != sender.0) {
+            call(ctx, (id, UserId(*user)), seq)?;
+        }
     }
     let before = ctx.changes.row::<rows::Following>(Key::Following(sender, id))?.filter(|_| ctx.late_ms > 0);
     let read_seq = before.map_or(seq, |row| if row.read_seq + 1 == seq { seq } else { row.read_seq });

@@ -3,12 +3,10 @@ import { Modal } from "@mantine/core";
 import { type ComponentType, lazy, Suspense, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { OwnFiles } from "../../files/lists/load";
-import { Mentions, Saved } from "../../marks/lists";
 import { Moderation } from "../../moderation/dialog";
 import { useModeration } from "../../moderation/load";
 import { OwnStatus } from "../../people/dialog";
 import { usePeople } from "../../people/load";
-import { Planned } from "../../planned/dialog";
 import { Search } from "../../search/load";
 import { Followed } from "../../threads/lists";
 import { Loading } from "../../ui/feedback";
@@ -16,6 +14,8 @@ import { useEarlyClick } from "../../ui/later";
 import { Shortcuts } from "../../writing/dialog";
 import { useNav } from "../nav";
 import { arrival, type DialogName, useGo, useView } from "../router";
+
+const Inbox = lazy(() => import("../../inbox/Inbox"));
 
 const CONTENT: Record<DialogName, ComponentType<{ onClose: () => void }>> = {
   create: lazy(() => import("./CreateChannel")),
@@ -25,9 +25,10 @@ const CONTENT: Record<DialogName, ComponentType<{ onClose: () => void }>> = {
   preferences: lazy(() => import("./Preferences")),
   files: OwnFiles,
   threads: Followed,
-  saved: Saved,
-  mentions: Mentions,
-  planned: Planned,
+  inbox: Inbox,
+  saved: Inbox,
+  mentions: Inbox,
+  planned: Inbox,
   moderation: Moderation,
   search: Search,
   find: Search,
@@ -55,9 +56,10 @@ export function Dialogs() {
     preferences: t("prefs.title"),
     files: t("nav.files"),
     threads: t("nav.threads"),
-    saved: t("nav.saved"),
-    mentions: t("nav.mentions"),
-    planned: t("nav.planned"),
+    inbox: t("nav.inbox"),
+    saved: t("nav.inbox"),
+    mentions: t("nav.inbox"),
+    planned: t("nav.inbox"),
     // Its texts come with it.
     moderation: useModeration() ? t("moderation.title") : "",
     search: t("nav.search"),
@@ -67,7 +69,13 @@ export function Dialogs() {
   };
   const name = dialog ?? shown;
   const Content = name ? CONTENT[name] : null;
-  const wide = name === "search" || name === "find" || name === "files" || name === "threads" || name === "moderation";
+  const wide =
+    Content === Inbox ||
+    name === "search" ||
+    name === "find" ||
+    name === "files" ||
+    name === "threads" ||
+    name === "moderation";
   const close = () => go.dialog(undefined);
   const people = usePeople();
   useEarlyClick("[data-person]", people !== null);

@@ -1,7 +1,8 @@
 // What a tab in the background shows: the count in its title, and a mark on its icon.
 import { useEffect } from "react";
 import { useLive } from "../../store/live";
-import { callCount, isAmongPeople, unreadCount } from "../../store/state";
+import { inboxCount } from "../../store/notifications";
+import { unreadCount } from "../../store/state";
 import mark from "../../ui/mark.svg";
 import { tabTitle } from "./rules";
 
@@ -15,15 +16,12 @@ export function useBadges(): void {
     (state) => Object.values(state.channels).filter((entry) => entry.member.notify !== "muted"),
     (a, b) => a.length === b.length && a.every((entry, index) => entry === b[index]),
   );
-  const calls = useLive((state) => state.calls);
   const unread = loud.reduce((sum, entry) => sum + unreadCount(entry), 0);
-  const sum = (direct: boolean) =>
-    loud.reduce((total, entry) => total + (isAmongPeople(entry) === direct ? callCount({ calls }, entry) : 0), 0);
-  const [called, written] = [sum(false), sum(true)];
+  const inbox = useLive(inboxCount);
+  const forMe = useLive((state) => state.notifications.length);
   useEffect(() => {
-    document.title = tabTitle(organisation, unread, called);
-  }, [organisation, unread, called]);
-  const forMe = called + written;
+    document.title = tabTitle(organisation, unread, inbox);
+  }, [organisation, unread, inbox]);
   useEffect(() => {
     let dropped = false;
     // The icon of an installed page; in an ordinary tab this does nothing.

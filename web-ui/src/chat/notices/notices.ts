@@ -1,18 +1,18 @@
-// Tells of new messages while a page is open. Of all tabs one speaks: the one that holds a lock. The tab in which somebody
+// Presents notifications while a page is open. Of all tabs one speaks: the one that holds a lock. The tab in which somebody
 // reads a conversation holds a lock with its name, so that the speaking one is silent about it; both end with their tab.
 import { useParams } from "@tanstack/react-router";
 import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
-import type { Message } from "../../api/types";
+import type { Notification as Waiting } from "../../api/types";
 import { useLive, useStore } from "../../store/live";
-import { isCalled } from "../../store/reduce";
-import { entryOf } from "../../store/state";
+import { isPlan } from "../../store/notifications";
+import { channelOf } from "../../store/place";
 import mark from "../../ui/mark.svg";
-import { lineOf } from "../excerpt";
+import { notificationText } from "../excerpt";
 import { useNames, useTitles } from "../names";
-import { useGo } from "../router";
+import { useGo, useView } from "../router";
 import { playTone, popupState } from "./popups";
-import { isQuiet, speaks } from "./rules";
+import { isQuiet } from "./rules";
 import { noticeSettings } from "./settings";
 
 /** Several messages at once make one sound. */
@@ -32,9 +32,15 @@ function hold(name: string, signal: AbortSignal, got: () => void): void {
   navigator.locks.request(name, { signal }, held).catch(() => undefined);
 }
 
-async function isRead(meId: string, channelId: string): Promise<boolean> {
-  if (!("locks" in navigator)) return document.hasFocus() && window.location.pathname === `/c/${channelId}`;
-  const lock = readingLock(meId, channelId);
+/** A channel, or the thread of one of its messages. */
+const streamName = (channelId: string, rootSeq?: number | string) => (rootSeq ? `${channelId}-${rootSeq}` : channelId);
+
+/** The locks of what somebody looks at in this tab. */
+const readHere = new Set<string>();
+
+async function isRead(meId: string, stream: string): Promise<boolean> {
+  const lock = readingLock(meId, stream);
+  if (readHere.has(lock) || !("locks" in navigator)) return readHere.has(lock);
   const { held = [] } = await navigator.locks.query();
   return held.some(({ name }) => name === lock);
 }
@@ -48,56 +54,56 @@ export function useNotices(): void {
   const meId = useLive((state) => state.me.id);
   const latest = useRef({ go, titles, names, t });
   latest.current = { go, titles, names, t };
-  useReading(meId);
+  const { channelId } = useParams({ strict: false });
+  const rootSeq = /^thread-(\d+)/.exec(useView().panel ?? "")?.[1];
+  useReading(meId, channelId);
+  useReading(meId, channelId && rootSeq && streamName(channelId, rootSeq));
 
   useEffect(() => {
     const end = new AbortController();
-    const shown = new Map<string, { notice: Notification; seq: number }>();
+    const shown = new Map<string, { notice: Notification; id: string }>();
     let speaking = false;
     let lastToneMs = 0;
     hold(`holdfast.speaks.${meId}`, end.signal, () => {
       speaking = true;
     });
 
-    const tell = async (message: Message) => {
-      const state = store.get();
-      const entry = entryOf(state, message.channel_id);
-      const thread = state.threads[message.channel_id];
-      if (thread?.read_seq === null || thread?.quiet) return;
-      const place = thread?.root.channel_id ?? message.channel_id;
-      const called = thread !== undefined || isCalled(state, message);
-      if (!speaking || !entry || !speaks(entry.channel.kind, entry.member.notify, called)) return;
+    const tell = async (item: Waiting) => {
       const settings = noticeSettings();
-      if (isQuiet(settings, new Date()) || (await isRead(meId, place))) return;
+      if (!speaking || isQuiet(settings, new Date())) return;
+      if (!isPlan(item) && (await isRead(meId, streamName(channelOf(item), item.root?.seq)))) return;
       if (settings.sound && Date.now() - lastToneMs > TONE_PAUSE_MS) {
         lastToneMs = Date.now();
         playTone().catch(() => undefined);
       }
       if (!settings.popups || popupState() !== "allowed") return;
       const { titles, names, t } = latest.current;
-      const sender = names(message.sender_id);
-      const direct = entry.channel.kind === "direct";
-      const notice = new Notification(direct ? sender : t("notices.title", { name: sender, channel: titles(entry) }), {
-        body: lineOf(message, t),
+      const entry = store.get().channels[channelOf(item)];
+      const name = names(item.sender_id);
+      const from =
+        !entry || entry.channel.kind === "direct" ? name : t("notices.title", { name, channel: titles(entry) });
+      const tag = `holdfast.${isPlan(item) ? item.id : item.channel_id}`;
+      const notice = new Notification(isPlan(item) ? t(`inbox.reasons.${item.reason}`) : from, {
+        body: notificationText(item),
         icon: mark,
-        tag: `holdfast.${message.channel_id}`,
+        tag,
         silent: true,
       });
       notice.onclick = () => {
         window.focus();
-        if (thread) latest.current.go.thread(thread.root);
-        else latest.current.go.channel(place);
+        if (item.reason === "unsent") latest.current.go.dialog("planned");
+        else latest.current.go.place(item);
         notice.close();
       };
-      shown.set(message.channel_id, { notice, seq: message.seq });
+      shown.set(tag, { notice, id: item.id });
     };
-    const stopHearing = store.onMessage((message) => void tell(message));
-    // What was read, here or elsewhere, needs no window any more.
+    const stopHearing = store.notifications.listen((item) => void tell(item));
+    // What was dealt with, here or elsewhere, needs no window any more.
     const stopReading = store.subscribe(() => {
-      for (const [id, { notice, seq }] of shown) {
-        if ((entryOf(store.get(), id)?.member.read_seq ?? seq) < seq) continue;
+      for (const [tag, { notice, id }] of shown) {
+        if (store.get().notifications.some((item) => item.id === id)) continue;
         notice.close();
-        shown.delete(id);
+        shown.delete(tag);
       }
     });
     return () => {
@@ -109,20 +115,23 @@ export function useNotices(): void {
   }, [store, meId]);
 }
 
-const readingLock = (meId: string, channelId: string) => `holdfast.reads.${meId}.${channelId}`;
+const readingLock = (meId: string, stream: string) => `holdfast.reads.${meId}.${stream}`;
 
-/** Tells the other tabs which conversation somebody looks at in this one. */
-function useReading(meId: string): void {
-  const { channelId } = useParams({ strict: false });
+/** Tells the other tabs which conversation or thread somebody looks at in this one. */
+function useReading(meId: string, stream: string | undefined): void {
   useEffect(() => {
-    if (!channelId) return;
+    if (!stream) return;
+    const lock = readingLock(meId, stream);
     let end: AbortController | null = null;
     const follow = () => {
       const reads = document.visibilityState === "visible" && document.hasFocus();
       if (reads === (end !== null)) return;
       end?.abort();
       end = reads ? new AbortController() : null;
-      if (end) hold(readingLock(meId, channelId), end.signal, () => undefined);
+      if (!end) return;
+      readHere.add(lock);
+      end.signal.addEventListener("abort", () => readHere.delete(lock));
+      hold(lock, end.signal, () => undefined);
     };
     follow();
     const events = ["focus", "blur", "visibilitychange"] as const;
@@ -131,5 +140,5 @@ function useReading(meId: string): void {
       for (const name of events) window.removeEventListener(name, follow, true);
       end?.abort();
     };
-  }, [meId, channelId]);
+  }, [meId, stream]);
 }

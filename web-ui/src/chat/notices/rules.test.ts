@@ -1,14 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { DEFAULTS, isQuiet, speaks, tabTitle } from "./rules";
-
-test("a direct message always counts as for me, a muted conversation never speaks", () => {
-  expect(speaks("direct", "mentions", false)).toBe(true);
-  expect(speaks("direct", "muted", true)).toBe(false);
-  expect(speaks("public", "mentions", false)).toBe(false);
-  expect(speaks("public", "mentions", true)).toBe(true);
-  expect(speaks("private", "all", false)).toBe(true);
-  expect(speaks("announcement", "muted", true)).toBe(false);
-});
+import { DEFAULTS, isQuiet, tabTitle } from "./rules";
 
 describe("quiet hours", () => {
   const at = (hours: number, rest = 0) => new Date(2026, 11, 18, hours, rest);
@@ -34,4 +25,5 @@ test("the title of the tab tells what is unread and what calls me", () => {
   expect(tabTitle("Harbour", 0, 0)).toBe("Harbour");
   expect(tabTitle("Harbour", 7, 0)).toBe("(7) Harbour");
   expect(tabTitle("Harbour", 7, 2)).toBe("(7 · @2) Harbour");
+  expect(tabTitle("Harbour", 0, 1)).toBe("(@1) Harbour");
 });

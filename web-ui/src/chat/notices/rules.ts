@@ -1,5 +1,4 @@
-// When somebody is told about a message: what is set per conversation, and the quiet hours of this device.
-import type { ChannelKind, Notify } from "../../api/types";
+// How this device presents notifications. What notifies is decided by the server.
 
 export interface NoticeSettings {
   /** Small windows of the system. */
@@ -14,12 +13,6 @@ export interface NoticeSettings {
 
 export const DEFAULTS: NoticeSettings = { popups: false, sound: false, quiet: false, from: "20:00", to: "08:00" };
 
-/** A direct message is always for the reader; a muted conversation never speaks. */
-export function speaks(kind: ChannelKind, notify: Notify, mentioned: boolean): boolean {
-  if (notify === "muted") return false;
-  return kind === "direct" || notify === "all" || mentioned;
-}
-
 /** "22:00" as the minute of the day. */
 export const minutes = (time: string) => {
   const [hours = 0, rest = 0] = time.split(":").map(Number);
@@ -33,8 +26,8 @@ export function isQuiet({ quiet, from, to }: NoticeSettings, now: Date): boolean
   return begin <= end ? at >= begin && at < end : at >= begin || at < end;
 }
 
-/** The title of the tab: all that is unread, and how much of it calls the reader by name. */
-export function tabTitle(organisation: string, unread: number, called: number): string {
-  if (unread === 0) return organisation;
-  return called > 0 ? `(${unread} · @${called}) ${organisation}` : `(${unread}) ${organisation}`;
+/** The title of the tab: all that is unread, and the count of the inbox. */
+export function tabTitle(organisation: string, unread: number, inbox: number): string {
+  const counts = [unread > 0 && unread, inbox > 0 && `@${inbox}`].filter(Boolean).join(" · ");
+  return counts ? `(${counts}) ${organisation}` : organisation;
 }

@@ -1,0 +1,39 @@
+//! The index of messages that request confirmation. A request concerns every member of the channel, also one who has read it or does
+//! not follow its thread, so it cannot be found from read marks. Requests from before the third level of the rules are not in it.
+
+use super::{Context, Ruled};
+use crate::access::stream;
+use crate::ids::{ChannelId, first_id_at};
+use crate::keys::Key;
+use crate::limits;
+use crate::rows::Place;
+use crate::view::{Direction, View, ViewError, ViewExt as _};
+
+fn key(ctx: &Context<'_>, id: ChannelId, message: u64) -> Ruled<Key> {
+    Ok(Key::ReceiptRequest(ChannelId(stream(&ctx.changes, id)?.channel.id), message))
+}
+
+pub(super) fn add(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message: u64) -> Ruled<()> {
+    if ctx.has_third_rules()? {
+        let key = key(ctx, id, message)?;
+        ctx.changes.put(key, Place { channel: id.0, seq })?;
+    }
+    Ok(())
+}
+
+pub(super) fn remove(ctx: &mut Context<'_>, id: ChannelId, message: u64) -> Ruled<()> {
+    let key = key(ctx, id, message)?;
+    if ctx.changes.get(&key)?.is_some() {
+        ctx.changes.delete(key)?;
+    }
+    Ok(())
+}
+
+/// The latest requests of a channel and its threads that were sent at `from_ms` or later, the newest first.
+///
+/// # Errors
+/// A failing state.
+pub fn since(view: &(impl View + ?Sized), channel: ChannelId, from_ms: u64) -> Result<Vec<Place>, ViewError> {
+    let range = Key::ReceiptRequest(channel, first_id_at(from_ms))..=Key::ReceiptRequest(channel, u64::MAX);
+    Ok(view.rows::<Place>(range, Direction::Down, limits::PAGE_CHUNK_ROWS)?.iter().map(|(_, place)| **place).collect())
+}

@@ -1,0 +1,128 @@
+//! The one rule that decides whether a message notifies a user. Pages, phones and email ask here and decide nothing themselves.
+
+use std::sync::Arc;
+
+use holdfast_core::chat::extras;
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, ChannelKind, Everybody, NotifyLevel};
+use holdfast_core::view::{View, ViewError, ViewExt as _};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+/// Why a user is notified. If several apply, it is the first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = NotificationReason)]
+pub enum Reason {
+    /// The message requests a confirmation that the user has not given.
+    Confirm,
+    /// It mentions the user, a group of the user, or everyone.
+    Mention,
+    /// It quotes the user, or is in a thread that the user follows.
+    Reply,
+    /// It is in a direct or group conversation.
+    Direct,
+    /// It is in a channel that the user has set to all messages.
+    Channel,
+    /// A reminder is due.
+    Reminder,
+    /// A scheduled message could not be sent.
+    Unsent,
+}
+
+/// A channel or a thread.
+#[derive(Clone)]
+pub(super) struct Stream {
+    pub(super) id: ChannelId,
+    pub(super) channel: Arc<rows::Channel>,
+    /// Of a thread: the `seq` of the message that it replies to.
+    pub(super) root: Option<u64>,
+}
+
+impl Stream {
+    pub(super) fn find(view: &dyn View, id: ChannelId) -> Result<Option<Self>, ViewError> {
+        if let Some(channel) = view.row::<rows::Channel>(Key::Channel(id))? {
+            return Ok(Some(Self { id, channel, root: None }));
+        }
+        let Some(thread) = view.row::<rows::Thread>(Key::Thread(id))? else { return Ok(None) };
+        let channel = view.row::<rows::Channel>(Key::Channel(ChannelId(thread.channel)))?;
+        Ok(channel.map(|channel| Self { id, channel, root: Some(thread.seq) }))
+    }
+
+    pub(super) fn channel_id(&self) -> ChannelId {
+        ChannelId(self.channel.id)
+    }
+}
+
+/// What the rule needs of a message, read once for all its readers.
+pub(super) struct Facts {
+    pub(super) seq: u64,
+    pub(super) row: Arc<rows::Message>,
+    extras: Arc<rows::Extras>,
+    /// The author of the message that it quotes.
+    quoted: Option<u64>,
+}
+
+impl Facts {
+    pub(super) fn of(view: &dyn View, id: ChannelId, seq: u64) -> Result<Option<Self>, ViewError> {
+        let Some(row) = view.row::<rows::Message>(Key::Message(id, seq))? else { return Ok(None) };
+        let extras = extras::of_message(view, (id, seq))?.unwrap_or_default();
+        let quoted = if extras.quote == 0 { None } else { view.row::<rows::Message>(Key::Message(id, extras.quote))? };
+        Ok(Some(Self { seq, row, extras, quoted: quoted.map(|row| row.sender) }))
+    }
+}
+
+/// How a user listens to a stream.
+#[derive(Clone)]
+pub(super) struct Subscription {
+    pub(super) stream: Stream,
+    pub(super) user: UserId,
+    /// The reason for which every message notifies, if any.
+    pub(super) every: Option<Reason>,
+    /// `u64::MAX` in a thread that the user does not follow: nothing is unread there.
+    pub(super) read_seq: u64,
+}
+
+impl Subscription {
+    /// `None`: the user is not in the channel, or has muted it.
+    pub(super) fn of(view: &dyn View, user: UserId, stream: &Stream) -> Result<Option<Self>, ViewError> {
+        let own = view.row::<rows::Membership>(Key::Membership(user, stream.channel_id()))?;
+        let Some(own) = own.filter(|own| own.notify() != NotifyLevel::Muted) else { return Ok(None) };
+        let (every, read_seq) = if stream.root.is_some() {
+            let following = view.row::<rows::Following>(Key::Following(user, stream.id))?;
+            following.map_or((None, u64::MAX), |row| ((!row.quiet).then_some(Reason::Reply), row.read_seq))
+        } else if stream.channel.kind() == ChannelKind::Direct {
+            (Some(Reason::Direct), own.read_seq)
+        } else {
+            let reason = if stream.channel.is_group() { Reason::Direct } else { Reason::Channel };
+            ((own.notify() == NotifyLevel::All).then_some(reason), own.read_seq)
+        };
+        Ok(Some(Self { stream: stream.clone(), user, every, read_seq }))
+    }
+
+    /// Why a message notifies the user, whether it is read or not.
+    pub(super) fn reason(&self, view: &dyn View, message: &Facts) -> Result<Option<Reason>, ViewError> {
+        let Facts { row, extras, quoted, .. } = message;
+        let mentions = |calls: &rows::Calls| {
+            calls.everybody() == Everybody::All || calls.people.iter().any(|one| one.user == self.user.0)
+        };
+        Ok(if row.sender == self.user.0 {
+            None
+        } else if extras.receipt && self.is_asked(view, row)? {
+            Some(Reason::Confirm)
+        } else if extras.calls.as_ref().is_some_and(mentions) {
+            Some(Reason::Mention)
+        } else if *quoted == Some(self.user.0) && self.every != Some(Reason::Direct) {
+            Some(Reason::Reply)
+        } else {
+            self.every
+        })
+    }
+
+    fn is_asked(&self, view: &dyn View, row: &rows::Message) -> Result<bool, ViewError> {
+        let member = view.row::<rows::Member>(Key::Member(self.stream.channel_id(), self.user))?;
+        Ok(member.is_some_and(|member| member.joined_ms <= row.created_ms)
+            && view.get(&Key::Confirmed(row.id, self.user))?.is_none())
+    }
+}

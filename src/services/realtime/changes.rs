@@ -1,0 +1,65 @@
+//! The queue from the apply thread to the task that notifies pages. It names what changed; whom that notifies is decided later.
+
+use holdfast_core::event::Event;
+use holdfast_core::ids::{ChannelId, UserId};
+
+use crate::limits::NOTIFICATION_QUEUE_MAX;
+
+/// Something that may notify.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Change {
+    /// A message was sent or edited.
+    Message { id: ChannelId, seq: u64 },
+    /// A reminder is due, or a scheduled message was refused.
+    Plan { user: UserId, id: u64, at_ms: u64 },
+}
+
+impl Change {
+    pub(super) fn of(event: &Event) -> Option<Self> {
+        match event {
+            Event::MessageCreated { message } | Event::MessageUpdated { message } if message.deleted_ms.is_none() => {
+                Some(Self::Message { id: message.channel_id, seq: message.seq })
+            }
+            Event::PlannedUpdated { user, planned, ended: false } if planned.due => {
+                Some(Self::Plan { user: *user, id: planned.id.parse().ok()?, at_ms: planned.at_ms })
+            }
+            _ => None,
+        }
+    }
+}
+
+/// A bounded queue that remembers an overflow.
+#[derive(Default)]
+pub(super) struct Changes {
+    queued: Vec<Change>,
+    overflowed: bool,
+}
+
+impl Changes {
+    pub(super) fn push(&mut self, change: Change) {
+        self.overflowed |= self.queued.len() >= NOTIFICATION_QUEUE_MAX;
+        if !self.overflowed {
+            self.queued.push(change);
+        }
+    }
+
+    /// Empties it. `None`: some changes were lost.
+    pub(super) fn take(&mut self) -> Option<Vec<Change>> {
+        let Self { queued, overflowed } = std::mem::take(self);
+        (!overflowed).then_some(queued)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_overflow_is_reported_once_and_the_queue_works_again() {
+        let (mut changes, change) = (Changes::default(), Change::Message { id: ChannelId(1), seq: 1 });
+        (0..=NOTIFICATION_QUEUE_MAX).for_each(|_| changes.push(change));
+        assert_eq!(changes.take(), None);
+        changes.push(change);
+        assert_eq!(changes.take(), Some(vec![change]));
+    }
+}

@@ -1,0 +1,107 @@
+//! What waits for a user: `GET /notifications` and the `notification` event. That an event does not come is shown by the next one.
+
+use serde_json::{Value, json};
+
+use crate::support::people::client_id;
+use crate::support::{Options, Person, Server, Ws};
+
+async fn send(person: &Person, stream: &str, mut message: Value) -> Value {
+    message["client_id"] = client_id().into();
+    person.api.post(&format!("/channels/{stream}/messages"), message).await.expect(201)
+}
+
+/// The reason and text of each, the newest first.
+async fn waiting(person: &Person) -> Value {
+    let list = person.api.get("/notifications").await.expect(200);
+    list["items"].as_array().unwrap().iter().map(|item| json!([item["reason"], item["body"]])).collect()
+}
+
+async fn next(page: &mut Ws) -> Value {
+    let event = page.event("notification").await;
+    json!([event["notification"]["reason"], event["notification"]["body"]])
+}
+
+#[tokio::test]
+async fn replies_quotes_and_requests_in_threads_reach_whom_they_are_for() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let anna = owner.invite("member", &[]).await;
+    let channel = owner.channel("private", &[&anna]).await;
+    anna.say(&channel, "may I order cables?").await;
+    owner.say(&channel, "the outing").await;
+    let [own, foreign] = [owner.thread(&channel, 1).await, owner.thread(&channel, 2).await];
+    let followed = anna.api.get("/threads/followed").await.expect(200);
+    assert_eq!(followed["items"][0]["thread_id"], own, "a page must know the thread before its first reply");
+    let (mut page, mut program) = (Ws::page(&anna.api).await, Ws::connect(&anna.api).await);
+
+    owner.say(&foreign, "@all not for her").await;
+    owner.say(&own, "yes").await;
+    let reply = page.event("notification").await["notification"].take();
+    let place = json!([reply["reason"], reply["channel_id"], reply["seq"], reply["root"]]);
+    assert_eq!(place, json!(["reply", own, 1, {"channel_id": channel, "seq": 1}]));
+    send(&owner, &channel, json!({"body": "quoted", "quote_seq": 1})).await;
+    assert_eq!(next(&mut page).await, json!(["reply", "quoted"]));
+    send(&owner, &foreign, json!({"body": "sign up", "receipt": true})).await;
+    assert_eq!(next(&mut page).await, json!(["confirm", "sign up"]));
+    assert_eq!(waiting(&anna).await, json!([["confirm", "sign up"], ["reply", "quoted"], ["reply", "yes"]]));
+
+    anna.say(&channel, "read").await;
+    anna.say(&own, "read").await;
+    assert_eq!(waiting(&anna).await, json!([["confirm", "sign up"]]));
+    anna.api.put(&format!("/channels/{foreign}/messages/2/receipt"), json!({})).await.expect(204);
+    assert_eq!(waiting(&anna).await, json!([]));
+
+    let direct = owner.api.post("/channels/direct", json!({"user_id": anna.id})).await.expect(201);
+    let direct = direct["channel"]["id"].as_str().unwrap();
+    owner.say(direct, "the offer").await;
+    assert_eq!(next(&mut page).await, json!(["direct", "the offer"]));
+    owner.say(&owner.thread(direct, 1).await, "one more thing").await;
+    assert_eq!(next(&mut page).await, json!(["reply", "one more thing"]));
+    assert!(program.drain().await.iter().all(|event| event["event"] != "notification"), "it did not ask for them");
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn an_edit_adds_or_removes_a_mention_and_old_ones_outlast_busy_days() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let anna = owner.invite("member", &[]).await;
+    let channel = owner.channel("announcement", &[&anna]).await;
+    let mention = format!("@{} look", anna.username);
+    let mut page = Ws::page(&anna.api).await;
+    owner.say(&channel, "look").await;
+    assert_eq!(next(&mut page).await, json!(["channel", "look"]));
+    let first = format!("/channels/{channel}/messages/1");
+    owner.api.patch(&first, 1, json!({"body": mention})).await.expect(200);
+    assert_eq!(next(&mut page).await, json!(["mention", mention]));
+    for _ in 0..60 {
+        owner.say(&channel, "news").await;
+    }
+    assert_eq!(waiting(&anna).await.as_array().unwrap().last().unwrap(), &json!(["mention", mention]));
+    owner.api.patch(&first, 2, json!({"body": "never mind"})).await.expect(200);
+    assert!(waiting(&anna).await.as_array().unwrap().iter().all(|item| item[0] == "channel"));
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn reminders_and_refused_messages_notify_without_showing_what_may_no_longer_be_read() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let anna = owner.invite("member", &[]).await;
+    let [kept, left] = [owner.channel("private", &[&anna]).await, owner.channel("private", &[&anna]).await];
+    let mut page = Ws::page(&anna.api).await;
+    owner.say(&kept, "the offer").await;
+    owner.say(&left, "the salaries").await;
+    let at_ms = holdfast::node::now_ms() + 4_000;
+    for (after_ms, (channel, seq, body)) in
+        (0..).zip([(&kept, Some(1), ""), (&left, Some(1), ""), (&left, None, "my handover")])
+    {
+        let plan = json!({"at_ms": at_ms + after_ms, "seq": seq, "body": body});
+        anna.api.post(&format!("/channels/{channel}/planned"), plan).await.expect(201);
+    }
+    owner.api.delete(&format!("/channels/{left}/members/{}", anna.id)).await.expect(204);
+    let told = [next(&mut page).await, next(&mut page).await, next(&mut page).await];
+    assert_eq!(json!(told), json!([["reminder", "the offer"], ["reminder", ""], ["unsent", "my handover"]]));
+    for item in anna.api.get("/notifications").await.expect(200)["items"].as_array().unwrap() {
+        anna.api.delete(&format!("/planned/{}", item["id"].as_str().unwrap())).await.expect(204);
+    }
+    assert_eq!(waiting(&anna).await, json!([]));
+    server.stop().await;
+}

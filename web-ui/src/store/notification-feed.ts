@@ -1,0 +1,122 @@
+// Keeps the list of notifications in step with the server, and announces each new one once.
+import * as calls from "../api/calls";
+import { toApiError } from "../api/errors";
+import type { Notification } from "../api/types";
+import type { LiveEvent } from "../realtime/events";
+import { reduceNotifications, setNotifications } from "./notifications";
+import type { LiveState } from "./state";
+
+/** Announced notifications that are remembered: well above what the list holds. */
+const REMEMBERED_MAX = 2_000;
+const RETRY_MS = 5_000;
+/** After these events, messages that are already there may notify or not any more. */
+const CHANGES_SETTINGS = new Set<LiveEvent["event"]>(["membership.updated", "following.updated", "channel.created"]);
+
+/** A snoozed reminder comes again with another time. */
+const keyOf = ({ id, at_ms }: Notification) => `${id} ${at_ms}`;
+
+interface Store {
+  get: () => LiveState;
+  apply: (change: (state: LiveState) => LiveState) => void;
+  /** Fetches the threads and people that these refer to. */
+  prepare: (items: readonly Notification[]) => void;
+}
+
+export class NotificationFeed {
+  private readonly listeners = new Set<(item: Notification) => void>();
+  private readonly announced = new Set<string>();
+  /** The fetch under way, with the events that its answer may not reflect. */
+  private fetching: { events: LiveEvent[]; again: boolean } | null = null;
+  private loaded = false;
+  private missed = false;
+  private retry: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(private readonly store: Store) {}
+
+  /** Hears of each notification once, except during quiet hours. */
+  listen(listener: (item: Notification) => void): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  hear(event: LiveEvent): void {
+    this.fetching?.events.push(event);
+    // An edit sends the notification again.
+    if (event.event === "message.updated") {
+      this.remember(this.store.get().notifications.filter(({ id }) => id === event.message.id));
+    }
+    this.store.apply((state) => reduceNotifications(state, event));
+    if (CHANGES_SETTINGS.has(event.event)) this.refresh();
+    if (event.event !== "notification") return;
+    if (!event.notification) {
+      this.catchUp();
+      return;
+    }
+    this.store.prepare([event.notification]);
+    this.announce([event.notification], !event.quiet);
+  }
+
+  /** Fetches the list after events may have been missed. What waited before the page was opened is not announced. */
+  catchUp(): void {
+    this.missed = this.loaded;
+    this.refresh();
+  }
+
+  stop(): void {
+    clearTimeout(this.retry);
+  }
+
+  private refresh(): void {
+    if (this.fetching) {
+      this.fetching.again = true;
+      return;
+    }
+    const [fetching, missed] = [{ events: [] as LiveEvent[], again: false }, this.missed];
+    this.fetching = fetching;
+    this.missed = false;
+    clearTimeout(this.retry);
+    calls
+      .notifications()
+      .then(({ items, quiet }) => {
+        this.loaded = true;
+        const held = new Set(this.store.get().notifications.map(keyOf));
+        this.store.apply((state) => fetching.events.reduce(reduceNotifications, setNotifications(state, items)));
+        this.store.prepare(items);
+        // Otherwise the event of a new entry may still be on its way, and announces it.
+        if (missed)
+          this.announce(
+            items.filter((item) => !held.has(keyOf(item))),
+            !quiet,
+          );
+      })
+      .catch((cause) => {
+        this.missed ||= missed;
+        if (toApiError(cause).retryable) this.retry = setTimeout(() => this.refresh(), RETRY_MS);
+      })
+      .finally(() => {
+        this.fetching = null;
+        if (fetching.again) this.refresh();
+      });
+  }
+
+  /** `items` are the newest first. Of several in one conversation, only the newest is announced. */
+  private announce(items: readonly Notification[], aloud: boolean): void {
+    const waiting = new Set(this.store.get().notifications.map(keyOf));
+    const fresh = items.filter((item) => aloud && waiting.has(keyOf(item)) && !this.announced.has(keyOf(item)));
+    this.remember(items);
+    const streams = new Set<string>();
+    for (const item of fresh) {
+      if (streams.has(item.channel_id)) continue;
+      streams.add(item.channel_id);
+      for (const listener of this.listeners) listener(item);
+    }
+  }
+
+  private remember(items: readonly Notification[]): void {
+    for (const item of items) this.announced.add(keyOf(item));
+    for (const key of this.announced) {
+      if (this.announced.size <= REMEMBERED_MAX) break;
+      this.announced.delete(key);
+    }
+  }
+}
