@@ -105,3 +105,20 @@ async fn reminders_and_refused_messages_notify_without_showing_what_may_no_longe
     assert_eq!(waiting(&anna).await, json!([]));
     server.stop().await;
 }
+
+#[tokio::test]
+async fn the_authors_in_a_list_are_fetched_by_id_and_a_guest_gets_only_colleagues() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let (guest, stranger) = (owner.invite("guest", &[&channel]).await, owner.invite("member", &[]).await);
+    let path = format!("/users?ids={},{},1", owner.id, stranger.id);
+    for (reader, expected) in [(&stranger, json!([owner.id, stranger.id])), (&guest, json!([owner.id]))] {
+        let page = reader.api.get(&path).await.expect(200);
+        assert_eq!(
+            page["items"].as_array().unwrap().iter().map(|user| user["id"].clone()).collect::<Value>(),
+            expected
+        );
+    }
+    owner.api.get("/users?ids=1,x").await.refused(400, "invalid_query");
+    server.stop().await;
+}

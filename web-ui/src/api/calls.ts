@@ -52,6 +52,8 @@ export const users = (query?: string, cursor?: string, limit?: number, not_in?: 
       },
     }),
   );
+export const usersById = (ids: readonly string[]) =>
+  unwrap(http.GET(`${V1}/users`, { params: { query: { ids: ids.join(","), limit: ids.length } } }));
 export const user = (id: string) => unwrap(http.GET(`${V1}/users/{user_id}`, { params: { path: { user_id: id } } }));
 export const createInvite = (body: Schemas["InviteCreate"]) => unwrap(http.POST(`${V1}/invites`, { body }));
 

@@ -36,8 +36,9 @@ import { firstSeq, lastSeq } from "./timeline";
 
 /** Messages per fetch. */
 const PAGE_ROWS = 60;
-/** More unknown people than this are fetched by the page. */
+/** More unknown people than this are fetched together, so many in one request. */
 const PEOPLE_ONE_BY_ONE = 20;
+const PEOPLE_AT_ONCE = 200;
 /** Between two counts of the same channel, however many people come. */
 const COUNT_PAUSE_MS = 400;
 const READ_PAUSE_MS = 400;
@@ -327,12 +328,10 @@ export class LiveStore {
   }
 
   private async fetchPeople(wanted: readonly string[]): Promise<void> {
-    let cursor: string | undefined;
-    do {
-      const page = await calls.users(undefined, cursor, 200);
+    for (let at = 0; at < wanted.length; at += PEOPLE_AT_ONCE) {
+      const page = await calls.usersById(wanted.slice(at, at + PEOPLE_AT_ONCE));
       this.set(reduce.putUsers(this.state, page.items));
-      cursor = page.next_cursor ?? undefined;
-    } while (cursor && wanted.some((id) => !this.state.users[id]));
+    }
     // Webhooks are in no list of people.
     const others = wanted.filter((id) => !this.state.users[id]);
     for (const id of others) this.askedUsers.delete(id);

@@ -1,5 +1,6 @@
 //! People: listed for all who may see them, managed by admins.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow::Continue;
 use std::sync::Arc;
 
@@ -21,6 +22,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::account::sessions_of;
 use crate::extract::{Admin, Auditor, Authed, IfMatch, Json, Params, Place};
+use crate::limits::PAGE_ITEMS_MAX;
 use crate::page::{self, Collector, List, Page};
 use crate::routes::conversations::channels::visible;
 use crate::{ApiError, App, Problem, expect_reply};
@@ -43,6 +45,14 @@ pub(crate) struct UserParams {
     /// Only people who are not in this channel.
     #[param(value_type = Option<String>)]
     not_in: Option<ChannelId>,
+    /// Only these people: up to 200 ids, separated by commas.
+    ids: Option<String>,
+}
+
+fn parse_ids(text: &str) -> Result<BTreeSet<UserId>, ApiError> {
+    let ids = text.split(',').map(str::parse).collect::<Result<BTreeSet<UserId>, _>>().ok();
+    ids.filter(|ids| ids.len() <= PAGE_ITEMS_MAX)
+        .ok_or_else(|| ApiError::invalid_query(format!("ids must be 1 to {PAGE_ITEMS_MAX} ids, separated by commas")))
 }
 
 /// Which people are wanted.
@@ -82,9 +92,14 @@ pub(crate) async fn list(
     let search = NameSearch::new(params.query.as_deref());
     let filter = Filter { search, role: params.role, disabled: params.disabled, not_in: params.not_in };
     let person = asking.identity.user.clone();
-    let work = move |app: &App| match Circle::of(app.node.projection(), &person)? {
-        Circle::All => everybody(app, &filter, (after, Collector::new(limit))),
-        Circle::These(people) => these(app, &filter, (people.range(UserId(after.saturating_add(1))..), limit)),
+    let ids = params.ids.as_deref().map(parse_ids).transpose()?;
+    let work = move |app: &App| {
+        let people = match (Circle::of(app.node.projection(), &person)?, ids) {
+            (Circle::All, None) => return everybody(app, &filter, (after, Collector::new(limit))),
+            (Circle::These(people), None) => people,
+            (circle, Some(ids)) => ids.into_iter().filter(|id| circle.has(*id)).collect(),
+        };
+        these(app, &filter, (people.range(UserId(after.saturating_add(1))..), limit))
     };
     app.look(work).await.map(axum::Json)
 }
