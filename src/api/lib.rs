@@ -33,7 +33,7 @@ use holdfast_services::auth::passwords::{PasswordPolicy, Passwords};
 use holdfast_services::auth::send_limit::SendLimiter;
 use holdfast_services::auth::setup_link::SetupLink;
 use holdfast_services::directory::Directories;
-use holdfast_services::files::Files;
+use holdfast_services::files::{Files, ThreadFiles};
 use holdfast_services::notifications::{Notifier, Phones};
 use holdfast_services::realtime::{Hub, ReadMarks, SessionContext};
 use holdfast_store::node::{Answer, Node};
@@ -87,6 +87,8 @@ pub struct AppParts {
     pub pair: PairHandle,
     /// People's files.
     pub files: Files,
+    /// The replies that have files.
+    pub thread_files: ThreadFiles,
     /// Names requests.
     pub request_ids: RequestIds,
     /// The full-text search.

@@ -58,7 +58,8 @@ pub(crate) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &Head
     Ok(with_headers(response, served, &tag))
 }
 
-fn failed(error: BlobError) -> ApiError {
+/// The response for a content that cannot be read.
+pub(crate) fn failed(error: BlobError) -> ApiError {
     match error {
         BlobError::NotFound(_) | BlobError::Damaged { .. } => {
             let title = "This file's content is currently unavailable on this server.";

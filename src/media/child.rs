@@ -2,20 +2,23 @@
 //! comes after everything else on the machine.
 
 use std::fs::File;
-use std::io::{self, BufReader, Write as _};
+use std::io::{self, BufReader, Seek as _, Write as _};
 use std::path::Path;
 
 use holdfast_base::ops::durable_file::create_private_file;
 use rustix::process::{Resource, Rlimit, Signal, getrlimit, nice, set_parent_process_death_signal, setrlimit};
 use serde::{Deserialize, Serialize};
 
+use super::document::{self, Expected, Previewed};
 use super::kind::{Kind, kind_named};
 use super::picture::{self, Picture, PreviewSize};
-use super::text;
+use super::text::{self, ole};
 use crate::limits;
 
 /// The file with the text, beside those of the previews.
 pub(super) const TEXT_FILE: &str = "text";
+/// The file with the top of a long image.
+pub(super) const TOP_FILE: &str = "top";
 
 /// What was found, as one line of JSON. The files are in the folder that was named.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -25,6 +28,10 @@ pub struct Answer {
     pub(super) placeholder: Option<Vec<u8>>,
     pub(super) previews: Vec<Made>,
     pub(super) has_text: bool,
+    /// The media type of the top of a long image, if that was written.
+    pub(super) top: Option<String>,
+    /// The media type of a compound file, by its streams.
+    pub(super) media_type: Option<String>,
 }
 
 /// A preview that was written.
@@ -54,18 +61,36 @@ impl PreviewSize {
 /// When the process cannot be held in bounds, or a file cannot be read or written. A file that is damaged gives an empty answer.
 pub fn look(mut file: File, folder: &Path, media_type: &str) -> io::Result<Answer> {
     confine()?;
+    let compound = ole::identify(&mut file);
+    file.rewind()?;
+    let by_streams = compound.and_then(|compound| compound.format).map(ole::Format::media_type);
+    let media_type = by_streams.unwrap_or(media_type);
     let kind = kind_named(media_type);
     if kind != Kind::Picture {
-        let found = text::read(&mut file, kind, media_type)?;
+        let is_encrypted = compound.is_some_and(|compound| compound.is_encrypted);
+        let found = if is_encrypted { None } else { text::read(&mut file, kind, media_type)? };
         if let Some(text) = &found {
             write(folder, TEXT_FILE, text.as_bytes())?;
         }
-        return Ok(Answer { has_text: found.is_some(), ..Answer::default() });
+        return Ok(Answer {
+            has_text: found.is_some(),
+            media_type: by_streams.map(str::to_owned),
+            ..Answer::default()
+        });
     }
     match picture::read(&mut BufReader::new(file), media_type) {
         Some(Ok(picture)) => previews(&picture, folder),
         Some(Err(_)) | None => Ok(Answer::default()),
     }
+}
+
+/// Makes the preview of a text, document or spreadsheet, within the same bounds as [`look`].
+///
+/// # Errors
+/// When the process cannot be held in bounds.
+pub fn preview_document(mut file: File, expected: Expected) -> io::Result<Previewed> {
+    confine()?;
+    Ok(document::read(&mut file, expected))
 }
 
 fn previews(picture: &Picture, folder: &Path) -> io::Result<Answer> {
@@ -78,6 +103,11 @@ fn previews(picture: &Picture, folder: &Path) -> io::Result<Answer> {
         if size == PreviewSize::Small {
             answer.placeholder = Some(Picture::placeholder(&points));
         }
+    }
+    if let Some(top) = &picture.top {
+        let (file, media_type) = picture::save(top, picture.is_exact).map_err(io::Error::other)?;
+        write(folder, TOP_FILE, &file)?;
+        answer.top = Some(media_type.to_owned());
     }
     Ok(answer)
 }

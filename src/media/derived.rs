@@ -3,18 +3,26 @@
 
 use std::fs;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
 
-use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_base::blobs::{BlobError, BlobHash, BlobStore};
 use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, write_private};
 use serde::{Deserialize, Serialize};
 
+use crate::document::{Expected, PreviewError};
 use crate::kind::kind_named;
 use crate::limits;
+use crate::picture::is_long;
 use crate::{Kind, Looked, Media, MediaOptions, PreviewSize};
 
-/// Grows when more text is found in PDFs or documents: those read before are read again. The search's `FORMAT` must grow with it.
-const TEXT_VERSION: u32 = 1;
+/// Grows when more is found in some files: [`Known::is_current`] says which are read again. For more text, the search's `FORMAT` must
+/// grow with it.
+const TEXT_VERSION: u32 = 2;
+/// Grows when previews of documents change: those in the cache are made again.
+const DOCUMENT_VERSION: u8 = 1;
+/// The end of the name of a long image's top.
+const TOP: &str = "top";
 
 /// What is known of a content.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,6 +38,38 @@ pub struct Known {
     has_text: bool,
     #[serde(default)]
     text_version: u32,
+    /// The media type of the top of a long image.
+    #[serde(default)]
+    top: Option<String>,
+}
+
+impl Known {
+    /// Whether this version would find nothing more.
+    fn is_current(&self) -> bool {
+        let needed = match (kind_named(&self.media_type), self.media_type.as_str()) {
+            // Before version 2 every compound file was taken for Word's.
+            (_, "application/msword" | "image/bmp" | "image/tiff") => 2,
+            (Kind::Picture, _) if self.size.is_some_and(is_long) => 2,
+            (Kind::Text, _) if !self.has_text => 2,
+            (Kind::Pdf | Kind::Document, _) => 1,
+            _ => 0,
+        };
+        self.text_version >= needed
+    }
+}
+
+/// Why the preview of a document cannot be served.
+#[derive(Debug, thiserror::Error)]
+pub enum DocumentError {
+    /// The file has none.
+    #[error(transparent)]
+    Preview(#[from] PreviewError),
+    /// The content cannot be read on this node.
+    #[error(transparent)]
+    Blob(#[from] BlobError),
+    /// A failure of this machine.
+    #[error(transparent)]
+    Io(#[from] io::Error),
 }
 
 /// A preview: its file and its media type.
@@ -41,6 +81,8 @@ pub struct Derived {
     root: PathBuf,
     media: Media,
     blobs: BlobStore,
+    /// Held while the cache of documents changes.
+    caching: Arc<Mutex<()>>,
 }
 
 impl Derived {
@@ -52,7 +94,7 @@ impl Derived {
         create_private_dir(&root)?;
         let program = PathBuf::from("/proc/self/exe");
         let media = Media::open(MediaOptions { folder: root.join("tmp"), at_once: limits::MEDIA_AT_ONCE, program })?;
-        Ok(Self { root, media, blobs })
+        Ok(Self { root, media, blobs, caching: Arc::default() })
     }
 
     fn path(&self, hash: &BlobHash, end: &str) -> PathBuf {
@@ -67,8 +109,7 @@ impl Derived {
     /// What is known already.
     fn known(&self, hash: &BlobHash) -> Option<Known> {
         let known: Known = serde_json::from_slice(&fs::read(self.path(hash, "json")).ok()?).ok()?;
-        let is_document = matches!(kind_named(&known.media_type), Kind::Pdf | Kind::Document);
-        (!is_document || known.text_version >= TEXT_VERSION).then_some(known)
+        known.is_current().then_some(known)
     }
 
     /// What a content is: looks into it, unless somebody did before. `name` tells kinds of text apart.
@@ -99,7 +140,12 @@ impl Derived {
             previews: Vec::new(),
             has_text: looked.text.is_some(),
             text_version: TEXT_VERSION,
+            top: None,
         };
+        if let Some((path, media_type)) = &looked.top {
+            fs::rename(path, self.path(hash, TOP))?;
+            known.top = Some((*media_type).to_owned());
+        }
         for preview in &looked.previews {
             fs::rename(&preview.path, self.path(hash, &Self::end(preview.size)))?;
             known.previews.push((preview.size, preview.media_type.to_owned()));
@@ -123,6 +169,49 @@ impl Derived {
         Some((self.path(&hash, &Self::end(size)), media_type))
     }
 
+    /// The top of a long image; of another image, its largest preview.
+    pub async fn top(&self, hash: BlobHash, name: &str) -> Option<Preview> {
+        match self.look(hash, name).await.top {
+            Some(media_type) => Some((self.path(&hash, TOP), media_type)),
+            None => self.preview(hash, name, PreviewSize::Large.points()).await,
+        }
+    }
+
+    /// The [preview of a document](crate::document::DocumentPreview) as JSON. It is made when somebody first asks for it.
+    ///
+    /// # Errors
+    /// [`DocumentError`].
+    pub async fn document(&self, hash: BlobHash, name: &str) -> Result<Vec<u8>, DocumentError> {
+        let path = self.path(&hash, Expected::of_file_name(name).as_str());
+        if let Ok(mut cached) = tokio::fs::read(&path).await
+            && cached.pop() == Some(DOCUMENT_VERSION)
+        {
+            return Ok(cached);
+        }
+        let blobs = self.blobs.clone();
+        let (file, _) =
+            tokio::task::spawn_blocking(move || blobs.open_checked(&hash)).await.map_err(io::Error::other)??;
+        let (preview, this) = (self.media.preview_document(file, name).await?, self.clone());
+        let encoded = tokio::task::spawn_blocking(move || {
+            let json = serde_json::to_vec(&preview).map_err(io::Error::other)?;
+            if let Err(error) = this.cache_document(&hash, &path, &json) {
+                tracing::warn!(%error, "the preview of a document could not be cached");
+            }
+            Ok(json)
+        });
+        encoded.await.map_err(io::Error::other)?
+    }
+
+    /// Writes the JSON and then its version, unless the content was purged meanwhile.
+    fn cache_document(&self, hash: &BlobHash, path: &Path, json: &[u8]) -> io::Result<()> {
+        let _caching = self.caching.lock();
+        if !self.blobs.exists(hash).unwrap_or(false) {
+            return Ok(());
+        }
+        create_private_dir(path.parent().unwrap_or(&self.root))?;
+        write_private(path, &[json, &[DOCUMENT_VERSION]].concat())
+    }
+
     /// The text inside. `Err`: nobody has looked into it yet.
     pub fn text(&self, hash: &BlobHash) -> Result<Option<String>, NotLooked> {
         let known = self.known(hash).ok_or(NotLooked)?;
@@ -132,7 +221,10 @@ impl Derived {
     /// Forgets a content that is gone.
     pub fn forget(&self, hash: &BlobHash) -> io::Result<()> {
         let ends = [PreviewSize::Square, PreviewSize::Small, PreviewSize::Large].map(Self::end);
-        for end in ends.iter().map(String::as_str).chain(["json", "txt"]) {
+        let _caching = self.caching.lock();
+        for end in
+            ends.iter().map(String::as_str).chain(["json", "txt", TOP]).chain(Expected::ALL.map(Expected::as_str))
+        {
             remove_durably(&self.path(hash, end))?;
         }
         Ok(())

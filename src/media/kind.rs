@@ -40,6 +40,10 @@ pub struct FileType {
 /// Bytes of which nothing is known.
 const UNKNOWN: &str = "application/octet-stream";
 
+/// What a compound file begins with, and its media type while its program is unknown.
+pub(super) const OLE_SIGNATURE: &[u8] = &[0xd0, 0xcf, 0x11, 0xe0, 0xa1, 0xb1, 0x1a, 0xe1];
+pub(super) const OLE: &str = "application/x-ole-storage";
+
 /// Says what a file is, from its first [`MEDIA_HEAD_BYTES`](crate::limits::MEDIA_HEAD_BYTES), or all of it when it has less.
 #[must_use]
 pub fn kind_of(head: &[u8], name: &str) -> FileType {
@@ -51,6 +55,10 @@ pub fn kind_of(head: &[u8], name: &str) -> FileType {
     if head.starts_with(b"{\\rtf") {
         return plain("application/rtf");
     }
+    // Only its streams say more, and the child process reads those.
+    if head.starts_with(OLE_SIGNATURE) {
+        return plain(office_type(&end).unwrap_or(OLE));
+    }
     // Before the others: `BM` begins a bitmap, and a letter about cars.
     if let Some((text, encoding)) = text_at(head) {
         return FileType { encoding: Some(encoding), ..plain(text_type(&text, &end)) };
@@ -61,7 +69,7 @@ pub fn kind_of(head: &[u8], name: &str) -> FileType {
         return plain(if is_text { "text/plain" } else { UNKNOWN });
     };
     let media_type = match (found.mime_type(), end.as_str()) {
-        ("application/zip" | "application/x-ole-storage", end) => office_type(end).unwrap_or(found.mime_type()),
+        ("application/zip", end) => office_type(end).unwrap_or(found.mime_type()),
         ("audio/m4a", _) => "audio/mp4",
         ("audio/opus", _) => "audio/ogg",
         ("audio/x-flac", _) => "audio/flac",

@@ -8,6 +8,7 @@
 pub mod child;
 mod clean;
 pub mod derived;
+pub mod document;
 mod kind;
 pub mod limits;
 mod picture;

@@ -53,3 +53,36 @@ pub const RTF_GROUPS_DEEP_MAX: usize = 1_000;
 pub const RTF_FONTS_MAX: usize = 10_000;
 /// Bytes of metadata that are read for the one number that is kept of them.
 pub const CLEAN_METADATA_BYTES_MAX: u64 = 1 << 20;
+/// Bytes of a text from which its encoding is guessed: some thousand characters.
+pub const ENCODING_SAMPLE_BYTES: usize = 16 << 10;
+
+// ---- previews of documents ----
+
+/// Bytes that are shown of a text file or of a document's text: about 200 pages.
+pub const PREVIEW_TEXT_BYTES_MAX: usize = 512 << 10;
+/// Lines of a text file: a phone still lays them out quickly.
+pub const PREVIEW_LINES_MAX: usize = 10_000;
+/// Runs of text, table rows and cells of a document, for the same reason.
+pub const PREVIEW_PARTS_MAX: usize = 20_000;
+/// Sheets of a workbook: one for each day of a month, and some more.
+pub const PREVIEW_SHEETS_MAX: usize = 40;
+/// Rows of a sheet: nobody reads more without sorting and filtering.
+pub const PREVIEW_ROWS_MAX: usize = 2_000;
+/// Columns of a sheet, A to CV.
+pub const PREVIEW_COLUMNS_MAX: usize = 100;
+/// Merged cells of a sheet; further ones are shown unmerged.
+pub const PREVIEW_MERGES_MAX: usize = 2_000;
+/// Bytes of all cells of a workbook.
+pub const PREVIEW_WORKBOOK_BYTES_MAX: usize = 2 << 20;
+/// Cells of an `.xls` file, empty ones included: it is read whole, at 32 bytes for each.
+pub const PREVIEW_XLS_CELLS_MAX: usize = 2_000_000;
+/// Bytes of a sheet's name or a list item's marker.
+pub const PREVIEW_LABEL_BYTES_MAX: usize = 128;
+/// Elements that are read of a document's XML, at about 300 bytes each.
+pub const PREVIEW_XML_ELEMENTS_MAX: usize = 300_000;
+/// Their depth, which bounds recursion: a table in a text box in a table has about 30 levels.
+pub const PREVIEW_XML_DEPTH_MAX: usize = 100;
+/// Styles based on styles that are followed; a file may have a cycle.
+pub const PREVIEW_STYLE_DEPTH_MAX: usize = 10;
+/// Bytes of a preview as JSON. The limits above keep it below this.
+pub const PREVIEW_JSON_BYTES_MAX: u64 = 16 << 20;

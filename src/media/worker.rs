@@ -1,6 +1,7 @@
 //! Looks into files for the server: starts a process for each, waits for it, ends it when it takes too long. Must never fail for people:
 //! what cannot be looked into is a plain file.
 
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _};
 use std::path::{Path, PathBuf};
@@ -10,13 +11,16 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use holdfast_base::ops::durable_file::create_private_dir;
+use serde::de::DeserializeOwned;
 use tokio::io::AsyncReadExt as _;
 use tokio::process::Command;
 use tokio::sync::Semaphore;
 
-use super::child::{Answer, TEXT_FILE};
-use super::kind::{FileType, Kind, kind_of};
+use super::child::{Answer, TEXT_FILE, TOP_FILE};
+use super::document::{Expected, PreviewError, Previewed};
+use super::kind::{FileType, Kind, OLE, kind_of};
 use super::picture::PreviewSize;
+use super::text::ole;
 use crate::limits;
 
 /// What the folders of single files are called.
@@ -60,6 +64,8 @@ pub struct Looked {
     pub previews: Vec<Preview>,
     /// The text inside, for the search: at most [`FILE_TEXT_BYTES_MAX`](limits::FILE_TEXT_BYTES_MAX), a paragraph a line.
     pub text: Option<String>,
+    /// The top of a long image: its file and media type.
+    pub(crate) top: Option<(PathBuf, &'static str)>,
     /// Holds the previews' files.
     _folder: Option<Folder>,
 }
@@ -122,6 +128,7 @@ impl Media {
             placeholder: None,
             previews: Vec::new(),
             text: None,
+            top: None,
             _folder: None,
         };
         let Ok(_place) = self.shared.places.acquire().await else { return looked };
@@ -138,7 +145,9 @@ impl Media {
         if !has_more(opened.file_type) {
             return looked;
         }
-        match self.run(opened.file, &opened.folder.0, opened.file_type.media_type).await {
+        let arguments = [opened.folder.0.as_os_str(), OsStr::new(opened.file_type.media_type)];
+        let answer = self.run(opened.file, arguments, limits::MEDIA_ANSWER_BYTES_MAX).await;
+        match answer {
             Ok(answer) => looked.take(answer, opened.folder).await,
             // Usual for a damaged file, and for one that was made to do harm.
             Err(error) => tracing::info!(path = %path.display(), %error, "a file stays without preview and text"),
@@ -146,11 +155,29 @@ impl Media {
         looked
     }
 
+    /// Makes the preview of a text, document or spreadsheet that people call `name`. Dropping the future ends the work.
+    ///
+    /// # Errors
+    /// Why it has none. A file that takes the process beyond its memory or time counts as too large.
+    pub async fn preview_document(&self, file: File, name: &str) -> Previewed {
+        let _place = self.shared.places.acquire().await;
+        let arguments = ["--preview", Expected::of_file_name(name).as_str()].map(OsStr::new);
+        self.run(file, arguments, limits::PREVIEW_JSON_BYTES_MAX).await.unwrap_or_else(|error| {
+            tracing::info!(%error, "the preview of a document failed");
+            Err(PreviewError::TooLarge)
+        })
+    }
+
     /// Runs the process, and waits until it has ended. It also ends with the thread that starts it here: one of the runtime's own, which
     /// live as long as the server.
-    async fn run(&self, file: File, folder: &Path, media_type: &str) -> io::Result<Answer> {
+    async fn run<T: DeserializeOwned>(
+        &self,
+        file: File,
+        arguments: [&OsStr; 2],
+        answer_bytes_max: u64,
+    ) -> io::Result<T> {
         let mut command = Command::new(&self.shared.options.program);
-        command.arg("media").arg(folder).arg(media_type).env_clear();
+        command.arg("media").args(arguments).env_clear();
         // Otherwise the allocator takes a gigabyte at once, before the limit is there: it would never be reached.
         command.env("MIMALLOC_ARENA_EAGER_COMMIT", "0");
         command.stdin(Stdio::from(file)).stdout(Stdio::piped()).stderr(Stdio::null()).kill_on_drop(true);
@@ -158,7 +185,7 @@ impl Media {
         let output = child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?;
         let finished = async {
             let mut answer = Vec::new();
-            output.take(limits::MEDIA_ANSWER_BYTES_MAX).read_to_end(&mut answer).await?;
+            output.take(answer_bytes_max).read_to_end(&mut answer).await?;
             let status = child.wait().await?;
             if status.success() { Ok(answer) } else { Err(io::Error::other(format!("it ended with {status}"))) }
         };
@@ -174,9 +201,13 @@ impl Media {
 /// Whether there can be a preview or a text in such a file.
 fn has_more(file_type: FileType) -> bool {
     match file_type.kind {
-        Kind::Picture => matches!(file_type.media_type, "image/jpeg" | "image/png" | "image/webp" | "image/gif"),
+        Kind::Picture => matches!(
+            file_type.media_type,
+            "image/jpeg" | "image/png" | "image/webp" | "image/gif" | "image/bmp" | "image/tiff"
+        ),
         Kind::Pdf | Kind::Text | Kind::Document => true,
-        Kind::Video | Kind::Audio | Kind::Archive | Kind::Other => false,
+        Kind::Other => file_type.media_type == OLE,
+        Kind::Video | Kind::Audio | Kind::Archive => false,
     }
 }
 
@@ -196,12 +227,14 @@ impl Shared {
 impl Looked {
     /// Takes in what the process says, as far as it makes sense.
     async fn take(&mut self, answer: Answer, folder: Folder) {
+        let image_type = |named: &str| ["image/jpeg", "image/webp"].into_iter().find(|known| *known == named);
+        self.top = answer.top.as_deref().and_then(image_type).map(|media_type| (folder.0.join(TOP_FILE), media_type));
+        let mut compound_types = ole::Format::ALL.map(ole::Format::media_type).into_iter();
+        if let Some(media_type) = compound_types.find(|known| Some(*known) == answer.media_type.as_deref()) {
+            self.file_type = FileType { kind: Kind::Document, media_type, encoding: None };
+        }
         for made in answer.previews {
-            let media_type = match made.media_type.as_str() {
-                "image/jpeg" => "image/jpeg",
-                "image/webp" => "image/webp",
-                _ => continue,
-            };
+            let Some(media_type) = image_type(&made.media_type) else { continue };
             let path = folder.0.join(made.size.file());
             self.previews.push(Preview { size: made.size, width: made.width, height: made.height, path, media_type });
         }

@@ -39,7 +39,7 @@ use holdfast_services::auth::passwords::Passwords;
 use holdfast_services::auth::send_limit::SendLimiter;
 use holdfast_services::auth::setup_link::SetupLink;
 use holdfast_services::directory::Directories;
-use holdfast_services::files::Files;
+use holdfast_services::files::{Files, ThreadFiles};
 use holdfast_services::notifications::Phones;
 use holdfast_services::notifications::mail::Mailer;
 use holdfast_services::realtime::{Hub, ReadMarks};
@@ -63,8 +63,7 @@ impl Service {
     pub(crate) async fn open(options: ServiceOptions) -> Result<Self, ServiceError> {
         let (data, metrics) = (options.dir.root().to_owned(), Metrics::install().map_err(failed)?);
         let listen = listen(&options).await?;
-        let reach = reach_of(&options, listen.local_addr().map_err(failed)?);
-        let place = place_of(&options.dir)?;
+        let (reach, place) = (reach_of(&options, listen.local_addr().map_err(failed)?), place_of(&options.dir)?);
         let (cluster, rejoined) = (place.cluster, settle_log(place.clone()).await?);
         let tls = open_tls(&options, &reach)?;
         let (client_url, hub) = (reach.of_node().to_string(), Hub::default());
@@ -90,6 +89,7 @@ impl Service {
             files: Files::open((&node, &pair), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
             node,
             hub: told.hub,
+            thread_files: told.thread_files,
             read_marks: ReadMarks::default(),
             passwords: Passwords::new(options.password_load).map_err(failed)?,
             password_policy: options.password_policy,
@@ -209,6 +209,7 @@ struct Told {
     names: SignInNames,
     figures: FigureKeeper,
     search: SearchIndex,
+    thread_files: ThreadFiles,
 }
 
 impl EventSink for Told {
@@ -221,6 +222,7 @@ impl EventSink for Told {
         self.names.follow(events);
         self.phones.follow(events);
         self.figures.follow(events);
+        self.thread_files.follow(events);
         self.search.follow(events, pos);
         self.hub.publish(events, pos, wakes);
     }
@@ -228,7 +230,7 @@ impl EventSink for Told {
 
 async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(Node, StartReport), ServiceError> {
     let (identity, names, search) = (dir.identity(), told.names.clone(), told.search.clone());
-    let hub = told.hub.clone();
+    let (hub, thread_files) = (told.hub.clone(), told.thread_files.clone());
     let node_options = NodeOptions {
         data: dir.root().to_owned(),
         cluster: identity.cluster_id_bytes().map_err(failed)?,
@@ -243,6 +245,7 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
         let (node, report) = Node::start(node_options).map_err(failed)?;
         names.learn(node.projection()).map_err(failed)?;
         search.learn(node.projection()).map_err(failed)?;
+        thread_files.learn(node.projection()).map_err(failed)?;
         Ok::<_, ServiceError>((node, report))
     });
     let (node, report) = started.await.map_err(failed)??;
@@ -286,5 +289,6 @@ fn told(options: &ServiceOptions, hub: Hub, (cluster, derived): ([u8; 16], Deriv
         figures: FigureKeeper::new(data, options.dir.identity().node),
         search: SearchIndex::new(data, cluster, derived, options.search_index),
         phones: Phones::default(),
+        thread_files: ThreadFiles::default(),
     }
 }

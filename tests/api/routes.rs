@@ -462,6 +462,7 @@ fn files() -> Vec<Route> {
         route("DELETE", "/files/uploads/{upload_id}", Guest),
         route("GET", "/files/ticket", Guest),
         route("GET", "/channels/{channel_id}/messages/{seq}/files/{file_id}", Guest),
+        route("GET", "/channels/{channel_id}/messages/{seq}/files/{file_id}/preview", Guest),
         route("GET", "/settings/files", Guest),
         route("GET", "/settings/files/usage", Auditor),
         route("GET", "/channels/{channel_id}/files", Guest),

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use serde_json::Value;
 
-use crate::support::files::{FileSender, append, begin, read, send_file, send_uploads};
+use crate::support::files::{FileSender, address, append, begin, read, send_file, send_uploads};
 use crate::support::pair::other;
 use crate::support::pictures::{FACE, choose, look};
 use crate::support::{Call, Pair, PairOptions, until};
@@ -28,6 +28,9 @@ async fn a_file_is_on_both_nodes_when_its_message_is_acknowledged() {
         assert!(std::fs::read(place(&pair, node, &first)).unwrap() == content, "node {node}");
     }
 
+    let owner = pair.person(0, &pair.owner);
+    let thread = owner.thread(&pair.channel, first["seq"].as_u64().unwrap()).await;
+    let reply = send_file(&owner, &thread, "notes.txt", b"in a thread").await;
     let whose = format!("users/{}", pair.owner.id);
     let user = choose(&pair.api(0, &pair.owner), &whose, FACE).await.expect(200);
 
@@ -46,6 +49,11 @@ async fn a_file_is_on_both_nodes_when_its_message_is_acknowledged() {
         let read = read(&pair.api(active, &pair.owner), &pair.channel, message).await;
         assert_eq!((read.status, read.body.len() as u64), (200, message["files"][0]["bytes"].as_u64().unwrap()));
     }
+    let api = pair.api(active, &pair.owner);
+    let preview = api.send(Call::new("GET", &format!("{}/preview", address(&thread, &reply)))).await.expect(200);
+    assert_eq!(preview["text"], "in a thread");
+    let listed = api.get(&format!("/channels/{}/files", pair.channel)).await.expect(200);
+    assert_eq!(listed["items"][1]["id"], reply["id"]);
     let face = look(&pair.api(active, &pair.owner), &user).await;
     assert_eq!((face.status, &face.header("content-type")[..6]), (200, "image/"));
     pair.nodes[0].start_again().await;

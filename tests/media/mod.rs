@@ -1,6 +1,7 @@
 //! What the server makes of files: the real program looks into real files, also into such as were made to do harm.
 
 mod clean;
+mod documents;
 mod harm;
 mod pictures;
 mod texts;

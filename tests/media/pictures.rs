@@ -156,3 +156,20 @@ async fn a_picture_that_breaks_off_is_shown_as_far_as_it_goes_or_is_a_plain_file
         }
     }
 }
+
+#[tokio::test]
+async fn bmp_and_tiff_files_have_previews() {
+    let desk = Desk::new();
+    let small = async |name: &str| {
+        let looked = desk.stored(&format!("office/{name}")).await;
+        assert_eq!(looked.size, Some((48, 32)), "{name}");
+        opened(preview(&looked, PreviewSize::Small))
+    };
+    for name in ["plain.bmp", "palette.bmp", "lzw.tiff", "jpeg.tiff"] {
+        assert_quarters(&small(name).await);
+    }
+    assert_colour(&small("grey-16.tiff").await, (20, 15), [128; 3]);
+    let first_page = small("fax.tiff").await;
+    assert_colour(&first_page, (10, 15), [0; 3]);
+    assert_colour(&first_page, (40, 15), WHITE);
+}

@@ -1,7 +1,7 @@
 //! What a sheet hides or merges. The library that reads the cells of Excel files does not report it, so it is read here.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{Cursor, Read as _};
+use std::io::{BufReader, Cursor, Read as _};
 
 use quick_xml::XmlVersion;
 use quick_xml::events::{BytesStart, Event};
@@ -82,14 +82,13 @@ impl Package<'_> {
     fn visit(&mut self, path: &str, mut visit: impl FnMut(&str, &BytesStart<'_>)) -> Result<(), TableError> {
         let is_it = |name: &[u8]| String::from_utf8_lossy(name).replace('\\', "/").eq_ignore_ascii_case(path);
         let index = self.0.file_names_raw().position(is_it).ok_or_else(|| damaged(format!("{path} is missing")))?;
-        let mut bytes = Vec::new();
         let part = self.0.by_index(index).map_err(damaged)?;
-        part.take(limits::TABLE_UNPACKED_BYTES_MAX).read_to_end(&mut bytes).map_err(damaged)?;
-        let text = String::from_utf8_lossy(&bytes);
-        let mut reader = quick_xml::Reader::from_str(&text);
+        let mut reader = quick_xml::Reader::from_reader(BufReader::new(part.take(limits::TABLE_UNPACKED_BYTES_MAX)));
+        let mut buffer = Vec::new();
         reader.config_mut().check_end_names = false;
         loop {
-            match reader.read_event().map_err(damaged)? {
+            buffer.clear();
+            match reader.read_event_into(&mut buffer).map_err(damaged)? {
                 Event::Start(tag) | Event::Empty(tag) => visit(tag.local_name().into_inner(), &tag),
                 Event::Eof => return Ok(()),
                 _ => {}
@@ -112,7 +111,7 @@ impl Package<'_> {
 }
 
 /// The layout of a sheet of an `.xlsx` file (ECMA-376, part 1, 18.3.1); `number` counts all sheets from 0.
-pub(super) fn of_xlsx(bytes: &[u8], number: usize) -> Result<Layout, TableError> {
+pub fn of_xlsx(bytes: &[u8], number: usize) -> Result<Layout, TableError> {
     let mut package = Package(zip::ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?);
     let book =
         package.follow("", |tag| attribute(tag, "Type").is_some_and(|kind| kind.ends_with("/officeDocument")))?;
@@ -153,7 +152,7 @@ pub(super) fn of_xlsx(bytes: &[u8], number: usize) -> Result<Layout, TableError>
 }
 
 /// The layout of a sheet of an `.xls` file; `number` counts all sheets from 0.
-pub(super) fn of_xls(bytes: &[u8], number: usize) -> Result<Layout, TableError> {
+pub fn of_xls(bytes: &[u8], number: usize) -> Result<Layout, TableError> {
     let mut file = cfb::CompoundFile::open(Cursor::new(bytes)).map_err(damaged)?;
     let stream = file.open_stream("Workbook").or_else(|_| file.open_stream("Book")).map_err(damaged)?;
     let mut records = Vec::new();
@@ -164,23 +163,35 @@ pub(super) fn of_xls(bytes: &[u8], number: usize) -> Result<Layout, TableError> 
 // Record types, from [MS-XLS], 2.3.
 const BOF: u16 = 0x0809;
 const EOF: u16 = 0x000a;
-const BOUND_SHEET: u16 = 0x0085;
+/// The record that names a sheet. These come last before the sheets themselves.
+pub const BOUND_SHEET: u16 = 0x0085;
 const ROW: u16 = 0x0208;
 const COL_INFO: u16 = 0x007d;
 const MERGE_CELLS: u16 = 0x00e5;
 
-fn of_biff(stream: &[u8], number: usize) -> Option<Layout> {
+/// The records of a sheet in a workbook's stream; `number` counts all sheets from 0.
+pub fn sheet_records(stream: &[u8], number: usize) -> Option<impl Iterator<Item = (u16, &[u8])>> {
     let (_, sheet) = records(stream).filter(|(kind, _)| *kind == BOUND_SHEET).nth(number)?;
     let start = u32::from_le_bytes(*sheet.first_chunk()?) as usize;
     // A chart on the sheet is a nested substream.
-    let (mut layout, mut depth) = (Layout::default(), 0_u32);
-    for (kind, data) in records(stream.get(start..)?) {
+    let nested = records(stream.get(start..)?).scan(0_u32, |depth, record| {
+        match record.0 {
+            BOF => *depth += 1,
+            EOF if *depth <= 1 => return None,
+            EOF => *depth -= 1,
+            _ => {}
+        }
+        Some((*depth <= 1).then_some(record))
+    });
+    Some(nested.flatten())
+}
+
+fn of_biff(stream: &[u8], number: usize) -> Option<Layout> {
+    let mut layout = Layout::default();
+    for (kind, data) in sheet_records(stream, number)? {
         let words: Vec<u16> = data.as_chunks::<2>().0.iter().copied().map(u16::from_le_bytes).collect();
         let line = |row: u16| u32::from(row) + 1;
         match (kind, &words[..]) {
-            (BOF, _) => depth += 1,
-            (EOF, _) if depth <= 1 => break,
-            (EOF, _) => depth -= 1,
             (ROW, &[row, _, _, _, _, _, flags, ..]) if flags & 0x20 != 0 => layout.hide_rows(line(row), line(row)),
             (COL_INFO, &[first, last, width, _, flags, ..]) if flags & 1 != 0 || width == 0 => {
                 layout.hide_columns(first.into(), last.into());
@@ -197,7 +208,7 @@ fn of_biff(stream: &[u8], number: usize) -> Option<Layout> {
 }
 
 /// The type and data of each BIFF record.
-fn records(mut stream: &[u8]) -> impl Iterator<Item = (u16, &[u8])> {
+pub fn records(mut stream: &[u8]) -> impl Iterator<Item = (u16, &[u8])> {
     std::iter::from_fn(move || {
         let (kind, rest) = stream.split_first_chunk()?;
         let (length, rest) = rest.split_first_chunk()?;

@@ -21,13 +21,15 @@ const OLE: &[u8] = &[0xd0, 0xcf, 0x11, 0xe0, 0xa1, 0xb1, 0x1a, 0xe1];
 
 /// A sheet of a workbook.
 #[derive(Default)]
-pub(super) struct Sheet {
-    pub(super) name: String,
-    pub(super) is_hidden: bool,
+pub struct Sheet {
+    /// Its name.
+    pub name: String,
+    /// It is hidden.
+    pub is_hidden: bool,
     /// Empty for a hidden sheet and for a chart.
-    pub(super) rows: Vec<Row>,
+    pub rows: Vec<Row>,
     /// It has cells beyond the last column that is read.
-    pub(super) is_too_wide: bool,
+    pub is_too_wide: bool,
     /// Known if it was read along with the cells; see [`layout_of`].
     layout: Option<Layout>,
 }
@@ -40,7 +42,7 @@ pub fn sheets(bytes: &[u8]) -> Result<Option<Vec<Vec<Row>>>, TableError> {
 }
 
 /// The layout of a sheet of this file; `number` is its place in what [`read`] returned.
-pub(super) fn layout_of(bytes: &[u8], number: usize, sheet: &mut Sheet) -> Result<Layout, TableError> {
+pub fn layout_of(bytes: &[u8], number: usize, sheet: &mut Sheet) -> Result<Layout, TableError> {
     match sheet.layout.take() {
         Some(layout) => Ok(layout),
         None if bytes.starts_with(OLE) => layout::of_xls(bytes, number),
@@ -49,7 +51,7 @@ pub(super) fn layout_of(bytes: &[u8], number: usize, sheet: &mut Sheet) -> Resul
 }
 
 /// All sheets in their order; `None` when the file is no spreadsheet.
-pub(super) fn read(bytes: &[u8]) -> Result<Option<Vec<Sheet>>, TableError> {
+pub fn read(bytes: &[u8]) -> Result<Option<Vec<Sheet>>, TableError> {
     if bytes.starts_with(OLE) {
         return xls(bytes).map(Some);
     }

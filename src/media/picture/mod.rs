@@ -2,6 +2,7 @@
 //! never hold more of a picture than [`PICTURE_BYTES_MAX`](crate::limits::PICTURE_BYTES_MAX) at once.
 
 mod colours;
+mod long;
 mod read;
 mod reduce;
 mod save;
@@ -12,6 +13,7 @@ use image::RgbaImage;
 use image::imageops::{self, FilterType};
 use serde::{Deserialize, Serialize};
 
+pub(super) use long::is_long;
 pub(super) use read::read;
 pub(super) use save::save;
 
@@ -43,6 +45,8 @@ impl PreviewSize {
 pub(super) struct Picture {
     /// Its points, perhaps fewer than the file has.
     pub(super) points: RgbaImage,
+    /// The top of a long image, with more detail than `points` has there.
+    pub(super) top: Option<RgbaImage>,
     /// Size of what the file shows.
     pub(super) width: u32,
     pub(super) height: u32,

@@ -2,18 +2,18 @@
 
 use std::io::{BufRead, Seek, SeekFrom};
 
-use image::codecs::{gif::GifDecoder, jpeg::JpegDecoder, webp::WebPDecoder};
+use image::codecs::{bmp::BmpDecoder, gif::GifDecoder, jpeg::JpegDecoder, tiff::TiffDecoder, webp::WebPDecoder};
 use image::metadata::Orientation;
-use image::{ImageDecoder, RgbaImage, imageops};
+use image::{ImageDecoder, imageops};
 
 use super::colours::to_srgb;
-use super::reduce::Reducer;
+use super::long::{Reduced, Reducers, TOP_WIDTH, is_long};
 use super::{Picture, PreviewSize, Unfit};
 use crate::limits;
 
 /// A picture before it is turned.
 struct Raw {
-    points: RgbaImage,
+    points: Reduced,
     size: (u32, u32),
     orientation: Orientation,
     profile: Option<Vec<u8>>,
@@ -27,6 +27,8 @@ pub(crate) fn read(file: &mut (impl BufRead + Seek), media_type: &str) -> Option
         "image/png" => png(file),
         "image/webp" => webp(file),
         "image/gif" => GifDecoder::new(file).map_err(Unfit::damaged).and_then(|decoder| whole(decoder, true)),
+        "image/bmp" => BmpDecoder::new(file).map_err(Unfit::damaged).and_then(|decoder| whole(decoder, true)),
+        "image/tiff" => TiffDecoder::new(file).map_err(Unfit::damaged).and_then(|decoder| whole(decoder, true)),
         _ => return None,
     };
     Some(raw.map(upright))
@@ -38,31 +40,29 @@ fn upright(raw: Raw) -> Picture {
         raw.orientation,
         Orientation::Rotate90 | Orientation::Rotate270 | Orientation::Rotate90FlipH | Orientation::Rotate270FlipH
     );
+    let Reduced { points, top } = raw.points;
+    let mut top = top.filter(|_| raw.orientation == Orientation::NoTransforms);
     let mut points = match raw.orientation {
-        Orientation::NoTransforms => raw.points,
-        Orientation::Rotate90 => imageops::rotate90(&raw.points),
-        Orientation::Rotate180 => imageops::rotate180(&raw.points),
-        Orientation::Rotate270 => imageops::rotate270(&raw.points),
-        Orientation::FlipHorizontal => imageops::flip_horizontal(&raw.points),
-        Orientation::FlipVertical => imageops::flip_vertical(&raw.points),
-        Orientation::Rotate90FlipH => imageops::flip_horizontal(&imageops::rotate90(&raw.points)),
-        Orientation::Rotate270FlipH => imageops::flip_horizontal(&imageops::rotate270(&raw.points)),
+        Orientation::NoTransforms => points,
+        Orientation::Rotate90 => imageops::rotate90(&points),
+        Orientation::Rotate180 => imageops::rotate180(&points),
+        Orientation::Rotate270 => imageops::rotate270(&points),
+        Orientation::FlipHorizontal => imageops::flip_horizontal(&points),
+        Orientation::FlipVertical => imageops::flip_vertical(&points),
+        Orientation::Rotate90FlipH => imageops::flip_horizontal(&imageops::rotate90(&points)),
+        Orientation::Rotate270FlipH => imageops::flip_horizontal(&imageops::rotate270(&points)),
     };
     if let Some(profile) = raw.profile {
-        to_srgb(&mut points, &profile);
+        top.iter_mut().chain([&mut points]).for_each(|image| to_srgb(image, &profile));
     }
     let (width, height) = if turned { (height, width) } else { (width, height) };
-    Picture { points, width, height, is_exact: raw.is_exact }
+    Picture { points, top, width, height, is_exact: raw.is_exact }
 }
 
 /// Refuses a picture for its size.
 fn check((width, height): (u32, u32)) -> Result<u64, Unfit> {
     let points = u64::from(width) * u64::from(height);
     if points == 0 || points > limits::PICTURE_POINTS_MAX { Err(Unfit::Size) } else { Ok(points) }
-}
-
-fn reducer(size: (u32, u32), channels: usize) -> Reducer {
-    Reducer::new(size, channels, PreviewSize::Large.points())
 }
 
 /// Unpacks a picture in one piece.
@@ -76,14 +76,20 @@ fn whole(mut decoder: impl ImageDecoder, is_exact: bool) -> Result<Raw, Unfit> {
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
     let profile = decoder.icc_profile().ok().flatten();
     let channels = usize::from(decoder.color_type().channel_count());
+    let sample_bytes = usize::from(decoder.color_type().bytes_per_pixel()) / channels;
     let mut bytes = vec![0; length as usize];
     decoder.read_image(&mut bytes).map_err(Unfit::damaged)?;
+    let bytes = match sample_bytes {
+        1 => bytes,
+        2 => bytes.as_chunks::<2>().0.iter().map(|sample| (u16::from_ne_bytes(*sample) >> 8) as u8).collect(),
+        _ => return Err(Unfit::damaged("its samples are floating-point numbers")),
+    };
     let points = reduced(&bytes, size, channels)?;
     Ok(Raw { points, size, orientation, profile, is_exact })
 }
 
-fn reduced(bytes: &[u8], size: (u32, u32), channels: usize) -> Result<RgbaImage, Unfit> {
-    let mut reducer = reducer(size, channels);
+fn reduced(bytes: &[u8], size: (u32, u32), channels: usize) -> Result<Reduced, Unfit> {
+    let mut reducer = Reducers::new(size, channels);
     bytes.chunks_exact(size.0 as usize * channels).for_each(|row| reducer.push(row));
     reducer.finish().ok_or(Unfit::Size)
 }
@@ -111,16 +117,17 @@ fn jpeg(file: &mut (impl BufRead + Seek)) -> Result<Raw, Unfit> {
     let profile = decoder.icc_profile().ok().flatten();
     drop(decoder);
     file.rewind()?;
-    let points = large_jpeg(file)?;
+    let points = large_jpeg(file, size)?;
     Ok(Raw { points, size, orientation, profile, is_exact: false })
 }
 
 /// Unpacks a JPEG at a half, a quarter or an eighth of its size, which its blocks allow without the points in between.
-fn large_jpeg(file: &mut impl BufRead) -> Result<RgbaImage, Unfit> {
+fn large_jpeg(file: &mut impl BufRead, size: (u32, u32)) -> Result<Reduced, Unfit> {
     let mut decoder = jpeg_decoder::Decoder::new(file);
     decoder.set_max_decoding_buffer_size(limits::PICTURE_BYTES_MAX as usize);
     let side = PreviewSize::Large.points() as u16;
-    let (width, height) = decoder.scale(side, side).map_err(Unfit::damaged)?;
+    let least = if is_long(size) { (TOP_WIDTH as u16, u16::MAX) } else { (side, side) };
+    let (width, height) = decoder.scale(least.0, least.1).map_err(Unfit::damaged)?;
     let mut bytes = decoder.decode().map_err(Unfit::damaged)?;
     let channels = match decoder.info().map(|info| info.pixel_format) {
         Some(jpeg_decoder::PixelFormat::L8) => 1,
@@ -151,7 +158,7 @@ fn png(file: &mut (impl BufRead + Seek)) -> Result<Raw, Unfit> {
     let mut reader = decoder.read_info().map_err(Unfit::damaged)?;
     let (size, channels) = (reader.info().size(), reader.output_color_type().0.samples());
     check(size)?;
-    let mut reducer = reducer(size, channels);
+    let mut reducer = Reducers::new(size, channels);
     if reader.info().interlaced {
         let length = reader.output_buffer_size().filter(|length| *length as u64 <= limits::PICTURE_BYTES_MAX);
         let mut bytes = vec![0; length.ok_or(Unfit::Size)?];

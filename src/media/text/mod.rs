@@ -1,11 +1,15 @@
 //! The text inside files, for the search: paragraphs apart, blanks together, nothing of how it looks.
 
 mod cmap;
+pub(crate) mod decode;
+mod doc;
 mod font;
 mod html;
 mod office;
+pub(crate) mod ole;
 mod page;
 mod pdf;
+mod ppt;
 mod rtf;
 
 use std::fs::File;
@@ -13,7 +17,7 @@ use std::io::{self, Read as _, Seek as _};
 
 use encoding_rs::Encoding;
 
-use super::kind::{Kind, text_at};
+use super::kind::Kind;
 use crate::limits;
 
 /// A text while it comes in.
@@ -77,6 +81,8 @@ pub(super) fn read(file: &mut File, kind: Kind, media_type: &str) -> io::Result<
             }
         }
         (Kind::Document, "application/vnd.ms-excel") => office::sheets(&whole(file)?, &mut words),
+        (Kind::Document, "application/msword") => unless_unreadable(doc::read(file, &mut words), &words)?,
+        (Kind::Document, "application/vnd.ms-powerpoint") => unless_unreadable(ppt::read(file, &mut words), &words)?,
         (Kind::Document, "application/rtf") => rtf::read(&whole(file)?, &mut words),
         (Kind::Document, _) => office::read(file, &mut words),
         _ => {}
@@ -84,7 +90,19 @@ pub(super) fn read(file: &mut File, kind: Kind, media_type: &str) -> io::Result<
     Ok(words.finish())
 }
 
-fn whole(file: &mut File) -> io::Result<Vec<u8>> {
+/// Of a damaged file the text before the damage is kept. Without any, it must not pass for an empty document.
+fn unless_unreadable(read: Option<()>, words: &Words) -> io::Result<()> {
+    if read.is_none() && words.text.is_empty() { Err(io::ErrorKind::InvalidData.into()) } else { Ok(()) }
+}
+
+/// The text of an HTML page, a paragraph a line.
+pub(super) fn of_html(page: &str) -> Option<String> {
+    let mut words = Words::default();
+    html::read(page, &mut words);
+    words.finish()
+}
+
+pub(super) fn whole(file: &mut File) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     file.rewind()?;
     if file.metadata()?.len() <= limits::FILE_TEXT_WHOLE_BYTES_MAX {
@@ -95,11 +113,10 @@ fn whole(file: &mut File) -> io::Result<Vec<u8>> {
 
 /// A text in whatever encoding it is saved.
 fn plain(bytes: &[u8]) -> Option<String> {
-    let found = text_at(bytes);
-    match (found, declared(bytes)) {
-        (Some((text, name)), _) if name.starts_with("UTF-") => Some(text),
+    match (decode::decode(bytes), declared(bytes)) {
+        (Some(found), _) if found.encoding.name().starts_with("UTF-") => Some(found.text),
         (_, Some(encoding)) => Some(encoding.decode(bytes).0.into_owned()),
-        (found, None) => found.map(|(text, _)| text),
+        (found, None) => found.map(|found| found.text),
     }
 }
 

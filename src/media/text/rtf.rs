@@ -19,6 +19,7 @@ struct Group {
     is_font_table: bool,
     /// Tracked as deleted.
     is_deleted: bool,
+    is_hidden: bool,
     font: Option<i32>,
     /// How many characters follow each `\u` for readers that do not know it.
     fallback_length: usize,
@@ -45,7 +46,14 @@ pub(super) fn read(file: &[u8], words: &mut Words) {
     let mut reader = Reader {
         rest: file,
         words,
-        group: Group { is_skipped: false, is_font_table: false, is_deleted: false, font: None, fallback_length: 1 },
+        group: Group {
+            is_skipped: false,
+            is_font_table: false,
+            is_deleted: false,
+            is_hidden: false,
+            font: None,
+            fallback_length: 1,
+        },
         outer: Vec::new(),
         default_encoding: WINDOWS_1252,
         default_font: 0,
@@ -83,7 +91,7 @@ impl<'a> Reader<'a> {
     }
 
     const fn is_read(&self) -> bool {
-        !(self.group.is_skipped || self.group.is_font_table || self.group.is_deleted)
+        !(self.group.is_skipped || self.group.is_font_table || self.group.is_deleted || self.group.is_hidden)
     }
 
     fn change_group(&mut self, opens: bool) {
@@ -160,7 +168,8 @@ impl<'a> Reader<'a> {
                 self.font_encodings.extend(self.group.font.zip(charset_page(charset).and_then(code_page)));
             }
             ("deleted", _) => self.group.is_deleted = number != Some(0),
-            ("plain", _) => (self.group.is_deleted, self.group.font) = (false, None),
+            ("v", _) => self.group.is_hidden = number != Some(0),
+            ("plain", _) => (self.group.is_deleted, self.group.is_hidden, self.group.font) = (false, false, None),
             _ if !self.is_read() => {}
             ("par" | "row" | "sect" | "page", _) => self.words.end(),
             ("tab" | "line" | "cell" | "nestcell" | "footnote" | "annotation" | "shptxt", _) => self.words.say(" "),

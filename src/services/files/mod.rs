@@ -4,6 +4,7 @@
 //! Must never name a content to the rules before it is durable on every node that has to have it.
 
 mod error;
+mod in_threads;
 mod quota;
 mod receive;
 mod scanner;
@@ -21,12 +22,13 @@ use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
-use holdfast_media::derived::Derived;
+use holdfast_media::derived::{Derived, DocumentError};
 use holdfast_replication::PairHandle;
 use holdfast_replication::wire::ListedBlob;
 use holdfast_store::node::Node;
 
 pub(crate) use error::FileError;
+pub use in_threads::{ReplyWithFiles, ThreadFiles};
 pub use scanner::{Scans, answers};
 pub use uploads::{Upload, Wish};
 
@@ -73,6 +75,15 @@ impl Files {
     /// What is made of contents.
     pub fn derived(&self) -> &Derived {
         &self.derived
+    }
+
+    /// The preview of a document as JSON. Each user's previews are made one at a time.
+    ///
+    /// # Errors
+    /// [`DocumentError`].
+    pub async fn preview_document(&self, reader: UserId, hash: BlobHash, name: &str) -> Result<Vec<u8>, DocumentError> {
+        let _turn = self.shares.of(Party::User(reader.0)).enter(Pool::Threads).await;
+        self.derived.document(hash, name).await
     }
 
     /// What the virus scanner has found, if there is one.

@@ -74,6 +74,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/channels/{channel_id}/messages/{seq}", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/messages/{seq}/earlier", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/messages/{seq}/files/{file_id}", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages/{seq}/files/{file_id}/preview", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/pins", Insiders { has_secrets: true }),
     ("/threads/{thread_id}", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/integrations", Insiders { has_secrets: false }),

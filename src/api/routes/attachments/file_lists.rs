@@ -16,6 +16,7 @@ use holdfast_store::node::Node;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+use super::channel_files::{ChannelFiles, Cursor};
 use crate::extract::{Auditor, Authed, Params, Place};
 use crate::limits;
 use crate::page::{self, Page};
@@ -106,7 +107,7 @@ impl FilesParams {
     }
 }
 
-/// The messages of a channel that have files, the newest first; `files` has only those that were asked for.
+/// The messages of a channel and the replies in its threads that have files, the newest first; `files` has only those that were asked for.
 #[utoipa::path(get, path = "/channels/{channel_id}/files", tag = "files",
     params(("channel_id" = String, Path), FilesParams), security(("bearer" = [])),
     responses((status = 200, body = Page<Message>), (status = "4XX", body = Problem)))]
@@ -119,14 +120,14 @@ pub(crate) async fn of_channel(
     readable(&app, &user, id)?;
     let work = move |app: &App| {
         let view = app.node.projection();
-        params.page((view, (user.id(), user.role())), |before| {
-            let range = Key::Files(id, 0)..=Key::Files(id, before.saturating_sub(1));
-            let keys = view.rows::<rows::Files>(range, Direction::Down, limits::PAGE_CHUNK_ROWS)?;
-            Ok(keys
-                .iter()
-                .filter_map(|(key, _)| if let Key::Files(_, seq) = key { Some((*seq, id, *seq)) } else { None })
-                .collect())
-        })
+        let mut found = page::Collector::new(page::limit(params.limit)?);
+        let mut all = ChannelFiles::new(view, &app.thread_files, id, Cursor::parse(params.cursor.as_deref())?);
+        while let Some(place) = all.next_place()? {
+            if !found.offer(params.wanted(view, place)?) {
+                return Ok(Page { next_cursor: Some(all.cursor.to_string()), ..found.page(None) });
+            }
+        }
+        Ok(found.page(None))
     };
     app.look(work).await.map(axum::Json)
 }

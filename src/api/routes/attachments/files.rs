@@ -1,9 +1,9 @@
 //! Files of messages: reading them, lists of them, what is allowed of them.
 
 use axum::extract::{FromRequestParts, State};
-use axum::http::HeaderMap;
 use axum::http::request::Parts;
-use axum::response::Response;
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse as _, Response};
 use holdfast_base::blobs::BlobHash;
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::Reply;
@@ -15,6 +15,8 @@ use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows;
 use holdfast_core::view::{View as _, ViewExt as _};
+use holdfast_media::derived::DocumentError;
+use holdfast_media::document::DocumentPreview;
 use holdfast_services::auth;
 use holdfast_store::node::Node;
 use serde::{Deserialize, Serialize};
@@ -22,7 +24,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::extract::{Admin, AnyUser, Authed, ClientAddress, IfMatch, Json, Params, Place, bearer};
 use crate::routes::conversations::channels::{readable, refused};
-use crate::serve_file::{Served, serve, serve_preview};
+use crate::serve_file::{self, Served, serve, serve_preview};
 use crate::{ApiError, App, Problem, expect_reply};
 
 /// Whoever may read: signed in by a token, or, as browsers load pictures, by a ticket in the address.
@@ -72,6 +74,30 @@ pub(crate) struct FileParams {
     download: bool,
     /// Of a picture, a smaller one instead: its longer side has at most so many points. There are 96 (a square), 360 and 1600.
     preview: Option<u32>,
+    /// Of a long image, such as a scrolling screenshot, a preview of its top instead; of another image, its largest preview.
+    #[serde(default)]
+    top: bool,
+}
+
+/// A file of a message that this user may read, with its hash.
+fn readable_file(
+    app: &App,
+    user: &Authed,
+    (id, seq, file): (ChannelId, u64, String),
+) -> Result<(BlobHash, rows::File), ApiError> {
+    readable(app, user, id)?;
+    let state = app.node.projection();
+    if state.get(&Key::Message(id, seq))?.is_none() {
+        return Err(refused(RefusalCode::MessageNotFound));
+    }
+    let hash: BlobHash = file.parse().map_err(|_| missing())?;
+    let row = state.row::<rows::Files>(Key::Files(id, seq))?.ok_or_else(missing)?;
+    let file = row.files.iter().find(|file| file.hash.as_ref() == hash.0).ok_or_else(missing)?;
+    Ok((hash, file.clone()))
+}
+
+fn missing() -> ApiError {
+    refused(RefusalCode::FileNotFound)
 }
 
 /// The content of a message's file. Parts of it can be asked for with `Range`.
@@ -83,25 +109,43 @@ pub(crate) struct FileParams {
 pub(crate) async fn content(
     State(app): State<App>,
     Reader(user): Reader,
-    Place((id, seq, file)): Place<(ChannelId, u64, String)>,
+    Place(place): Place<(ChannelId, u64, String)>,
     Params(params): Params<FileParams>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    readable(&app, &user, id)?;
-    let missing = || refused(RefusalCode::FileNotFound);
-    let state = app.node.projection();
-    if state.get(&Key::Message(id, seq))?.is_none() {
-        return Err(refused(RefusalCode::MessageNotFound));
+    let (hash, file) = readable_file(&app, &user, place)?;
+    if params.top {
+        let top = app.files.derived().top(hash, &file.name).await.ok_or_else(missing)?;
+        return serve_preview(&top, &hash).await;
     }
-    let hash: BlobHash = file.parse().map_err(|_| missing())?;
-    let row = state.row::<rows::Files>(Key::Files(id, seq))?.ok_or_else(missing)?;
-    let file = row.files.iter().find(|file| file.hash.as_ref() == hash.0).ok_or_else(missing)?;
     if let Some(points) = params.preview {
         let preview = app.files.derived().preview(hash, &file.name, points).await.ok_or_else(missing)?;
         return serve_preview(&preview, &hash).await;
     }
     let served = Served { hash, name: &file.name, media_type: &file.media_type, download: params.download };
     serve(app.files.blobs(), &served, &headers).await
+}
+
+/// A read-only preview of a text, CSV, Word or Excel file, for those who may download it. A file without one gets 422 with the code
+/// `preview_encrypted`, `preview_damaged`, `preview_too_large` or `preview_unsupported`.
+#[utoipa::path(get, path = "/channels/{channel_id}/messages/{seq}/files/{file_id}/preview", tag = "files",
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ("file_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 200, body = DocumentPreview), (status = "4XX", body = Problem)))]
+pub(crate) async fn preview(
+    State(app): State<App>,
+    user: Authed,
+    Place(place): Place<(ChannelId, u64, String)>,
+) -> Result<Response, ApiError> {
+    let (hash, file) = readable_file(&app, &user, place)?;
+    let json = app.files.preview_document(user.id(), hash, &file.name).await.map_err(|error| match error {
+        DocumentError::Preview(reason) => {
+            let title = "This file cannot be previewed.";
+            ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, reason.code(), title).with_detail(reason.to_string())
+        }
+        DocumentError::Blob(error) => serve_file::failed(error),
+        DocumentError::Io(error) => ApiError::internal(error),
+    })?;
+    Ok(([(header::CONTENT_TYPE, "application/json")], json).into_response())
 }
 
 /// What is allowed of files.

@@ -1,5 +1,6 @@
 //! Uploads, files and pictures.
 
+mod channel_files;
 pub mod file_lists;
 pub(crate) mod files;
 pub(crate) mod pictures;
@@ -16,6 +17,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(uploads::one, uploads::append, uploads::remove))
         .routes(routes!(files::ticket))
         .routes(routes!(files::content))
+        .routes(routes!(files::preview))
         .routes(routes!(files::allowed, files::update))
         .routes(routes!(file_lists::of_channel))
         .routes(routes!(file_lists::own))
