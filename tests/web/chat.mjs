@@ -122,6 +122,11 @@ test("the owner sets the server up by the link", async () => {
   await audit(owner, "set-up, summary");
   await owner.getByRole("button", { name: en.setup.enter }).click();
   await seen(owner.getByRole("navigation", { name: en.nav.label }));
+  const fileRules = await owner.evaluate(async () => {
+    const headers = { authorization: `Bearer ${localStorage.getItem("holdfast.token")}` };
+    return (await fetch("/api/v1/settings/files", { headers })).json();
+  });
+  assert.equal(fileRules.strip_originals, true, "a new server removes location data from photos");
 });
 
 test("the owner creates a channel and writes in it", async () => {

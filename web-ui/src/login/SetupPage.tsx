@@ -15,6 +15,7 @@ import { webAddress } from "./address";
 import { CaDownload, Fingerprint } from "./CertificateHelp";
 import { Frame } from "./Frame";
 import { errorField, useSubmit } from "./fields";
+import { stripPhotos } from "./photos";
 import { SetupCode } from "./SetupCode";
 
 // Few need it: its fields come when somebody asks.
@@ -75,6 +76,8 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
   const [address, setAddress] = useState(window.location.origin);
   const channel = firstChannel ?? t("setup.first_channel_name");
   const [result, setResult] = useState<SignedIn | null>(null);
+  const [strips, setStrips] = useState(true);
+  const [stripFailed, setStripFailed] = useState(false);
   const heading = useRef<HTMLDivElement>(null);
   const { busy, error, submit } = useSubmit(async () => {
     if (!account.complete()) return;
@@ -90,6 +93,7 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
       display_name: display_name.trim(),
       password,
     });
+    if (strips) await stripPhotos(signedIn.token).catch(() => setStripFailed(true));
     setResult(signedIn);
     setStep(3);
   });
@@ -131,6 +135,8 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
           channel={channel}
           address={address}
           timeZone={timeZone}
+          strips={strips}
+          onStrips={setStrips}
           onOrganisation={setOrganisation}
           onChannel={setFirstChannel}
           onAddress={setAddress}
@@ -154,6 +160,11 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
             </Button>
           </div>
         </form>
+      ) : null}
+      {stripFailed ? (
+        <div className="hf-note" data-tone="warn" role="alert">
+          {t("setup.strip_photos_failed")}
+        </div>
       ) : null}
       {step === 3 && result ? <Summary server={server} onEnter={() => onDone(result)} /> : null}
     </Frame>
@@ -219,6 +230,8 @@ function OrganisationStep(props: {
   channel: string;
   address: string;
   timeZone: string;
+  strips: boolean;
+  onStrips: (value: boolean) => void;
   onOrganisation: (value: string) => void;
   onChannel: (value: string) => void;
   onAddress: (value: string) => void;
@@ -315,6 +328,17 @@ function OrganisationStep(props: {
           ))}
         </select>
       </div>
+      <label className="lg-lang">
+        <input
+          type="checkbox"
+          checked={props.strips}
+          onChange={(event) => props.onStrips(event.currentTarget.checked)}
+        />
+        <span>
+          {t("setup.strip_photos")}
+          <small>{t("setup.strip_photos_hint")}</small>
+        </span>
+      </label>
       <div className="hf-row" data-end>
         <Button variant="subtle" onClick={props.onBack}>
           {t("common.back")}
