@@ -563,6 +563,7 @@ const BOTH_LANGUAGES: &[&str] = &[
     "docs/APPLIANCE",
     "docs/BACKUPS",
     "docs/CONSOLE",
+    "docs/FILES",
     "docs/FIRST-HOUR",
     "docs/INTEGRATIONS",
     "docs/MANUAL",

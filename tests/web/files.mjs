@@ -16,6 +16,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fill, launch, patience, screen, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn as inBrowser } from "./people.mjs";
+import { post } from "./uploads.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -266,20 +267,6 @@ function tone() {
   head.write("data", 36);
   head.writeUInt32LE(data.length, 40);
   return Buffer.concat([head, data]);
-}
-
-/** Sends files by the API. */
-async function post(token, channel, body, files) {
-  const ids = [];
-  for (const { name, buffer } of files) {
-    const metadata = `filename ${Buffer.from(name).toString("base64")}`;
-    const head = { "upload-length": String(buffer.length), "upload-metadata": metadata };
-    const { id } = await ask(token, "POST", "/files/uploads", undefined, head);
-    const part = { "upload-offset": "0", "content-type": "application/offset+octet-stream" };
-    await call(token, "PATCH", `/files/uploads/${id}`, buffer, part);
-    ids.push(id);
-  }
-  return ask(token, "POST", `/channels/${channel}/messages`, { client_id: crypto.randomUUID(), body, files: ids });
 }
 
 const image = (page) => page.getByRole("dialog").locator("img");

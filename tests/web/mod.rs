@@ -163,6 +163,11 @@ fn files_are_sent_and_looked_at() {
 }
 
 #[test]
+fn files_are_previewed_without_a_download() {
+    with_a_server("previews.mjs", &[]);
+}
+
+#[test]
 fn the_search_finds_messages_people_and_channels() {
     with_a_server("search.mjs", &[]);
 }

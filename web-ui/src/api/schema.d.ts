@@ -1350,7 +1350,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The messages of a channel that have files, the newest first; `files` has only those that were asked for. */
+        /** The messages of a channel and the replies in its threads that have files, the newest first; `files` has only those that were asked for. */
         get: operations["get_channels_channel_id_files"];
         put?: never;
         post?: never;
@@ -1492,6 +1492,26 @@ export interface paths {
         };
         /** The content of a message's file. Parts of it can be asked for with `Range`. */
         get: operations["get_channels_channel_id_messages_seq_files_file_id"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/messages/{seq}/files/{file_id}/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A read-only preview of a text, CSV, Word or Excel file, for those who may download it. A file without one gets 422 with the code
+         *     `preview_encrypted`, `preview_damaged`, `preview_too_large` or `preview_unsupported`.
+         */
+        get: operations["get_channels_channel_id_messages_seq_files_file_id_preview"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4726,6 +4746,31 @@ export interface components {
             member: number;
             /** @description The worst of the checks. */
             verdict: "ok" | "warn" | "fail";
+        };
+        /** @description A read-only view of a file's content. Every string is plain text. */
+        DocumentPreview: {
+            /** @description The encoding in which the file was read, by its WHATWG name. */
+            encoding: string;
+            /** @enum {string} */
+            kind: "text";
+            /** @description The text; lines end with a line feed. */
+            text: string;
+            /** @description The file has more than this. */
+            truncated: boolean;
+        } | {
+            /** @description Its paragraphs and tables in order. */
+            blocks: components["schemas"]["PreviewBlock"][];
+            /** @enum {string} */
+            kind: "document";
+            /** @description The file has more than this. */
+            truncated: boolean;
+        } | {
+            /** @enum {string} */
+            kind: "workbook";
+            /** @description Its visible sheets in order. */
+            sheets: components["schemas"]["PreviewSheet"][];
+            /** @description The file has more sheets than these. */
+            truncated: boolean;
         };
         /** @description What one was writing in a conversation. */
         Draft: {
@@ -8234,6 +8279,94 @@ export interface components {
             /** @description The users with at least one open connection. */
             online: string[];
         };
+        /** @description A part of a document. */
+        PreviewBlock: {
+            /** @description A paragraph, heading or list item. */
+            paragraph: components["schemas"]["PreviewParagraph"];
+        } | {
+            /** @description The rows of a table. */
+            table: components["schemas"]["PreviewCell"][][];
+        };
+        /** @description A cell of a document's table. */
+        PreviewCell: {
+            /**
+             * Format: int32
+             * @description How many columns it spans.
+             */
+            columns: number;
+            /** @description Its paragraphs, including those of nested tables. */
+            paragraphs: components["schemas"]["PreviewParagraph"][];
+            /**
+             * Format: int32
+             * @description How many rows it spans.
+             */
+            rows: number;
+        };
+        /** @description A merged cell, by indexes into the `rows` and `columns` of its sheet. */
+        PreviewMerge: {
+            /** @description Its first column. */
+            column: number;
+            /** @description How many columns it spans. */
+            columns: number;
+            /** @description Its first row. */
+            row: number;
+            /** @description How many rows it spans. */
+            rows: number;
+        };
+        /** @description A paragraph, heading or list item. */
+        PreviewParagraph: {
+            /** @description It is centred. */
+            centred?: boolean;
+            /**
+             * Format: int32
+             * @description The depth of a list item, from 0.
+             */
+            depth?: number | null;
+            /**
+             * Format: int32
+             * @description The level of a heading, from 1.
+             */
+            heading?: number | null;
+            /** @description The number or bullet of a list item, such as `2.1` or `•`. */
+            marker?: string | null;
+            /** @description Its text. */
+            runs: components["schemas"]["PreviewRun"][];
+        };
+        /** @description A row of a sheet. */
+        PreviewRow: {
+            /** @description Its cells, formatted as in the spreadsheet. Empty cells at the end are left out. */
+            cells: string[];
+            /**
+             * Format: int32
+             * @description Its number in the spreadsheet, from 1.
+             */
+            number: number;
+        };
+        /** @description A piece of a paragraph with one style. */
+        PreviewRun: {
+            /** @description How it looks. */
+            styles?: components["schemas"]["PreviewStyle"][];
+            /** @description Its text, with tabs and line feeds. */
+            text: string;
+        };
+        /** @description A sheet without its hidden rows and columns and its empty rows. */
+        PreviewSheet: {
+            /** @description The letters of its columns. */
+            columns: string[];
+            /** @description Its merged cells. */
+            merges: components["schemas"]["PreviewMerge"][];
+            /** @description Its name; empty for a CSV file. */
+            name: string;
+            /** @description Its rows. */
+            rows: components["schemas"]["PreviewRow"][];
+            /** @description The sheet has more than this. */
+            truncated: boolean;
+        };
+        /**
+         * @description A style of a run.
+         * @enum {string}
+         */
+        PreviewStyle: "bold" | "italic" | "underline" | "strike" | "superscript" | "subscript" | "image";
         /** @description A problem as clients see it (`application/problem+json`). */
         Problem: {
             /** @description With `not_active`: the address of the active node, as far as this one knows. */
@@ -13505,6 +13638,8 @@ export interface operations {
                 download?: boolean;
                 /** @description Of a picture, a smaller one instead: its longer side has at most so many points. There are 96 (a square), 360 and 1600. */
                 preview?: number;
+                /** @description Of a long image, such as a scrolling screenshot, a preview of its top instead; of another image, its largest preview. */
+                top?: boolean;
             };
             header?: never;
             path: {
@@ -13530,6 +13665,37 @@ export interface operations {
                 };
                 content: {
                     "application/octet-stream": unknown;
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_channels_channel_id_messages_seq_files_file_id_preview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+                file_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DocumentPreview"];
                 };
             };
             "4XX": {

@@ -42,7 +42,7 @@ export interface ViewSearch {
   dialog?: DialogName;
   /** What is searched for. Without the dialog: the search that led to this message. */
   q?: string | undefined;
-  /** The picture that is looked at: the number of its message and its place in it, such as 12-0; in a list of files the channel first. */
+  /** The file in the viewer, as `files/viewed.ts` names it. */
   picture?: string;
   /** Whose card is open. */
   person?: string | undefined;
@@ -155,7 +155,7 @@ export function useGo() {
         if (held().pathname !== `/c/${channel_id}`) {
           void navigate({ to: "/c/$channelId", params: { channelId: channel_id }, search: { m: seq, panel } });
         } else if ((held().search as ViewSearch).panel !== panel) {
-          open({ panel, dialog: undefined }, window.matchMedia(BESIDE).matches);
+          open({ panel, dialog: undefined, picture: undefined }, window.matchMedia(BESIDE).matches);
         }
       },
       /** To a message: in its conversation, or in its thread. */

@@ -2,8 +2,9 @@
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { MessageFile } from "../api/types";
+import type { Place } from "../store/place";
 import { ticket } from "./address";
-import { addressOf, look, type Place } from "./calls";
+import { addressOf, look } from "./calls";
 import { Icon } from "./icons";
 
 export function Download({

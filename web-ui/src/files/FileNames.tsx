@@ -2,13 +2,14 @@
 import "./names.css";
 import type { Message, MessageFile } from "../api/types";
 import { useAddresses } from "./address";
-import { isPicture } from "./kinds";
+import { FileName } from "./FileName";
+import { isLong, isPicture } from "./kinds";
 import { Sign } from "./Sending";
 
 export function FileNames({ message }: { message: Message }) {
   const addressOf = useAddresses(message);
   const pictureOf = (file: MessageFile) =>
-    addressOf && isPicture(file) ? addressOf(file, { preview: 360 }) : undefined;
+    addressOf && isPicture(file) ? addressOf(file, isLong(file) ? { top: true } : { preview: 360 }) : undefined;
   return (
     <span className="fi-names">
       {(message.files ?? []).map((file, index) => (
@@ -16,7 +17,7 @@ export function FileNames({ message }: { message: Message }) {
         <span key={index} title={file.name}>
           <Sign name={file.name} picture={pictureOf(file)} />
           <span className="fi-name" dir="auto">
-            {file.name}
+            <FileName name={file.name} />
           </span>
         </span>
       ))}

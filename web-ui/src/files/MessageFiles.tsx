@@ -8,14 +8,18 @@ import { bytes } from "../i18n/bytes";
 import { ErrorNote } from "../ui/feedback";
 import { type AddressOf, useAddresses } from "./address";
 import { Download } from "./Download";
-import { isPicture, kindOf, type Picture, sizeIn } from "./kinds";
+import { FileName } from "./FileName";
+import { hasPreview, isLong, isPicture, kindOf, type Picture, type Size, sizeIn } from "./kinds";
 import { Photo } from "./Photo";
 import { Player } from "./Player";
 import { Sign } from "./Sending";
+import { nameInConversation } from "./viewed";
 
 /** Room for one picture, and for each of several. */
 const ALONE = { width: 360, height: 300 };
 const AMONG = { width: 240, height: 160 };
+/** Room for the top of a long image that is alone: wide enough to read a phone's screenshot. */
+const TOP = { width: 300, height: 375 };
 
 export function MessageFiles({ message }: { message: Message }) {
   const { t } = useTranslation();
@@ -35,13 +39,13 @@ export function MessageFiles({ message }: { message: Message }) {
                 key={`${index} ${file.id}`}
                 type="button"
                 className="fi-picture"
-                data-picture={`${message.seq}-${index}`}
                 aria-label={t("files.open", { name: file.name })}
                 title={file.name}
                 style={placeOf(file, box)}
-                onClick={() => go.picture(`${message.seq}-${index}`)}
+                onClick={() => go.picture(nameInConversation(message, index))}
               >
-                <Photo file={file} addressOf={addressOf} width={sizeIn(file, box).width} />
+                <Photo file={file} addressOf={addressOf} width={sizeIn(file, box).width} cropped />
+                {isLong(file) ? <span className="fi-long">{t("files.long_image")}</span> : null}
               </button>
             );
           })}
@@ -51,7 +55,7 @@ export function MessageFiles({ message }: { message: Message }) {
         // One file may be there twice.
         isPicture(file) ? null : (
           // biome-ignore lint/suspicious/noArrayIndexKey: a message keeps its files in their order
-          <Row key={index} message={message} file={file} addressOf={addressOf} />
+          <Row key={index} message={message} file={file} index={index} addressOf={addressOf} />
         ),
       )}
     </div>
@@ -59,13 +63,22 @@ export function MessageFiles({ message }: { message: Message }) {
 }
 
 /** As wide as there is room; the height follows, before the picture has come. */
-function placeOf(picture: Picture, box: { width: number; height: number }) {
-  const { width, height } = sizeIn(picture, box);
+function placeOf(picture: Picture, box: Size) {
+  const top = { width: picture.width, height: (picture.width * TOP.height) / TOP.width };
+  const { width, height } = isLong(picture) ? sizeIn(top, box === ALONE ? TOP : box) : sizeIn(picture, box);
   return { width: Math.max(width, 44), aspectRatio: `${Math.max(width, 44)} / ${Math.max(height, 44)}` };
 }
 
-function Row({ message, file, addressOf }: { message: Message; file: MessageFile; addressOf: AddressOf | null }) {
+interface RowProps {
+  message: Message;
+  file: MessageFile;
+  index: number;
+  addressOf: AddressOf | null;
+}
+
+function Row({ message, file, index, addressOf }: RowProps) {
   const { t } = useTranslation();
+  const go = useGo();
   const [error, setError] = useState<unknown>(null);
   const [unplayable, setUnplayable] = useState(false);
   const kind = kindOf(file);
@@ -86,11 +99,22 @@ function Row({ message, file, addressOf }: { message: Message; file: MessageFile
               title={t("files.open_tab", { name: file.name })}
               dir="auto"
             >
-              {file.name}
+              <FileName name={file.name} />
             </a>
+          ) : hasPreview(file) ? (
+            <button
+              type="button"
+              className="fi-name fi-opens"
+              aria-label={t("files.preview.open", { name: file.name })}
+              title={file.name}
+              dir="auto"
+              onClick={() => go.picture(nameInConversation(message, index))}
+            >
+              <FileName name={file.name} />
+            </button>
           ) : (
             <span className="fi-name" title={file.name} dir="auto">
-              {file.name}
+              <FileName name={file.name} />
             </span>
           )}
           <span className="fi-state">{bytes(file.bytes)}</span>

@@ -2,7 +2,7 @@
 import { useState } from "react";
 import { thumbHashToDataURL } from "thumbhash";
 import type { AddressOf } from "./address";
-import type { Picture } from "./kinds";
+import { isLong, type Picture } from "./kinds";
 
 /** The longest sides in which the server has pictures. */
 const PREVIEWS = [360, 1600] as const;
@@ -22,12 +22,15 @@ export function Photo({
   addressOf,
   width,
   original = false,
+  cropped = false,
 }: {
   file: Picture;
   addressOf: AddressOf | null;
   /** In points of the page. */
   width: number;
   original?: boolean;
+  /** Of a long image, only the top. */
+  cropped?: boolean;
 }) {
   const [plain, setPlain] = useState(false);
   const [arrived, setArrived] = useState(false);
@@ -38,15 +41,17 @@ export function Photo({
     return addressOf && `${addressOf(file, { preview })} ${points}w`;
   });
   const whole = plain || original;
+  const top = cropped && isLong(file);
   return (
     <img
       alt={file.name}
       loading="lazy"
       decoding="async"
       draggable={false}
+      data-top={top || undefined}
       {...(colours && !arrived ? { style: { backgroundImage: `url(${colours})` } } : {})}
-      {...(addressOf ? { src: addressOf(file, whole ? {} : { preview: 360 }) } : {})}
-      {...(addressOf && !whole ? { srcSet: sources.join(", "), sizes: `${width}px` } : {})}
+      {...(addressOf ? { src: addressOf(file, whole ? {} : top ? { top } : { preview: 360 }) } : {})}
+      {...(addressOf && !whole && !top ? { srcSet: sources.join(", "), sizes: `${width}px` } : {})}
       onLoad={() => setArrived(true)}
       onError={() => setPlain(true)}
     />

@@ -5,6 +5,7 @@ import { bytes } from "../i18n/bytes";
 import { useLive } from "../store/live";
 import type { Attachment } from "../store/state";
 import { useErrorText } from "../ui/error-text";
+import { FileName } from "./FileName";
 import { Icon } from "./icons";
 import { endOf } from "./kinds";
 import { pictureOf } from "./uploads";
@@ -29,7 +30,7 @@ export function Sending({
       <Sign name={file.name} picture={pictureOf(file.key)} />
       <div className="fi-about">
         <span className="fi-name" title={file.name} dir="auto">
-          {file.name}
+          <FileName name={file.name} />
         </span>
         <span className="fi-state">
           {failed

@@ -3,6 +3,7 @@ import { useEffect, useState } from "react";
 import { MOVED } from "../api/nodes";
 import { getToken } from "../api/session";
 import type { MessageFile } from "../api/types";
+import type { Place } from "../store/place";
 import * as calls from "./calls";
 
 let held: { token: string | null; ticket: Promise<string>; told: string | null } | null = null;
@@ -52,7 +53,7 @@ export function useTicket(): string | null {
 }
 
 /** Gives the addresses of a message's files; null until there is a ticket. */
-export function useAddresses(place: calls.Place): AddressOf | null {
+export function useAddresses(place: Place): AddressOf | null {
   const known = useTicket();
   return known === null ? null : (file, wanted) => calls.addressOf(place, file, known, wanted);
 }

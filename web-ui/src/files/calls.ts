@@ -4,6 +4,7 @@ import { ApiError, NETWORK_ERROR, problemToError } from "../api/errors";
 import { departure, here } from "../api/nodes";
 import { getToken } from "../api/session";
 import type { MessageFile } from "../api/types";
+import type { Place } from "../store/place";
 
 const V1 = "/api/v1";
 /** A connection on which nothing moves for so long is given up: the next one goes on where it stood. */
@@ -83,12 +84,6 @@ function refusal(request: XMLHttpRequest): ApiError {
   }
 }
 
-/** Where a file of a message is. */
-export interface Place {
-  channel_id: string;
-  seq: number;
-}
-
 /** Looks whether a file can be had now, before the browser leaves for it. Throws ApiError. */
 export async function look(place: Place, file: MessageFile): Promise<void> {
   // There is no first byte of nothing.
@@ -99,19 +94,29 @@ export async function look(place: Place, file: MessageFile): Promise<void> {
   await unwrap(http.GET(`${V1}/channels/{channel_id}/messages/{seq}/files/{file_id}`, { params }));
 }
 
+/** The read-only view of a text, document or spreadsheet. */
+export function preview({ channel_id, seq }: Place, file: MessageFile) {
+  const params = { path: { channel_id, seq, file_id: file.id } };
+  return unwrap(http.GET(`${V1}/channels/{channel_id}/messages/{seq}/files/{file_id}/preview`, { params }));
+}
+
 export interface Wanted {
   /** To be saved, not shown. */
   download?: boolean;
   /** A picture of which the longest side has so many points. */
   preview?: 360 | 1600;
+  /** The top of a long image. */
+  top?: boolean;
 }
 
 /** The address of a file, which a browser loads by itself. */
-export function addressOf(place: Place, file: MessageFile, ticket: string, { download, preview }: Wanted = {}): string {
+export function addressOf(place: Place, file: MessageFile, ticket: string, wanted: Wanted = {}): string {
+  const { download, preview, top } = wanted;
   const query = new URLSearchParams({
     ticket,
     ...(download ? { download: "true" } : {}),
     ...(preview ? { preview: String(preview) } : {}),
+    ...(top ? { top: "true" } : {}),
   });
   return `${here()}${V1}/channels/${place.channel_id}/messages/${place.seq}/files/${file.id}?${query}`;
 }

@@ -7,6 +7,28 @@ export type Picture = MessageFile & { width: number; height: number };
 export const isPicture = (file: MessageFile): file is Picture =>
   file.media_type.startsWith("image/") && Boolean(file.width && file.height);
 
+export interface Size {
+  width: number;
+  height: number;
+}
+
+/** A scrolling screenshot or the like. The server has the same rule, and a preview of the top of such images. */
+export const isLong = ({ width, height }: Size): boolean => height >= 3 * width && height > 600;
+
+/** A BMP or TIFF file. */
+export const isScan = (file: MessageFile): boolean => /^image\/(bmp|tiff)$/.test(file.media_type);
+
+const PREVIEWED_TYPES =
+  /^text\/|^application\/(json|rtf|msword|vnd\.ms-(excel|powerpoint)|vnd\.openxmlformats-|vnd\.oasis\.opendocument\.)/;
+/** For files whose content the server did not recognise: the preview reads more encodings, or says what is wrong. */
+const PREVIEWED_NAMES = /\.(txt|log|md|csv|tsv|sql|ini|conf|bat|sh|c|h|cpp|cs|java|py|php|docx?|xlsx?)$/i;
+
+/** Whether the viewer shows a file that is not shown as an image in the conversation. */
+export const hasPreview = (file: MessageFile): boolean =>
+  isScan(file) ||
+  PREVIEWED_TYPES.test(file.media_type) ||
+  (file.media_type === "application/octet-stream" && PREVIEWED_NAMES.test(file.name));
+
 export type Kind = "picture" | "video" | "audio" | "pdf" | "other";
 
 export function kindOf(file: MessageFile): Kind {
@@ -25,7 +47,7 @@ export function endOf(name: string): string {
 }
 
 /** The largest size in a box, never larger than it is. */
-export function sizeIn(picture: { width: number; height: number }, box: { width: number; height: number }) {
+export function sizeIn(picture: Size, box: Size) {
   const scale = Math.min(1, box.width / picture.width, box.height / picture.height);
   return { width: Math.round(picture.width * scale), height: Math.round(picture.height * scale) };
 }

@@ -29,9 +29,8 @@ export function List({ listed, kind, onKind, empty, isReachable = () => true, ab
   const { t } = useTranslation();
   const { picture } = useView();
   const { items, more } = listed;
-  const pictures = items.flatMap(({ name, message, file }) =>
-    isPicture(file) && isReachable(message) ? [{ name, message, file }] : [],
-  );
+  const reachable = items.filter(({ message }) => isReachable(message));
+  const pictures = reachable.filter(({ file }) => isPicture(file));
   const shown = new Set(pictures.map(({ name }) => name));
   // Before the last picture that is known, the next page is fetched.
   const at = pictures.findIndex(({ name }) => name === picture);
@@ -73,10 +72,10 @@ export function List({ listed, kind, onKind, empty, isReachable = () => true, ab
       ) : null}
       <End listed={listed} />
       <Album
-        all={pictures}
+        all={reachable}
         picture={picture}
         goesOn={more !== null}
-        acts={(message) => acts(message, pictures[at]?.file.name ?? "")}
+        acts={({ message, file }) => acts(message, file.name)}
       />
     </div>
   );

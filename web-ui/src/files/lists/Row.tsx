@@ -7,7 +7,8 @@ import { fullDate } from "../../i18n/format";
 import { ErrorNote } from "../../ui/feedback";
 import { useAddresses } from "../address";
 import { Download } from "../Download";
-import { isPicture, kindOf } from "../kinds";
+import { FileName } from "../FileName";
+import { hasPreview, isPicture, kindOf } from "../kinds";
 import { Photo } from "../Photo";
 import { Player } from "../Player";
 import { Sign } from "../Sending";
@@ -37,7 +38,7 @@ export function Cell({ item, about }: Props) {
         title={`${file.name}\n${about}, ${fullDate(message.created_ms)}`}
         onClick={() => go.picture(item.name)}
       >
-        {isPicture(file) ? <Photo file={file} addressOf={addressOf} width={CELL_PX} /> : null}
+        {isPicture(file) ? <Photo file={file} addressOf={addressOf} width={CELL_PX} cropped /> : null}
       </button>
     </li>
   );
@@ -46,6 +47,7 @@ export function Cell({ item, about }: Props) {
 /** Without `acts` the file is out of reach. */
 export function Row({ item, about, acts }: Props & { acts: React.ReactNode }) {
   const { t } = useTranslation();
+  const go = useGo();
   const { file, message } = item;
   const address = useAddresses(message)?.(file);
   const [error, setError] = useState<unknown>(null);
@@ -67,7 +69,17 @@ export function Row({ item, about, acts }: Props & { acts: React.ReactNode }) {
               aria-label={t("listed.play", { name: file.name })}
               onClick={() => setPlaying(!playing)}
             >
-              {file.name}
+              <FileName name={file.name} />
+            </button>
+          ) : acts && hasPreview(file) ? (
+            <button
+              {...name}
+              type="button"
+              className="fl-name fi-opens"
+              aria-label={t("files.preview.open", { name: file.name })}
+              onClick={() => go.picture(item.name)}
+            >
+              <FileName name={file.name} />
             </button>
           ) : acts && kind === "pdf" && address ? (
             <a
@@ -77,10 +89,12 @@ export function Row({ item, about, acts }: Props & { acts: React.ReactNode }) {
               rel="noopener noreferrer"
               title={t("files.open_tab", { name: file.name })}
             >
-              {file.name}
+              <FileName name={file.name} />
             </a>
           ) : (
-            <span {...name}>{file.name}</span>
+            <span {...name}>
+              <FileName name={file.name} />
+            </span>
           )}
           <span className="fl-state">
             <span dir="auto">{about}</span>

@@ -1,6 +1,7 @@
 // The files of messages as a list: by month, and within it pictures that follow each other as one grid. The list keeps its order, so that
 // what comes later never moves what is there.
 import type { Message, MessageFile } from "../../api/types";
+import { nameInList } from "../viewed";
 
 export const KINDS = ["picture", "document", "video", "sound", "other"] as const;
 export type FileKind = (typeof KINDS)[number];
@@ -28,7 +29,7 @@ export function itemsOf(messages: readonly Message[]): Item[] {
   const once = new Map(messages.map((message) => [message.id, message]));
   return [...once.values()].flatMap((message) =>
     (message.files ?? []).map((file, index) => ({
-      name: `${message.channel_id}-${message.seq}-${index}`,
+      name: nameInList(message, index),
       message,
       file,
     })),

@@ -20,14 +20,12 @@ export interface Listed {
   pages: number;
 }
 
-/** Changes when somebody sends files in the open conversation, or deletes them. */
+/** Changes when somebody sends files in the open conversation, or deletes them, and with each reply, which may have some. */
 function latest(state: LiveState, channelId: string | null): string {
   const messages = state.timelines[channelId ?? ""]?.messages ?? [];
   const withFiles = messages.filter(({ files }) => files?.length);
-  return withFiles
-    .slice(-WATCHED)
-    .map(({ seq }) => seq)
-    .join();
+  const lastReply = Math.max(0, ...messages.map(({ thread }) => thread?.last_ms ?? 0));
+  return [...withFiles.slice(-WATCHED).map(({ seq }) => seq), lastReply].join();
 }
 
 /** `channelId` null: one's own. */

@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { hasPreview, isLong } from "./kinds";
+
+const file = (name: string, media_type: string) => ({ id: "", name, media_type, bytes: 1 });
+
+test("texts and office files have previews, also under the media type that an earlier version stored", () => {
+  const offered = [
+    file("main.rs", "text/plain"),
+    file("orders.xls", "application/msword"),
+    file("orders.xlsx", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),
+    file("server.log", "application/octet-stream"),
+    file("scan.tif", "image/tiff"),
+  ];
+  expect(offered.filter((one) => !hasPreview(one))).toEqual([]);
+  const others = [
+    file("a.zip", "application/zip"),
+    file("a.txt", "application/pdf"),
+    file("a.bin", "application/octet-stream"),
+  ];
+  expect(others.filter(hasPreview)).toEqual([]);
+});
+
+test("a phone's ordinary screenshot is not long", () => {
+  expect([2_400, 3_240].map((height) => isLong({ width: 1_080, height }))).toEqual([false, true]);
+});
