@@ -90,7 +90,9 @@ pub(super) fn may_hold_token(ctx: &Context<'_>, bot: UserId) -> Ruled<()> {
 pub(super) fn remove_bots(ctx: &mut Context<'_>, channel: &rows::Channel, sponsor: UserId) -> Ruled<()> {
     for (bot, _) in bots(&ctx.changes)?.into_iter().filter(|(_, row)| row.creator == sponsor.0) {
         if let Some(member) = ctx.changes.row::<rows::Member>(Key::Member(ChannelId(channel.id), bot))? {
-            channels::take_out(ctx, channel, (bot, &member))?;
+            // Each removal changes the row of a group.
+            let current = access::channel(&ctx.changes, ChannelId(channel.id))?;
+            channels::take_out(ctx, &current, (bot, &member))?;
         }
     }
     Ok(())

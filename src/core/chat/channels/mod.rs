@@ -334,7 +334,14 @@ pub(super) fn take_out(
 /// been there longest takes over.
 fn hand_over(ctx: &mut Context<'_>, id: ChannelId, gone: UserId) -> Ruled<()> {
     let range = Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX));
-    let members = ctx.changes.rows::<rows::Member>(range, Direction::Up, usize::MAX)?;
+    let mut members = Vec::new();
+    let corrected = ctx.has_third_rules()?;
+    for (key, row) in ctx.changes.rows::<rows::Member>(range, Direction::Up, usize::MAX)? {
+        // A scan still finds those whom this entry removed, such as the bots of whoever left.
+        if !corrected || ctx.changes.get(&key)?.is_some() {
+            members.push((key, row));
+        }
+    }
     let others = members.iter().filter_map(|(key, row)| match key {
         Key::Member(_, user) if *user != gone => Some((*user, row)),
         _ => None,
