@@ -22,7 +22,7 @@ pub use crate::chat::directories::commands::{
 pub use crate::chat::extras::commands::{ConfirmMessage, UpdateChatRules};
 pub use crate::chat::factors::commands::{SetFactor, UpdateFactorRules, UseFactor};
 pub use crate::chat::files::commands::{FilePlace, RemoveFiles, SetPicture, UpdateFileRules};
-pub use crate::chat::groups::commands::OpenGroup;
+pub use crate::chat::groups::commands::{AddToGroup, OpenGroup};
 pub use crate::chat::imports::commands::{CreateUsers, UserDetails};
 pub use crate::chat::invites::commands::{AcceptInvite, CreateInvite, RevokeInvite};
 pub use crate::chat::marks::commands::{PinMessage, React, SaveMessage};
@@ -39,6 +39,7 @@ pub use crate::chat::sidebar::commands::{ArrangeSidebar, MarkUnread};
 pub use crate::chat::slow_mode::commands::SetSlowMode;
 pub use crate::chat::suspensions::commands::SuspendMember;
 pub use crate::chat::threads::commands::{FollowThread, OpenThread};
+pub use crate::chat::transcripts::commands::SendTranscript;
 pub use crate::chat::users::commands::{CreateSession, NewUser, RevokeSession, SetPassword, SetUp, UpdateUser};
 pub use crate::chat::webhooks::commands::{CreateWebhook, UpdateWebhook};
 pub use crate::chat::welcome::commands::UpdateWelcome;
@@ -70,7 +71,7 @@ use super::ids::UserId;
 /// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
 ///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
 ///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`;
-///   `SetDirectory::by_sync`.
+///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`.
 pub const LEVEL: u32 = 5;
 
 /// Who asked for a change.
@@ -128,7 +129,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160"
     )]
     pub command: Option<Command>,
 }
@@ -401,6 +402,12 @@ pub enum Command {
     /// Put newer rules in force without waiting for the next epoch. Level 5.
     #[prost(message, tag = "155")]
     RaiseRules(RaiseRules),
+    /// Forward several messages as one. Level 5.
+    #[prost(message, tag = "159")]
+    SendTranscript(SendTranscript),
+    /// Add people to a group, with its history. Level 5.
+    #[prost(message, tag = "160")]
+    AddToGroup(AddToGroup),
 }
 
 /// Make a private, public or announcement channel. The actor becomes its manager.

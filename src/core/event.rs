@@ -17,6 +17,7 @@ pub use crate::chat::outgoing::events::AddressRules;
 pub use crate::chat::planned::events::{Draft, Planned};
 pub use crate::chat::sessions::events::Session;
 pub use crate::chat::sidebar::events::{Section, Sidebar, UnreadFrom};
+pub use crate::chat::transcripts::events::{TranscriptAuthor, TranscriptEntry, TranscriptSummary};
 pub use crate::chat::webhooks::events::Webhook;
 pub use crate::chat::welcome::events::Welcome;
 pub use crate::pair::conflict_events::{Conflict, ConflictField};
@@ -336,6 +337,14 @@ pub struct Message {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(required = false)]
     pub forwarded: Option<Source>,
+    /// It is several messages forwarded as one; `body` has them as plain text. Absent: no.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub transcript: Option<Box<TranscriptSummary>>,
+    /// It is the notice that its sender added these users to the group. Absent: no.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<String>, required = false)]
+    pub added: Vec<UserId>,
     /// Whom it calls by name. Absent: nobody.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
@@ -392,6 +401,8 @@ impl Message {
             root: None,
             quote: None,
             forwarded: None,
+            transcript: None,
+            added: Vec::new(),
             mentions: Vec::new(),
             everybody: None,
             receipt: None,

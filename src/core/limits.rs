@@ -89,6 +89,17 @@ pub const CONVERSATIONS_PER_PERSON_MAX: usize = 5_000;
 /// Ended webhooks that a channel's list keeps.
 pub const ENDED_WEBHOOKS_PER_CHANNEL_MAX: usize = 50;
 
+// ---- forwarding ----
+
+/// Messages that are forwarded as one: the apply thread reads each of them.
+pub const TRANSCRIPT_MESSAGES_MAX: usize = 100;
+/// Bytes of a transcript's row, with nested messages, names and file descriptions: a page of messages reads each row that it has.
+pub const TRANSCRIPT_BYTES_MAX: usize = 64 << 10;
+/// Messages on a transcript's card.
+pub const TRANSCRIPT_ENTRIES_SHOWN: usize = 4;
+/// Authors in a transcript's summary: a title names two, and the third shows that there are more.
+pub const TRANSCRIPT_AUTHORS_SHOWN: usize = 3;
+
 // ---- moderation ----
 
 /// People of a conversation that has no manager: more of them need somebody who lets people in and out, which is a channel.

@@ -179,6 +179,8 @@ impl Machine {
             Command::SetBotToken(c) => bots::set_token(ctx, c),
             Command::NoteBotUse(_) => bots::note_use(ctx),
             Command::OpenGroup(c) => groups::open(ctx, c),
+            Command::AddToGroup(c) => groups::additions::add(ctx, c),
+            Command::SendTranscript(c) => super::chat::transcripts::send(ctx, &mut self.sent, c),
             Command::ReportMessage(c) => reports::report(ctx, c),
             Command::DecideReport(c) => reports::decide(ctx, *c),
             Command::CloseReport(c) => reports::close(ctx, *c),

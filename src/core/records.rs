@@ -12,6 +12,7 @@ use prost::Message as _;
 
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::keys::{KeyBytes, LookupHash, Part};
+use super::rows::{Addition, Transcript};
 use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
 use super::rows::{
     Audit, Backups, Blob, Bot, Channel, ChannelHead, ChannelMarks, ChatRules, Confirmed, Conflict, Draft, Earlier,
@@ -35,7 +36,7 @@ use super::rows::{Probe, ProbeV1};
 ///   drafts and what is put off; webhooks; bots with tokens;
 ///   conversations of several people; reports of messages, people who are kept out for a time, slow mode;
 ///   outgoing webhooks and slash commands.
-/// - 4: the checklist of a restore; the last purge of deleted files; the syslog export.
+/// - 4: the checklist of a restore; the last purge of deleted files; the syslog export; transcripts; additions to groups.
 pub const FORMAT: u32 = 4;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -442,6 +443,10 @@ records! {
     123 SyslogDelivered => Reference, Small, "syslog_delivered", since 4;
     /// What a private channel was called when a user was suspended from it.
     124 NameAtSuspension(user: UserId, channel: ChannelId) => Earlier, Long, "names_at_suspension", since 4;
+    /// The messages that a message forwards as one.
+    128 Transcript(channel: ChannelId, seq: u64) => Transcript = 1, Long, "transcripts", since 4;
+    /// Whom the sender of a message added to its group, where the message is such a notice.
+    129 Addition(channel: ChannelId, seq: u64) => Addition = 1, Long, "group_additions", since 4;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 4;

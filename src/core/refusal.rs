@@ -166,6 +166,10 @@ refusal_codes! {
     BackupSecretNeeded = "backup_secret_needed", 422, "The target's location changed: enter its password or key again.";
     /// More people than a conversation without a manager may have.
     TooManyInGroup = "too_many_in_group", 422, "A group message can have up to 20 people: create a channel for more.";
+    /// The group would have the same people as another one.
+    GroupExists = "group_exists", 409, "These people already have a group message.";
+    /// More than one transcript may hold.
+    TranscriptTooLarge = "transcript_too_large", 422, "Up to 100 messages with 20 files and 64 KiB of text can be forwarded as one.";
     /// No such report, or not for the actor's eyes.
     ReportNotFound = "report_not_found", 404, "Report not found.";
     /// Somebody has decided it already.

@@ -17,6 +17,7 @@ pub use crate::chat::directories::row::{Directory, DirectoryKind, DirectorySetti
 pub use crate::chat::extras::row::{Called, Calls, ChatRules, Confirmed, Earlier, Everybody, Extras, Forwarded, Place};
 pub use crate::chat::factors::row::{Factor, FactorRules};
 pub use crate::chat::files::row::{Blob, File, FileRules, FileUsage, Files, Picture};
+pub use crate::chat::groups::row::Addition;
 pub use crate::chat::marks::row::{ChannelMarks, Pin, Reaction, Reactions, Reactor, Saved, SavedCount};
 pub use crate::chat::notices::row::{MailRules, MailSettings, Mailed, NoticeWishes, PhoneRules, Shows};
 pub use crate::chat::outgoing::row::{
@@ -28,6 +29,7 @@ pub use crate::chat::sidebar::row::{Section, SectionKind, Sidebar, UnreadFrom};
 pub use crate::chat::slow_mode::row::LastSent;
 pub use crate::chat::suspensions::row::Suspension;
 pub use crate::chat::threads::row::{Following, Thread};
+pub use crate::chat::transcripts::row::{Transcript, TranscriptEntry};
 pub use crate::chat::webhooks::row::Webhook;
 pub use crate::pair::row::{
     Conflict, ConflictKind, ConflictState, Pair, PairMember, PairMemberKind, PairTimings, TailMark,

@@ -546,5 +546,21 @@ fn samples_of_format_4() -> Vec<Sample> {
         ("syslog", Key::Syslog, syslog.into()),
         ("syslog_delivered", Key::SyslogDelivered, rows::Reference { id: 300 }.into()),
         ("name_at_suspension", Key::NameAtSuspension(UserId(9), ChannelId(8)), name.into()),
+        ("transcript", Key::Transcript(ChannelId(8), 300), transcript().into()),
+        ("group_addition", Key::Addition(ChannelId(8), 300), rows::Addition { people: vec![9, 10] }.into()),
     ]
+}
+
+fn transcript() -> rows::Transcript {
+    let file = rows::File { hash: vec![7; 32].into(), name: "报告.pdf".into(), bytes: 300, ..rows::File::default() };
+    let entry = rows::TranscriptEntry {
+        sender: 9,
+        sender_name: "王小明".into(),
+        created_ms: 300,
+        body: "你好".into(),
+        files: vec![file],
+        depth: 1,
+        forwarded: true,
+    };
+    rows::Transcript { entries: vec![entry] }
 }

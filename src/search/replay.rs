@@ -35,6 +35,8 @@ fn touched(entry: &Entry) -> Touched {
     }
     match Envelope::decode(entry.payload.clone()).ok().and_then(|envelope| envelope.command) {
         Some(C::SendMessage(sent)) => Touched::End(sent.channel),
+        Some(C::SendTranscript(sent)) => Touched::End(sent.message.channel),
+        Some(C::AddToGroup(added)) => Touched::End(added.channel),
         Some(C::EditMessage(edited)) => Touched::Messages(edited.channel, vec![edited.seq]),
         Some(C::DeleteMessage(deleted)) => Touched::Messages(deleted.channel, vec![deleted.seq]),
         Some(C::RestoreMessages(put_back)) =>

@@ -16,6 +16,7 @@ mod disk;
 mod events;
 mod extras;
 mod files;
+mod forwarding;
 mod groups;
 mod insight;
 mod large;

@@ -114,6 +114,8 @@ impl World {
             .post(&self.at("messages"), json!({"client_id": client_id(), "body": body, "receipt": true}))
             .await
             .expect(201);
+        let transcript = json!({"client_id": client_id(), "sources": [{"channel_id": self.direct, "seq": 1}]});
+        self.colleague.api.post(&self.at("transcripts"), transcript).await.expect(201);
         self.colleague.say(&self.thread, "zqsecret-reply").await;
         self.insider.api.put(&self.at("pins/1"), json!({})).await.expect(204);
         for person in [&self.insider, &self.removed] {

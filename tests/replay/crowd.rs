@@ -183,6 +183,10 @@ impl Crowd {
         let planner = match commands.as_slice() {
             // What somebody has put off is nobody else's, but now and then somebody tries.
             [Command::EndPlan(c)] if step.a & 3 > 0 => Self::planner(c.plan, view),
+            [Command::AddToGroup(c)] if step.a & 3 > 0 => super::forwarding::group_member(c.channel, view),
+            [Command::ReportMessage(c)] if step.a & 3 > 0 => super::decency::reader((c.channel, c.seq), view),
+            [Command::ConfirmMessage(c)] if step.a & 3 > 0 => super::decency::reader((c.channel, c.seq), view),
+            [Command::DecideReport(c)] if step.a & 3 > 0 => super::decency::decider(c.report, view),
             [Command::CloseReport(c)] if step.a & 3 > 0 => super::decency::reporter(c.report, view),
             [Command::SuspendMember(c)] if step.a & 3 > 0 => super::decency::manager(c.channel, view),
             _ => None,
@@ -270,6 +274,7 @@ impl Crowd {
         let message = view.row::<rows::Message>(Key::Message(ChannelId(channel), seq)).unwrap();
         let version = message.map_or(1, |row| row.edits + 1) + u32::from(step.c.is_multiple_of(8));
         match step.what % KINDS {
+            8 if step.b & 1 == 0 => super::forwarding::transcript(step, channel, pick(&self.channels, step.gap)),
             1..=8 => {
                 // Few different ones, so that many are sent again.
                 let client_id = if step.c == 255 { Bytes::from_static(b"short") } else { sixteen(step.c.into()) };
@@ -503,6 +508,7 @@ impl Crowd {
                 let people = (0..2 + step.c % 3).map(|at| pick(&self.users, step.b.wrapping_add(at))).collect();
                 Command::OpenGroup(OpenGroup { people })
             }
+            33 if step.c & 2 == 0 => super::forwarding::addition(step, channel, user, view),
             32 | 33 => Command::OpenDirect(OpenDirect { user }),
             34 | 35 => {
                 let row = view.row::<rows::Channel>(Key::Channel(ChannelId(channel))).unwrap();

@@ -48,6 +48,26 @@ pub(crate) fn reporter(report: u64, view: &dyn View) -> Option<Actor> {
     Some(Actor::user_only(UserId(row.reporter)))
 }
 
+/// A member of a message's channel other than its author.
+pub(crate) fn reader((stream, seq): (u64, u64), view: &dyn View) -> Option<Actor> {
+    let author = view.row::<rows::Message>(Key::Message(ChannelId(stream), seq)).unwrap()?.sender;
+    let id = ChannelId(holdfast::core::access::stream(view, ChannelId(stream)).ok()?.channel.id);
+    let members = view.scan(Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX)), Direction::Up, 2).unwrap();
+    members.into_iter().find_map(|(key, _)| match key {
+        Key::Member(_, user) if user.0 != author => Some(Actor::user_only(user)),
+        _ => None,
+    })
+}
+
+/// An admin who may decide a report.
+pub(crate) fn decider(report: u64, view: &dyn View) -> Option<Actor> {
+    let author = view.row::<rows::Report>(Key::Report(report)).unwrap()?.author;
+    let users = view.rows::<rows::User>(Key::User(UserId(0))..=Key::User(UserId(u64::MAX)), Direction::Up, 50).unwrap();
+    let (_, admin) =
+        users.iter().find(|(_, row)| row.role() >= rows::Role::Admin && !row.disabled && row.id != author)?;
+    Some(Actor::user_only(UserId(admin.id)))
+}
+
 /// Whoever looks after a channel.
 pub(crate) fn manager(channel: u64, view: &dyn View) -> Option<Actor> {
     let seats = Key::Member(ChannelId(channel), UserId(0))..=Key::Member(ChannelId(channel), UserId(u64::MAX));

@@ -77,6 +77,10 @@ impl Side {
                     c.body = own(&c.body);
                 }
             }
+            Some(Command::SendTranscript(c)) => {
+                c.message.client_id =
+                    [&[self.name, u8::from(self.tail)][..], &c.message.client_id[2..]].concat().into();
+            }
             Some(Command::EditMessage(c)) if !c.body.trim().is_empty() && c.body.len() < 4_000 => c.body = own(&c.body),
             Some(Command::RestoreMessages(c)) => {
                 c.messages.iter_mut().for_each(|message| message.body = own(&message.body))
@@ -112,8 +116,11 @@ fn written(side: &Side, fork: &State) -> Vec<Written> {
     let mut found = Vec::new();
     for (channel, messages) in &end.messages {
         let last = fork.heads.get(channel).map_or(0, |head| head.last_seq);
-        let sent = messages.range(last + 1..).map(|(_, row)| Written { channel: *channel, row: row.clone() });
-        found.extend(sent);
+        // Nobody wrote the notice of an addition: it comes only if the addition is still allowed.
+        let is_written =
+            |seq: u64| side.node.view.row::<rows::Addition>(Key::Addition(ChannelId(*channel), seq)).unwrap().is_none();
+        let sent = messages.range(last + 1..).filter(|(seq, _)| is_written(**seq));
+        found.extend(sent.map(|(_, row)| Written { channel: *channel, row: row.clone() }));
     }
     found
 }

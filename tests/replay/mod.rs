@@ -6,6 +6,7 @@
 mod cards;
 mod crowd;
 mod decency;
+mod forwarding;
 mod marks;
 mod merge;
 mod naive;

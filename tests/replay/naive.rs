@@ -52,6 +52,10 @@ impl Naive {
     fn take(&mut self, (who, command, reply): (u64, &Command, &Reply), view: &MemoryView) {
         match (command, reply) {
             (Command::SendMessage(c), Reply::Sent(sent)) if !sent.duplicate => self.send((who, sent.id.0), c, view),
+            (Command::SendTranscript(c), Reply::Sent(sent)) if !sent.duplicate => {
+                let body = extras::whole(view, (sent.channel, sent.seq)).unwrap().unwrap().body;
+                self.send((who, sent.id.0), &SendMessage { body, ..c.message.clone() }, view);
+            }
             (Command::EditMessage(c), _) => {
                 self.at((c.channel, c.seq)).unwrap().text = Some(c.body.clone());
                 if let Some(calls) = &c.calls {
@@ -145,6 +149,13 @@ impl Naive {
                 (_, None) => self.read.remove(&(channel.0, user.0)),
                 _ => None,
             };
+        }
+        for write in &applied.writes {
+            let Key::Addition(channel, seq) = write.key else { continue };
+            let notice = extras::whole(&node.view, (channel, seq)).unwrap().unwrap();
+            let said = Said { id: notice.id.0, sender: who, text: Some(notice.body), ..Said::default() };
+            self.said.entry(channel.0).or_default().push(said);
+            self.read.entry((channel.0, who)).and_modify(|read| *read += u64::from(*read + 1 == seq));
         }
     }
 

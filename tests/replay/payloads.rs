@@ -56,7 +56,7 @@ fn new_user() -> NewUser {
 /// One command of every kind, every field set to something that is not its default.
 pub(crate) fn samples() -> Vec<Command> {
     let text = |text: &str| text.to_owned();
-    let mut all = [chat_samples(), decency_samples()].concat();
+    let mut all = [chat_samples(), decency_samples(), crate::replay::forwarding::samples(ID, sixteen())].concat();
     all.extend([
         Command::SetUp(SetUp {
             organisation: text("磐信"),

@@ -128,6 +128,11 @@ impl Watched {
                 *id += if found { number } else { 0 }; // several whom nobody knows are not one
                 any | found
             }),
+            Command::AddToGroup(c) => hides(&mut c.channel, &hidden_channel) | hides(&mut c.people[0], &hidden_user),
+            Command::SendTranscript(c) if !was_sent(view, actor, &c.message.client_id) => {
+                let target = hides(&mut c.message.channel, &hidden_stream);
+                c.sources.iter_mut().fold(target, |any, from| any | hides(&mut from.channel, &hidden_stream))
+            }
             Command::MarkUnread(c) => hides(&mut c.channel, &hidden_channel),
             Command::ReportMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::SuspendMember(c) => hides(&mut c.channel, &hidden_channel),
@@ -193,7 +198,11 @@ fn shares_a_channel(view: &holdfast::projection::memory_view::MemoryView, one: u
 
 /// A client id within a sender's latest sends names one message; any other makes one.
 fn exactly_once(sends: &mut Sends, order: (&Actor, &Command), applied: &Applied) {
-    let (actor, Command::SendMessage(command)) = order else { return };
+    let (actor, command) = match order {
+        (actor, Command::SendMessage(command)) => (actor, command),
+        (actor, Command::SendTranscript(command)) => (actor, &command.message),
+        _ => return,
+    };
     let Ok(Reply::Sent(sent)) = &applied.outcome else { return };
     let own = sends.entry(actor.user).or_default();
     let recent = own.len().saturating_sub(usize::from(limits::SENT_RING));
@@ -395,6 +404,7 @@ impl Authority<'_> {
                 let members = matches!(
                     self.command,
                     Command::PutMember(_)
+                        | Command::AddToGroup(_)
                         | Command::RemoveMember(_)
                         | Command::SetBotToken(_)
                         | Command::SuspendMember(_)
@@ -489,6 +499,7 @@ impl State {
         }
         indexes_agree(node, self);
         crate::replay::marks::agree(node, &self.messages);
+        crate::replay::forwarding::transcripts_agree(&node.view);
         crate::replay::outgoing::agree(node);
     }
 

@@ -43,6 +43,7 @@ pub(crate) fn new_fields(id: u64) -> [(&'static str, Command); 2] {
         receipts: vec![RestoredReceipt { user: id, at_ms: 4 }],
         pin: Some(Pin { seq: 3, user: id, at_ms: 4 }),
         versions: vec![RestoredVersion { version: 1, body: "before".into(), at_ms: 4 }],
+        transcript: None,
     };
     let messages = vec![RestoredMessage { seq: 3, id, body: String::new(), content: Some(content) }];
     [

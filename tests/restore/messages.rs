@@ -71,6 +71,8 @@ async fn messages_come_back_with_everything_that_they_had() {
         )
         .await
         .expect(201);
+    let sources = [1, 2].map(|seq| json!({"channel_id": channel, "seq": seq}));
+    owner.api.post(&at("transcripts"), json!({"client_id": client_id(), "sources": sources})).await.expect(201);
     for rest in ["messages/2/receipt", "messages/2/saved", "messages/1/reactions/%F0%9F%91%8D"] {
         assert!(member.api.put(&at(rest), json!({})).await.status < 300);
     }
@@ -95,14 +97,14 @@ async fn messages_come_back_with_everything_that_they_had() {
     let predicted = restore(&owner, (&channel, moment), true).await;
     assert!(!stored_at(server.data(), &picture).exists(), "a dry run stores nothing");
     assert_eq!(restore(&owner, (&channel, moment), false).await, predicted);
-    assert_eq!((&predicted["restored"], &predicted["problems"]), (&json!(4), &json!([])));
+    assert_eq!((&predicted["restored"], &predicted["problems"]), (&json!(5), &json!([])));
     assert_eq!(lists().await, before);
     assert_eq!(read(&member.api, &thread, &reply).await.text(), "signed in March");
     until("the search finds the file", async || {
         member.api.get("/search?q=March").await.text().contains("contract.txt").then_some(())
     })
     .await;
-    assert_eq!(restore(&owner, (&channel, moment), false).await["unchanged"], 4);
+    assert_eq!(restore(&owner, (&channel, moment), false).await["unchanged"], 5);
     server.stop().await;
 }
 

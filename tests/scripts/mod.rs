@@ -110,6 +110,8 @@ scripts!(
     sign_in,
     bots,
     groups,
+    group_additions,
+    transcripts,
     moderation,
 );
 

@@ -238,6 +238,9 @@ impl Command {
                 facts("set_bot_token", 4, moot(Kind::Other, *user, RefusalCode::UserNotFound)),
             Self::NoteBotUse(NoteBotUse {}) => facts("note_bot_use", 4, Late::Gone),
             Self::OpenGroup(OpenGroup { people: _ }) => facts("open_group", 4, makes(Kind::Channel)),
+            // No conflict: admins must not learn of a group. Its members see that nobody was added.
+            Self::AddToGroup(super::AddToGroup { channel, people: _ }) => facts("add_to_group", 5, Late::Gone).at(*channel),
+            Self::SendTranscript(c) => chat::transcripts::commands::send(c),
             // The active's side may have decided already.
             Self::ReportMessage(ReportMessage { channel, seq: _, reason: _, text: _ }) => facts("report_message", 4, Late::Gone).at(*channel),
             Self::DecideReport(DecideReport { report: _, delete: _, suspend_seconds: _ }) => facts("decide_report", 4, Late::Gone),

@@ -13,7 +13,7 @@ use crate::chat::marks;
 use crate::chat::messages::{self, Origin};
 use crate::chat::users::{self, Creation};
 use crate::chat::{Context, Reply, Ruled, Sent, head, threads};
-use crate::chat::{earlier, extras, factors, links};
+use crate::chat::{earlier, extras, factors, links, transcripts};
 use crate::command::{
     AcceptInvite, Command, CreateChannel, CreateSession, CreateUsers, EditMessage, EnterByDirectory, Envelope,
     FollowThread, NewUser, NotePair, OpenDirect, PairEvent, Salvage, SendMessage, SetPassword, UpdateChannel,
@@ -33,7 +33,8 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
     let (item, envelope) = work;
     let command = envelope.command.as_ref().ok_or(RefusalCode::InvalidCommand)?;
     match command {
-        Command::SendMessage(c) => send(machine, ctx, (item, c)),
+        Command::SendMessage(c) => send(machine, ctx, (item, c), None),
+        Command::SendTranscript(c) => send(machine, ctx, (item, &c.message), c.salvaged.clone()),
         Command::EditMessage(c) => {
             let change = Change { seq: c.seq, version: c.version, body: Some(&c.body) };
             edit(ctx, ChannelId(c.channel), work, change)
@@ -49,6 +50,11 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         Command::CreateChannel(c) => create_channel(ctx, c),
         Command::OpenDirect(c) => open_direct(ctx, c),
         Command::OpenGroup(c) => groups::open_late(ctx, c),
+        Command::AddToGroup(c) => {
+            let mut c = c.clone();
+            c.channel = alias(ctx, ChannelId(c.channel))?.0;
+            groups::additions::add(ctx, &c)
+        }
         Command::SetPassword(c) => set_password(machine, ctx, (item, c)),
         Command::CreateSession(c) => create_session(machine, ctx, (item, c)),
         Command::UpdateMembership(c) => {
@@ -115,7 +121,12 @@ fn alias(ctx: &Context<'_>, id: ChannelId) -> Ruled<ChannelId> {
 }
 
 /// Puts a message at the end of its channel, unless its sender's client has sent it again.
-fn send(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, &SendMessage)) -> Ruled<Reply> {
+fn send(
+    machine: &mut Machine,
+    ctx: &mut Context<'_>,
+    work: (&Salvage, &SendMessage),
+    transcript: Option<rows::Transcript>,
+) -> Ruled<Reply> {
     let (item, command) = work;
     let sender = UserId(ctx.actor.user);
     let id = alias(ctx, ChannelId(command.channel))?;
@@ -148,6 +159,7 @@ fn send(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, &SendMess
         late_ms: ctx.late_ms,
     };
     files::attach(ctx, (id, seq), &command.files)?;
+    transcripts::attach(ctx, (id, seq), transcript)?;
     let files = command.files.iter().map(event::File::from).collect();
     let root = stream.thread.as_deref().map(event::Root::of);
     let mut message = event::Message { files, root, ..event::Message::of(id, seq, &row) };

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::overlay::Overlay;
 use super::{encoded, inner, password_mark};
 use crate::audit;
-use crate::chat::Reply;
+use crate::chat::{Reply, transcripts};
 use crate::command::{
     Actor, Command, CreateUsers, DeleteMessage, EditMessage, Envelope, Late, MarkRead, NewUser, ReadMark, Salvage,
     SendMessage, TailId, UpdateChannel, UpdateSettings, UpdateUser,
@@ -253,6 +253,10 @@ impl<'a> Reading<'a> {
         let mut item = blank(header);
         item.seen = seen;
         let command = match command {
+            Command::SendTranscript(c) if place.is_some() => Command::SendMessage(c.message),
+            other => other,
+        };
+        let command = match command {
             Command::SendMessage(c) => {
                 let Some(place) = place else {
                     // A message that could not be put anywhere there either.
@@ -274,7 +278,7 @@ impl<'a> Reading<'a> {
                 }
                 let extras = extras.map(|row| rows::Extras { confirmed: 0, ..(*row).clone() });
                 let files = files.map_or_else(Vec::new, |row| row.files.clone());
-                Command::SendMessage(SendMessage { body: row.body.clone(), files, extras, ..c })
+                transcripts::salvage(&self.end, place, SendMessage { body: row.body.clone(), files, extras, ..c })?
             }
             Command::CreateSession(c) => {
                 let user = self.end.row::<rows::User>(Key::User(UserId(c.user)))?;

@@ -4,8 +4,8 @@
 //! - Of people only what all who read the channel see.
 
 use bytes::Bytes;
-use holdfast_core::chat::files;
 use holdfast_core::chat::hearing::At;
+use holdfast_core::chat::{files, senders};
 use holdfast_core::event::Message;
 use holdfast_core::ids::{ChannelId, UserId, WebhookId};
 use holdfast_core::keys::Key;
@@ -76,7 +76,7 @@ pub fn test(webhook: WebhookId, now_ms: u64) -> Post {
 
 /// What a sender is called: a person, a webhook or a command.
 pub(crate) fn sender_name(view: &(impl View + ?Sized), id: UserId) -> Result<String, ViewError> {
-    Ok(person(view, id)?.display_name)
+    senders::name(view, id)
 }
 
 fn person(view: &(impl View + ?Sized), id: UserId) -> Result<Person, ViewError> {
@@ -84,14 +84,7 @@ fn person(view: &(impl View + ?Sized), id: UserId) -> Result<Person, ViewError> 
         let (username, display_name) = (row.username.clone(), row.display_name.clone());
         return Ok(Person { id, username, display_name, bot: row.role() == Role::Bot });
     }
-    let name = match view.row::<rows::Webhook>(Key::Webhook(WebhookId(id.0)))? {
-        Some(row) => row.name.clone(),
-        None => {
-            let row = view.row::<rows::Slash>(Key::Slash(WebhookId(id.0)))?;
-            row.and_then(|row| Some(format!("/{}", row.spec.as_ref()?.name))).unwrap_or_default()
-        }
-    };
-    Ok(Person { id, username: String::new(), display_name: name, bot: true })
+    Ok(Person { id, username: String::new(), display_name: senders::name(view, id)?, bot: true })
 }
 
 fn place(view: &(impl View + ?Sized), id: ChannelId) -> Result<Place, ViewError> {

@@ -74,6 +74,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/channels/{channel_id}/messages/{seq}", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/messages/{seq}/earlier", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/messages/{seq}/files/{file_id}", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages/{seq}/transcript", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/pins", Insiders { has_secrets: true }),
     ("/threads/{thread_id}", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/integrations", Insiders { has_secrets: false }),
@@ -157,6 +158,7 @@ fn address(world: &World, route: &str) -> String {
             "user_id" | "owner_id" => &world.colleague.id,
             "file_id" => world.first["files"][0]["id"].as_str().unwrap(),
             "seq" if route.ends_with("/receipts") => "2",
+            "seq" if route.ends_with("/transcript") => "3",
             _ => "1",
         };
         path = path.replace(&format!("{{{name}}}"), value);

@@ -1360,6 +1360,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/group-members": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Adds people to a group message. They can read its whole history, and a notice in it names them. */
+        post: operations["post_channels_channel_id_group-members"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/integrations": {
         parameters: {
             query?: never;
@@ -1621,6 +1638,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/messages/{seq}/transcript": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** All messages of the transcript that a message has. */
+        get: operations["get_channels_channel_id_messages_seq_transcript"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/picture": {
         parameters: {
             query?: never;
@@ -1772,6 +1806,23 @@ export interface paths {
         post?: never;
         /** Lets somebody come back before its time is over. */
         delete: operations["delete_channels_channel_id_suspensions_user_id"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/transcripts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Forwards several messages as one. The server copies their texts, files, authors and times. */
+        post: operations["post_channels_channel_id_transcripts"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -5361,6 +5412,11 @@ export interface components {
             /** @description Who is in it. */
             user_ids: string[];
         };
+        /** @description Whom to add to a group message. */
+        GroupAddition: {
+            /** @description The users. Those who are in the group already are skipped. */
+            user_ids: string[];
+        };
         /** @description With whom to speak. */
         GroupBody: {
             /** @description Who is to be in it beside oneself. */
@@ -5965,6 +6021,30 @@ export interface components {
                 until_ms: number;
                 /** @description Who. */
                 user: components["schemas"]["User"];
+            }[];
+        };
+        /** @description A whole list. */
+        List_TranscriptEntry: {
+            /** @description The items. */
+            items: {
+                /** @description Who sent it. */
+                author: components["schemas"]["TranscriptAuthor"];
+                /** @description Markdown. */
+                body: string;
+                /**
+                 * Format: int64
+                 * @description When, in Unix milliseconds.
+                 */
+                created_ms: number;
+                /**
+                 * Format: int32
+                 * @description How many forwarded messages it is nested in.
+                 */
+                depth: number;
+                /** @description Its files. They are among the files of the message that has the transcript, and are downloaded from there. */
+                files: components["schemas"]["File"][];
+                /** @description Its author forwarded the deeper entries that follow; it has no text or files of its own. */
+                forwarded: boolean;
             }[];
         };
         /** @description A whole list. */
@@ -6737,6 +6817,8 @@ export interface components {
         };
         /** @description One message. */
         Message: {
+            /** @description It is the notice that its sender added these users to the group. Absent: no. */
+            added?: string[];
             /** @description Markdown; empty once deleted. */
             body: string;
             /** @description Where it is. */
@@ -6785,6 +6867,7 @@ export interface components {
              */
             seq: number;
             thread?: null | components["schemas"]["Thread"];
+            transcript?: null | components["schemas"]["TranscriptSummary"];
             /**
              * Format: int32
              * @description For `If-Match`; 1 when it was never changed.
@@ -7584,6 +7667,8 @@ export interface components {
         Page_Message: {
             /** @description The items. */
             items: {
+                /** @description It is the notice that its sender added these users to the group. Absent: no. */
+                added?: string[];
                 /** @description Markdown; empty once deleted. */
                 body: string;
                 /** @description Where it is. */
@@ -7632,6 +7717,7 @@ export interface components {
                  */
                 seq: number;
                 thread?: null | components["schemas"]["Thread"];
+                transcript?: null | components["schemas"]["TranscriptSummary"];
                 /**
                  * Format: int32
                  * @description For `If-Match`; 1 when it was never changed.
@@ -9490,6 +9576,53 @@ export interface components {
         TokenBody: {
             /** @description The setup code, or the token of the setup link. */
             token: string;
+        };
+        /** @description The author of a message in a transcript. */
+        TranscriptAuthor: {
+            /** @description The user, webhook or slash command. */
+            id: string;
+            /** @description Its name when the message was forwarded. */
+            name: string;
+        };
+        /** @description Messages to forward as one. */
+        TranscriptCreate: {
+            /**
+             * Format: uuid
+             * @description A UUID generated by the client: a resend with the same one returns the first message.
+             */
+            client_id: string;
+            /** @description 1 to 100 messages in any order: of one channel, or of one thread with or without its root. */
+            sources: components["schemas"]["ForwardedPlace"][];
+        };
+        /** @description One message of a transcript. */
+        TranscriptEntry: {
+            /** @description Who sent it. */
+            author: components["schemas"]["TranscriptAuthor"];
+            /** @description Markdown. */
+            body: string;
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds.
+             */
+            created_ms: number;
+            /**
+             * Format: int32
+             * @description How many forwarded messages it is nested in.
+             */
+            depth: number;
+            /** @description Its files. They are among the files of the message that has the transcript, and are downloaded from there. */
+            files: components["schemas"]["File"][];
+            /** @description Its author forwarded the deeper entries that follow; it has no text or files of its own. */
+            forwarded: boolean;
+        };
+        /** @description What a card needs to show of a transcript. */
+        TranscriptSummary: {
+            /** @description Their first authors: up to 3. */
+            authors: components["schemas"]["TranscriptAuthor"][];
+            /** @description How many messages were forwarded, without nested ones. */
+            count: number;
+            /** @description The first messages: up to 4, each with up to 300 characters of its text. */
+            first: components["schemas"]["TranscriptEntry"][];
         };
         /** @description From where on one wants to read again. */
         UnreadBody: {
@@ -13122,6 +13255,39 @@ export interface operations {
             };
         };
     };
+    "post_channels_channel_id_group-members": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["GroupAddition"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChannelEntry"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_channels_channel_id_integrations: {
         parameters: {
             query?: never;
@@ -13831,6 +13997,36 @@ export interface operations {
             };
         };
     };
+    get_channels_channel_id_messages_seq_transcript: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_TranscriptEntry"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     put_channels_channel_id_picture: {
         parameters: {
             query?: never;
@@ -14182,6 +14378,48 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_channels_channel_id_transcripts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["TranscriptCreate"];
+            };
+        };
+        responses: {
+            /** @description It was there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
             };
             "4XX": {
                 headers: {

@@ -4,14 +4,14 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_core::access;
 use holdfast_core::chat::Reply;
-use holdfast_core::command::{Command, OpenDirect, OpenGroup};
+use holdfast_core::command::{AddToGroup, Command, OpenDirect, OpenGroup};
 use holdfast_core::event::ChannelEntry;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::refusal::RuleError;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use crate::extract::{Authed, Json};
+use crate::extract::{Authed, Json, Place};
 use crate::limits;
 use crate::{ApiError, App, Problem, expect_reply};
 
@@ -49,6 +49,30 @@ pub(crate) async fn open(
     let status = |created| if created { StatusCode::CREATED } else { StatusCode::OK };
     let reply = app.act(user.caller(), command).await?;
     expect_reply!(reply, Reply::Entry { entry, created } => (status(created), axum::Json(entry)))
+}
+
+/// Whom to add to a group message.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct GroupAddition {
+    /// The users. Those who are in the group already are skipped.
+    #[schema(value_type = Vec<String>)]
+    user_ids: Vec<UserId>,
+}
+
+/// Adds people to a group message. They can read its whole history, and a notice in it names them.
+#[utoipa::path(post, path = "/channels/{channel_id}/group-members", tag = "channels", request_body = GroupAddition,
+    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 200, body = ChannelEntry), (status = "4XX", body = Problem)))]
+pub(crate) async fn add(
+    State(app): State<App>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+    Json(body): Json<GroupAddition>,
+) -> Result<axum::Json<ChannelEntry>, ApiError> {
+    let people = body.user_ids.iter().map(|person| person.0).collect();
+    let reply = app.act(user.caller(), Command::AddToGroup(AddToGroup { channel: id.0, people })).await?;
+    expect_reply!(reply, Reply::Entry { entry, .. } => axum::Json(entry))
 }
 
 /// Whether this takes the name of a group away, so that it is called by its people again: everything else needs a name.

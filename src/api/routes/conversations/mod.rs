@@ -27,4 +27,5 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(sidebar::unread))
         .routes(routes!(sidebar::mark_unread, sidebar::forget_unread))
         .routes(routes!(groups::open))
+        .routes(routes!(groups::add))
 }

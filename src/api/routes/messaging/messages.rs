@@ -188,9 +188,9 @@ pub(crate) struct MessageCreate {
 pub(crate) struct ForwardedPlace {
     /// Its conversation, which one may read.
     #[schema(value_type = String)]
-    channel_id: ChannelId,
+    pub(super) channel_id: ChannelId,
     /// Its place there.
-    seq: u64,
+    pub(super) seq: u64,
 }
 
 impl MessageCreate {
@@ -233,14 +233,23 @@ pub(crate) async fn send(
     let command = messages::send((id, client_id), (body.body, files), extras);
     let sent = expect_reply!(app.act(user.caller(), command).await?, Reply::Sent(sent) => sent)?;
     app.files.mark_sent(user.id(), body.files).await;
+    sent_response(&app, &user, sent)
+}
+
+/// The response to a send: 201 with the new message, or 200 with the first one.
+pub(super) fn sent_response(
+    app: &App,
+    user: &Authed,
+    sent: chat::Sent,
+) -> Result<(StatusCode, axum::Json<Message>), ApiError> {
     let status = if sent.duplicate {
         // The message may quote one that was edited after its sender lost access.
-        readable(&app, &user, sent.channel)?;
+        readable(app, user, sent.channel)?;
         StatusCode::OK
     } else {
         StatusCode::CREATED
     };
-    let message = stored(&app, sent.channel, sent.seq)?;
+    let message = stored(app, sent.channel, sent.seq)?;
     Ok((status, axum::Json(message)))
 }
 

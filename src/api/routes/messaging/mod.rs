@@ -11,6 +11,7 @@ pub(crate) mod saved;
 pub(crate) mod scheduled;
 pub(crate) mod search;
 pub(crate) mod threads;
+pub(crate) mod transcripts;
 
 use utoipa_axum::router::OpenApiRouter;
 
@@ -38,6 +39,8 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(receipts::list))
         .routes(routes!(receipts::confirm))
         .routes(routes!(messages::earlier))
+        .routes(routes!(transcripts::create))
+        .routes(routes!(transcripts::entries))
         .routes(routes!(mentions::list))
         .routes(routes!(linked::list))
         .routes(routes!(scheduled::drafts))

@@ -11,7 +11,7 @@ pub(crate) mod row;
 
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, files, habits, head, marks, threads};
+use super::{Context, Reply, Ruled, files, habits, head, marks, threads, transcripts};
 use crate::access::{Seat, Stream, stream};
 use crate::command::{ConfirmMessage, SendMessage};
 use crate::event::{self, Event, Message};
@@ -199,6 +199,7 @@ pub(super) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message
             ctx.changes.delete(key)?;
         }
     }
+    transcripts::forget(ctx, (id, seq))?;
     ctx.changes.delete(Key::Extras(id, seq))?;
     Ok(true)
 }
@@ -237,6 +238,10 @@ pub fn of_message(
 pub(crate) fn tell(view: &(impl View + ?Sized), extras: &rows::Extras, message: &mut Message) -> Result<(), ViewError> {
     message.forwarded =
         extras.forwarded.map(|from| event::Source { sender_id: UserId(from.sender), created_ms: from.created_ms });
+    if extras.forwarded.is_some() {
+        let transcript = transcripts::of_message(view, (message.channel_id, message.seq))?;
+        message.transcript = transcript.map(|row| Box::new(event::TranscriptSummary::of(&row)));
+    }
     if let Some(calls) = &extras.calls {
         message.mentions = calls.people.iter().map(event::Mention::of).collect();
         message.everybody = Some(calls.everybody()).filter(|everybody| *everybody != Everybody::Nobody);

@@ -7,7 +7,7 @@ pub(crate) mod commands;
 pub(crate) mod events;
 pub(crate) mod row;
 
-use super::{Context, Reply, Ruled, extras, threads};
+use super::{Context, Reply, Ruled, extras, groups, threads};
 use crate::audit::{self, Act};
 use crate::command::UpdateFileRules;
 use crate::event;
@@ -76,6 +76,7 @@ pub fn message(
     if let Some(beside) = extras::of_message(view, (id, seq))? {
         extras::tell(view, &beside, &mut message)?;
     }
+    groups::additions::mark_notice(view, &mut message)?;
     Ok(message)
 }
 

@@ -2,10 +2,12 @@
 //!
 //! - A group is a private channel that names its people, without a manager. A client that does not know groups shows it as one.
 //! - The same people have one group. When somebody leaves, it is that of those who stay, if they have no other.
-//! - Nobody comes to it later: whoever wants more people in begins another one.
+//! - People are added with the history by `additions`. To add them without it, a client opens the group of all of them.
 
+pub(crate) mod additions;
 pub(crate) mod commands;
 pub(crate) mod events;
+pub(crate) mod row;
 
 use super::channels::{self, Joining, entry_for};
 use super::{Context, Reply, Ruled, active_user, bots, head, pictures};
@@ -109,6 +111,14 @@ pub(crate) fn open_late(ctx: &mut Context<'_>, command: &OpenGroup) -> Ruled<Rep
 
 /// Somebody has left: the group is that of those who stay, unless they have one already.
 pub(super) fn left(ctx: &mut Context<'_>, row: &rows::Channel, user: UserId) -> Ruled<()> {
+    let mut new = row.clone();
+    new.version += 1;
+    new.direct.retain(|id| *id != user.0);
+    set_people(ctx, row, user, new)
+}
+
+/// Replaces a group's row by one with other people, and updates which group is found for each set. `user` is one of the old set.
+fn set_people(ctx: &mut Context<'_>, row: &rows::Channel, user: UserId, new: rows::Channel) -> Ruled<()> {
     let id = ChannelId(row.id);
     let before = key(&row.direct);
     if ctx.changes.row::<rows::Reference>(before)?.is_some_and(|found| found.id == row.id) {
@@ -117,9 +127,6 @@ pub(super) fn left(ctx: &mut Context<'_>, row: &rows::Channel, user: UserId) -> 
             ctx.changes.put(before, rows::Reference { id: other })?;
         }
     }
-    let mut new = row.clone();
-    new.version += 1;
-    new.direct.retain(|id| *id != user.0);
     let after = key(&new.direct);
     if !new.direct.is_empty() && ctx.changes.get(&after)?.is_none() {
         ctx.changes.put(after, rows::Reference { id: row.id })?;

@@ -7,7 +7,7 @@ pub(crate) mod row;
 
 use std::sync::Arc;
 
-use super::{Context, Ruled, earlier, extras, pins, reactions, saved, threads};
+use super::{Context, Ruled, earlier, extras, groups, pins, reactions, saved, threads};
 use crate::access::{Seat, Stream, stream};
 use crate::event::Message;
 use crate::ids::{ChannelId, UserId};
@@ -83,5 +83,6 @@ pub fn add(
         }
         pins::add(&marks, messages);
     }
+    groups::additions::mark_notices(view, id, messages)?;
     saved::add(view, reader, messages)
 }

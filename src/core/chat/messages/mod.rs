@@ -11,7 +11,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::{
-    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, marks, slow_mode, threads, webhooks,
+    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, marks, slow_mode, threads, transcripts,
+    webhooks,
 };
 use crate::access::{Seat, Stream, stream};
 use crate::audit::{self, Act};
@@ -131,7 +132,16 @@ pub fn check_send(view: &(impl View + ?Sized), sender: UserId, command: &SendMes
         Ok(user) => extras::filled(view, (sender, user.role()), command)?,
         Err(_) => None,
     };
-    let command = filled.as_ref().unwrap_or(command);
+    let stream = check_filled(view, (sender, user), filled.as_ref().unwrap_or(command))?;
+    Ok(Sendable { stream, filled })
+}
+
+/// The same of a message that already has the text and files of what it forwards. `user` is the sender's account, if it may act.
+pub(super) fn check_filled(
+    view: &(impl View + ?Sized),
+    (sender, user): (UserId, Ruled<Arc<rows::User>>),
+    command: &SendMessage,
+) -> Ruled<Stream> {
     if command.body.trim().is_empty() && command.files.is_empty() {
         return Err(RefusalCode::MessageEmpty.into());
     }
@@ -154,27 +164,50 @@ pub fn check_send(view: &(impl View + ?Sized), sender: UserId, command: &SendMes
     if let Some(beside) = &command.extras {
         extras::check(view, ChannelId(command.channel), beside)?;
     }
-    Ok(Sendable { stream, filled })
+    Ok(stream)
 }
 
 /// Sends a message, or finds it when it was sent before.
 pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendMessage) -> Ruled<Reply> {
     let sender = UserId(ctx.actor.user);
     let ring = rings.ring(&ctx.changes, sender)?;
-    if let Some(sent) = ring.find(&command.client_id) {
-        let found = Key::Message(ChannelId(sent.channel), sent.seq);
-        let message = ctx.changes.row::<rows::Message>(found)?.ok_or(RefusalCode::MessageNotFound)?;
-        return Ok(Reply::Sent(Sent {
-            id: MessageId(message.id),
-            channel: ChannelId(sent.channel),
-            seq: sent.seq,
-            created_ms: message.created_ms,
-            duplicate: true,
-        }));
+    if let Some(reply) = resent(ctx, ring, &command.client_id)? {
+        return Ok(reply);
     }
     let Sendable { stream, filled } = check_send(&ctx.changes, sender, command)?;
+    let transcript = match command.extras.as_ref().and_then(|extras| extras.forwarded).filter(|_| filled.is_some()) {
+        Some(from) => transcripts::of_message(&ctx.changes, (ChannelId(from.channel), from.seq))?,
+        None => None,
+    };
+    post(ctx, ring, Checked { stream, command: filled.as_ref().unwrap_or(command), transcript })
+}
+
+/// The reply to a resend; `None`: the client id is new.
+pub(super) fn resent(ctx: &Context<'_>, ring: &SentRing, client_id: &[u8]) -> Ruled<Option<Reply>> {
+    let Some(sent) = ring.find(client_id) else { return Ok(None) };
+    let found = Key::Message(ChannelId(sent.channel), sent.seq);
+    let message = ctx.changes.row::<rows::Message>(found)?.ok_or(RefusalCode::MessageNotFound)?;
+    Ok(Some(Reply::Sent(Sent {
+        id: MessageId(message.id),
+        channel: ChannelId(sent.channel),
+        seq: sent.seq,
+        created_ms: message.created_ms,
+        duplicate: true,
+    })))
+}
+
+/// A message that has passed [`check_filled`].
+pub(super) struct Checked<'a> {
+    pub(super) stream: Stream,
+    pub(super) command: &'a SendMessage,
+    pub(super) transcript: Option<rows::Transcript>,
+}
+
+/// Appends a new message of the actor to its stream, unless slow mode refuses it.
+pub(super) fn post(ctx: &mut Context<'_>, ring: &mut SentRing, checked: Checked<'_>) -> Ruled<Reply> {
+    let Checked { stream, command, transcript } = checked;
+    let sender = UserId(ctx.actor.user);
     slow_mode::sends(ctx, &stream.channel)?;
-    let command = filled.as_ref().unwrap_or(command);
     let id = ChannelId(command.channel);
     let old_head = ctx.changes.row::<rows::ChannelHead>(Key::ChannelHead(id))?;
     let mut new_head = old_head.as_deref().cloned().unwrap_or_default();
@@ -198,6 +231,7 @@ pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendM
     let root = stream.thread.as_deref().map(event::Root::of);
     let mut view = event::Message { files, root, ..event::Message::of(id, seq, &message) };
     files::attach(ctx, (id, seq), &command.files)?;
+    transcripts::attach(ctx, (id, seq), transcript)?;
     if let Some(beside) = &command.extras {
         let kept = extras::attach(ctx, (id, seq), (&stream, beside))?;
         extras::tell(&ctx.changes, &kept, &mut view)?;
@@ -252,6 +286,9 @@ fn editable(ctx: &Context<'_>, id: ChannelId, target: (u64, u32)) -> Ruled<(Arc<
     }
     if message.deleted_ms > 0 {
         return Err(RefusalCode::MessageNotFound.into());
+    }
+    if ctx.changes.get(&Key::Addition(id, seq))?.is_some() {
+        return Err(RefusalCode::Forbidden.into());
     }
     Ok((message, seat))
 }

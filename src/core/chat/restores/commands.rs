@@ -3,7 +3,7 @@
 use crate::command::facts::{Facts, Late, calls, facts, file, highest};
 use crate::command::{NoteRestore, RestoreMessages, RestoredBy, RestoredMessage};
 use crate::ids::ChannelId;
-use crate::rows::{Extras, File, Pin, Reaction};
+use crate::rows::{Extras, File, Pin, Reaction, Transcript};
 
 /// Everything that a message had beside its text.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -29,6 +29,9 @@ pub struct RestoredContent {
     /// Its edit history, the oldest first.
     #[prost(message, repeated, tag = "7")]
     pub versions: Vec<RestoredVersion>,
+    /// The messages that it forwarded as one.
+    #[prost(message, optional, tag = "11")]
+    pub transcript: Option<Transcript>,
 }
 
 /// The reactions of one user to a message.
@@ -116,7 +119,7 @@ pub(crate) fn messages(command: &RestoreMessages) -> Facts {
 }
 
 fn content(shape: &RestoredContent) -> u32 {
-    let RestoredContent { files, extras, emoji, reactions, receipts, pin, versions } = shape;
+    let RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript } = shape;
     let parts = [
         highest(files, file),
         highest(extras, |Extras { quote: _, forwarded: _, calls: called, receipt: _, confirmed: _ }| {
@@ -127,6 +130,7 @@ fn content(shape: &RestoredContent) -> u32 {
         highest(receipts, |RestoredReceipt { user: _, at_ms: _ }| 5),
         highest(pin, |Pin { seq: _, user: _, at_ms: _ }| 5),
         highest(versions, |RestoredVersion { version: _, body: _, at_ms: _ }| 5),
+        highest(transcript, crate::chat::transcripts::commands::transcript),
     ];
     parts.into_iter().fold(5, u32::max)
 }

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use prost::Message as _;
 
-use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, sessions};
+use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, sessions, transcripts};
 use crate::access::stream;
 use crate::audit::{self, Act};
 use crate::command::{
@@ -174,6 +174,7 @@ pub fn content_of(
         receipts: confirmed.iter().map(|(key, row)| RestoredReceipt { user: user(key), at_ms: row.at_ms }).collect(),
         pin: marks::of_channel(view, id)?.pins.into_iter().find(|pin| pin.seq == seq),
         versions: earlier::of_message(view, message)?.into_iter().map(version).collect(),
+        transcript: transcripts::of_message(view, (id, seq))?,
     })
 }
 
@@ -222,6 +223,7 @@ fn restore(
     let was_deleted = row.deleted_ms != 0;
     if was_deleted {
         files::attach_to(ctx, place, (UserId(row.sender), row.id), &content.files)?;
+        transcripts::attach(ctx, place, content.transcript.clone())?;
         restore_history(ctx, row.id, &content)?;
     }
     if let Some(beside) = content.extras.as_ref().filter(|_| was_deleted) {

@@ -10,7 +10,7 @@ use crate::event::{self, Event};
 use crate::keys::Key;
 use crate::refusal::{Current, Refusal, RefusalCode};
 use crate::rows::{self, Role};
-use crate::view::ViewExt;
+use crate::view::{View, ViewExt};
 
 /// How long a session lives unless an admin decides otherwise, in days.
 const SESSION_DAYS_DEFAULT: u32 = 30;
@@ -66,4 +66,9 @@ pub(crate) fn note_certificate(ctx: &mut Context<'_>, command: &NoteCertificate)
     let (before, after) = (serde_json::from_str(&command.before).ok(), serde_json::from_str(&command.after).ok());
     ctx.audit(Act { action: "certificate.install", kind: "certificate", target: 0, before, after });
     Ok(Reply::Done)
+}
+
+/// Whether the organisation's language is Chinese: the language of the few message texts that the rules write.
+pub(crate) fn is_chinese(view: &impl View) -> Ruled<bool> {
+    Ok(view.row::<rows::Settings>(Key::Settings)?.is_some_and(|row| row.default_locale.starts_with("zh")))
 }
