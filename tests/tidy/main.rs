@@ -18,8 +18,8 @@ const FUNCTION_LINES_MAX: usize = 70;
 /// Files and functions that are longer, with how long they may be.
 const LONGER: &[(&str, usize)] = &[
     // Lists of samples and figures, one after the other.
-    ("src/core/command/facts.rs:facts", 165),
-    ("src/core/machine.rs:rule", 85),
+    ("src/core/command/facts.rs:facts", 168),
+    ("src/core/machine.rs:rule", 87),
     ("src/core/samples.rs:samples", 135),
     ("src/store/projection/tests/measure.rs:measure", 81),
 ];
@@ -564,6 +564,7 @@ const BOTH_LANGUAGES: &[&str] = &[
     "docs/BACKUPS",
     "docs/CONSOLE",
     "docs/FIRST-HOUR",
+    "docs/FORWARDING",
     "docs/INTEGRATIONS",
     "docs/MANUAL",
     "docs/MOVING",

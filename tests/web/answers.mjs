@@ -1,4 +1,4 @@
-// Quotes, mentions, forwarded messages, receipts and earlier texts: by keyboard, in both languages and themes, at a desk and on a phone.
+// Quotes, mentions, receipts and earlier texts: by keyboard, in both languages and themes, at a desk and on a phone.
 //
 // HOLDFAST_URL         origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK  its one-time set-up link (the server must not be set up yet)
@@ -21,7 +21,6 @@ const [en, zh] = [texts("en", ...PARTS), texts("zh-CN", ...PARTS)];
 let browser;
 let people;
 let channel;
-let other;
 let olivia;
 let xiaoyu;
 
@@ -57,7 +56,6 @@ before(async () => {
   await call(people.xiaoyu.token, "PATCH", "/me", { locale: "zh-CN" }, { "if-match": '"1"' });
   const room = (name) => ({ kind: "private", name, member_ids: [people.xiaoyu.user.id] });
   channel = (await ask(people.olivia.token, "POST", "/channels", room("canteen"))).channel.id;
-  other = (await ask(people.olivia.token, "POST", "/channels", room("kitchen"))).channel.id;
   await say("olivia", "Lunch at noon?");
   olivia = await open("olivia");
   xiaoyu = await open("xiaoyu", { locale: "zh-CN" });
@@ -126,7 +124,7 @@ step("one sees who has read the newest message", async () => {
   await dialog.waitFor({ state: "detached" });
 });
 
-step("a forwarded message says whose it is, and an edited one what it said", async () => {
+step("an edited message says what it said", async () => {
   await act(olivia, "Lunch", en.chat.edit);
   await olivia.getByRole("textbox", { name: en.composer.edit_label }).fill("Lunch at one?");
   await olivia.keyboard.press("Enter");
@@ -137,12 +135,6 @@ step("a forwarded message says whose it is, and an edited one what it said", asy
   await earlier.getByText("Lunch at noon?").waitFor();
   await xiaoyu.keyboard.press("Escape");
   await earlier.waitFor({ state: "detached" });
-  await act(xiaoyu, "Lunch at one?", zh.marks.more);
-  await xiaoyu.getByRole("menuitem", { name: zh.marks.forward }).click();
-  await xiaoyu.getByRole("combobox", { name: zh.marks.find_conversation }).fill("kitch");
-  await xiaoyu.keyboard.press("Enter");
-  await xiaoyu.waitForURL((url) => url.pathname === `/c/${other}`);
-  await row(xiaoyu, "Lunch at one?").locator(".mk-from").getByText("Olivia Stone").waitFor();
 });
 
 step("a day in the calendar is a place in the conversation", async () => {

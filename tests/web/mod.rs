@@ -188,6 +188,11 @@ fn several_people_have_a_conversation() {
 }
 
 #[test]
+fn messages_are_forwarded_and_people_added_to_groups() {
+    with_a_server("forwarding.mjs", &[]);
+}
+
+#[test]
 fn people_report_messages_and_keep_the_peace() {
     with_a_server("moderation.mjs", &[]);
 }

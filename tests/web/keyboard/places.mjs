@@ -46,10 +46,13 @@ piece("passing on: forwarding, a link to a message, and a day of the calendar", 
   await act(message("Tuesday"), t.marks.more);
   await picture("more");
   await choose(t.marks.forward);
-  const forward = await opened(t.marks.forward_to);
+  const forward = await opened(t.forward.title);
   await audited("forward");
   await enter("vans");
-  await closed(forward, named("textbox", fill(t.composer.label, { name: "vans" })));
+  await shows(forward.getByRole("list", { name: t.forward.recipients }), "vans");
+  await use(button(t.forward.send, forward));
+  await closed(forward, message("Tuesday"));
+  await visit("vans");
   await shows(message("Tuesday").locator(".mk-from"), "张伟");
   await picture("forwarded");
   await use(main.getByRole("button", { name: "Noted" }));

@@ -12,7 +12,7 @@ const WAIT_MS = 30_000;
 const PRESSES_MAX = 80;
 export const DESK = { width: 1440, height: 900 };
 export const PHONE = { width: 390, height: 844 };
-const PARTS = "chat marks planned writing threads files search sidebar cards moderation webhooks programs slash console staff";
+const PARTS = "chat marks forward planned writing threads files search sidebar cards moderation webhooks programs slash console staff";
 
 export const until = patience(WAIT_MS);
 export const t = texts(locale, ...PARTS.split(" "));

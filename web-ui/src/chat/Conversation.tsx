@@ -8,9 +8,10 @@ import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
 import type { ChannelEntry } from "../api/types";
 import { useFiles } from "../files/load";
+import { useForward } from "../forward/load";
 import { useSubmit } from "../login/fields";
 import { useLive, useStore } from "../store/live";
-import { directPeer, may } from "../store/state";
+import { directPeer, isEditable, may } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
@@ -83,11 +84,12 @@ function Opened({ entry }: { entry: ChannelEntry }) {
   const id = entry.channel.id;
   const isChannel = entry.channel.kind !== "direct" && entry.channel.group == null;
   const files = useFiles();
+  const forward = useForward();
   const { picture } = useView();
 
   const editLast = useCallback(() => {
     const held = store.get().timelines[id]?.messages ?? [];
-    const own = held.findLast((message) => message.sender_id === me.id && message.deleted_ms == null);
+    const own = held.findLast((message) => isEditable(message, me.id));
     if (own) setEditing(own.seq);
     return own !== undefined;
   }, [store, id, me.id]);
@@ -97,6 +99,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
       <main className="ch-page" id="messages" tabIndex={-1}>
         <Header entry={entry} title={title} />
         <Timeline ref={timeline} entry={entry} title={title} editing={editing} onEdit={setEditing} />
+        {forward ? <forward.SelectionBar streamId={id} /> : null}
         <div className="ch-bottom">
           <TypingLine channelId={id} />
           {may(entry, "write") ? (

@@ -4,6 +4,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import type { Channel, ChannelEntry, Notify } from "../api/types";
+import { useForward } from "../forward/load";
 import { useSubmit } from "../login/fields";
 import { useModeration } from "../moderation/load";
 import { usePictures } from "../pictures/load";
@@ -35,6 +36,7 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
   const pictures = usePictures();
   const sidebar = useSidebar();
   const moderation = useModeration();
+  const forward = useForward();
 
   const setArchived = async (archived: boolean) =>
     took(await calls.updateChannel(channel.id, channel.version, { archived }));
@@ -63,6 +65,7 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
           <About channel={channel} title={title} editable={(manage || group) && !channel.archived} onSaved={took} />
         )}
       </section>
+      {forward && (group || channel.direct_user_ids.length > 1) ? <forward.AddPeople entry={entry} /> : null}
       <NotifyChoice entry={entry} />
       {sidebar ? <sidebar.Place entry={entry} /> : null}
       {direct ? null : (

@@ -4,6 +4,7 @@ import { memo, type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useFiles } from "../files/load";
+import { useForward } from "../forward/load";
 import { fullDate, shortDate, timeOfDay } from "../i18n/format";
 import { useLinks } from "../links/load";
 import { useMarks } from "../marks/load";
@@ -40,6 +41,8 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
   const threads = useThreads();
   const marks = useMarks();
   const links = useLinks();
+  const forward = useForward();
+  const content = forward && (message.transcript || message.added) ? <forward.Content message={message} /> : null;
   return (
     <article
       className="ch-msg"
@@ -56,19 +59,22 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
         if (!event.currentTarget.contains(event.relatedTarget)) setFocused(false);
       }}
     >
+      {forward ? <forward.SelectBox message={message} /> : null}
       <MessageHead id={message.sender_id} name={name} atMs={message.created_ms} grouped={grouped}>
         {marks && (message.quote || message.forwarded) ? <marks.Above message={message} /> : null}
         {deleted ? (
           <p className="ch-gone">{t("chat.deleted")}</p>
         ) : editing ? (
           <EditBox message={message} onDone={() => onEdit(null)} />
+        ) : content ? (
+          content
         ) : (
           <Fold message={message}>
             <Body message={message} />
           </Fold>
         )}
-        {links && !deleted && !editing ? <links.Linked body={message.body} /> : null}
-        {message.files && files ? <files.MessageFiles message={message} /> : null}
+        {links && !deleted && !editing && !content ? <links.Linked body={message.body} /> : null}
+        {message.files && files && !content ? <files.MessageFiles message={message} /> : null}
         {message.thread && threads ? <threads.Told message={message} /> : null}
         {message.late ? (
           <div className="ch-mark">
@@ -76,7 +82,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
             <span>{t("chat.late", { date: shortDate(message.created_ms) })}</span>
           </div>
         ) : null}
-        {marks && !deleted ? (
+        {marks && !deleted && !message.added ? (
           <marks.Marks
             message={message}
             own={own}

@@ -23,3 +23,10 @@ test("another sender, a new day, the line of new messages and a late one begin a
   const next = { ...at("00:00:10"), created_ms: at("00:00:10").created_ms + 86_400_000 };
   expect(placeRows([at("23:59:50"), late, next], null).map((row) => row.newDay)).toEqual([true, false, true]);
 });
+
+test("a forwarded message and a notice share their header with neither the line before nor the line after", () => {
+  for (const apart of [{ forwarded: { sender_id: "2", created_ms: 1 } }, { added: ["2"] }]) {
+    const rows = [at("08:53:00"), at("08:53:10", apart), at("08:53:20"), at("08:53:30")];
+    expect(grouped(rows)).toEqual([false, false, false, true]);
+  }
+});

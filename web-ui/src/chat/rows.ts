@@ -20,14 +20,16 @@ export function placeRows(messages: readonly Message[], line: number | null): Pl
     const today = message.late ? day : dayNumber(message.created_ms);
     const newDay = today !== day;
     day = today;
+    // A forwarded message stands apart too: the sender's next line would read as the words of its author.
+    const apart = message.late || message.forwarded != null || message.added != null;
     const grouped =
       head !== undefined &&
       !newDay &&
-      !message.late &&
+      !apart &&
       message.seq !== line &&
       message.sender_id === head.sender_id &&
       message.created_ms - head.created_ms < GROUP_MS;
-    if (!grouped) head = message.late ? undefined : message;
+    if (!grouped) head = apart ? undefined : message;
     return { message, newDay, grouped };
   });
 }

@@ -17,11 +17,12 @@ import { Sign } from "./Sending";
 const ALONE = { width: 360, height: 300 };
 const AMONG = { width: 240, height: 160 };
 
-export function MessageFiles({ message }: { message: Message }) {
+/** `only`: some of `message.files`, to show without the others. */
+export function MessageFiles({ message, only }: { message: Message; only?: readonly MessageFile[] }) {
   const { t } = useTranslation();
   const go = useGo();
   const addressOf = useAddresses(message);
-  const files = message.files ?? [];
+  const files = only ?? message.files ?? [];
   const pictures = files.filter(isPicture);
   const box = pictures.length > 1 ? AMONG : ALONE;
   return (
@@ -29,7 +30,7 @@ export function MessageFiles({ message }: { message: Message }) {
       {pictures.length > 0 ? (
         <div className="fi-pictures">
           {pictures.map((file) => {
-            const index = files.indexOf(file);
+            const index = (message.files ?? []).indexOf(file);
             return (
               <button
                 key={`${index} ${file.id}`}

@@ -11,6 +11,7 @@ import type directories from "./locales/en.directories.json";
 import type entry from "./locales/en.entry.json";
 import type factor from "./locales/en.factor.json";
 import type files from "./locales/en.files.json";
+import type forward from "./locales/en.forward.json";
 import type start from "./locales/en.json";
 import type listed from "./locales/en.listed.json";
 import type marks from "./locales/en.marks.json";
@@ -49,6 +50,7 @@ declare module "i18next" {
         typeof entry &
         typeof factor &
         typeof files &
+        typeof forward &
         typeof listed &
         typeof marks &
         typeof moderation &

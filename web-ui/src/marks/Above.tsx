@@ -31,7 +31,7 @@ export function Above({ message }: { message: Message }) {
           <span dir="auto">{quote.deleted ? t("chat.deleted") : excerpt(quote.body) || quote.file}</span>
         </button>
       ) : null}
-      {forwarded ? (
+      {forwarded && !message.transcript ? (
         <p className="mk-from">
           {t("marks.forwarded_from", { name: names(forwarded.sender_id), date: shortDate(forwarded.created_ms) })}
         </p>

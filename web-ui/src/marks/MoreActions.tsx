@@ -3,6 +3,7 @@ import { Menu } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
+import { startSelection } from "../forward/selection";
 import { useModeration } from "../moderation/load";
 import { plan } from "../planned/calls";
 import { usePlanned } from "../planned/load";
@@ -62,6 +63,7 @@ export function MoreActions({ message, opened, onOpen }: Props) {
         </Menu.Target>
         <Menu.Dropdown>
           {opener("send", t("marks.forward"), "forward")}
+          {item("check", t("marks.select"), () => startSelection(message))}
           {planned ? opener("bell", t("planned.remind"), "remind") : null}
           {message.body ? item("copy", t("chat.copy_text"), () => void copyText(message.body)) : null}
           {item("link", t("chat.copy_link"), () => void copyText(`${window.location.origin}${pathOf(message)}`))}

@@ -8,6 +8,7 @@ import type { Me, Message, MessagePage } from "../api/types";
 import { loadDrafts } from "../drafts/load";
 import { loadFiles } from "../files/load";
 import type { Uploads } from "../files/uploads";
+import { loadForward } from "../forward/load";
 import { loadLinks } from "../links/load";
 import { loadMarks } from "../marks/load";
 import { loadModeration } from "../moderation/load";
@@ -98,6 +99,8 @@ export class LiveStore {
         if (event.event === "command.answered") withPart(loadSlash, ({ heardOf }) => heardOf(event));
         if (event.event === "sidebar.updated") withPart(loadSidebar, ({ hear }) => hear(this, event.sidebar));
         if (event.event === "status.updated") withPart(loadPeople, ({ hear }) => hear(event));
+        if (event.event === "channel.created") this.needUsers(event.entry.channel.group?.user_ids ?? []);
+        if (event.event === "channel.updated") this.needUsers(event.channel.group?.user_ids ?? []);
         for (const id of touched) void this.askAgain(id);
         if (event.event === "message.created") this.needUsers([event.message.sender_id]);
         if (fresh) for (const listener of this.messageListeners) listener(event.message);
@@ -180,6 +183,7 @@ export class LiveStore {
   private async page(channelId: string, at: calls.PageAt): Promise<MessagePage> {
     const page = await calls.messages(channelId, at, PAGE_ROWS);
     if (page.items.some((message) => message.files)) await loadFiles().catch(() => undefined);
+    if (page.items.some((message) => message.transcript || message.added)) await loadForward().catch(() => undefined);
     if (page.items.some((message) => message.thread)) await loadThreads().catch(() => undefined);
     if (page.items.some(({ body }) => body.includes("/c/")))
       await loadLinks()
@@ -209,7 +213,7 @@ export class LiveStore {
     this.set({ ...this.state, beside: { ...beside, [channelId]: { ...beside[channelId], ...change } } });
   }
 
-  /** Sends a text that was not written in that conversation, or a message of another one. */
+  /** Sends a text that was not written in that conversation. */
   sendWith(channelId: string, body: string, beside: SentBeside): void {
     this.sender.send(channelId, body, [], beside);
   }

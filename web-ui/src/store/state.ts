@@ -36,7 +36,7 @@ export interface Beside {
 export interface SentBeside {
   quote_seq?: number;
   receipt?: boolean;
-  /** The message that is forwarded: its text is taken. */
+  /** The message that is forwarded: only in an outbox that an earlier version saved. */
   forward?: { channel_id: string; seq: number };
 }
 
@@ -179,6 +179,10 @@ export function callCount(state: Pick<LiveState, "calls">, entry: ChannelEntry):
 export function may(entry: ChannelEntry, what: keyof May): boolean {
   return (entry.may as May | undefined)?.[what] ?? true;
 }
+
+/** Whether this user wrote the message and it still has its text: forwarded messages and notices cannot be edited. */
+export const isEditable = (message: Message, meId: string): boolean =>
+  message.sender_id === meId && message.deleted_ms == null && !message.forwarded && !message.added;
 
 export function isAdmin(user: User): boolean {
   return user.role === "admin" || user.role === "owner";

@@ -9,8 +9,9 @@ import { TypingLine } from "../chat/Conversation";
 import { MessageRow } from "../chat/MessageRow";
 import { useEntry } from "../chat/names";
 import { Timeline, type TimelineHandle } from "../chat/Timeline";
+import { useForward } from "../forward/load";
 import { useLive, useStore } from "../store/live";
-import { may } from "../store/state";
+import { isEditable, may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
 import * as calls from "./calls";
 import { Follow } from "./Follow";
@@ -85,6 +86,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
   const { t } = useTranslation();
   const store = useStore();
   const { id } = entry.channel;
+  const forward = useForward();
   const timeline = useRef<TimelineHandle>(null);
   const [editing, setEditing] = useState<number | null>(null);
   const meId = useLive((state) => state.me.id);
@@ -92,7 +94,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
   const [also, setAlso] = useState(false);
   const editLast = () => {
     const held = store.get().timelines[id]?.messages ?? [];
-    const own = held.findLast((message) => message.sender_id === meId && message.deleted_ms == null);
+    const own = held.findLast((message) => isEditable(message, meId));
     if (own) setEditing(own.seq);
     return own !== undefined;
   };
@@ -114,6 +116,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
           </>
         }
       />
+      {forward ? <forward.SelectionBar streamId={id} root={root} /> : null}
       <div className="ch-bottom">
         <TypingLine channelId={id} />
         {writes ? (

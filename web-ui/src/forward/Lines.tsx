@@ -1,0 +1,19 @@
+// Messages on one line each: the author, the beginning of the text, and the names of the files.
+import { useTranslation } from "react-i18next";
+import { excerpt } from "../chat/excerpt";
+import { useAuthorNames } from "./authors";
+import type { Entry } from "./calls";
+
+export function Lines({ lines }: { lines: readonly Pick<Entry, "author" | "body" | "files" | "forwarded">[] }) {
+  const { t } = useTranslation();
+  const nameOf = useAuthorNames(lines.map((line) => line.author));
+  return lines.map(({ author, body, files, forwarded }, index) => {
+    const parts = forwarded ? [t("forward.nested_line")] : [excerpt(body), ...files.map((file) => `[${file.name}]`)];
+    return (
+      // biome-ignore lint/suspicious/noArrayIndexKey: the lines keep their order
+      <span key={index} className="fw-line" dir="auto">
+        {t("forward.line", { name: nameOf(author), text: parts.join(" ").trim() })}
+      </span>
+    );
+  });
+}
