@@ -17,6 +17,7 @@ mod events;
 mod extras;
 mod file_previews;
 mod files;
+mod forwarding;
 mod groups;
 mod insight;
 mod large;

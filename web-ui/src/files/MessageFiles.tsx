@@ -21,11 +21,12 @@ const AMONG = { width: 240, height: 160 };
 /** Room for the top of a long image that is alone: wide enough to read a phone's screenshot. */
 const TOP = { width: 300, height: 375 };
 
-export function MessageFiles({ message }: { message: Message }) {
+/** `only`: some of `message.files`, to show without the others. */
+export function MessageFiles({ message, only }: { message: Message; only?: readonly MessageFile[] }) {
   const { t } = useTranslation();
   const go = useGo();
   const addressOf = useAddresses(message);
-  const files = message.files ?? [];
+  const files = only ?? message.files ?? [];
   const pictures = files.filter(isPicture);
   const box = pictures.length > 1 ? AMONG : ALONE;
   return (
@@ -33,7 +34,7 @@ export function MessageFiles({ message }: { message: Message }) {
       {pictures.length > 0 ? (
         <div className="fi-pictures">
           {pictures.map((file) => {
-            const index = files.indexOf(file);
+            const index = (message.files ?? []).indexOf(file);
             return (
               <button
                 key={`${index} ${file.id}`}
