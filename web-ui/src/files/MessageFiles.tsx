@@ -52,11 +52,11 @@ export function MessageFiles({ message, only }: { message: Message; only?: reado
           })}
         </div>
       ) : null}
-      {files.map((file, index) =>
+      {files.map((file, at) =>
         // One file may be there twice.
         isPicture(file) ? null : (
           // biome-ignore lint/suspicious/noArrayIndexKey: a message keeps its files in their order
-          <Row key={index} message={message} file={file} index={index} addressOf={addressOf} />
+          <Row key={at} message={message} file={file} index={(message.files ?? []).indexOf(file)} addressOf={addressOf} />
         ),
       )}
     </div>
