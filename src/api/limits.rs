@@ -36,6 +36,8 @@ pub const FILE_READ_AHEAD: usize = 4;
 
 /// Members of a channel in which it is told who has read how far.
 pub const READ_MARKS_MEMBERS_MAX: u32 = 1_000;
+/// Members of a channel in which every reader gets the total of a receipt. Counting reads all members, so above this only the sender does.
+pub const RECEIPT_TOTAL_MEMBERS_MAX: u32 = 200;
 /// Messages that one request asks for because others have links to them: as many as fit into an address.
 pub const LINKED_MESSAGES_MAX: usize = 70;
 /// Threads that one follows which a client gets at once, those with the latest answers.

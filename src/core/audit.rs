@@ -113,6 +113,11 @@ pub(crate) fn slow_mode(seconds: u32) -> Json {
     json!({ "slow_seconds": seconds })
 }
 
+/// Whether all members of an announcement channel may reply.
+pub(crate) fn replies(allowed: bool) -> Json {
+    json!({ "replies_allowed": allowed })
+}
+
 /// Somebody who is kept out of a channel.
 pub(crate) fn suspension(user: UserId, row: &rows::Suspension) -> Json {
     json!({ "user_id": user, "until_ms": row.until_ms })

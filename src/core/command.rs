@@ -12,6 +12,7 @@ use bytes::Bytes;
 pub use crate::backups::commands::{
     BackupAct, NoteBackup, NoteRestore, RestoreMessages, RestoredBy, RestoredMessage, UpdateBackups,
 };
+pub use crate::chat::announcements::commands::AllowReplies;
 pub use crate::chat::audit_log::commands::{AuditEvent, FailedSignIns, NoteAudit, NoteSyslog, UpdateSyslog};
 pub use crate::chat::bots::commands::{NoteBotUse, SetBotToken};
 pub use crate::chat::cards::commands::{FieldText, SetStatus, UpdateCard, UpdateCardRules};
@@ -70,7 +71,7 @@ use super::ids::UserId;
 /// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
 ///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
 ///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`;
-///   `SetDirectory::by_sync`.
+///   `SetDirectory::by_sync`; replies to announcements (`AllowReplies`).
 pub const LEVEL: u32 = 5;
 
 /// Who asked for a change.
@@ -128,7 +129,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 165"
     )]
     pub command: Option<Command>,
 }
@@ -401,6 +402,9 @@ pub enum Command {
     /// Put newer rules in force without waiting for the next epoch. Level 5.
     #[prost(message, tag = "155")]
     RaiseRules(RaiseRules),
+    /// Allow all members of an announcement channel to reply in threads. Level 5.
+    #[prost(message, tag = "165")]
+    AllowReplies(AllowReplies),
 }
 
 /// Make a private, public or announcement channel. The actor becomes its manager.

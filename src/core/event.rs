@@ -545,6 +545,31 @@ pub enum Event {
         /// Whether it is pinned now.
         pinned: bool,
     },
+    /// A reply in a thread was pinned or unpinned.
+    #[serde(rename = "reply.pinned")]
+    ReplyPinned {
+        /// The thread.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// The reply's number in the thread.
+        seq: u64,
+        /// The message that the thread replies to. The reply is among the pins of its channel.
+        root: Root,
+        /// By whom.
+        #[schema(value_type = String)]
+        user_id: UserId,
+        /// Whether it is pinned now.
+        pinned: bool,
+    },
+    /// Replies by all members were turned on or off in an announcement channel.
+    #[serde(rename = "replies.updated")]
+    RepliesUpdated {
+        /// The channel.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// Whether all members may reply now.
+        allowed: bool,
+    },
     /// One has saved a message, or forgotten it, perhaps on another device.
     #[serde(rename = "message.saved")]
     MessageSaved {
@@ -752,9 +777,10 @@ impl Event {
             Self::MessageReacted { heard_in, .. } | Self::MessageConfirmed { heard_in, .. } => {
                 Audience::Channel(*heard_in)
             }
-            Self::MessagePinned { channel_id, .. } | Self::WebhookUpdated { channel_id, .. } => {
-                Audience::Channel(*channel_id)
-            }
+            Self::MessagePinned { channel_id, .. }
+            | Self::ReplyPinned { root: Root { channel_id, .. }, .. }
+            | Self::RepliesUpdated { channel_id, .. }
+            | Self::WebhookUpdated { channel_id, .. } => Audience::Channel(*channel_id),
             Self::ChannelCreated { user, .. }
             | Self::MembershipUpdated { user, .. }
             | Self::FollowingUpdated { user, .. }

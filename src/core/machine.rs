@@ -184,6 +184,7 @@ impl Machine {
             Command::CloseReport(c) => reports::close(ctx, *c),
             Command::SuspendMember(c) => suspensions::suspend(ctx, *c),
             Command::SetSlowMode(c) => slow_mode::set(ctx, *c),
+            Command::AllowReplies(c) => super::chat::announcements::allow_replies(ctx, *c),
             Command::SetOutgoing(c) => outgoing::set(ctx, c),
             Command::NoteDeliveries(c) => hearing::note(ctx, c),
             Command::SetSlash(c) => slash::set(ctx, c),

@@ -35,7 +35,8 @@ use super::rows::{Probe, ProbeV1};
 ///   drafts and what is put off; webhooks; bots with tokens;
 ///   conversations of several people; reports of messages, people who are kept out for a time, slow mode;
 ///   outgoing webhooks and slash commands.
-/// - 4: the checklist of a restore; the last purge of deleted files; the syslog export.
+/// - 4: the checklist of a restore; the last purge of deleted files; the syslog export;
+///   pinned replies; replies to announcements.
 pub const FORMAT: u32 = 4;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -442,6 +443,10 @@ records! {
     123 SyslogDelivered => Reference, Small, "syslog_delivered", since 4;
     /// What a private channel was called when a user was suspended from it.
     124 NameAtSuspension(user: UserId, channel: ChannelId) => Earlier, Long, "names_at_suspension", since 4;
+    /// The threads of a channel that have pinned replies.
+    134 PinnedThread(channel: ChannelId, thread: ChannelId) => Reference, Small, "pinned_threads", since 4;
+    /// An announcement channel in which all members may reply.
+    135 RepliesAllowed(channel: ChannelId) => Reference, Small, "replies_allowed", since 4;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 4;

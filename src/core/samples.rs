@@ -546,5 +546,7 @@ fn samples_of_format_4() -> Vec<Sample> {
         ("syslog", Key::Syslog, syslog.into()),
         ("syslog_delivered", Key::SyslogDelivered, rows::Reference { id: 300 }.into()),
         ("name_at_suspension", Key::NameAtSuspension(UserId(9), ChannelId(8)), name.into()),
+        ("pinned_thread", Key::PinnedThread(ChannelId(8), ChannelId(12)), rows::Reference { id: 12 }.into()),
+        ("replies_allowed", Key::RepliesAllowed(ChannelId(8)), rows::Reference { id: 8 }.into()),
     ]
 }

@@ -65,6 +65,19 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
     frames
 }
 
+/// Following a thread, a pinned reply, and replies to announcements.
+async fn replies(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) -> Vec<Value> {
+    let thread = owner.thread(channel, 1).await;
+    member.api.put(&format!("/threads/{thread}/following"), json!({"quiet": false})).await.expect(204);
+    let following = ws.event("following.updated").await;
+    owner.say(&thread, "High water at noon.").await;
+    owner.api.put(&format!("/channels/{thread}/pins/1"), json!({})).await.expect(204);
+    let pinned = ws.event("reply.pinned").await;
+    let news = owner.channel("announcement", &[member]).await;
+    owner.api.put(&format!("/channels/{news}/replies"), json!({"allowed": true})).await.expect(200);
+    vec![following, pinned, ws.event("replies.updated").await]
+}
+
 #[tokio::test]
 async fn the_examples_are_what_the_server_sends() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
@@ -102,9 +115,7 @@ async fn the_examples_are_what_the_server_sends() {
     member.api.send(mute).await.expect(200);
     frames.push(ws.event("membership.updated").await);
     frames.extend(later(&owner, &member, (&channel, &mut ws)).await);
-    let thread = owner.thread(&channel, 1).await;
-    member.api.put(&format!("/threads/{thread}/following"), json!({"quiet": false})).await.expect(204);
-    frames.push(ws.event("following.updated").await);
+    frames.extend(replies(&owner, &member, (&channel, &mut ws)).await);
     let hook = owner.api.post(&format!("/channels/{channel}/webhooks"), json!({"name": "Tides"})).await.expect(201);
     let hook = format!("/api/v1/webhooks/{}", hook["webhook"]["id"].as_str().unwrap());
     owner.api.send(Call::new("PATCH", &hook).json(&json!({"name": "Tide gauge"}))).await.expect(200);

@@ -31,6 +31,7 @@ mod overview;
 mod passwords;
 mod people;
 mod pictures;
+mod replies;
 mod roles;
 mod routes;
 mod rude;

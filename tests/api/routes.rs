@@ -292,6 +292,9 @@ fn messages() -> Vec<Route> {
         route("GET", "/channels/{channel_id}/messages/{seq}/earlier", Guest),
         route("GET", "/channels/{channel_id}/messages/{seq}/receipts", Guest),
         route("PUT", "/channels/{channel_id}/messages/{seq}/receipt", Guest),
+        route("GET", "/channels/{channel_id}/messages/{seq}/receipt", Guest),
+        route("GET", "/channels/{channel_id}/replies", Guest),
+        with_body("PUT", "/channels/{channel_id}/replies", Guest, json!({"allowed": true})),
         route("GET", "/settings/chat", Guest),
         versioned(with_body(
             "PATCH",

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use holdfast::core::command::{Actor, CloseReport, Command, DecideReport, ReportMessage, SetSlowMode, SuspendMember};
+use holdfast::core::command::{
+    Actor, AllowReplies, CloseReport, Command, DecideReport, ReportMessage, SetSlowMode, SuspendMember,
+};
 use holdfast::core::ids::{ChannelId, UserId};
 use holdfast::core::keys::Key;
 use holdfast::core::rows::{self, MemberRole, Value};
@@ -27,6 +29,7 @@ pub(crate) fn command(step: Step, (channel, seq): (u64, u64), (user, view): (u64
             Command::DecideReport(DecideReport { report, delete: step.c & 1 == 0, suspend_seconds })
         }
         4 => Command::CloseReport(CloseReport { report }),
+        5 if step.c & 8 == 0 => Command::AllowReplies(AllowReplies { channel, allowed: step.c & 48 > 0 }),
         5 => Command::SetSlowMode(SetSlowMode { channel, seconds: u32::from(step.c % 4) * 60 }),
         _ => {
             // Mostly somebody who is there.
@@ -74,6 +77,11 @@ pub(crate) fn expect(view: &MemoryView, expected: &mut BTreeMap<Key, u64>) {
                 }
                 assert_ne!(row.author, row.reporter);
                 assert_ne!(row.author, row.decider, "somebody decided about its own message");
+            }
+            (Key::RepliesAllowed(id), _) => {
+                let channel = view.row::<rows::Channel>(Key::Channel(*id)).unwrap().unwrap();
+                assert_eq!(channel.kind(), rows::ChannelKind::Announcement);
+                expected.insert(*key, id.0);
             }
             (Key::Suspension(channel, user), _) => {
                 expected.insert(Key::SuspendedFrom(*user, *channel), channel.0);

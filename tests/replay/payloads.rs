@@ -174,6 +174,7 @@ fn decency_samples() -> Vec<Command> {
         Command::CloseReport(CloseReport { report: ID }),
         Command::SuspendMember(SuspendMember { channel: ID, user: OTHER, seconds: 3_600 }),
         Command::SetSlowMode(SetSlowMode { channel: ID, seconds: 30 }),
+        Command::AllowReplies(holdfast::core::command::AllowReplies { channel: ID, allowed: true }),
     ]
 }
 

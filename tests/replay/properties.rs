@@ -132,6 +132,7 @@ impl Watched {
             Command::ReportMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::SuspendMember(c) => hides(&mut c.channel, &hidden_channel),
             Command::SetSlowMode(c) => hides(&mut c.channel, &hidden_channel),
+            Command::AllowReplies(c) => hides(&mut c.channel, &hidden_channel),
             Command::UpdateCard(c) => hides(&mut c.user, &hidden_user),
             Command::CreateWebhook(c) => hides(&mut c.channel, &hidden_channel),
             Command::SetDirectory(c) => {
@@ -588,6 +589,8 @@ fn indexes_agree(node: &Node, state: &State) {
                 let messages = state.messages.get(&id.0).cloned().unwrap_or_default();
                 assert!(messages.into_keys().eq(1..=last_seq), "the numbers of thread {id}");
                 expected.insert(Key::ThreadAt(ChannelId(row.channel), row.seq), id.0);
+                let pins = holdfast::core::chat::pins::of_channel(&node.view, *id).unwrap();
+                expected.extend(pins.first().map(|_| (Key::PinnedThread(ChannelId(row.channel), *id), id.0)));
             }
             (Key::Extras(id, seq), Value::Extras(row)) => {
                 let calls = row.calls.as_ref().map(|calls| calls.everybody());

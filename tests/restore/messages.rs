@@ -77,6 +77,7 @@ async fn messages_come_back_with_everything_that_they_had() {
     owner.api.put(&at("pins/2"), json!({})).await.expect(204);
     let thread = owner.thread(&channel, 2).await;
     let reply = send_file(&member, &thread, "contract.txt", b"signed in March").await;
+    owner.api.put(&format!("/channels/{thread}/pins/1"), json!({})).await.expect(204);
     let lists = async || {
         let earlier = member.api.get(&at("messages/2/earlier")).await.expect(200);
         let mentions = member.api.get("/mentions").await.expect(200)["items"].as_array().unwrap().len();
@@ -84,6 +85,7 @@ async fn messages_come_back_with_everything_that_they_had() {
             seen(&member, &channel).await,
             seen(&member, &thread).await,
             earlier,
+            member.api.get(&at("pins")).await.expect(200)["items"].as_array().unwrap().len(),
             mentions,
             member.api.get("/files/usage").await.expect(200),
         )

@@ -102,6 +102,7 @@ scripts!(
     managers,
     updates,
     threads,
+    replies,
     cards,
     statuses,
     sidebar,

@@ -122,6 +122,7 @@ const ACTS: Known = &[
         "0.2",
         &[
             "audit.export",
+            "channel.replies",
             "files.remove",
             "member.join",
             "member.leave",

@@ -1,5 +1,6 @@
 //! The rules of chat: who may do what, and what it changes. One file per kind of record.
 
+pub mod announcements;
 pub mod audit_log;
 pub mod bots;
 pub mod calls;
@@ -28,6 +29,7 @@ pub mod pictures;
 pub mod pins;
 pub mod planned;
 pub mod reactions;
+pub mod receipts;
 pub mod reports;
 pub mod restores;
 pub mod saved;
@@ -175,6 +177,11 @@ impl Context<'_> {
     /// they forbid from the moment its active node is upgraded.
     pub(crate) fn has_third_rules(&self) -> Ruled<bool> {
         Ok(self.index == Self::UNLOGGED || super::machine::rules_in_force(&self.changes)? >= 3)
+    }
+
+    /// Whether a reply can be pinned or marked as unread. Older rules refuse both, and so would a standby that runs them.
+    pub(crate) fn can_mark_replies(&self) -> Ruled<bool> {
+        Ok(super::machine::rules_in_force(&self.changes)? >= 3)
     }
 
     /// The user who acts.

@@ -245,6 +245,7 @@ impl Command {
             // Somebody who was to be kept out must not stay without anybody knowing.
             Self::SuspendMember(SuspendMember { channel, user: _, seconds: _ }) => facts("suspend_member", 4, moot(Kind::Channel, *channel, RefusalCode::UserNotFound)).at(*channel),
             Self::SetSlowMode(SetSlowMode { channel, seconds: _ }) => facts("set_slow_mode", 4, Late::Gone).at(*channel),
+            Self::AllowReplies(c) => chat::announcements::commands::allow_replies(c),
             Self::SetOutgoing(c) => chat::outgoing::commands::set_outgoing(c),
             Self::NoteDeliveries(c) => chat::outgoing::commands::note_deliveries(c),
             Self::SetSlash(c) => chat::outgoing::commands::set_slash(c),

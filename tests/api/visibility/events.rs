@@ -25,6 +25,8 @@ const EVENTS: &[(&str, Audience)] = &[
     ("message.reacted", Insiders),
     ("message.confirmed", Insiders),
     ("message.pinned", Insiders),
+    ("reply.pinned", Insiders),
+    ("replies.updated", Insiders),
     ("message.saved", Insiders),
     ("channel.created", Insiders),
     ("channel.updated", Insiders),
@@ -67,6 +69,13 @@ fn kinds(frames: &[Value]) -> BTreeSet<&str> {
     frames.iter().map(|frame| frame["event"].as_str().unwrap()).collect()
 }
 
+/// Only administrators create announcement channels, and none of the readers but the insider may be in this one.
+async fn allow_replies(world: &World) {
+    let admin = world.owner.invite("admin", &[]).await;
+    let news = admin.channel("announcement", &[&world.insider]).await;
+    admin.api.put(&format!("/channels/{news}/replies"), json!({"allowed": true})).await.expect(200);
+}
+
 /// Makes every event happen.
 async fn cause_all(world: &World) {
     let mut listener = Ws::connect(&world.insider.api).await;
@@ -80,6 +89,8 @@ async fn cause_all(world: &World) {
         insider.api.put(&world.at(&rest), json!({})).await.expect(204);
     }
     insider.api.put(&world.at(&format!("messages/{seq}/reactions/%F0%9F%91%8D")), json!({})).await.expect(200);
+    insider.api.put(&format!("/channels/{}/pins/1", world.thread), json!({})).await.expect(204);
+    allow_replies(world).await;
     let quoting = json!({"client_id": client_id(), "body": "zqsecret-quoting", "quote_seq": seq});
     let last = insider.api.post(&world.at("messages"), quoting).await.expect(201)["seq"].clone();
     colleague.api.post(&world.at("read"), json!({"seq": last})).await.expect(202);

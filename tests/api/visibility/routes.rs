@@ -80,6 +80,8 @@ const ROUTES: &[(&str, Access)] = &[
     ("/channels/{channel_id}/members", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/messages/{seq}/reactions", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/messages/{seq}/receipts", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/messages/{seq}/receipt", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/replies", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/read-marks", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/suspensions", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/webhooks", Insiders { has_secrets: false }),

@@ -1,7 +1,7 @@
 //! Conversations of several people, and what keeps conversations decent.
 
 use holdfast::core::command::{
-    CloseReport, Command, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember,
+    AllowReplies, CloseReport, Command, DecideReport, OpenGroup, ReportMessage, SetSlowMode, SuspendMember,
 };
 use holdfast::core::keys::Key;
 use holdfast::core::rows;
@@ -37,6 +37,11 @@ pub(super) fn command(world: &World, line: &Line) -> Made<(Command, Option<Strin
         "slow" => {
             let channel = world.names.id('#', line.word(1)?)?;
             (Command::SetSlowMode(SetSlowMode { channel, seconds: number(line.word(2)?)? }), None)
+        }
+        // `replies news allowed=true`.
+        "replies" => {
+            let (channel, allowed) = (world.names.id('#', line.word(1)?)?, line.flag("allowed")?.unwrap_or_default());
+            (Command::AllowReplies(AllowReplies { channel, allowed }), None)
         }
         other => return Err(format!("unknown command {other}")),
     })

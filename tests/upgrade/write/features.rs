@@ -34,6 +34,7 @@ pub(super) async fn use_all(owner: &Person) {
     people(owner, &member, &channel).await;
     integrations(owner, &channel).await;
     moderation(owner, &member, &channel).await;
+    replies(owner).await;
     sign_in(owner).await;
     corrected_later(owner).await;
 }
@@ -65,6 +66,16 @@ async fn messages(owner: &Person, member: &Person, channel: &str) {
     ok(&member.api.post(&at("planned"), later.clone()).await);
     let cancelled = ok(&member.api.post(&at("planned"), later).await);
     ok(&member.api.delete(&format!("/planned/{}", id(&cancelled))).await);
+}
+
+/// Replies to announcements and a pinned reply.
+async fn replies(owner: &Person) {
+    let news = owner.channel("announcement", &[]).await;
+    ok(&owner.api.put(&format!("/channels/{news}/replies"), json!({"allowed": true})).await);
+    owner.say(&news, "we move in May").await;
+    let thread = owner.thread(&news, 1).await;
+    owner.say(&thread, "to Pudong").await;
+    ok(&owner.api.put(&format!("/channels/{thread}/pins/1"), json!({})).await);
 }
 
 async fn people(owner: &Person, member: &Person, channel: &str) {

@@ -1542,7 +1542,8 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /** Whether a message asks the caller to confirm it, and how many have done so. */
+        get: operations["get_channels_channel_id_messages_seq_receipt"];
         /** Confirms a message whose sender asks for it. */
         put: operations["put_channels_channel_id_messages_seq_receipt"];
         post?: never;
@@ -1559,7 +1560,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Who is asked to confirm a message, by user id: the members of its channel but its sender. Nobody, when it does not ask for that. */
+        /**
+         * Who is asked to confirm a message, by user id: the members of its channel except its sender, bots, disabled accounts and those who
+         *     joined later. A member who has confirmed is always listed. Nobody, when it does not ask for that.
+         */
         get: operations["get_channels_channel_id_messages_seq_receipts"];
         put?: never;
         post?: never;
@@ -1646,7 +1650,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The pinned messages of a channel, the latest pinned first: all of them, as there are few. */
+        /** The pinned messages and replies of a channel, the latest pinned first: all of them, as there are few. */
         get: operations["get_channels_channel_id_pins"];
         put?: never;
         post?: never;
@@ -1715,9 +1719,27 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** How far each member has read. It is told in channels of up to 1,000 members, and unless the organisation hides it. */
+        /** How far each member has read; in a thread, each member who follows it. It is told in channels of up to 1,000 members, and unless the organisation hides it. */
         get: operations["get_channels_channel_id_read-marks"];
         put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/replies": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Whether all members of an announcement channel may reply in threads. False for every other kind of channel. */
+        get: operations["get_channels_channel_id_replies"];
+        /** Allows all members of an announcement channel to reply in threads, or turns that off again. For the channel's managers. */
+        put: operations["put_channels_channel_id_replies"];
         post?: never;
         delete?: never;
         options?: never;
@@ -1802,7 +1824,10 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Marks a conversation as unread from a message on. The read mark stays where it is; when it moves, this is over. */
+        /**
+         * Marks a conversation or a thread as unread from a message on. The read mark stays where it is; when it moves, this is over.
+         *     Marking a thread also follows it.
+         */
         put: operations["put_channels_channel_id_unread"];
         post?: never;
         /** Takes that back: one has read again what one wanted to. */
@@ -4898,6 +4923,29 @@ export interface components {
             /** @description By whom. */
             user_id: string;
         } | {
+            /** @description The thread. */
+            channel_id: string;
+            /** @enum {string} */
+            event: "reply.pinned";
+            /** @description Whether it is pinned now. */
+            pinned: boolean;
+            /** @description The message that the thread replies to. The reply is among the pins of its channel. */
+            root: components["schemas"]["Root"];
+            /**
+             * Format: int64
+             * @description The reply's number in the thread.
+             */
+            seq: number;
+            /** @description By whom. */
+            user_id: string;
+        } | {
+            /** @description Whether all members may reply now. */
+            allowed: boolean;
+            /** @description The channel. */
+            channel_id: string;
+            /** @enum {string} */
+            event: "replies.updated";
+        } | {
             /** @description Where. */
             channel_id: string;
             /** @enum {string} */
@@ -5314,6 +5362,7 @@ export interface components {
             root: components["schemas"]["Root"];
             /** @description Which. */
             thread_id: string;
+            unread_from?: null | components["schemas"]["UnreadFrom"];
         };
         /** @description The threads that one follows. */
         FollowedThreads: {
@@ -6096,6 +6145,24 @@ export interface components {
          *       "pos": "4722",
          *       "seq": 1,
          *       "user_id": "1764313200000000001"
+         *     }
+         * @example {
+         *       "channel_id": "1764316900000001024",
+         *       "event": "reply.pinned",
+         *       "pinned": true,
+         *       "pos": "4722",
+         *       "root": {
+         *         "channel_id": "1764316800000001024",
+         *         "seq": 1
+         *       },
+         *       "seq": 1,
+         *       "user_id": "1764313200000000001"
+         *     }
+         * @example {
+         *       "allowed": true,
+         *       "channel_id": "1764316800000001024",
+         *       "event": "replies.updated",
+         *       "pos": "4722"
          *     }
          * @example {
          *       "channel_id": "1764316800000001024",
@@ -7327,6 +7394,7 @@ export interface components {
             looked_at: boolean;
             /** @description Where the message stands. */
             place_id: string;
+            root?: null | components["schemas"]["Root"];
             /**
              * Format: int64
              * @description Its number there.
@@ -7682,6 +7750,7 @@ export interface components {
                 reason: components["schemas"]["ReportReason"];
                 /** @description Who reported it. */
                 reporter_id: string;
+                root?: null | components["schemas"]["Root"];
                 /** @description Who wrote it. */
                 sender_id: string;
                 /**
@@ -7708,6 +7777,7 @@ export interface components {
                 read_seq?: number | null;
                 /** @description The message that it answers; its `thread` tells of the answers. */
                 root: components["schemas"]["Message"];
+                unread_from?: null | components["schemas"]["UnreadFrom"];
             }[];
             /** @description Where the next page begins; null at the end. */
             next_cursor?: string | null;
@@ -8425,6 +8495,21 @@ export interface components {
             /** @description Whoever asks has. Only in answers to who reads messages; absent: no. */
             mine?: boolean;
         };
+        /** @description The progress of a request to confirm. */
+        ReceiptStatus: {
+            /** @description The caller is asked, and may have confirmed already. */
+            asked: boolean;
+            /**
+             * Format: int32
+             * @description How many users have confirmed.
+             */
+            confirmed: number;
+            /**
+             * Format: int32
+             * @description Those, plus the users who have yet to confirm. In a channel of more than 200 members only the sender gets it; others get null.
+             */
+            total?: number | null;
+        };
         /** @description The last mail to somebody, which the mail server did not take. */
         RefusedMail: {
             address: string;
@@ -8433,6 +8518,11 @@ export interface components {
             at_ms: number;
             /** @description The recipient's sign-in name. */
             username: string;
+        };
+        /** @description Who may reply to announcements. */
+        ReplySetting: {
+            /** @description All members may reply in threads; otherwise only those who may post. */
+            allowed: boolean;
         };
         /** @description A message that somebody has reported. */
         Report: {
@@ -8461,6 +8551,7 @@ export interface components {
             reason: components["schemas"]["ReportReason"];
             /** @description Who reported it. */
             reporter_id: string;
+            root?: null | components["schemas"]["Root"];
             /** @description Who wrote it. */
             sender_id: string;
             /**
@@ -9485,6 +9576,7 @@ export interface components {
             read_seq?: number | null;
             /** @description The message that it answers; its `thread` tells of the answers. */
             root: components["schemas"]["Message"];
+            unread_from?: null | components["schemas"]["UnreadFrom"];
         };
         /** @description A set-up token to be checked. */
         TokenBody: {
@@ -13641,6 +13733,36 @@ export interface operations {
             };
         };
     };
+    get_channels_channel_id_messages_seq_receipt: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReceiptStatus"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     put_channels_channel_id_messages_seq_receipt: {
         parameters: {
             query?: never;
@@ -14059,6 +14181,68 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["List_ReadSoFar"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_channels_channel_id_replies: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReplySetting"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_channels_channel_id_replies: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ReplySetting"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReplySetting"];
                 };
             };
             "4XX": {

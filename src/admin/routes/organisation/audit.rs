@@ -61,6 +61,7 @@ const ACTIONS: &[&str] = &[
     "cards.update",
     "certificate.install",
     "channel.create",
+    "channel.replies",
     "channel.set_manager",
     "channel.set_picture",
     "channel.slow_mode",

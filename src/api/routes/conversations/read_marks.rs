@@ -28,7 +28,7 @@ pub(crate) struct ReadSoFar {
     joined_ms: u64,
 }
 
-/// How far each member has read. It is told in channels of up to 1,000 members, and unless the organisation hides it.
+/// How far each member has read; in a thread, each member who follows it. It is told in channels of up to 1,000 members, and unless the organisation hides it.
 #[utoipa::path(get, path = "/channels/{channel_id}/read-marks", tag = "messages", params(("channel_id" = String, Path)),
     security(("bearer" = [])), responses((status = 200, body = List<ReadSoFar>), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(
@@ -39,7 +39,7 @@ pub(crate) async fn list(
     let channel = ChannelId(readable(&app, &user, id)?.channel.id);
     let view = app.node.projection();
     let hidden = habits::rules(view)?.read_marks_hidden;
-    if hidden || channel != id || head(view, channel)?.members > limits::READ_MARKS_MEMBERS_MAX {
+    if hidden || head(view, channel)?.members > limits::READ_MARKS_MEMBERS_MAX {
         let title = "Read receipts are not available here.";
         return Err(ApiError::new(StatusCode::CONFLICT, "read_marks_hidden", title));
     }
@@ -49,8 +49,12 @@ pub(crate) async fn list(
         let mut items = Vec::new();
         for (key, member) in view.rows::<rows::Member>(members, Direction::Up, usize::MAX)? {
             let Key::Member(_, user_id) = key else { continue };
-            let side = view.row::<rows::Membership>(Key::Membership(user_id, channel))?;
-            items.extend(side.map(|row| ReadSoFar { user_id, read_seq: row.read_seq, joined_ms: member.joined_ms }));
+            let read_seq = if id == channel {
+                view.row::<rows::Membership>(Key::Membership(user_id, channel))?.map(|row| row.read_seq)
+            } else {
+                view.row::<rows::Following>(Key::Following(user_id, id))?.map(|row| row.read_seq)
+            };
+            items.extend(read_seq.map(|read_seq| ReadSoFar { user_id, read_seq, joined_ms: member.joined_ms }));
         }
         Ok(List { items })
     };

@@ -118,7 +118,8 @@ async fn mark(app: &App, user: &Authed, command: MarkUnread) -> Result<StatusCod
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Marks a conversation as unread from a message on. The read mark stays where it is; when it moves, this is over.
+/// Marks a conversation or a thread as unread from a message on. The read mark stays where it is; when it moves, this is over.
+/// Marking a thread also follows it.
 #[utoipa::path(put, path = "/channels/{channel_id}/unread", tag = "messages", request_body = UnreadBody,
     params(("channel_id" = String, Path)), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]

@@ -1,5 +1,6 @@
 //! Messages, threads, reactions and search.
 
+pub(crate) mod announcements;
 pub(crate) mod chat_settings;
 pub(crate) mod linked;
 pub(crate) mod mentions;
@@ -36,7 +37,8 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(saved::list))
         .routes(routes!(saved::add, saved::remove))
         .routes(routes!(receipts::list))
-        .routes(routes!(receipts::confirm))
+        .routes(routes!(receipts::status, receipts::confirm))
+        .routes(routes!(announcements::one, announcements::update))
         .routes(routes!(messages::earlier))
         .routes(routes!(mentions::list))
         .routes(routes!(linked::list))

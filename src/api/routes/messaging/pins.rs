@@ -29,7 +29,7 @@ pub(crate) struct Pinned {
     pinned_ms: u64,
 }
 
-/// The pinned messages of a channel, the latest pinned first: all of them, as there are few.
+/// The pinned messages and replies of a channel, the latest pinned first: all of them, as there are few.
 #[utoipa::path(get, path = "/channels/{channel_id}/pins", tag = "messages", params(("channel_id" = String, Path)),
     security(("bearer" = [])), responses((status = 200, body = List<Pinned>), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(
@@ -40,9 +40,9 @@ pub(crate) async fn list(
     readable(&app, &user, id)?;
     let view = app.node.projection();
     let mut items = Vec::new();
-    for pin in pins::of_channel(view, id)?.into_iter().rev() {
-        let Some(row) = view.row::<rows::Message>(Key::Message(id, pin.seq))? else { continue };
-        let message = Message { pinned: true, ..files::message(view, (id, pin.seq), &row)? };
+    for pins::PlacedPin { stream, pin } in pins::with_replies(view, id)?.into_iter().rev() {
+        let Some(row) = view.row::<rows::Message>(Key::Message(stream, pin.seq))? else { continue };
+        let message = Message { pinned: true, ..files::message(view, (stream, pin.seq), &row)? };
         items.push(Pinned { message, user_id: UserId(pin.user), pinned_ms: pin.at_ms });
     }
     Ok(axum::Json(List { items }))

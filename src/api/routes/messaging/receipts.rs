@@ -1,20 +1,23 @@
 //! Receipts: who has confirmed a message that asks for it, and who has not.
 
 use std::ops::ControlFlow::Continue;
+use std::ops::RangeInclusive;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use holdfast_core::chat::extras;
+use holdfast_core::chat::head;
+use holdfast_core::chat::receipts::Request;
 use holdfast_core::command::{Command, ConfirmMessage};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows;
-use holdfast_core::view::ViewExt as _;
+use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::extract::{Authed, Params, Place};
+use crate::limits;
 use crate::page::{self, Collector, Page, PageParams};
 use crate::routes::conversations::channels::{readable, refused};
 use crate::{ApiError, App, Problem};
@@ -29,7 +32,8 @@ pub(crate) struct Asked {
     confirmed_ms: Option<u64>,
 }
 
-/// Who is asked to confirm a message, by user id: the members of its channel but its sender. Nobody, when it does not ask for that.
+/// Who is asked to confirm a message, by user id: the members of its channel except its sender, bots, disabled accounts and those who
+/// joined later. A member who has confirmed is always listed. Nobody, when it does not ask for that.
 #[utoipa::path(get, path = "/channels/{channel_id}/messages/{seq}/receipts", tag = "messages",
     params(("channel_id" = String, Path), ("seq" = u64, Path), PageParams), security(("bearer" = [])),
     responses((status = 200, body = Page<Asked>), (status = "4XX", body = Problem)))]
@@ -40,22 +44,71 @@ pub(crate) async fn list(
     Params(params): Params<PageParams>,
 ) -> Result<axum::Json<Page<Asked>>, ApiError> {
     let page = (page::cursor(params.cursor.as_deref())?, Collector::new(page::limit(params.limit)?));
-    let channel = ChannelId(readable(&app, &user, id)?.channel.id);
+    readable(&app, &user, id)?;
     let view = app.node.projection();
-    let row = view.row::<rows::Message>(Key::Message(id, seq))?.ok_or_else(|| refused(RefusalCode::MessageNotFound))?;
-    if !extras::of_message(view, (id, seq))?.is_some_and(|row| row.receipt) {
+    view.row::<rows::Message>(Key::Message(id, seq))?.ok_or_else(|| refused(RefusalCode::MessageNotFound))?;
+    let Some(request) = Request::of(view, (id, seq))? else {
         return Ok(axum::Json(Page { items: Vec::new(), next_cursor: None }));
-    }
+    };
     let work = move |app: &App| {
         let view = app.node.projection();
-        let keys = |from| Key::Member(channel, UserId(from))..=Key::Member(channel, UserId(u64::MAX));
         let look = |member: u64, _: &rows::Member| {
             let user_id = UserId(member);
-            let confirmed = view.row::<rows::Confirmed>(Key::Confirmed(row.id, user_id))?;
-            let asked = Asked { user_id, confirmed_ms: confirmed.map(|row| row.at_ms) };
-            Ok(Continue((member != row.sender).then_some(asked)))
+            let confirmed_ms = request.confirmed_ms(view, user_id)?;
+            let is_listed = confirmed_ms.is_some() || request.asks(view, user_id)?;
+            Ok(Continue(is_listed.then_some(Asked { user_id, confirmed_ms })))
         };
-        Ok(page::walk(view, keys, page, look)?)
+        Ok(page::walk(view, |from| members_from(request.channel, from), page, look)?)
+    };
+    app.look(work).await.map(axum::Json)
+}
+
+const fn members_from(channel: ChannelId, first: u64) -> RangeInclusive<Key> {
+    Key::Member(channel, UserId(first))..=Key::Member(channel, UserId(u64::MAX))
+}
+
+/// The progress of a request to confirm.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ReceiptStatus {
+    /// The caller is asked, and may have confirmed already.
+    asked: bool,
+    /// How many users have confirmed.
+    confirmed: u32,
+    /// Those, plus the users who have yet to confirm. In a channel of more than 200 members only the sender gets it; others get null.
+    total: Option<u32>,
+}
+
+/// How many users have confirmed or have yet to. A confirmation by a user who is asked does not change it.
+fn count_total(view: &impl View, request: &Request) -> Result<u32, ViewError> {
+    let mut total = 0;
+    for (key, _) in view.scan(members_from(request.channel, 0), Direction::Up, usize::MAX)? {
+        let Key::Member(_, member) = key else { continue };
+        total += u32::from(request.asks(view, member)?);
+    }
+    Ok(total + request.confirmed_unasked(view)?)
+}
+
+/// Whether a message asks the caller to confirm it, and how many have done so.
+#[utoipa::path(get, path = "/channels/{channel_id}/messages/{seq}/receipt", tag = "messages",
+    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    responses((status = 200, body = ReceiptStatus), (status = "4XX", body = Problem)))]
+pub(crate) async fn status(
+    State(app): State<App>,
+    user: Authed,
+    Place((id, seq)): Place<(ChannelId, u64)>,
+) -> Result<axum::Json<ReceiptStatus>, ApiError> {
+    readable(&app, &user, id)?;
+    let work = move |app: &App| {
+        let view = app.node.projection();
+        let row = view.row::<rows::Message>(Key::Message(id, seq))?;
+        let row = row.ok_or_else(|| refused(RefusalCode::MessageNotFound))?;
+        let Some(request) = Request::of(view, (id, seq))? else {
+            return Ok(ReceiptStatus { asked: false, confirmed: 0, total: Some(0) });
+        };
+        let is_counted =
+            row.sender == user.id().0 || head(view, request.channel)?.members <= limits::RECEIPT_TOTAL_MEMBERS_MAX;
+        let total = is_counted.then(|| count_total(view, &request)).transpose()?;
+        Ok(ReceiptStatus { asked: request.asks(view, user.id())?, confirmed: request.confirmed, total })
     };
     app.look(work).await.map(axum::Json)
 }

@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use holdfast_core::access::Readable;
 use holdfast_core::chat::{Reply, threads};
 use holdfast_core::command::{Command, FollowThread, OpenThread};
-use holdfast_core::event::{Message, Root};
+use holdfast_core::event::{Message, Root, UnreadFrom};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
@@ -32,6 +32,10 @@ pub(crate) struct ThreadEntry {
     read_seq: Option<u64>,
     /// One follows it without being notified of answers.
     quiet: bool,
+    /// The reply from which one marked it as unread. Absent: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    unread_from: Option<UnreadFrom>,
 }
 
 fn entry(app: &App, user: UserId, thread: ChannelId) -> Result<ThreadEntry, ApiError> {
@@ -39,7 +43,8 @@ fn entry(app: &App, user: UserId, thread: ChannelId) -> Result<ThreadEntry, ApiE
     let root = threads::root(view, thread)?.ok_or_else(|| refused(RefusalCode::ChannelNotFound))?;
     let following = view.row::<rows::Following>(Key::Following(user, thread))?;
     let (read_seq, quiet) = (following.as_ref().map(|row| row.read_seq), following.is_some_and(|row| row.quiet));
-    Ok(ThreadEntry { root: stored(app, root.channel_id, root.seq)?, read_seq, quiet })
+    let unread_from = threads::unread_from(view, thread, user)?;
+    Ok(ThreadEntry { root: stored(app, root.channel_id, root.seq)?, read_seq, quiet, unread_from })
 }
 
 /// Opens the thread of a message, or finds it. Its id is that of `root.thread`.
@@ -122,6 +127,10 @@ pub(crate) struct Followed {
     last_seq: u64,
     /// When that was, in Unix milliseconds.
     last_ms: u64,
+    /// The reply from which one marked it as unread. Absent: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    unread_from: Option<UnreadFrom>,
 }
 
 /// The threads that one follows.
@@ -146,7 +155,8 @@ fn followed<V: View>(view: &V, person: (UserId, Role)) -> Result<Vec<Followed>, 
         if head.last_seq > 0 && readable.channel(root.channel_id)?.is_some() {
             let (last_seq, last_ms) = (head.last_seq, head.last_ms);
             let (read_seq, quiet) = (row.read_seq, row.quiet);
-            found.push(Followed { thread_id: id, root, read_seq, quiet, last_seq, last_ms });
+            let unread_from = threads::unread_from(view, id, user)?;
+            found.push(Followed { thread_id: id, root, read_seq, quiet, last_seq, last_ms, unread_from });
         }
     }
     found.sort_by_key(|one| Reverse((one.last_ms, one.thread_id)));

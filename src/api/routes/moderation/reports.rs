@@ -5,9 +5,9 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_core::access::channel;
-use holdfast_core::chat::{extras, forms, reports, suspensions};
+use holdfast_core::chat::{extras, forms, reports, suspensions, threads};
 use holdfast_core::command::{CloseReport, Command, DecideReport, ReportMessage};
-use holdfast_core::event::Message;
+use holdfast_core::event::{Message, Root};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RuleError;
@@ -78,6 +78,10 @@ pub(crate) struct Report {
     place_id: ChannelId,
     /// Its number there.
     seq: u64,
+    /// The message that it replies to. Absent: it is not in a thread.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    root: Option<Root>,
     /// Who wrote it.
     #[schema(value_type = String)]
     sender_id: UserId,
@@ -124,6 +128,7 @@ fn shown(view: &impl View, row: &rows::Report) -> Result<Option<Report>, ViewErr
         channel_name: if among { String::new() } else { channel.name.clone() },
         place_id: place.0,
         seq: row.seq,
+        root: threads::root(view, place.0)?,
         sender_id: UserId(row.author),
         reporter_id: UserId(row.reporter),
         reason: row.reason(),
@@ -235,6 +240,10 @@ struct OwnReport {
     place_id: ChannelId,
     /// Its number there.
     seq: u64,
+    /// The message that it replies to. Absent: it is not in a thread.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    root: Option<Root>,
     /// When one reported it, in Unix milliseconds.
     created_ms: u64,
     /// Somebody has looked at it.
@@ -279,13 +288,16 @@ pub(crate) async fn news(State(app): State<App>, user: Authed) -> Result<axum::J
                 waiting.insert(row.message);
             }
         }
-        let own = |row: &Arc<rows::Report>| OwnReport {
-            id: row.id.to_string(),
-            place_id: ChannelId(row.stream),
-            seq: row.seq,
-            created_ms: row.created_ms,
-            looked_at: row.decided_ms > 0,
-            deleted: row.deleted,
+        let own = |row: &Arc<rows::Report>| {
+            Ok(OwnReport {
+                id: row.id.to_string(),
+                place_id: ChannelId(row.stream),
+                seq: row.seq,
+                root: threads::root(view, ChannelId(row.stream))?,
+                created_ms: row.created_ms,
+                looked_at: row.decided_ms > 0,
+                deleted: row.deleted,
+            })
         };
         let mut kept_out = Vec::new();
         for (channel_id, row) in suspensions::of_user(view, who.0)? {
@@ -293,7 +305,7 @@ pub(crate) async fn news(State(app): State<App>, user: Authed) -> Result<axum::J
             let channel_name = suspensions::channel_name(view, &channel, who.0)?;
             kept_out.push(OwnSuspension { channel_id, channel_name, until_ms: row.until_ms });
         }
-        let reports = reports::of_reporter(view, who.0)?.iter().map(own).collect();
+        let reports = reports::of_reporter(view, who.0)?.iter().map(own).collect::<Result<_, ViewError>>()?;
         Ok(Moderation { waiting: waiting.len(), reports, suspensions: kept_out })
     };
     app.look(work).await.map(axum::Json)

@@ -103,7 +103,8 @@ fn call(
 ) -> Ruled<rows::Calls> {
     let mut called = rows::Calls { people: Vec::new(), everybody: calls.everybody };
     if calls.everybody() != Everybody::Nobody
-        && habits::rules(&ctx.changes)?.everybody_by_managers
+        && (habits::rules(&ctx.changes)?.everybody_by_managers
+            || super::announcements::allows_replies(&ctx.changes, &stream.channel)?)
         && !may_call_everybody(ctx, stream)?
     {
         called.set_everybody(Everybody::Nobody);

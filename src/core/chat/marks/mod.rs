@@ -50,7 +50,9 @@ pub(crate) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message
     let has_extras = marks.extras > 0 && extras::forget(ctx, (id, seq), message)?;
     let pins = marks.pins.len();
     marks.pins.retain(|pin| pin.seq != seq);
-    if !has_reactions && !has_extras && marks.pins.len() == pins {
+    if marks.pins.len() != pins {
+        pins::update_index(ctx, id, &marks)?;
+    } else if !has_reactions && !has_extras {
         return Ok(());
     }
     marks.reacted -= u64::from(has_reactions);

@@ -146,7 +146,12 @@ pub fn check_send(view: &(impl View + ?Sized), sender: UserId, command: &SendMes
         user => {
             let role = user?.role();
             let stream = stream(view, ChannelId(command.channel))?;
-            Seat::find(view, &stream.channel, (sender, role))?.write()?;
+            let seat = Seat::find(view, &stream.channel, (sender, role))?;
+            super::announcements::check_write(view, &stream, seat)?;
+            // A receipt asks the whole channel.
+            if command.extras.as_ref().is_some_and(|extras| extras.receipt) {
+                seat.write()?;
+            }
             files::check(view, sender, &command.files)?;
             stream
         }

@@ -82,7 +82,7 @@ pub(crate) fn plan(ctx: &mut Context<'_>, command: &Plan) -> Ruled<Reply> {
         let message = ctx.changes.row::<rows::Message>(Key::Message(id, command.seq))?;
         message.filter(|row| row.deleted_ms == 0).ok_or(RefusalCode::MessageNotFound)?;
     } else {
-        seat.write()?;
+        super::announcements::check_write(&ctx.changes, &stream(&ctx.changes, id)?, seat)?;
         if command.body.trim().is_empty() {
             return Err(RefusalCode::MessageEmpty.into());
         }

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use prost::Message as _;
 
-use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, sessions};
+use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, pins, sessions};
 use crate::access::stream;
 use crate::audit::{self, Act};
 use crate::command::{
@@ -284,8 +284,10 @@ fn restore_marks(
         });
     }
     if let Some(pin) = &content.pin {
-        beside.pins.push(rows::Pin { seq, ..*pin });
-        ctx.events.push(Event::MessagePinned { channel_id: id, seq, user_id: UserId(pin.user), pinned: true });
+        let pin = rows::Pin { seq, ..*pin };
+        beside.pins.push(pin);
+        pins::update_index(ctx, id, &beside)?;
+        pins::publish(ctx, pins::PlacedPin { stream: id, pin }, true)?;
     }
     marks::put_of_channel(ctx, id, beside)
 }

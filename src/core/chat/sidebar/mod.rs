@@ -10,8 +10,8 @@ pub(crate) mod row;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, head};
-use crate::access::channel;
+use super::{Context, Reply, Ruled, head, threads};
+use crate::access::stream;
 use crate::command::{ArrangeSidebar, MarkUnread};
 use crate::event::{self, Event};
 use crate::ids::{ChannelId, UserId};
@@ -62,16 +62,24 @@ fn is_sound(sections: &[Section]) -> bool {
         && sections.iter().flat_map(|section| &section.channels).all(|id| channels.insert(*id))
 }
 
-/// Marks a conversation as unread from a message on, or forgets that.
+/// Marks a conversation or a thread as unread from a message on, or forgets that. Only followers have a read mark in a thread,
+/// so the actor follows it from now on.
 pub(crate) fn mark_unread(ctx: &mut Context<'_>, command: MarkUnread) -> Ruled<Reply> {
     let (user, id) = (UserId(ctx.acting_user()?.id), ChannelId(command.channel));
-    let row = channel(&ctx.changes, id)?;
-    ctx.acting_seat(&row)?.read()?;
+    let stream = stream(&ctx.changes, id)?;
+    if stream.thread.is_some() && !ctx.can_mark_replies()? {
+        return Err(RefusalCode::ChannelNotFound.into());
+    }
+    ctx.acting_seat(&stream.channel)?.read()?;
     if command.seq > head(&ctx.changes, id)?.last_seq {
         return Err(RefusalCode::MessageNotFound.into());
     }
     let key = Key::UnreadFrom(user, id);
-    let read_seq = ctx.changes.row::<rows::Membership>(Key::Membership(user, id))?.map_or(0, |row| row.read_seq);
+    let read_seq = match stream.thread {
+        None => ctx.changes.row::<rows::Membership>(Key::Membership(user, id))?.map_or(0, |row| row.read_seq),
+        Some(_) if command.seq == 0 => 0,
+        Some(_) => threads::ensure_following(ctx, id, user)?,
+    };
     // What was not read yet needs no mark.
     let new = (1..=read_seq).contains(&command.seq).then_some(rows::UnreadFrom { seq: command.seq, read_seq });
     let held = ctx.changes.row::<rows::UnreadFrom>(key)?;

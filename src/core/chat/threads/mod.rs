@@ -9,7 +9,7 @@ pub(crate) mod row;
 
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, head, marks};
+use super::{Context, Reply, Ruled, announcements, head, marks};
 use crate::access::{channel, stream};
 use crate::command::{FollowThread, OpenThread};
 use crate::event::{self, Event};
@@ -71,7 +71,8 @@ pub fn root(view: &(impl View + ?Sized), id: ChannelId) -> Result<Option<event::
 pub fn open(ctx: &mut Context<'_>, command: &OpenThread) -> Ruled<Reply> {
     ctx.acting_user()?;
     let id = ChannelId(command.channel);
-    ctx.acting_seat(&*channel(&ctx.changes, id)?)?.write()?;
+    let row = channel(&ctx.changes, id)?;
+    announcements::check_reply(&ctx.changes, &row, ctx.acting_seat(&row)?)?;
     open_at(ctx, (id, command.seq))
 }
 
@@ -168,6 +169,7 @@ pub(crate) fn follow(ctx: &mut Context<'_>, command: FollowThread) -> Ruled<Repl
     } else if before.is_some() {
         ctx.changes.delete(key)?;
         ctx.changes.delete(Key::Follower(id, user))?;
+        ctx.changes.delete(Key::UnreadFrom(user, id))?;
         ctx.events.push(Event::FollowingUpdated { user, thread_id: id, read_seq: None, quiet: false });
     }
     Ok(Reply::Done)
@@ -183,4 +185,28 @@ pub(crate) fn mark_read(ctx: &mut Context<'_>, (thread, user): (ChannelId, UserI
         ctx.events.push(Event::Read { channel_id: thread, user_id: user, read_seq: seq });
     }
     Ok(())
+}
+
+/// Makes a user follow a thread, with everything read, unless the user follows it already. Returns the read mark.
+pub(super) fn ensure_following(ctx: &mut Context<'_>, thread: ChannelId, user: UserId) -> Ruled<u64> {
+    if let Some(row) = ctx.changes.row::<rows::Following>(Key::Following(user, thread))? {
+        return Ok(row.read_seq);
+    }
+    let last_seq = head(&ctx.changes, thread)?.last_seq;
+    follow_from(ctx, (thread, user), last_seq)?;
+    Ok(last_seq)
+}
+
+/// The reply from which a follower marked a thread as unread, unless the read mark has moved since.
+///
+/// # Errors
+/// A failing state.
+pub fn unread_from(
+    view: &(impl View + ?Sized),
+    thread: ChannelId,
+    user: UserId,
+) -> Result<Option<event::UnreadFrom>, ViewError> {
+    let Some(mark) = view.row::<rows::UnreadFrom>(Key::UnreadFrom(user, thread))? else { return Ok(None) };
+    let following = view.row::<rows::Following>(Key::Following(user, thread))?;
+    Ok(following.filter(|row| row.read_seq == mark.read_seq).map(|_| (&*mark).into()))
 }
