@@ -12,6 +12,7 @@ import { after, before } from "node:test";
 import { audit, fits } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
+import { PLACES, createPlace } from "./places.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -86,46 +87,6 @@ step("the initials of a name are enough to call somebody, who finds it in a list
   await list.waitFor({ state: "detached" });
 });
 
-step("an answer quotes a message, and the quote leads back to it", async () => {
-  await act(xiaoyu, "Lunch", zh.marks.quote);
-  await xiaoyu.getByRole("button", { name: zh.marks.no_quote }).waitFor();
-  await field(xiaoyu).pressSequentially("好的，一点见");
-  await xiaoyu.keyboard.press("Enter");
-  const quote = row(olivia, "一点见").locator("button.mk-quote");
-  await quote.getByText("Lunch at noon?").waitFor();
-  await quote.press("Enter");
-  await until("the quoted message is marked", () =>
-    row(olivia, "Lunch").first().evaluate((found) => found.hasAttribute("data-marked")),
-  );
-  assert.equal(await xiaoyu.getByRole("button", { name: zh.marks.no_quote }).count(), 0);
-});
-
-step("whoever is asked confirms, and the sender sees who has not", async () => {
-  await olivia.getByRole("button", { name: en.writing.receipt }).click();
-  await olivia.getByText(en.marks.asks).waitFor();
-  await field(olivia).fill("Fire drill at four");
-  await olivia.keyboard.press("Enter");
-  const told = (count) => row(olivia, "Fire drill").getByText(fill(en.marks.confirmed, { count, all: 1 }));
-  await told(0).click();
-  const dialog = olivia.getByRole("dialog", { name: en.marks.receipts });
-  await dialog.getByRole("listitem").filter({ hasText: "林晓雨" }).getByText(en.marks.not_yet).waitFor();
-  await dialog.getByRole("button", { name: en.marks.remind }).click();
-  await row(xiaoyu, en.marks.reminder).locator('mark[data-call="me"]').waitFor();
-  await screen(xiaoyu, "answers-receipt");
-  await row(xiaoyu, "Fire drill").first().getByRole("button", { name: zh.marks.confirm }).click();
-  await told(1).waitFor();
-  await audit(olivia, "answers", until);
-  await screen(olivia, "answers");
-});
-
-step("one sees who has read the newest message", async () => {
-  await row(olivia, en.marks.reminder).getByText(en.marks.read_by_all).click();
-  const dialog = olivia.getByRole("dialog", { name: en.marks.who_read });
-  await dialog.getByText("林晓雨").waitFor();
-  await olivia.keyboard.press("Escape");
-  await dialog.waitFor({ state: "detached" });
-});
-
 step("a forwarded message says whose it is, and an edited one what it said", async () => {
   await act(olivia, "Lunch", en.chat.edit);
   await olivia.getByRole("textbox", { name: en.composer.edit_label }).fill("Lunch at one?");
@@ -150,14 +111,6 @@ step("a day in the calendar is a place in the conversation", async () => {
   await olivia.waitForURL((url) => url.searchParams.get("m") === "1");
 });
 
-step("on a phone all of it has room", async () => {
-  const phone = await open("olivia", { viewport: { width: 390, height: 844 }, colorScheme: "dark" });
-  await row(phone, "一点见").locator(".mk-quote").waitFor();
-  await audit(phone, "answers-phone", until);
-  await screen(phone, "answers-phone");
-  await fits(phone, "a quote", until);
-});
-
 step("a message is sent at its time, and a reminder comes", async () => {
   await olivia.goto(`${URL_BASE}/c/${channel}`);
   await field(olivia).fill("Good morning, later");
@@ -179,3 +132,77 @@ step("a message is sent at its time, and a reminder comes", async () => {
   await olivia.getByRole("button", { name: en.planned.cancel, exact: true }).click();
   await olivia.getByText(en.planned.none).waitFor();
 });
+
+for (const kind of PLACES) {
+  let place;
+  /** The first message with this text: later ones quote it. */
+  const first = (page, text) => place.pane(page).locator("article[data-seq]").filter({ hasText: text }).first();
+
+  step(`${kind}: an answer quotes a message, and the quote leads back to it`, async () => {
+    place = await createPlace(kind, people.olivia.token, { name: "office", member_ids: [people.xiaoyu.user.id] });
+    await place.say(people.olivia.token, "Tea at three?");
+    for (const page of [olivia, xiaoyu]) await place.open(page);
+    await act(xiaoyu, "Tea", zh.marks.quote);
+    await xiaoyu.getByRole("button", { name: zh.marks.no_quote }).waitFor();
+    await place.field(xiaoyu).pressSequentially("好的，三点见");
+    await xiaoyu.keyboard.press("Enter");
+    const quote = place.row(olivia, "三点见").locator("button.mk-quote");
+    await quote.getByText("Tea at three?").waitFor();
+    await quote.press("Enter");
+    await until("the quoted message is marked", () => first(olivia, "Tea").getAttribute("data-marked"));
+    assert.equal(await xiaoyu.getByRole("button", { name: zh.marks.no_quote }).count(), 0);
+  });
+
+  step(`${kind}: whoever is asked confirms, and the sender sees who has not; a bot is not asked`, async () => {
+    await call(people.olivia.token, "POST", "/bots", { name: `builder-${kind}`, channel_ids: [place.channel] });
+    await place.pane(olivia).getByRole("button", { name: en.writing.receipt }).click();
+    await olivia.getByText(en.marks.asks).waitFor();
+    await place.field(olivia).fill("Fire drill at four");
+    await olivia.keyboard.press("Enter");
+    const told = (count) => first(olivia, "Fire drill").getByText(fill(en.marks.confirmed, { count, all: 1 }));
+    await told(0).click();
+    const dialog = olivia.getByRole("dialog", { name: en.marks.receipts });
+    await dialog.getByRole("listitem").filter({ hasText: "林晓雨" }).getByText(en.marks.not_yet).waitFor();
+    assert.equal(await dialog.getByRole("listitem").count(), 1);
+    await dialog.getByRole("button", { name: en.marks.remind }).click();
+    await place.row(xiaoyu, en.marks.reminder).locator('mark[data-call="me"]').waitFor();
+    await screen(xiaoyu, `answers-receipt-${kind}`);
+    await first(xiaoyu, "Fire drill").getByRole("button", { name: zh.marks.confirm, exact: true }).click();
+    await told(1).waitFor();
+    await place.audit(olivia, "answers", until);
+  });
+
+  step(`${kind}: one sees who has read a message`, async () => {
+    await until("the read mark", async () => {
+      const { items } = await ask(people.olivia.token, "GET", `/channels/${place.id}/read-marks`);
+      return items.some(({ user_id, read_seq }) => user_id === people.xiaoyu.user.id && read_seq === 4);
+    });
+    await act(olivia, "Fire drill", en.marks.more);
+    await olivia.getByRole("menuitem", { name: en.marks.who_read }).click();
+    const dialog = olivia.getByRole("dialog", { name: en.marks.who_read });
+    await dialog.getByText(fill(en.marks.have_read, { count: 1 }), { exact: true }).waitFor();
+    await dialog.getByRole("list").first().getByText("林晓雨").waitFor();
+    await olivia.keyboard.press("Escape");
+    await dialog.waitFor({ state: "detached" });
+    await place.row(olivia, en.marks.reminder).locator("button.mk-read").waitFor();
+  });
+
+  step(`${kind}: an edited message keeps what it said`, async () => {
+    await act(olivia, "Tea", en.chat.edit);
+    await olivia.getByText(en.chat.edit_warning).waitFor();
+    await olivia.getByRole("textbox", { name: en.composer.edit_label }).fill("Tea at five?");
+    await olivia.keyboard.press("Enter");
+    await first(xiaoyu, "Tea at five?").waitFor();
+    await act(xiaoyu, "Tea at five?", zh.marks.more);
+    await xiaoyu.getByRole("menuitem", { name: zh.marks.earlier }).click();
+    await xiaoyu.getByRole("dialog", { name: zh.marks.earlier }).getByText("Tea at three?").waitFor();
+  });
+
+  step(`${kind}: on a phone all of it has room`, async () => {
+    await olivia.setViewportSize({ width: 390, height: 844 });
+    await place.row(olivia, "三点见").locator(".mk-quote").waitFor();
+    await fits(olivia, "a quote", until);
+    await place.audit(olivia, "answers-phone", until);
+    await olivia.setViewportSize({ width: 1440, height: 900 });
+  });
+}

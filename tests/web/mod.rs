@@ -198,6 +198,11 @@ fn people_react_pin_and_save() {
 }
 
 #[test]
+fn messages_are_acted_on_by_menu_keys_and_touch() {
+    with_a_server("actions.mjs", &[]);
+}
+
+#[test]
 fn people_quote_call_and_confirm() {
     with_a_server("answers.mjs", &[]);
 }

@@ -1,5 +1,6 @@
 // Message actions are tested twice: on a message of a channel, and on a reply in a thread.
 import { randomUUID } from "node:crypto";
+import { audit } from "./audit.mjs";
 import { URL_BASE, ask } from "./people.mjs";
 
 export const PLACES = ["channel", "thread"];
@@ -32,6 +33,10 @@ function place({ area, ...facts }) {
     field: (page) => pane(page).locator(".ch-composer textarea"),
     say: (token, body, more) => say(token, facts.id, body, more),
     messages: async (token) => (await ask(token, "GET", `/channels/${facts.id}/messages`)).items,
+    /** Looks for barriers in the first of the places only: the screens are the same in both. */
+    audit: async (...what) => {
+      if (facts.kind === PLACES[0]) await audit(...what);
+    },
     open: async (page) => {
       await page.goto(`${URL_BASE}${facts.path}`);
       await pane(page).getByRole("log").waitFor();

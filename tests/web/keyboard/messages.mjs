@@ -4,38 +4,38 @@ import { readFileSync } from "node:fs";
 import { fill } from "../browser.mjs";
 import {
   act, afterOwnMenu, as, audited, button, choose, closed, counted, enter, escape, field, focused, holds, list, main,
-  message, more, named, opened, ownMenu, page, panel, picture, piece, press, reach, room, say, search, shows, t, tab,
-  type, until, use, visit,
+  message, more, named, opened, ownMenu, page, panel, picture, piece, pieceInPlaces, press, reach, room, say, search,
+  shows, t, tab, type, until, use, visit,
 } from "./tour.mjs";
 
-piece("quotes: an answer leads back to its message, and an edit keeps what it said", async () => {
-  await say("wei", await room("canteen"), "中午吃什么？Lunch at noon?");
-  await visit("canteen");
-  await act(message("Lunch"), t.marks.quote);
-  await focused(field());
+pieceInPlaces("quotes: an answer leads back to its message, and an edit keeps what it said", async (place) => {
+  await say("wei", place.id, "中午吃什么？Lunch at noon?");
+  await place.enter();
+  await act(message("Lunch", place.pane), t.marks.quote);
+  await focused(field(place.pane));
   await type("Soup");
   await picture("quoting");
   await press("Enter");
-  await shows(message("Soup").locator(".mk-quote"), "Lunch");
+  await shows(message("Soup", place.pane).locator(".mk-quote"), "Lunch");
   await press("ArrowUp");
   const edit = named("textbox", t.composer.edit_label);
   await focused(edit);
   await picture("editing");
   await enter("，好吗");
-  await closed(edit, field());
-  const answer = message("Soup，好吗");
+  await closed(edit, field(place.pane));
+  const answer = message("Soup，好吗", place.pane);
   await use(answer.locator(".mk-quote"));
-  await focused(message("Lunch"));
+  await focused(message("Lunch", place.pane));
   await more(answer, t.marks.earlier);
   const earlier = await opened(t.marks.earlier);
   await shows(earlier, /^Soup$/);
-  await audited("earlier");
+  await place.audited("earlier");
   await escape(earlier, answer);
   await act(answer, t.chat.delete);
   const asked = await opened(t.chat.delete_title);
   await picture("delete");
   await use(button(t.chat.delete, asked));
-  await closed(asked, main.locator("article", { hasText: t.chat.deleted }));
+  await closed(asked, place.pane.locator("article", { hasText: t.chat.deleted }));
 });
 
 piece("threads: replies by an input method, also to the channel, and the list of those followed", async () => {
@@ -78,12 +78,11 @@ piece("threads: replies by an input method, also to the channel, and the list of
   await picture("thread", "address");
 });
 
-piece("reactions: any emoji, who chose it, and taking it back", async () => {
-  const channel = await room("news");
-  await say("wei", channel, "海报印好了。The posters are ready.");
-  await as("tom", "PUT", `/channels/${channel}/messages/1/reactions/${encodeURIComponent("🎉")}`, {});
-  await visit("news");
-  const row = message("posters");
+pieceInPlaces("reactions: any emoji, who chose it, and taking it back", async (place) => {
+  await say("wei", place.id, "海报印好了。The posters are ready.");
+  await as("tom", "PUT", `/channels/${place.id}/messages/1/reactions/${encodeURIComponent("🎉")}`, {});
+  await place.enter();
+  const row = message("posters", place.pane);
   const chip = (emoji, count) => button(fill(t.marks[count === 1 ? "chip_one" : "chip_other"], { emoji, count }), row);
   await act(row, t.marks.react);
   const choice = await opened(t.marks.react);
@@ -133,37 +132,37 @@ piece("mentions: by initials, and the list of one's own", async () => {
   await message("茶好了").locator("mark").waitFor();
 });
 
-piece("receipts: confirming, who has read and confirmed, the table, and a reminder", async () => {
-  const channel = await room("safety");
-  await say("wei", channel, "新的安全规定，请确认。", { receipt: true });
-  await visit("safety");
-  await use(button(t.marks.confirm, message("安全规定")));
-  await shows(message("安全规定"), t.marks.confirmed_too);
-  await focused(message("安全规定"));
-  await use(button(t.writing.receipt, main));
-  await focused(field());
+pieceInPlaces("receipts: confirming, who has read and confirmed, the table, and a reminder", async (place) => {
+  await say("wei", place.id, "新的安全规定，请确认。", { receipt: true });
+  await place.enter();
+  await use(button(t.marks.confirm, message("安全规定", place.pane)));
+  await shows(message("安全规定", place.pane), t.marks.confirmed_too);
+  await focused(message("安全规定", place.pane));
+  await use(button(t.writing.receipt, place.pane));
+  await focused(field(place.pane));
   await picture("asking");
-  await Promise.all([page.waitForResponse(`**/${channel}/read-marks`), enter("Drill")]);
-  const row = message("Drill");
+  await Promise.all([page.waitForResponse(`**/${place.id}/read-marks`), enter("Drill")]);
+  const row = message("Drill", place.pane);
   await row.waitFor();
-  await as("wei", "PUT", `/channels/${channel}/messages/2/receipt`, {});
-  await as("wei", "POST", `/channels/${channel}/read`, { seq: 2 });
+  await as("wei", "PUT", `/channels/${place.id}/messages/2/receipt`, {});
+  // In a thread, reading is polled for; a reply shows at once that its author has read.
+  await (place.root ? say("wei", place.id, "收到") : as("wei", "POST", `/channels/${place.id}/read`, { seq: 2 }));
   const read = button(fill(t.marks.read_by, { count: 1 }), row);
   await use(read);
   const readers = await opened(t.marks.who_read);
   await shows(readers.getByRole("list").first(), "张伟");
-  await audited("readers");
+  await place.audited("readers");
   await escape(readers, read);
   await use(button(fill(t.marks.confirmed, { count: 1, all: 2 }), row));
   const receipts = await opened(t.marks.receipts);
   await shows(receipts.locator("li", { hasText: "Tom Becker" }), t.marks.not_yet);
-  await audited("receipts");
+  await place.audited("receipts");
   const [table] = await Promise.all([page.waitForEvent("download"), use(button(t.marks.export, receipts))]);
   assert.match(readFileSync(await table.path(), "utf8"), /张伟/);
   await focused(receipts);
   await use(button(t.marks.remind, receipts));
-  await closed(receipts, main);
-  await message(`@tom ${t.marks.reminder}`).waitFor();
+  await closed(receipts, place.pane);
+  await message(`@tom ${t.marks.reminder}`, place.pane).waitFor();
 });
 
 piece("later: a draft, a scheduled message and a reminder", async () => {

@@ -4,25 +4,26 @@ import { fill } from "../browser.mjs";
 import { URL_BASE } from "../people.mjs";
 import {
   DESK, DOWN, PHONE, act, afterOwnMenu, as, audited, button, choose, closed, counted, details, enter, escape, field,
-  focused, list, main, message, more, named, opened, ownMenu, page, panel, people, picture, piece, press, reach, room,
-  say, search, shows, t, tab, toMessage, type, until, use, visit, write,
+  focused, list, main, message, more, named, opened, ownMenu, page, panel, people, picture, piece, pieceInPlaces, press,
+  reach, room, say, search, shows, t, toMessage, type, until, use, visit, write,
 } from "./tour.mjs";
 
-piece("keeping: pinned and saved messages lead back to their place", async () => {
-  await say("wei", await room("office"), "门禁密码每月更换。The door code changes monthly.");
-  await visit("office");
-  const row = message("door code");
+pieceInPlaces("keeping: pinned and saved messages lead back to their place", async (place) => {
+  await say("wei", place.id, "门禁密码每月更换。The door code changes monthly.");
+  await place.enter();
+  const row = message("door code", place.pane);
   await act(row, t.marks.save);
   await shows(row, t.marks.saved);
   await act(row, t.marks.pin);
   await shows(row, t.marks.pinned);
-  await details();
-  await tab(t.marks.pins, panel);
+  await use(button(counted(t.marks, "pin_count", 1), main));
+  await focused(panel);
   await picture("pins", "address");
   await use(panel.getByRole("button", { name: "door code" }));
   await focused(row);
   await use(button(t.common.close, panel));
   await closed(panel, main);
+  await place.enter();
   await toMessage(row);
   await until("the index has it", async () => (await as("olivia", "GET", "/search?q=is:saved")).items.length > 0);
   const found = await search("is:saved ");

@@ -5,6 +5,7 @@ import { after, test } from "node:test";
 import { audit } from "../audit.mjs";
 import { fill, launch, patience, screen, texts } from "../browser.mjs";
 import { URL_BASE, call, gather, http, signedIn } from "../people.mjs";
+import { PLACES, createPlace } from "../places.mjs";
 
 const { HOLDFAST_LANGUAGE: locale = "en", HOLDFAST_SCREENS } = process.env;
 const WAIT_MS = 30_000;
@@ -145,7 +146,8 @@ export async function tab(name, within) {
 /** Tab leads into the messages, and the arrow keys to one of them. */
 export async function toMessage(row) {
   if (await row.evaluate((one) => one.contains(document.activeElement))) return;
-  if ((await main.locator("article:focus-within").count()) === 0) await reach(main.locator(".ch-scroll"));
+  const log = row.locator('xpath=ancestor::*[@role="log"]');
+  if ((await log.locator("article:focus-within").count()) === 0) await reach(log);
   await reach(row, DOWN);
 }
 
@@ -243,3 +245,25 @@ export const piece = (name, steps) =>
     assert.deepEqual(thrown.splice(0), []);
     inChat = true;
   });
+
+/**
+ * A piece about the actions of a message: it runs in a channel and in a thread. `steps` gets the place, with `pane`, the part of the
+ * page that shows it, `enter`, which goes there by keyboard, and `audited`, which looks for barriers in the first place only.
+ */
+export function pieceInPlaces(name, steps) {
+  const channel = name.split(":")[0];
+  for (const kind of PLACES) {
+    piece(`${name} (${kind})`, async () => {
+      const member_ids = [people.wei.user.id, people.tom.user.id];
+      const place = await createPlace(kind, people.olivia.token, { name: channel, member_ids });
+      const enter = async () => {
+        await visit(`${channel}-${kind}`);
+        if (!place.root) return;
+        await toMessage(message(place.root.body));
+        await press("t");
+        await focused(field(panel));
+      };
+      await steps({ ...place, pane: place.root ? panel : main, enter, audited: kind === PLACES[0] ? audited : picture });
+    });
+  }
+}

@@ -4,6 +4,7 @@ import "./chat.css";
 import "./sidebar.css";
 import "./around.css";
 import "./look.css";
+import "./touch.css";
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { RouterProvider } from "@tanstack/react-router";
 import { useEffect, useState } from "react";

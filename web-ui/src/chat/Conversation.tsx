@@ -9,8 +9,9 @@ import { toApiError } from "../api/errors";
 import type { ChannelEntry } from "../api/types";
 import { useFiles } from "../files/load";
 import { useSubmit } from "../login/fields";
+import { useMarks } from "../marks/load";
 import { useLive, useStore } from "../store/live";
-import { directPeer, may } from "../store/state";
+import { directPeer, isAmongPeople, may } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
@@ -132,6 +133,7 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
   const direct = entry.channel.kind === "direct";
   const peer = directPeer(entry, me.id);
   const online = useLive((state) => state.online.has(peer));
+  const marks = useMarks();
   useMemberCount(entry.channel.id);
   const shown = panel !== undefined && !panel.startsWith("thread-");
   const toggle = () => go.panel(shown ? undefined : "details");
@@ -156,6 +158,7 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
           </span>
         ) : null}
       </div>
+      {marks ? <marks.PinsButton channelId={entry.channel.id} /> : null}
       {direct ? null : (
         <UnstyledButton
           className="ch-count"
@@ -213,6 +216,17 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
   const open = panel !== undefined;
   const isThread = panel?.startsWith("thread-") ?? false;
   const name = t(isThread ? "chat.thread" : "details.title");
+  const heading = isThread ? (
+    <span className="ch-thread-title">
+      {name}
+      {/* Screen readers get it from the name of the thread's log. */}
+      <small dir="auto" aria-hidden="true">
+        {isAmongPeople(entry) ? title : `#${title}`}
+      </small>
+    </span>
+  ) : (
+    name
+  );
   const details = (
     <Suspense fallback={<Loading />}>
       <Details entry={entry} title={title} />
@@ -243,7 +257,7 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
         aria-label={name}
       >
         <div className="ch-details-top">
-          <h2>{name}</h2>
+          <h2>{heading}</h2>
           <ActionIcon
             variant="subtle"
             color="gray"
@@ -265,7 +279,7 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
       position="right"
       size={isThread || narrow ? "100%" : 360}
       classNames={isThread ? { body: "th-drawer" } : {}}
-      title={name}
+      title={heading}
       closeButtonProps={{ "aria-label": t("common.close") }}
     >
       {details}

@@ -88,6 +88,7 @@ export function EditBox({ message, onDone }: { message: Message; onDone: () => v
         onCompositionEnd={ime.onCompositionEnd}
       />
       {writing ? <writing.Offers area={area} ime={ime} channelId={message.channel_id} /> : null}
+      <p className="ch-edit-warning">{t("chat.edit_warning")}</p>
       <ErrorNote error={error} />
       <div className="hf-row">
         <Button size="compact-sm" onClick={save} loading={busy} disabled={invalid}>

@@ -1,10 +1,12 @@
 // The state of the event stream, and only of it: other calls that succeed or fail never change this banner.
 import { UnstyledButton } from "@mantine/core";
+import { useQueryClient } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { useLive, useStore } from "../store/live";
 import { useSecondsLeft } from "../ui/feedback";
 import { Icon } from "../ui/icons";
+import { announceReconnection } from "../ui/reconnection";
 
 const RECONNECTED_SHOWN_MS = 3_000;
 /** Short pauses only flicker: below this the number of seconds is not worth showing. */
@@ -25,6 +27,7 @@ export function LinkBanner() {
     const timer = setTimeout(() => setPhase("fine"), RECONNECTED_SHOWN_MS);
     return () => clearTimeout(timer);
   }, [phase]);
+  useRecovery(phase === "back");
   return (
     <div role="status" className="ch-banner" data-phase={phase}>
       {phase === "lost" ? (
@@ -50,4 +53,18 @@ export function LinkBanner() {
       ) : null}
     </div>
   );
+}
+
+/** When the stream or the device's network is back, failed reads are repeated and notes about the lost connection go away. */
+function useRecovery(isBack: boolean): void {
+  const queries = useQueryClient();
+  useEffect(() => {
+    const recover = () => {
+      announceReconnection();
+      void queries.refetchQueries({ type: "active", predicate: (query) => query.state.status === "error" });
+    };
+    if (isBack) recover();
+    window.addEventListener("online", recover);
+    return () => window.removeEventListener("online", recover);
+  }, [queries, isBack]);
 }

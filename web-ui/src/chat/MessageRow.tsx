@@ -1,6 +1,6 @@
 // One message: who, when, text, and what comes later: files, reactions, and what can be done with it.
 import "./message.css";
-import { memo, type ReactNode, useState } from "react";
+import { memo, type ReactNode, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useFiles } from "../files/load";
@@ -31,6 +31,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
   const store = useStore();
   const sender = useLive((state) => state.users[message.sender_id]);
   const own = useLive((state) => state.me.id === message.sender_id);
+  const row = useRef<HTMLElement>(null);
   const [hovered, setHovered] = useState(false);
   const [focused, setFocused] = useState(false);
   const [deleting, setDeleting] = useState(false);
@@ -42,6 +43,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
   const links = useLinks();
   return (
     <article
+      ref={row}
       className="ch-msg"
       data-seq={message.seq}
       data-row=""
@@ -79,18 +81,18 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
         {marks && !deleted ? (
           <marks.Marks
             message={message}
-            own={own}
+            row={row}
             active={(hovered || focused) && !editing}
             onEdit={() => onEdit(message.seq)}
             onDelete={() => setDeleting(true)}
           />
         ) : null}
       </MessageHead>
-      {own ? (
+      {own || deleting ? (
         <Confirm
           opened={deleting}
-          title={t("chat.delete_title")}
-          text={t("chat.delete_hint")}
+          title={own ? t("chat.delete_title") : t("chat.delete_other_title", { name })}
+          text={t(own ? "chat.delete_hint" : "chat.delete_other_hint")}
           confirm={t("chat.delete")}
           onClose={() => setDeleting(false)}
           onConfirm={() => store.remove(message)}

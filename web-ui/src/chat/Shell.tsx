@@ -9,6 +9,7 @@ import { Trail } from "../search/load";
 import { useLive } from "../store/live";
 import { keepFocus } from "../ui/focus";
 import { useFreshPage } from "../ui/fresh-page";
+import { ConversationKeys } from "./ConversationKeys";
 import { keyIn } from "./keys";
 import { LinkBanner } from "./LinkBanner";
 import { NavContext } from "./nav";
@@ -36,6 +37,7 @@ export function Shell() {
   if (narrow && home) {
     return (
       <NavContext value={nav}>
+        <ConversationKeys />
         <main className="ch-main ch-first">
           <LinkBanner />
           <Sidebar />
@@ -48,6 +50,7 @@ export function Shell() {
   }
   return (
     <NavContext value={nav}>
+      <ConversationKeys />
       <a className="ch-skip" href="#messages">
         {t("nav.skip")}
       </a>

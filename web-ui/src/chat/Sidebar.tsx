@@ -199,7 +199,7 @@ function Rows({ narrow }: { narrow: boolean }) {
 }
 
 /** Remembers whether the open conversation was unread when it was opened, or became so while nobody looked. */
-function useOpenPlace(id: string | undefined, entry: ChannelEntry | undefined): Order["open"] {
+export function useOpenPlace(id: string | undefined, entry: ChannelEntry | undefined): Order["open"] {
   const [place, setPlace] = useState<Order["open"]>(null);
   const loud = entry !== undefined && isLoud(entry);
   if ((place?.id ?? undefined) !== id) {

@@ -20,6 +20,16 @@ test("a key means what the table says, in its place only", () => {
   expect(keyIn("writing", press("Enter", { shiftKey: true }))).toBe("line");
 });
 
+test("modifiers tell the keys for conversations apart, and those of a message have none", () => {
+  expect(keyIn("conversations", press("ArrowDown", { altKey: true }))).toBe("next");
+  expect(keyIn("conversations", press("ArrowUp", { altKey: true, shiftKey: true }))).toBe("previous_unread");
+  expect(keyIn("conversations", press("ArrowDown"))).toBeUndefined();
+  expect(keyIn("conversations", press("Escape", { shiftKey: true }))).toBe("read_all");
+  expect(keyIn("message", press("r"))).toBe("react");
+  expect(keyIn("message", press("r", { ctrlKey: true }))).toBeUndefined();
+  expect(keyIn("message", press("e", { altKey: true }))).toBeUndefined();
+});
+
 test("signs count however a keyboard makes them", () => {
   expect(keyIn("anywhere", press("?", { shiftKey: true }))).toBe("keys");
   expect(keyIn("anywhere", press("？", { shiftKey: true }))).toBe("keys");

@@ -154,7 +154,7 @@ export function useGo() {
         const panel = threadPanel(seq, at);
         if (held().pathname !== `/c/${channel_id}`) {
           void navigate({ to: "/c/$channelId", params: { channelId: channel_id }, search: { m: seq, panel } });
-        } else if ((held().search as ViewSearch).panel !== panel) {
+        } else if ((held().search as ViewSearch).panel !== panel || isOver(held().search)) {
           open({ panel, dialog: undefined }, window.matchMedia(BESIDE).matches);
         }
       },

@@ -1,64 +1,99 @@
-// What can be done with a message: the buttons that show while it is pointed at or has the focus.
-import type { ReactNode } from "react";
+// The actions of the message that is pointed at or has the focus: a toolbar with a menu, or a sheet on a touch screen, and their keys.
+import { type RefObject, useEffect } from "react";
 import { useTranslation } from "react-i18next";
-import type { Message } from "../api/types";
-import { useGo } from "../chat/router";
-import { THREAD } from "../chat/ThreadsRow";
-import { useStore } from "../store/live";
-import { Icon as Common, Drawing } from "../ui/icons";
+import { isTyping, KEYS, keyIn } from "../chat/keys";
+import { ActionDialog, type DialogName } from "./ActionDialog";
+import { ActionSheet } from "./ActionSheet";
+import { type Action, type ActionContext, useActionList } from "./action-list";
 import { Choose } from "./Choose";
 import { favourites } from "./emoji";
-import { Icon } from "./icons";
 import { MoreActions } from "./MoreActions";
-import type { Marking } from "./marking";
 
 const FAVOURITES = 3;
 
-interface Props {
-  message: Message;
-  own: boolean;
-  marking: Marking;
-  /** The choice of a reaction; null where nobody can react. */
-  choose: Omit<Parameters<typeof Choose>[0], "className"> | null;
-  mayPin: boolean;
-  mayWrite: boolean;
-  more: { opened: boolean; onOpen: (opened: boolean) => void };
-  onEdit: () => void;
-  onDelete: () => void;
+/** What is open above a message. On a touch screen the sheet stands for both `react` and `menu`. */
+export type Overlay = "react" | "menu" | DialogName;
+
+interface Props extends Omit<ActionContext, "onDialog"> {
+  row: RefObject<HTMLElement | null>;
+  touch: boolean;
+  overlay: Overlay | null;
+  onOverlay: (overlay: Overlay | null) => void;
 }
 
-export function Actions({ message, own, marking, choose, mayPin, mayWrite, more, onEdit, onDelete }: Props) {
+export function Actions({ row, touch, overlay, onOverlay, ...context }: Props) {
   const { t } = useTranslation();
-  const store = useStore();
-  const button = (content: ReactNode, label: string, act: () => void) => (
-    <button key={label} type="button" aria-label={label} title={label} onClick={act}>
-      {content}
-    </button>
-  );
-  const go = useGo();
+  const { message, entry, marking } = context;
+  const actions = useActionList({ ...context, onDialog: onOverlay });
+  const onReact = entry.channel.archived ? null : marking.react;
+
+  // Keys pressed in a dialog or menu do not get here: these are not inside the row's element.
+  useEffect(() => {
+    const element = row.current;
+    const onKey = (event: KeyboardEvent) => {
+      const key = isTyping(event) || event.repeat ? undefined : keyIn("message", event);
+      if (!key) return;
+      const opens = key === "menu" || (key === "react" && onReact !== null);
+      const run = opens ? () => onOverlay(key) : actions.find((action) => action.key === key)?.run;
+      if (!run) return;
+      event.preventDefault();
+      // A menu would take the key that opens it for one pressed outside of it, and close.
+      event.stopPropagation();
+      run();
+    };
+    element?.addEventListener("keydown", onKey);
+    return () => element?.removeEventListener("keydown", onKey);
+  });
+
+  const isPopup = overlay === "menu" || overlay === "react";
+  const dialog =
+    overlay && !isPopup ? <ActionDialog name={overlay} message={message} onClose={() => onOverlay(null)} /> : null;
+  if (touch) {
+    const close = () => {
+      row.current?.focus({ preventScroll: true });
+      onOverlay(null);
+    };
+    return isPopup ? <ActionSheet message={message} actions={actions} onReact={onReact} onClose={close} /> : dialog;
+  }
+  const toggle = (name: Overlay) => ({
+    opened: overlay === name,
+    onOpen: (opened: boolean) => onOverlay(opened ? name : null),
+  });
   return (
-    <div className="ch-actions" role="toolbar" aria-label={t("chat.actions")}>
-      {choose ? (
-        <>
-          <span className="mk-favourites">
-            {favourites(FAVOURITES).map((emoji) =>
-              button(emoji, t("marks.react_with", { emoji }), () => marking.react(emoji)),
-            )}
-          </span>
-          <Choose {...choose} />
-        </>
-      ) : null}
-      {message.root ? null : button(<Drawing path={THREAD} size={16} />, t("chat.reply"), () => go.thread(message))}
-      {mayWrite
-        ? button(<Common name="quote" size={16} />, t("marks.quote"), () =>
-            store.accompany(message.channel_id, { quote: message }),
-          )
-        : null}
-      {button(<Icon name="save" />, t(message.saved ? "marks.unsave" : "marks.save"), marking.save)}
-      {mayPin ? button(<Icon name="pin" />, t(message.pinned ? "marks.unpin" : "marks.pin"), marking.pin) : null}
-      {own && !message.forwarded ? button(<Common name="edit" size={16} />, t("chat.edit"), onEdit) : null}
-      {own ? button(<Common name="trash" size={16} />, t("chat.delete"), onDelete) : null}
-      <MoreActions message={message} {...more} />
-    </div>
+    <>
+      <div className="ch-actions" role="toolbar" aria-label={t("chat.actions")}>
+        {onReact ? (
+          <>
+            <span className="mk-favourites">
+              {favourites(FAVOURITES).map((emoji) => (
+                <Tool
+                  key={emoji}
+                  action={{ label: t("marks.react_with", { emoji }), icon: emoji, run: () => onReact(emoji) }}
+                />
+              ))}
+            </span>
+            <Choose {...toggle("react")} onChoose={onReact} />
+          </>
+        ) : null}
+        {actions.map((action) => (action.inToolbar ? <Tool key={action.key} action={action} /> : null))}
+        <MoreActions actions={actions.filter((action) => !action.inToolbar)} {...toggle("menu")} />
+      </div>
+      {dialog}
+    </>
+  );
+}
+
+function Tool({ action: { label, icon, key, run } }: { action: Action }) {
+  const shortcut = key && KEYS.message[key];
+  return (
+    <button
+      type="button"
+      aria-label={label}
+      aria-keyshortcuts={shortcut}
+      title={shortcut ? `${label} (${shortcut})` : label}
+      onClick={run}
+    >
+      {icon}
+    </button>
   );
 }

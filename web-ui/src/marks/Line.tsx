@@ -34,7 +34,7 @@ export function Line({ message, about, remove }: Props) {
           <span className="mk-text" dir="auto">
             {lineOf(message, t)}
           </span>
-          <small dir="auto">{about}</small>
+          <small dir="auto">{message.root ? `${about} · ${t("marks.in_thread")}` : about}</small>
         </span>
       </button>
       {remove ? (

@@ -1,15 +1,17 @@
 // What stands under the text of a message: that it is pinned or saved, its reactions, and what can be done with it.
-import { useState } from "react";
+import { useMediaQuery } from "@mantine/hooks";
+import { type RefObject, useCallback, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useEntry } from "../chat/names";
-import { isAmongPeople, may } from "../store/state";
+import { TOUCH } from "../chat/text-field";
 import { ErrorNote } from "../ui/feedback";
 import { Icon as Common } from "../ui/icons";
-import { Actions } from "./Actions";
+import { Actions, type Overlay } from "./Actions";
 import { Chip } from "./Chip";
 import { Choose } from "./Choose";
 import { Icon } from "./icons";
+import { useLongPress } from "./long-press";
 import { useMarking } from "./marking";
 import { ReadBy, useIsNewest } from "./ReadBy";
 import { Receipt } from "./Receipt";
@@ -17,28 +19,26 @@ import { Who } from "./Who";
 
 interface Props {
   message: Message;
-  own: boolean;
+  /** The element of the whole message. */
+  row: RefObject<HTMLElement | null>;
   /** Somebody points at the message, or the keyboard is in it. */
   active: boolean;
   onEdit: () => void;
   onDelete: () => void;
 }
 
-export function Marks({ message, own, active, onEdit, onDelete }: Props) {
+export function Marks({ message, row, active, onEdit, onDelete }: Props) {
   const { t } = useTranslation();
   const marking = useMarking(message);
   const entry = useEntry(message.channel_id);
-  const [choosing, setChoosing] = useState<"below" | "above" | null>(null);
+  const [choosing, setChoosing] = useState(false);
   const [asking, setAsking] = useState(false);
-  const [more, setMore] = useState(false);
+  const [overlay, setOverlay] = useState<Overlay | null>(null);
   const newest = useIsNewest(message);
   const open = entry !== undefined && !entry.channel.archived;
-  const mayPin = open && (isAmongPeople(entry) || may(entry, "moderate"));
-  const choose = (place: "below" | "above") => ({
-    opened: choosing === place,
-    onOpen: (opened: boolean) => setChoosing(opened ? place : null),
-    onChoose: marking.react,
-  });
+  const touch = useMediaQuery(TOUCH, false, { getInitialValueInEffect: false });
+  const openSheet = useCallback(() => setOverlay("menu"), []);
+  useLongPress(row, openSheet, touch);
   return (
     <>
       {message.pinned || message.saved ? (
@@ -59,7 +59,9 @@ export function Marks({ message, own, active, onEdit, onDelete }: Props) {
               onToggle={() => marking.react(reaction.emoji)}
             />
           ))}
-          {open ? <Choose className="mk-quiet" {...choose("below")} /> : null}
+          {open ? (
+            <Choose className="mk-quiet" opened={choosing} onOpen={setChoosing} onChoose={marking.react} />
+          ) : null}
           <button
             type="button"
             className="mk-quiet"
@@ -72,17 +74,29 @@ export function Marks({ message, own, active, onEdit, onDelete }: Props) {
         </div>
       ) : null}
       {message.receipt ? <Receipt message={message} /> : null}
-      {newest && !message.root ? <ReadBy message={message} /> : null}
+      {newest ? <ReadBy message={message} /> : null}
       <ErrorNote error={marking.error} />
-      {active || more || choosing === "above" ? (
+      {touch ? (
+        <button
+          type="button"
+          className="mk-open-sheet"
+          data-active={active || undefined}
+          aria-label={t("marks.more")}
+          aria-haspopup="dialog"
+          onClick={openSheet}
+        >
+          <Common name="more" size={18} />
+        </button>
+      ) : null}
+      {entry && (active || overlay) ? (
         <Actions
           message={message}
-          own={own}
+          entry={entry}
           marking={marking}
-          choose={open ? choose("above") : null}
-          mayPin={mayPin}
-          mayWrite={open && may(entry, "write")}
-          more={{ opened: more, onOpen: setMore }}
+          row={row}
+          touch={touch}
+          overlay={overlay}
+          onOverlay={setOverlay}
           onEdit={onEdit}
           onDelete={onDelete}
         />

@@ -1,32 +1,25 @@
 // The pinned messages of a conversation, in its details.
-import { useQuery } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry, Message } from "../api/types";
 import { useNames } from "../chat/names";
 import { useStore } from "../store/live";
-import { isAmongPeople, may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
 import * as calls from "./calls";
 import { Line } from "./Line";
 import { useNews } from "./news";
+import { mayPin, usePins } from "./pinned";
 
 export function Pins({ entry }: { entry: ChannelEntry }) {
   const { t } = useTranslation();
   const store = useStore();
   const names = useNames();
-  const { id, archived } = entry.channel;
-  const { data, error, isPending, refetch } = useQuery({
-    queryKey: ["pins", id],
-    queryFn: () => calls.pins(id),
-    staleTime: 0,
-  });
+  const { data, error, isPending, refetch } = usePins(entry.channel.id);
   useNews(refetch);
   useEffect(() => {
     store.needUsers(data?.items.flatMap(({ message, user_id }) => [message.sender_id, user_id]) ?? []);
   }, [store, data]);
   const [failure, setFailure] = useState<unknown>(null);
-  const mayPin = !archived && (isAmongPeople(entry) || may(entry, "moderate"));
   const unpin = (message: Message) => {
     setFailure(null);
     calls.pin(message, false).then(() => refetch(), setFailure);
@@ -40,7 +33,7 @@ export function Pins({ entry }: { entry: ChannelEntry }) {
             key={message.id}
             message={message}
             about={t("marks.pinned_by", { name: names(user_id) })}
-            remove={mayPin ? { label: t("marks.unpin"), act: () => unpin(message) } : null}
+            remove={mayPin(entry) ? { label: t("marks.unpin"), act: () => unpin(message) } : null}
           />
         ))}
       </ul>

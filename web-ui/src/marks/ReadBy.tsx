@@ -30,7 +30,10 @@ export function ReadBy({ message }: { message: Message }) {
   return (
     <>
       <button type="button" className="mk-read" onClick={() => setAsking(true)}>
-        {readers.length === others.length ? t("marks.read_by_all") : t("marks.read_by", { count: readers.length })}
+        {/* In a thread only followers have a read mark. */}
+        {readers.length === others.length && !message.root
+          ? t("marks.read_by_all")
+          : t("marks.read_by", { count: readers.length })}
       </button>
       {asking ? <Readers message={message} onClose={() => setAsking(false)} /> : null}
     </>
@@ -66,6 +69,7 @@ export function Readers({ message, onClose }: { message: Message; onClose: () =>
         <>
           {list(t("marks.have_read", { count: read?.length ?? 0 }), read)}
           {list(t("marks.have_not_read", { count: unread?.length ?? 0 }), unread)}
+          {message.root ? <p className="hf-dim">{t("marks.read_followers")}</p> : null}
         </>
       ) : (
         <p className="hf-dim">{t("marks.read_hidden")}</p>

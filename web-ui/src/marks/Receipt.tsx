@@ -1,6 +1,6 @@
 // A message that everybody is asked to confirm: a button for those who are asked, and for all who has and who has not.
 import { Button, Modal } from "@mantine/core";
-import { useInfiniteQuery } from "@tanstack/react-query";
+import { keepPreviousData, useInfiniteQuery, useQuery } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
@@ -23,7 +23,15 @@ const CALLED_MAX = 50;
 export function Receipt({ message }: { message: Message }) {
   const { t } = useTranslation();
   const own = useLive((state) => state.me.id === message.sender_id);
-  const members = useLive((state) => state.channels[channelOf(message)]?.channel.member_count ?? 0);
+  // The total changes with the members, not with their confirmations.
+  const memberEpoch = useLive((state) => state.memberEpoch[channelOf(message)] ?? 0);
+  const status = useQuery({
+    queryKey: ["receipt", message.id, memberEpoch],
+    queryFn: () => calls.receiptStatus(message),
+    placeholderData: keepPreviousData,
+  });
+  const total = status.data?.total;
+  const asked = status.data?.asked ?? (status.isError && !own);
   const [asking, setAsking] = useState(false);
   const { busy, error, submit } = useSubmit(async () => {
     await calls.confirm(message);
@@ -31,7 +39,7 @@ export function Receipt({ message }: { message: Message }) {
   const { confirmed = 0, mine = false } = message.receipt ?? {};
   return (
     <div className="mk-receipt">
-      {own || mine ? null : (
+      {mine || !asked ? null : (
         <Button
           size="compact-sm"
           loading={busy}
@@ -41,9 +49,18 @@ export function Receipt({ message }: { message: Message }) {
           {t("marks.confirm")}
         </Button>
       )}
-      <button type="button" className="mk-told" onClick={() => setAsking(true)}>
+      <button
+        type="button"
+        className="mk-told"
+        onClick={() => {
+          setAsking(true);
+          void status.refetch();
+        }}
+      >
         {mine ? t("marks.confirmed_too") : null}{" "}
-        {t("marks.confirmed", { count: confirmed, all: Math.max(members - 1, 0) })}
+        {total == null
+          ? t("marks.confirmed_count", { count: confirmed })
+          : t("marks.confirmed", { count: confirmed, all: Math.max(total, confirmed) })}
       </button>
       <ErrorNote error={error} />
       {asking ? (
@@ -89,8 +106,9 @@ function People({ message, own, onDone }: { message: Message; own: boolean; onDo
     const { users } = store.get();
     const called = asked.map((one) => users[one.user_id]?.username).filter((name) => name !== undefined);
     const who = asked.length <= CALLED_MAX && called.length === asked.length ? called : ["all"];
-    store.accompany(message.channel_id, { quote: message });
-    store.send(message.channel_id, `${who.map((name) => `@${name}`).join(" ")} ${t("marks.reminder")}`);
+    const body = `${who.map((name) => `@${name}`).join(" ")} ${t("marks.reminder")}`;
+    // Not `send`: files and a quote that wait in the message box belong to another message.
+    store.sendWith(message.channel_id, body, { quote_seq: message.seq });
     onDone();
   });
   const save = useSubmit(async () => {

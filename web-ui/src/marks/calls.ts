@@ -47,6 +47,10 @@ export const mentions = (cursor?: string) =>
 export const confirm = ({ channel_id, seq }: Place) =>
   unwrap(http.PUT(`${V1}/channels/{channel_id}/messages/{seq}/receipt`, { params: { path: { channel_id, seq } } }));
 
+/** Whether a message asks this user to confirm it, and how many it asks. */
+export const receiptStatus = ({ channel_id, seq }: Place) =>
+  unwrap(http.GET(`${V1}/channels/{channel_id}/messages/{seq}/receipt`, { params: { path: { channel_id, seq } } }));
+
 /** Who is asked to confirm a message, and who has. */
 export const receipts = ({ channel_id, seq }: Place, cursor?: string) =>
   unwrap(

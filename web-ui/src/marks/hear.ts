@@ -1,10 +1,12 @@
 // What the stream tells of reactions, pins and saved messages. Each may come twice or late: the count is told whole, not its change.
 import type { Message } from "../api/types";
 import type { LiveEvent } from "../realtime/events";
+import { channelOf } from "../store/place";
 import type { LiveState } from "../store/state";
 import { isSame } from "./emoji";
 import { changed } from "./news";
 import { hasRead } from "./reading";
+import { revise } from "./revisions";
 
 export type Reacted = Extract<LiveEvent, { event: "message.reacted" }>;
 
@@ -14,8 +16,12 @@ export function hear(state: LiveState, event: LiveEvent): LiveState {
     case "message.reacted":
       return withMessage(state, event, (message) => reacted(message, event, event.user_id === state.me.id));
     case "message.pinned":
-      changed();
+    case "reply.pinned":
+      revise("pins", channelOf(event));
       return withMessage(state, event, (message) => ({ ...message, pinned: event.pinned }));
+    case "replies.updated":
+      revise("replies", event.channel_id);
+      return state;
     case "message.saved":
       changed();
       return withMessage(state, event, (message) => ({ ...message, saved: event.saved }));
@@ -31,6 +37,7 @@ export function hear(state: LiveState, event: LiveEvent): LiveState {
       hasRead(event.message.channel_id, event.message.sender_id, event.message.seq);
       return state;
     case "message.updated":
+      if (event.message.deleted_ms != null) revise("pins", channelOf(event.message));
       changed();
       return state;
     default:

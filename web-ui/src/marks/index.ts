@@ -1,5 +1,6 @@
 // What the rest of the client uses of reactions, pins and saved messages.
 import "./marks.css";
+import "./touch.css";
 import { needTexts, offerTexts } from "../i18n";
 import { offerErrorTexts } from "../ui/error-text";
 
@@ -7,6 +8,7 @@ export { Above } from "./Above";
 export { hear } from "./hear";
 export { Marks } from "./Marks";
 export { Pins } from "./Pins";
+export { PinsButton } from "./PinsButton";
 export { Quoting } from "./Quoting";
 export { Mentions, Saved } from "./Saved";
 

@@ -22,6 +22,8 @@ export interface Marking {
   react: (emoji: string) => void;
   pin: () => void;
   save: () => void;
+  /** Shows the error of another action under the message, if it fails. */
+  attempt: (action: Promise<unknown>) => void;
   error: unknown;
 }
 
@@ -37,6 +39,10 @@ export function useMarking(message: Message): Marking {
   const place = { channel_id, seq, pos: "0" };
   return {
     error,
+    attempt: (action) => {
+      setError(null);
+      action.catch(setError);
+    },
     react: (emoji) => {
       setError(null);
       const held = message.reactions?.find((one) => isSame(one.emoji, emoji));

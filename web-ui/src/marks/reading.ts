@@ -46,14 +46,16 @@ export function withoutLaterMembers(
 }
 
 /** How far the recipients of a message have read, kept up to date until all of them have read it. */
-export function useReading(message: Pick<Message, "channel_id" | "seq" | "created_ms">): Reading {
+export function useReading(message: Pick<Message, "channel_id" | "seq" | "created_ms" | "root">): Reading {
   const { channel_id: id, seq, created_ms: sentMs } = message;
+  // A thread can gain followers after all have read.
+  const isReply = message.root != null;
   const [reading, setReading] = useState<Reading>(known.get(id) ?? null);
   useEffect(() => {
     const hear = () => setReading(known.get(id) ?? null);
     const look = () => {
       const held = known.get(id);
-      const done = held === null || (held && [...held.values()].every((read) => read >= seq));
+      const done = held === null || (held && !isReply && [...held.values()].every((read) => read >= seq));
       if (!done && isWatched()) void ask(id);
     };
     listeners.add(hear);
@@ -63,6 +65,6 @@ export function useReading(message: Pick<Message, "channel_id" | "seq" | "create
       listeners.delete(hear);
       clearInterval(timer);
     };
-  }, [id, seq]);
+  }, [id, seq, isReply]);
   return useMemo(() => withoutLaterMembers(reading, joinTimes.get(id), sentMs), [reading, id, sentMs]);
 }

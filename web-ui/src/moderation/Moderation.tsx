@@ -88,14 +88,13 @@ function Answer({ report }: { report: News["reports"][number] }) {
   const { t } = useTranslation();
   const go = useGo();
   const [error, setError] = useState<unknown>(null);
-  const root = useLive((state) => state.threads[report.place_id]?.root);
   const state = report.looked_at ? (report.deleted ? "answer_deleted" : "answer_seen") : "answer_waits";
   return (
     <li className="mk-line">
       <button
         type="button"
         className="mk-place"
-        onClick={() => go.channel(root?.channel_id ?? report.place_id, root?.seq ?? report.seq)}
+        onClick={() => go.place({ channel_id: report.place_id, seq: report.seq, root: report.root })}
       >
         <span className="mk-about">
           <span className="mk-text">{t(`moderation.${state}`)}</span>

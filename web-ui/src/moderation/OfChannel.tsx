@@ -9,6 +9,7 @@ import { shortDate } from "../i18n/format";
 import { useLive } from "../store/live";
 import { Confirm } from "../ui/Confirm";
 import { ErrorNote } from "../ui/feedback";
+import { AllowReplies } from "./AllowReplies";
 import { readmit, setSlowMode, suspensions } from "./calls";
 import { SLOW } from "./durations";
 import { Length } from "./Length";
@@ -31,6 +32,7 @@ export function OfChannel({ channel, onChanged }: { channel: Channel; onChanged:
   const kept = data?.items.filter((item) => item.until_ms > Date.now()) ?? [];
   return (
     <section className="mo-channel">
+      {channel.kind === "announcement" ? <AllowReplies channel={channel} /> : null}
       <Length
         label={t("moderation.slow")}
         none={t("moderation.slow_off")}

@@ -66,14 +66,13 @@ export function Reported({ report, onDecided }: { report: Report; onDecided: () 
 }
 
 /** Leads to the message, for those who are in its conversation. */
-function Place({ report: { channel_id, place_id, seq } }: { report: Report }) {
+function Place({ report: { channel_id, place_id, seq, root } }: { report: Report }) {
   const { t } = useTranslation();
   const go = useGo();
   const inside = useLive((state) => state.channels[channel_id] !== undefined);
-  const root = useLive((state) => state.threads[place_id]?.root);
-  if (!inside || (place_id !== channel_id && !root)) return null;
+  if (!inside) return null;
   return (
-    <Button size="compact-sm" variant="subtle" onClick={() => go.channel(channel_id, root?.seq ?? seq)}>
+    <Button size="compact-sm" variant="subtle" onClick={() => go.place({ channel_id: place_id, seq, root })}>
       {t("moderation.show")}
     </Button>
   );

@@ -1,19 +1,21 @@
 // Conversations that one wants to read again. The read mark never goes back: this lies beside it, and is over when the mark moves.
 import type { LiveStore } from "../store/live";
-import { withEntry } from "../store/reduce";
+import { putUnreadMark } from "../store/reduce";
+import { entryOf } from "../store/state";
 import * as calls from "./calls";
 
 type Mark = { seq: number; read_seq: number } | undefined;
 
 const put = (store: LiveStore, id: string, unread_from: Mark) =>
-  store.apply((state) => withEntry(state, id, (entry) => ({ ...entry, unread_from })));
+  store.apply((state) => putUnreadMark(state, id, unread_from));
 
 /** From this message on it is unread, also while it stays open: nothing counts as read there until one comes back. */
 export async function markUnread(store: LiveStore, id: string, seq: number): Promise<void> {
-  const entry = store.get().channels[id];
+  const entry = entryOf(store.get(), id);
   if (!entry) return;
   const { unread_from: held } = entry;
-  if (window.location.pathname === `/c/${id}`) store.leaveUnread(id);
+  // A reply is marked in its open thread.
+  if (window.location.pathname === `/c/${id}` || id in store.get().threads) store.leaveUnread(id);
   put(store, id, { seq, read_seq: entry.member.read_seq });
   await calls.markUnread(id, seq).catch((cause) => {
     put(store, id, held);

@@ -61,7 +61,7 @@ export class LiveStore {
   private ticker: ReturnType<typeof setInterval> | undefined;
   private lastWaitingRetryMs = 0;
   private uploader: Promise<Uploads> | undefined;
-  private leftUnread: string | undefined;
+  private readonly leftUnread = new Set<string>();
 
   constructor(private readonly me: Me) {
     this.state = initialState(me.user, me.settings);
@@ -88,7 +88,7 @@ export class LiveStore {
         const fresh = event.event === "message.created" && reduce.isNews(this.state, event.message);
         if (event.event === "following.updated" && event.read_seq != null) this.needThread(event.thread_id);
         this.set(reduce.reduceEvent(this.state, event, Date.now()));
-        if (event.event.startsWith("message.") || event.event === "read_by")
+        if (/^(?:message\.|reply\.|replies\.|read_by$)/.test(event.event))
           withPart(loadMarks, ({ hear }) => this.apply((state) => hear(state, event)));
         if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))
           withPart(loadLinks, ({ heardOf }) => heardOf(this, event));
@@ -270,7 +270,7 @@ export class LiveStore {
   /** Remembers that everything up to `seq` was seen and tells the server after a short pause. */
   markRead(channelId: string, seq: number): void {
     const entry = entryOf(this.state, channelId);
-    if (!entry || this.leftUnread === channelId) return;
+    if (!entry || this.leftUnread.has(channelId)) return;
     const { read_seq: read } = entry.member;
     if (seq === read && readUpTo(entry) < read) withPart(loadSidebar, (part) => part.forgetUnread(this, channelId));
     if (read >= seq) return;
@@ -290,11 +290,15 @@ export class LiveStore {
 
   /** Nothing counts as read in this conversation, until another one is opened. */
   leaveUnread(channelId: string): void {
-    this.leftUnread = channelId;
+    this.leftUnread.add(channelId);
+  }
+
+  resumeReading(channelId: string): void {
+    this.leftUnread.delete(channelId);
   }
 
   opened(channelId: string | undefined): void {
-    if (this.leftUnread !== channelId) this.leftUnread = undefined;
+    for (const id of this.leftUnread) if (id !== channelId) this.leftUnread.delete(id);
   }
 
   typing(channelId: string): void {
@@ -360,7 +364,7 @@ export class LiveStore {
   }
 
   /** Takes over a thread as the server gave it, and gives its id. */
-  putThread({ root, read_seq, quiet }: calls.ThreadEntry): string {
+  putThread({ root, read_seq, quiet, unread_from }: calls.ThreadEntry): string {
     const { id = "", last_seq = 0, last_ms = 0 } = root.thread ?? {};
     const thread = {
       root: { channel_id: root.channel_id, seq: root.seq },
@@ -368,6 +372,7 @@ export class LiveStore {
       last_ms,
       read_seq: read_seq ?? null,
       quiet,
+      unread_from,
     };
     this.set(reduce.putThreads(this.state, { [id]: thread }));
     return id;

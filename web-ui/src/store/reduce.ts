@@ -47,6 +47,7 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
         // The server hears a moment later what was read here.
         read_seq: event.read_seq == null ? null : Math.max(event.read_seq, thread.read_seq ?? 0),
         quiet: event.quiet,
+        unread_from: event.read_seq == null ? undefined : thread.unread_from,
       }));
     case "read":
       return event.user_id === state.me.id ? readTo(state, event.channel_id, event.read_seq) : state;
@@ -56,7 +57,7 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
         member: { ...event.member, read_seq: Math.max(event.member.read_seq, entry.member.read_seq) },
       }));
     case "unread.marked":
-      return withEntry(state, event.channel_id, (entry) => ({ ...entry, unread_from: event.from ?? undefined }));
+      return putUnreadMark(state, event.channel_id, event.from ?? undefined);
     case "user.created":
     case "user.updated":
     case "webhook.updated":
@@ -250,6 +251,12 @@ export function readTo(state: LiveState, channelId: string, seq: number): LiveSt
   return withEntry(state, channelId, (entry) =>
     seq <= entry.member.read_seq ? entry : { ...entry, member: { ...entry.member, read_seq: seq } },
   );
+}
+
+/** Marks a conversation or thread as unread, or removes the mark. */
+export function putUnreadMark(state: LiveState, id: string, unread_from: ChannelEntry["unread_from"]): LiveState {
+  if (state.threads[id]) return withThread(state, id, (thread) => ({ ...thread, unread_from }));
+  return withEntry(state, id, (entry) => ({ ...entry, unread_from }));
 }
 
 export function putUsers(state: LiveState, users: readonly User[]): LiveState {

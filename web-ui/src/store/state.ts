@@ -63,6 +63,8 @@ export interface Thread {
   read_seq: number | null;
   /** This user is not notified of replies. */
   quiet: boolean;
+  /** The reply from which this user marked it as unread. */
+  unread_from?: ChannelEntry["unread_from"] | null;
 }
 
 export interface LiveState {
@@ -133,15 +135,19 @@ export function entryOf(state: Pick<LiveState, "channels" | "threads">, id: stri
     ...rest,
     channel: { ...parent.channel, id, last_seq, last_ms },
     member: { ...parent.member, read_seq: read_seq ?? last_seq },
+    unread_from: thread.unread_from ?? undefined,
   };
   shaped.set(thread, { parent, entry });
   return entry;
 }
 
+/** Whether this user follows a thread and has replies to read in it, or marked it as unread. */
+export const isThreadUnread = ({ read_seq, last_seq, unread_from }: Thread): boolean =>
+  read_seq !== null && (read_seq < last_seq || unread_from?.read_seq === read_seq);
+
 /** How many of the threads that this user follows have answers to be read. */
 export function unreadThreads({ threads, channels }: Pick<LiveState, "channels" | "threads">): number {
-  const isUnread = ({ root, last_seq, read_seq }: Thread) =>
-    read_seq !== null && read_seq < last_seq && channels[root.channel_id] !== undefined;
+  const isUnread = (thread: Thread) => isThreadUnread(thread) && channels[thread.root.channel_id] !== undefined;
   return Object.values(threads).filter(isUnread).length;
 }
 

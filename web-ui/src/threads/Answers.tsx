@@ -9,6 +9,7 @@ import { TypingLine } from "../chat/Conversation";
 import { MessageRow } from "../chat/MessageRow";
 import { useEntry } from "../chat/names";
 import { Timeline, type TimelineHandle } from "../chat/Timeline";
+import { useMayReply } from "../marks/announcements";
 import { useLive, useStore } from "../store/live";
 import { may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
@@ -28,7 +29,7 @@ export function Answers({ entry, title, seq, at }: Props) {
   const { t } = useTranslation();
   const store = useStore();
   const channelId = entry.channel.id;
-  const writes = may(entry, "write");
+  const writes = useMayReply(channelId);
   const asked = useQuery({
     queryKey: ["thread", channelId, seq, writes],
     queryFn: async () => {
@@ -90,6 +91,8 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
   const meId = useLive((state) => state.me.id);
   const name = t("threads.name", { name: title });
   const [also, setAlso] = useState(false);
+  // A thread that was marked as unread is read again when it is next opened.
+  useEffect(() => () => store.resumeReading(id), [store, id]);
   const editLast = () => {
     const held = store.get().timelines[id]?.messages ?? [];
     const own = held.findLast((message) => message.sender_id === meId && message.deleted_ms == null);
@@ -97,7 +100,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
     return own !== undefined;
   };
   return (
-    <div className="th-page">
+    <div className="th-page" data-thread={id}>
       <Timeline
         ref={timeline}
         entry={entry}
@@ -116,7 +119,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
       />
       <div className="ch-bottom">
         <TypingLine channelId={id} />
-        {writes ? (
+        {may(entry, "write") ? (
           <label className="th-also">
             <input type="checkbox" checked={also} onChange={(event) => setAlso(event.currentTarget.checked)} />
             {t("threads.also", { name: title })}

@@ -5,6 +5,7 @@ import { useNames } from "../chat/names";
 import { useGo } from "../chat/router";
 import { lately } from "../i18n/format";
 import { useLive } from "../store/live";
+import { isThreadUnread } from "../store/state";
 import { Avatar } from "../ui/Avatar";
 
 const FACES = 3;
@@ -16,7 +17,7 @@ export function Told({ message }: { message: Message }) {
   const { thread } = message;
   const unread = useLive((state) => {
     const held = thread ? state.threads[thread.id] : undefined;
-    return held !== undefined && held.read_seq !== null && held.read_seq < held.last_seq;
+    return held !== undefined && isThreadUnread(held);
   });
   if (!thread || thread.last_seq === 0) return null;
   return (

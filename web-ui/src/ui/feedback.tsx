@@ -2,16 +2,18 @@
 import { Button, Loader } from "@mantine/core";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { type ApiError, CLIENT_ERROR, toApiError } from "../api/errors";
+import { type ApiError, CLIENT_ERROR, NETWORK_ERROR, toApiError } from "../api/errors";
 import { useErrorText } from "./error-text";
 import { Icon } from "./icons";
+import { useIsObsolete } from "./reconnection";
 
 /** An error in words, with the request id that helps an administrator to find it in the logs. */
 export function ErrorNote({ error, onRetry }: { error: unknown; onRetry?: () => void }) {
   const { t } = useTranslation();
   const errorText = useErrorText();
-  if (!error) return null;
-  const problem: ApiError = toApiError(error);
+  const problem: ApiError | null = error ? toApiError(error) : null;
+  const obsolete = useIsObsolete(problem?.code === NETWORK_ERROR ? error : null, onRetry);
+  if (!problem || obsolete) return null;
   return (
     <div className="hf-note" data-tone="danger" role="alert">
       {errorText(problem)}

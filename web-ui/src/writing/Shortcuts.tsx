@@ -10,6 +10,7 @@ const CAPS: Readonly<Record<string, string>> = {
   ArrowLeft: "←",
   ArrowRight: "→",
   Escape: "Esc",
+  Alt: MAC ? "⌥" : "Alt",
   Ctrl: MAC ? "⌘" : "Ctrl",
 };
 /** The plus that joins keys, not the key of that name. */

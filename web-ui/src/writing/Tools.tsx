@@ -3,8 +3,10 @@ import { Popover } from "@mantine/core";
 import { type RefObject, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { changeChoices, useChoices } from "../chat/choices";
+import { useEntry } from "../chat/names";
 import { EmojiPicker } from "../emoji/load";
 import { useLive, useStore } from "../store/live";
+import { may } from "../store/state";
 import { Drawing, Icon, type IconName } from "../ui/icons";
 import { applyFormat, type Format, typeText } from "./format";
 
@@ -58,6 +60,9 @@ function Receipt({ area, channelId }: { area: Area; channelId: string }) {
   const { t } = useTranslation();
   const store = useStore();
   const asks = useLive((state) => state.beside[channelId]?.receipt === true);
+  // A member who may only reply to announcements cannot ask the whole channel.
+  const entry = useEntry(channelId);
+  if (entry && !may(entry, "write")) return null;
   return (
     <button
       type="button"

@@ -17,7 +17,7 @@ export function useShow(): (place: Place) => void {
       if (root) go.thread(root, seq);
       else if (stays && window.matchMedia(BESIDE).matches) go.message(seq);
       else go.channel(channel_id, seq);
-      whenMarked(seq, (row, busy) => busy || row.focus());
+      whenMarked(seq, (row, busy) => busy || row.focus(), root ? ".th-page" : "#messages");
     },
     [go, stays],
   );

@@ -17,7 +17,8 @@ export function Deed({ act }: { act: Act }) {
   const [group] = act.action.split(".");
   // The people and channels that a record names by their ids.
   const person = usePerson(text(record, "user_id") || text(record, "sender_id") || null);
-  const inChannel = group === "member" || ["message.restore", "channel.slow_mode"].includes(act.action);
+  const inChannel =
+    group === "member" || ["message.restore", "channel.slow_mode", "channel.replies"].includes(act.action);
   // These sentences say "the channel" before its name.
   const afterNoun = group === "member" || group === "channel";
   const channel = useChannel(

@@ -13,7 +13,7 @@ export const ACTS = {
   slash: ["create", "update", "new_secret", "end"],
   addresses: ["update"],
   bot: ["set_token", "end"],
-  channel: ["create", "update", "set_manager", "set_picture", "slow_mode"],
+  channel: ["create", "update", "set_manager", "set_picture", "slow_mode", "replies"],
   member: ["add", "join", "leave", "update", "remove", "suspend", "readmit"],
   message: ["delete", "restore"],
   report: ["create", "decide"],

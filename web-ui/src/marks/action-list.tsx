@@ -1,0 +1,124 @@
+// The actions of a message. The toolbar, the menu, the keys and the phone's sheet are all made from this list.
+import type { ReactNode } from "react";
+import { useTranslation } from "react-i18next";
+import type { ChannelEntry, Message } from "../api/types";
+import type { Act } from "../chat/keys";
+import { useGo } from "../chat/router";
+import { THREAD } from "../chat/ThreadsRow";
+import { useModeration } from "../moderation/load";
+import { usePlanned } from "../planned/load";
+import { useSidebar } from "../sidebar/load";
+import { useLive, useStore } from "../store/live";
+import { channelOf, pathOf } from "../store/place";
+import { may } from "../store/state";
+import { copyText } from "../ui/feedback";
+import { Icon as Common, Drawing, type IconName } from "../ui/icons";
+import type { DialogName } from "./ActionDialog";
+import { useMayReply } from "./announcements";
+import { Icon } from "./icons";
+import type { Marking } from "./marking";
+import { mayPin } from "./pinned";
+
+export interface Action {
+  label: string;
+  icon: ReactNode;
+  run: () => void;
+  /** Its entry in the table of keys. */
+  key?: Act<"message">;
+  /** It has a button in the toolbar. All others are in the menu. */
+  inToolbar?: boolean;
+  destructive?: boolean;
+}
+
+export interface ActionContext {
+  message: Message;
+  /** The message's conversation or thread. */
+  entry: ChannelEntry;
+  marking: Marking;
+  onDialog: (name: DialogName) => void;
+  onEdit: () => void;
+  onDelete: () => void;
+}
+
+const icon = (name: IconName) => <Common name={name} size={16} />;
+
+/** The actions that this user may take on a message, except for reactions. */
+export function useActionList({ message, entry, marking, onDialog, onEdit, onDelete }: ActionContext): Action[] {
+  const { t } = useTranslation();
+  const go = useGo();
+  const store = useStore();
+  const [planned, moderation, sidebar] = [usePlanned(), useModeration(), useSidebar()];
+  const own = useLive((state) => state.me.id === message.sender_id);
+  const mayReply = useMayReply(channelOf(message));
+  const { archived } = entry.channel;
+  const isReply = message.root != null;
+  const dialog = (name: DialogName, label: string, drawing: IconName): Action => ({
+    label,
+    icon: icon(drawing),
+    run: () => onDialog(name),
+  });
+  const all: (Action | false | null)[] = [
+    (mayReply || message.thread != null) && {
+      label: t("chat.reply"),
+      icon: <Drawing path={THREAD} size={16} />,
+      key: "reply",
+      inToolbar: !isReply,
+      run: () => {
+        // If the thread is open already, only the cursor moves.
+        if (!isReply) go.thread(message);
+        const id = isReply ? message.channel_id : message.thread?.id;
+        document.querySelector<HTMLElement>(`.th-page[data-thread="${id}"] .ch-composer textarea`)?.focus();
+      },
+    },
+    (isReply ? mayReply : may(entry, "write")) && {
+      label: t("marks.quote"),
+      icon: icon("quote"),
+      key: "quote",
+      inToolbar: true,
+      run: () => store.accompany(message.channel_id, { quote: message }),
+    },
+    {
+      label: t(message.saved ? "marks.unsave" : "marks.save"),
+      icon: <Icon name="save" />,
+      key: "save",
+      inToolbar: true,
+      run: marking.save,
+    },
+    mayPin(entry) && {
+      label: t(message.pinned ? "marks.unpin" : "marks.pin"),
+      icon: <Icon name="pin" />,
+      key: "pin",
+      inToolbar: true,
+      run: marking.pin,
+    },
+    own &&
+      !archived &&
+      !message.forwarded && { label: t("chat.edit"), icon: icon("edit"), key: "edit", inToolbar: true, run: onEdit },
+    dialog("forward", t("marks.forward"), "send"),
+    planned && dialog("remind", t("planned.remind"), "bell"),
+    message.body !== "" && { label: t("chat.copy_text"), icon: icon("copy"), run: () => void copyText(message.body) },
+    {
+      label: t("chat.copy_link"),
+      icon: icon("link"),
+      run: () => void copyText(`${window.location.origin}${pathOf(message)}`),
+    },
+    sidebar && {
+      label: t("sidebar.unread_from"),
+      icon: icon("back"),
+      key: "unread",
+      run: () => marking.attempt(sidebar.markUnread(store, message.channel_id, message.seq)),
+    },
+    dialog("readers", t("marks.who_read"), "people"),
+    message.edited_ms != null && dialog("earlier", t("marks.earlier"), "clock"),
+    !own && moderation && dialog("report", t("moderation.report_message"), "alert"),
+    (own ? !archived : may(entry, "moderate")) && {
+      label: t("chat.delete"),
+      icon: icon("trash"),
+      key: "delete",
+      inToolbar: own,
+      destructive: true,
+      run: onDelete,
+    },
+  ];
+  return all.filter((action): action is Action => Boolean(action));
+}
