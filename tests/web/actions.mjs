@@ -143,7 +143,7 @@ for (const kind of PLACES) {
     };
     assert.equal(await copied(t.chat.copy_text), "报价单已发给客户。The offer is out.");
     const link = await copied(t.chat.copy_link);
-    await say(olivia, place.channel, `See ${link}`);
+    await say(xiaoyu, place.channel, `See ${link}`);
     await desk.goto(`${URL_BASE}/c/${place.channel}`);
     await desk.locator(".ln-message").getByText("The offer is out.").click();
     await place.pane(desk).locator('article[data-marked][data-seq="1"]').getByText("The offer is out.").waitFor();
@@ -181,6 +181,10 @@ for (const kind of PLACES) {
       kind === "channel"
         ? (await ask(olivia, "GET", "/me/unread")).items.length
         : Number((await ask(olivia, "GET", `/threads/${place.id}`)).unread_from !== undefined);
+    await until("all is read", async () => {
+      const { items } = await ask(olivia, "GET", `/channels/${place.id}/read-marks`);
+      return items.find(({ user_id }) => user_id === people.olivia.user.id).read_seq === (await place.messages(olivia)).length;
+    });
     await pressOn(row("Thank"), "u");
     await unread.waitFor();
     await until("the mark on the server", async () => (await marks()) === 1);
