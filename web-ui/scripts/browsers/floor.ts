@@ -39,6 +39,8 @@ export const COSMETIC = [
   /^(accent-color|color-scheme|backdrop-filter|-webkit-tap-highlight-color|::highlight|user-select: all)$/,
   /^(font-family: .*|text-(wrap|autospace|box-trim|box-edge)|border-(start|end)-(start|end)-radius)$/,
   /^(scrollbar-(width|color|gutter)|overscroll-behavior(-[xy])?|overflow-anchor|content-visibility|contain-intrinsic-size)$/,
+  // Only iOS has it, and only iOS needs it.
+  /^-webkit-touch-callout$/,
   /^(@page|page|break-(before|after): avoid)$/,
   // Before Chromium 93 these work in grids, but not in flex containers.
   /^(align|justify|place)-(content|items|self): (start|end)$/,
