@@ -549,6 +549,8 @@ fn samples_of_format_4() -> Vec<Sample> {
         ("name_at_suspension", Key::NameAtSuspension(UserId(9), ChannelId(8)), name.into()),
         ("transcript", Key::Transcript(ChannelId(8), 300), transcript().into()),
         ("group_addition", Key::Addition(ChannelId(8), 300), rows::Addition { people: vec![9, 10] }.into()),
+        ("pinned_thread", Key::PinnedThread(ChannelId(8), ChannelId(12)), rows::Reference { id: 12 }.into()),
+        ("replies_allowed", Key::RepliesAllowed(ChannelId(8)), rows::Reference { id: 8 }.into()),
     ]
 }
 

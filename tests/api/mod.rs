@@ -34,6 +34,7 @@ mod overview;
 mod passwords;
 mod people;
 mod pictures;
+mod replies;
 mod roles;
 mod routes;
 mod rude;

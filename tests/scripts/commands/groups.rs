@@ -1,8 +1,7 @@
 //! Conversations of several people, and what keeps conversations decent.
 
 use holdfast::core::command::{
-    AddToGroup, CloseReport, Command, DecideReport, OpenGroup, ReportMessage, SendMessage, SendTranscript, SetSlowMode,
-    SuspendMember,
+AddToGroup, CloseReport, Command, DecideReport, OpenGroup, ReportMessage, SendMessage, SendTranscript, SetSlowMode, SuspendMember, AllowReplies,
 };
 use holdfast::core::keys::Key;
 use holdfast::core::rows;
@@ -44,6 +43,11 @@ pub(super) fn command(world: &mut World, line: &Line) -> Made<(Command, Option<S
         "slow" => {
             let channel = world.names.id('#', line.word(1)?)?;
             (Command::SetSlowMode(SetSlowMode { channel, seconds: number(line.word(2)?)? }), None)
+        }
+        // `replies news allowed=true`.
+        "replies" => {
+            let (channel, allowed) = (world.names.id('#', line.word(1)?)?, line.flag("allowed")?.unwrap_or_default());
+            (Command::AllowReplies(AllowReplies { channel, allowed }), None)
         }
         other => return Err(format!("unknown command {other}")),
     })

@@ -10,6 +10,7 @@ import { MessageRow } from "../chat/MessageRow";
 import { useEntry } from "../chat/names";
 import { Timeline, type TimelineHandle } from "../chat/Timeline";
 import { useForward } from "../forward/load";
+import { useMayReply } from "../marks/announcements";
 import { useLive, useStore } from "../store/live";
 import { isEditable, may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
@@ -29,7 +30,7 @@ export function Answers({ entry, title, seq, at }: Props) {
   const { t } = useTranslation();
   const store = useStore();
   const channelId = entry.channel.id;
-  const writes = may(entry, "write");
+  const writes = useMayReply(channelId);
   const asked = useQuery({
     queryKey: ["thread", channelId, seq, writes],
     queryFn: async () => {
@@ -92,6 +93,8 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
   const meId = useLive((state) => state.me.id);
   const name = t("threads.name", { name: title });
   const [also, setAlso] = useState(false);
+  // A thread that was marked as unread is read again when it is next opened.
+  useEffect(() => () => store.resumeReading(id), [store, id]);
   const editLast = () => {
     const held = store.get().timelines[id]?.messages ?? [];
     const own = held.findLast((message) => isEditable(message, meId));
@@ -99,7 +102,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
     return own !== undefined;
   };
   return (
-    <div className="th-page">
+    <div className="th-page" data-thread={id}>
       <Timeline
         ref={timeline}
         entry={entry}
@@ -119,7 +122,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
       {forward ? <forward.SelectionBar streamId={id} root={root} /> : null}
       <div className="ch-bottom">
         <TypingLine channelId={id} />
-        {writes ? (
+        {may(entry, "write") ? (
           <label className="th-also">
             <input type="checkbox" checked={also} onChange={(event) => setAlso(event.currentTarget.checked)} />
             {t("threads.also", { name: title })}
