@@ -122,7 +122,13 @@ impl App {
         // Neither the operator nor a stranger is a user: strangers need an invitation, or they are counted as they sign in.
         if caller.user().0 != 0 {
             // A scheduled message counts when it is scheduled.
-            if matches!(command, Command::SendMessage(_) | Command::Plan(Plan { seq: 0, .. })) {
+            if matches!(
+                command,
+                Command::SendMessage(_)
+                    | Command::SendAndCopy(_)
+                    | Command::ScheduleMessage(_)
+                    | Command::Plan(Plan { seq: 0, .. })
+            ) {
                 let pace = (self.hub.messages_per_minute(), now_ms());
                 self.sends.take_message(caller.user(), pace).map_err(ApiError::too_many_changes)?;
             }

@@ -29,7 +29,7 @@ pub use crate::chat::marks::commands::{PinMessage, React, SaveMessage};
 pub use crate::chat::messages::commands::{DeleteMessage, EditMessage, MarkRead, ReadMark, SendMessage};
 pub use crate::chat::notices::commands::{NoteMail, UpdateMailRules, UpdatePhoneRules};
 pub use crate::chat::outgoing::commands::{DeliveryNote, NoteDeliveries, SetOutgoing, SetSlash, UpdateAddressRules};
-pub use crate::chat::planned::commands::{EndPlan, Plan, SaveDraft};
+pub use crate::chat::planned::commands::{EndPlan, Plan, SaveDraft, ScheduleMessage, SendPlan, UpdatePlan};
 pub use crate::chat::reports::commands::{CloseReport, DecideReport, ReportMessage};
 pub use crate::chat::restores::commands::{
     DismissRestoreTask, RestoreTask, RestoredContent, RestoredReaction, RestoredReceipt, RestoredVersion,
@@ -70,6 +70,7 @@ use super::ids::UserId;
 /// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
 ///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
 ///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`;
+///   whole scheduled messages (`ScheduleMessage`, `UpdatePlan`, `SendPlan`); replies that are also sent to the channel (`SendAndCopy`);
 ///   `SetDirectory::by_sync`.
 pub const LEVEL: u32 = 5;
 
@@ -128,7 +129,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 162, 163, 164"
     )]
     pub command: Option<Command>,
 }
@@ -292,6 +293,18 @@ pub enum Command {
     /// The time of something planned has come, or it is not wanted any more. Level 4.
     #[prost(message, tag = "102")]
     EndPlan(EndPlan),
+    /// Send a reply, and a copy of it to the thread's channel. Level 5.
+    #[prost(message, tag = "108")]
+    SendAndCopy(SendMessage),
+    /// Schedule a message that has more than a text. Level 5.
+    #[prost(message, tag = "162")]
+    ScheduleMessage(ScheduleMessage),
+    /// Edit or reschedule a scheduled message, or snooze a reminder. Level 5.
+    #[prost(message, tag = "163")]
+    UpdatePlan(UpdatePlan),
+    /// Send a scheduled message and remove its plan. Level 5.
+    #[prost(message, tag = "164")]
+    SendPlan(SendPlan),
     /// Change which fields cards have. Level 4.
     #[prost(message, tag = "91")]
     UpdateCardRules(UpdateCardRules),

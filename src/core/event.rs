@@ -8,7 +8,7 @@ use super::rows::{self, ChannelKind, Everybody, MemberRole, NotifyLevel, Role};
 
 pub use crate::backups::events::{BackupPlaceView, BackupRetention, BackupSchedule, BackupTarget, Backups};
 pub use crate::chat::cards::events::{Card, CardMore, CardRules, NamedField, Status};
-pub use crate::chat::extras::events::{ChatRules, Mention, Quote, Receipt, Source};
+pub use crate::chat::extras::events::{ChatRules, CopyOf, Mention, Quote, Receipt, Source};
 pub use crate::chat::files::events::{File, FileRules};
 pub use crate::chat::groups::events::Group;
 pub use crate::chat::invites::events::Invite;
@@ -332,6 +332,10 @@ pub struct Message {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(required = false)]
     pub quote: Option<Box<Quote>>,
+    /// It is the copy of this reply, which was also sent to the channel. Absent: no.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub copy_of: Option<CopyOf>,
     /// Where it comes from, when it was forwarded. Absent: it was written here.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(required = false)]
@@ -391,6 +395,7 @@ impl Message {
             thread: None,
             root: None,
             quote: None,
+            copy_of: None,
             forwarded: None,
             mentions: Vec::new(),
             everybody: None,

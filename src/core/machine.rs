@@ -7,7 +7,7 @@
 use prost::Message as _;
 
 use super::chat::{
-    Context, Reply, Ruled, audit_log, bots, cards, channels, checklist, contents, directories, extras, factors, files,
+    Context, Reply, Ruled, audit_log, bots, cards, channels, checklist, contents, copies, directories, factors, files,
     groups, habits, hearing, imports, invites, links, messages, notices, outgoing, pictures, pins, planned, reactions,
     reports, restores, saved, sessions, settings, sidebar, slash, slow_mode, statuses, suspensions, threads, users,
     webhooks, welcome,
@@ -109,7 +109,7 @@ impl Machine {
             changes: Changes::new(view),
             events: Vec::new(),
         };
-        let ruled = self.rule(&mut ctx, command);
+        let ruled = self.rule(&mut ctx, command).and_then(|reply| copies::synchronise(&mut ctx).map(|()| reply));
         match ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply)) {
             Ok(reply) => Ok(Applied {
                 writes: ctx.changes.into_writes(),
@@ -131,7 +131,7 @@ impl Machine {
             Command::React(c) => reactions::react(ctx, c),
             Command::PinMessage(c) => pins::pin(ctx, c),
             Command::SaveMessage(c) => saved::save(ctx, c),
-            Command::ConfirmMessage(c) => extras::confirm(ctx, *c),
+            Command::ConfirmMessage(c) => copies::confirm(ctx, *c),
             Command::SetUp(c) => settings::set_up(ctx, c),
             Command::CreateUser(c) => users::create_by_admin(ctx, c),
             Command::CreateUsers(c) => imports::create(ctx, c),
@@ -169,6 +169,10 @@ impl Machine {
             Command::SaveDraft(c) => planned::save_draft(ctx, c),
             Command::Plan(c) => planned::plan(ctx, c),
             Command::EndPlan(c) => planned::end(ctx, c),
+            Command::SendAndCopy(c) => copies::send(ctx, &mut self.sent, c),
+            Command::ScheduleMessage(c) => planned::scheduled::create(ctx, c),
+            Command::UpdatePlan(c) => planned::scheduled::update(ctx, c),
+            Command::SendPlan(c) => planned::scheduled::send(ctx, &mut self.sent, c),
             Command::UpdateCard(c) => cards::update(ctx, c),
             Command::UpdateCardRules(c) => cards::update_rules(ctx, c),
             Command::SetStatus(c) => statuses::set(ctx, c),

@@ -12,6 +12,7 @@ use prost::Message as _;
 
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::keys::{KeyBytes, LookupHash, Part};
+use super::rows::PlanContent;
 use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
 use super::rows::{
     Audit, Backups, Blob, Bot, Channel, ChannelHead, ChannelMarks, ChatRules, Confirmed, Conflict, Draft, Earlier,
@@ -35,7 +36,8 @@ use super::rows::{Probe, ProbeV1};
 ///   drafts and what is put off; webhooks; bots with tokens;
 ///   conversations of several people; reports of messages, people who are kept out for a time, slow mode;
 ///   outgoing webhooks and slash commands.
-/// - 4: the checklist of a restore; the last purge of deleted files; the syslog export.
+/// - 4: the checklist of a restore; the last purge of deleted files; the syslog export;
+///   the content of scheduled messages; copies of replies.
 pub const FORMAT: u32 = 4;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -442,6 +444,12 @@ records! {
     123 SyslogDelivered => Reference, Small, "syslog_delivered", since 4;
     /// What a private channel was called when a user was suspended from it.
     124 NameAtSuspension(user: UserId, channel: ChannelId) => Earlier, Long, "names_at_suspension", since 4;
+    /// What a scheduled message has beside its text, by the plan's id.
+    131 PlanContent(user: UserId, plan: u64) => PlanContent = 1, Long, "plan_contents", since 4;
+    /// The reply that a channel message is a copy of.
+    132 CopyOf(channel: ChannelId, seq: u64) => Place, Small, "copies_of_replies", since 4;
+    /// The copy of a reply in its channel.
+    133 CopiedTo(thread: ChannelId, seq: u64) => Place, Small, "copied_replies", since 4;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 4;

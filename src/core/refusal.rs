@@ -223,6 +223,8 @@ pub enum Current {
     AddressRules(AddressRules),
     /// What one was writing.
     Draft(Draft),
+    /// A scheduled message.
+    Planned(super::event::Planned),
     /// The pair.
     Pair(Pair),
     /// A conflict.

@@ -476,6 +476,11 @@ fn planned() -> rows::Planned {
     rows::Planned { channel: 8, seq: 300, body, at_ms: 400, due: true, refused }
 }
 
+fn plan_content() -> rows::PlanContent {
+    let file = rows::File { hash: vec![7; 32].into(), name: "报告.pdf".to_owned(), bytes: 300, ..Default::default() };
+    rows::PlanContent { files: vec![file], extras: Some(extras()), also_to_channel: true, edits: 2 }
+}
+
 fn card_text() -> rows::CardText {
     rows::CardText { field: 2, text: "港务部".to_owned(), changed_ms: 4 }
 }
@@ -546,5 +551,8 @@ fn samples_of_format_4() -> Vec<Sample> {
         ("syslog", Key::Syslog, syslog.into()),
         ("syslog_delivered", Key::SyslogDelivered, rows::Reference { id: 300 }.into()),
         ("name_at_suspension", Key::NameAtSuspension(UserId(9), ChannelId(8)), name.into()),
+        ("plan_content", Key::PlanContent(UserId(9), 12), plan_content().into()),
+        ("copy_of", Key::CopyOf(ChannelId(8), 301), rows::Place { channel: 11, seq: 2 }.into()),
+        ("copied_to", Key::CopiedTo(ChannelId(11), 2), rows::Place { channel: 8, seq: 301 }.into()),
     ]
 }

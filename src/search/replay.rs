@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_core::chat::{copies, threads};
 use holdfast_core::command::{Command, Envelope};
 use holdfast_core::entry::{Entry, EntryKind};
 use holdfast_core::ids::ChannelId;
@@ -20,6 +21,8 @@ enum Touched {
     Nothing,
     /// A message came to the end of this channel.
     End(u64),
+    /// A message came to the end of this channel or thread, and perhaps its copy to the end of the thread's channel.
+    EndWithCopy(u64),
     /// These messages of a channel.
     Messages(u64, Vec<u64>),
     /// It does not say which.
@@ -35,6 +38,8 @@ fn touched(entry: &Entry) -> Touched {
     }
     match Envelope::decode(entry.payload.clone()).ok().and_then(|envelope| envelope.command) {
         Some(C::SendMessage(sent)) => Touched::End(sent.channel),
+        Some(C::SendAndCopy(sent)) => Touched::EndWithCopy(sent.channel),
+        Some(C::SendPlan(sent)) => Touched::EndWithCopy(sent.channel),
         Some(C::EditMessage(edited)) => Touched::Messages(edited.channel, vec![edited.seq]),
         Some(C::DeleteMessage(deleted)) => Touched::Messages(deleted.channel, vec![deleted.seq]),
         Some(C::RestoreMessages(put_back)) =>
@@ -52,6 +57,7 @@ fn touched(entry: &Entry) -> Touched {
             | C::OpenThread(_) | C::FollowThread(_)
             | C::UpdateCard(_) | C::UpdateCardRules(_) | C::SetStatus(_)
             | C::ArrangeSidebar(_) | C::MarkUnread(_) | C::SaveDraft(_) | C::Plan(_) | C::EndPlan(_)
+            | C::ScheduleMessage(_) | C::UpdatePlan(_)
             | C::CreateWebhook(_) | C::UpdateWebhook(_) | C::SetBotToken(_) | C::NoteBotUse(_)
             | C::OpenGroup(_) | C::ReportMessage(_) | C::CloseReport(_) | C::SuspendMember(_) | C::SetSlowMode(_)
             | C::SetOutgoing(_) | C::NoteDeliveries(_) | C::SetSlash(_) | C::UpdateAddressRules(_)
@@ -75,13 +81,19 @@ pub(super) fn changes(
         match touched(&entry) {
             Touched::Nothing => {}
             Touched::End(channel) => ends.entry(channel).or_insert((entry.unix_ms(), 0)).1 = entry.unix_ms(),
-            Touched::Messages(channel, seqs) => changes.extend(seqs.into_iter().map(|seq| Change {
-                at: entry.index,
-                channel: ChannelId(channel),
-                seq,
-                is_new: false,
-                may_have_files: true,
-            })),
+            Touched::EndWithCopy(stream) => {
+                let parent = threads::root(view, ChannelId(stream))?.map(|root| root.channel_id.0);
+                for channel in parent.into_iter().chain([stream]) {
+                    ends.entry(channel).or_insert((entry.unix_ms(), 0)).1 = entry.unix_ms();
+                }
+            }
+            Touched::Messages(channel, seqs) => {
+                for place in seqs.into_iter().map(|seq| (ChannelId(channel), seq)) {
+                    for (channel, seq) in copies::counterpart(view, place)?.into_iter().chain([place]) {
+                        changes.push(Change { at: entry.index, channel, seq, is_new: false, may_have_files: true });
+                    }
+                }
+            }
             Touched::Unknown => return Ok(None),
         }
     }

@@ -2,15 +2,17 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
 use holdfast_api::App;
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::planned::due;
-use holdfast_core::command::{Actor, Command, EndPlan, Envelope};
+use holdfast_core::chat::planned::scheduled::client_id;
+use holdfast_core::command::{Actor, Command, EndPlan, Envelope, SendPlan};
 use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::Key;
 use holdfast_core::refusal::Refusal;
 use holdfast_core::rows;
-use holdfast_services::actions::messages::{calling, calls, send};
+use holdfast_core::view::ViewExt as _;
+use holdfast_services::actions::messages::{SCHEDULING_LEVEL, calling, calls, send};
 use holdfast_store::node::{ProposeError, Role};
 
 use crate::limits;
@@ -32,27 +34,36 @@ async fn do_due(app: &App) {
     // A state that cannot be read stops the node by itself.
     let Ok(found) = due(app.node.projection(), now_ms(), limits::PLANNED_DONE_AT_ONCE) else { return };
     for (user, plan, row) in found {
+        let is_atomic = app.node.level() >= SCHEDULING_LEVEL;
         let (due, refused) = if row.seq > 0 {
             (true, String::new())
         } else {
-            match ask(app, user, message(app, plan, &row)).await {
+            match ask(app, user, message(app, plan, &row, is_atomic)).await {
+                Ok(()) if is_atomic => continue,
                 Ok(()) => (false, String::new()),
                 Err(Some(refusal)) => (true, refusal.code.as_str().to_owned()),
                 // Busy, or not active any more: it is looked at again.
                 Err(None) => return,
             }
         };
+        // Its author may have rescheduled or edited it since the list was read.
+        let current = app.node.projection().row::<rows::Planned>(Key::Planned(user, plan));
+        if due && !current.is_ok_and(|current| current.as_ref() == Some(&row)) {
+            continue;
+        }
         if let Err(None) = ask(app, user, Command::EndPlan(EndPlan { plan, due, refused })).await {
             return;
         }
     }
 }
 
-/// The message, under a client id that follows from the plan: sent twice it is one.
-fn message(app: &App, plan: u64, row: &rows::Planned) -> Command {
-    let client_id = Bytes::from([&plan.to_be_bytes()[..], b"planned!"].concat());
-    let extras = calling(calls(&app.names, &app.node, &row.body));
-    send((ChannelId(row.channel), client_id), (row.body.clone(), Vec::new()), extras)
+/// The command that sends a plan's message. Until a pair has finished its upgrade it is an ordinary send, which leaves the plan.
+fn message(app: &App, plan: u64, row: &rows::Planned, is_atomic: bool) -> Command {
+    let calls = calls(&app.names, &app.node, &row.body);
+    if is_atomic {
+        return Command::SendPlan(SendPlan { plan, channel: row.channel, due_ms: Some(row.at_ms), calls });
+    }
+    send((ChannelId(row.channel), client_id(plan)), (row.body.clone(), Vec::new()), calling(calls))
 }
 
 /// Asks for something in somebody's name. The error: why it was refused; none when it may go through later.

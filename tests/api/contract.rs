@@ -343,8 +343,10 @@ async fn edits_name_the_version_they_are_based_on() {
         {
             owner.api.send(call().header("if-match", value)).await.refused(400, "invalid_header");
         }
-        if ["conflict_id", "directory_id"].iter().any(|id| route.path.contains(id)) || route.path == "/admin/pair" {
-            continue; // there is none without a fork, or a second machine: other tests make them
+        if ["conflict_id", "directory_id", "plan_id"].iter().any(|id| route.path.contains(id))
+            || route.path == "/admin/pair"
+        {
+            continue; // there is none without a fork, a second machine or a scheduled message: other tests make them
         }
         let now = owner.api.try_get(&path).await.unwrap().expect(200);
         let now = now.get("user").or_else(|| now.get("channel")).unwrap_or(&now).clone();

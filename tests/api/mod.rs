@@ -35,6 +35,7 @@ mod roles;
 mod routes;
 mod rude;
 
+mod scheduled;
 mod search;
 mod setup_join;
 mod shares;

@@ -138,6 +138,7 @@ pub(crate) fn all() -> Vec<Route> {
         invites(),
         channels(),
         messages(),
+        scheduled(),
         cards(),
         webhooks(),
         programs(),
@@ -257,9 +258,35 @@ fn channels() -> Vec<Route> {
     ]
 }
 
+fn scheduled() -> Vec<Route> {
+    use Who::Guest;
+    vec![
+        route("GET", "/planned", Guest),
+        with_body(
+            "POST",
+            "/channels/{channel_id}/planned",
+            Guest,
+            json!({"at_ms": 1, "body": "text", "seq": 1, "files": [], "quote_seq": null, "receipt": false,
+            "also_to_channel": false}),
+        ),
+        route("DELETE", "/planned/{plan_id}", Guest),
+        versioned(with_body(
+            "PATCH",
+            "/planned/{plan_id}",
+            Guest,
+            json!({"body": "text", "add_files": [], "remove_files": [], "remove_quote": false,
+            "receipt": false, "also_to_channel": false}),
+        )),
+        with_body("PUT", "/planned/{plan_id}/time", Guest, json!({"at_ms": 1})),
+        route("POST", "/planned/{plan_id}/send", Guest),
+        route("GET", "/planned/{plan_id}/files/{file_id}", Guest),
+    ]
+}
+
 fn messages() -> Vec<Route> {
     use Who::Guest;
-    let create = json!({"client_id": client_id(), "body": "text", "files": [], "forward": null, "quote_seq": 1, "receipt": false});
+    let create = json!({"client_id": client_id(), "body": "text", "files": [], "forward": null, "quote_seq": 1, "receipt": false,
+        "also_to_channel": false});
     vec![
         route("GET", "/channels/{channel_id}/messages", Guest),
         with_body("POST", "/channels/{channel_id}/messages", Guest, create),
@@ -285,9 +312,6 @@ fn messages() -> Vec<Route> {
         route("GET", "/linked", Guest),
         route("GET", "/drafts", Guest),
         with_body("PUT", "/channels/{channel_id}/draft", Guest, json!({"body": "text", "seen_ms": null})),
-        route("GET", "/planned", Guest),
-        with_body("POST", "/channels/{channel_id}/planned", Guest, json!({"at_ms": 1, "body": "text", "seq": 1})),
-        route("DELETE", "/planned/{plan_id}", Guest),
         route("GET", "/channels/{channel_id}/read-marks", Guest),
         route("GET", "/channels/{channel_id}/messages/{seq}/earlier", Guest),
         route("GET", "/channels/{channel_id}/messages/{seq}/receipts", Guest),

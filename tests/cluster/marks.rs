@@ -57,7 +57,8 @@ async fn calls_receipts_drafts_and_what_is_put_off_go_on_after_a_failover() {
     mia.api.put(&format!("{messages}/1/receipt"), json!({})).await.expect(204);
     mia.api.put(&draft, json!({"body": "Where do we"})).await.expect(200);
     // It is due while nobody is active.
-    let due = json!({"at_ms": holdfast::node::now_ms() + 500, "body": "It begins"});
+    let file = crate::support::files::upload(&owner.api, "exits.txt", b"by the stairs").await;
+    let due = json!({"at_ms": holdfast::node::now_ms() + 500, "body": "It begins", "files": [file]});
     owner.api.post(&format!("/channels/{hall}/planned"), due).await.expect(201);
 
     pair.nodes[active].kill9();
@@ -70,6 +71,7 @@ async fn calls_receipts_drafts_and_what_is_put_off_go_on_after_a_failover() {
     .await;
     assert_eq!((&page[0]["receipt"]["confirmed"], &page[0]["everybody"]), (&json!(1), &json!("all")));
     assert_eq!((&page[1]["quote"], &page[2]["body"]), (&answer["quote"], &json!("It begins")));
+    assert_eq!(&crate::support::files::read(&mia.api, &hall, &page[2]).await.body[..], b"by the stairs");
     assert_eq!(mia.api.get("/drafts").await.expect(200)["items"][0]["body"], "Where do we");
     assert_eq!(mia.api.get("/mentions").await.expect(200)["items"].as_array().unwrap().len(), 1);
     assert_eq!(owner.api.get("/planned").await.expect(200)["items"], json!([]));

@@ -165,6 +165,10 @@ impl Crowd {
         let actor = self.actor(step, view);
         let commands = match step.what % KINDS {
             0 => return self.burst(step, view),
+            13 | 14 if step.b & 12 == 12 => {
+                self.unique += 1;
+                return vec![super::scheduled::command(step, (actor, pick(&self.channels, step.a)), self.unique, view)];
+            }
             1..=14 => vec![self.message(step, view)],
             15..=24 => vec![self.people(step, view)],
             25..=29 => vec![self.invitation(step)],

@@ -66,7 +66,7 @@ impl Side {
         self.texts += 1;
         let own = |text: &str| format!("{} {} {text}", char::from(self.name), self.texts);
         match envelope.command.as_mut() {
-            Some(Command::SendMessage(c)) => {
+            Some(Command::SendMessage(c) | Command::SendAndCopy(c)) => {
                 if c.client_id.len() == 16 {
                     let mut id = c.client_id.to_vec();
                     id[0] = self.name;
@@ -104,6 +104,15 @@ impl Side {
 struct Written {
     channel: u64,
     row: rows::Message,
+    /// It is a reply that was also sent to the channel, or its copy.
+    is_paired: bool,
+}
+
+impl Written {
+    fn new(node: &Node, (channel, seq): (u64, u64), row: &rows::Message) -> Self {
+        let other = holdfast::core::chat::copies::counterpart(&node.view, (ChannelId(channel), seq)).unwrap();
+        Self { channel, row: row.clone(), is_paired: other.is_some() }
+    }
 }
 
 /// The messages that a side sent since the fork.
@@ -112,7 +121,7 @@ fn written(side: &Side, fork: &State) -> Vec<Written> {
     let mut found = Vec::new();
     for (channel, messages) in &end.messages {
         let last = fork.heads.get(channel).map_or(0, |head| head.last_seq);
-        let sent = messages.range(last + 1..).map(|(_, row)| Written { channel: *channel, row: row.clone() });
+        let sent = messages.range(last + 1..).map(|(seq, row)| Written::new(&side.node, (*channel, *seq), row));
         found.extend(sent);
     }
     found
@@ -174,16 +183,23 @@ fn nothing_is_lost(active: &Side, tail: &[Written], again: &BTreeSet<u64>) {
     let mut by_client: BTreeMap<(u64, Vec<u8>), Vec<Written>> = BTreeMap::new();
     let mut ids = BTreeSet::new();
     for (channel, messages) in &state.messages {
-        for row in messages.values() {
+        for (seq, row) in messages {
             assert!(ids.insert(row.id), "two messages have one id");
-            by_client
-                .entry((row.sender, row.client_id.to_vec()))
-                .or_default()
-                .push(Written { channel: *channel, row: row.clone() });
+            by_client.entry((row.sender, row.client_id.to_vec())).or_default().push(Written::new(
+                &active.node,
+                (*channel, *seq),
+                row,
+            ));
         }
     }
     for message in tail {
         let key = (message.row.sender, message.row.client_id.to_vec());
+        // Both sides may have sent a scheduled message: then the active's stands for it.
+        let on_active = by_client.get(&key).into_iter().flatten().any(|found| found.row.late_ms == 0);
+        if message.row.client_id.ends_with(b"planned!") && on_active {
+            assert!(by_client[&key].iter().all(|found| found.row.late_ms == 0), "a scheduled message was sent twice");
+            continue;
+        }
         // A client id that its side had forgotten may stand for several messages: each has its own text.
         let same = |found: &&Written| again.contains(&message.row.id) || found.row.id == message.row.id;
         let found: Vec<_> = by_client.get(&key).into_iter().flatten().filter(same).collect();
@@ -192,7 +208,7 @@ fn nothing_is_lost(active: &Side, tail: &[Written], again: &BTreeSet<u64>) {
             assert!(found.is_empty(), "a message that was taken back came back");
             continue;
         }
-        let [Written { channel, row }] = found else { panic!("{:?} is there {} times", message.row, found.len()) };
+        let [Written { channel, row, .. }] = found else { panic!("{:?} is there {} times", message.row, found.len()) };
         assert_eq!(*channel, standing_for(&active.node, message.channel));
         assert_eq!(row.body, message.row.body);
         if !again.contains(&message.row.id) {
@@ -346,7 +362,9 @@ proptest! {
         nothing_is_lost(&next, &second, &BTreeSet::new());
         changes_are_kept(&next, &active, &fork);
         let of_the_first = second.iter().filter(|message| tail.iter().any(|first| first.row.id == message.row.id));
-        prop_assert!(of_the_first.count() <= salvaged.len());
+        // A reply and its copy come from one record.
+        let (paired, single): (Vec<_>, Vec<_>) = of_the_first.partition(|message| message.is_paired);
+        prop_assert!(single.len() + paired.len() / 2 <= salvaged.len());
         prop_assert_eq!(again, merge::salvage(&fork_view, &active.log[base..]).unwrap());
     }
 }

@@ -15,6 +15,7 @@ mod outgoing;
 mod payloads;
 mod properties;
 mod safety;
+mod scheduled;
 mod sign_in;
 
 use std::path::{Path, PathBuf};

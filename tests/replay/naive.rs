@@ -37,6 +37,8 @@ struct Naive {
     roots: BTreeMap<u64, Place>,
     /// By conversation and person: of members in channels, of followers in threads.
     read: BTreeMap<(u64, u64), u64>,
+    /// From a reply to its copy in the channel, and back.
+    copies: BTreeMap<Place, Place>,
 }
 
 impl Naive {
@@ -52,11 +54,16 @@ impl Naive {
     fn take(&mut self, (who, command, reply): (u64, &Command, &Reply), view: &MemoryView) {
         match (command, reply) {
             (Command::SendMessage(c), Reply::Sent(sent)) if !sent.duplicate => self.send((who, sent.id.0), c, view),
+            (Command::SendAndCopy(c), Reply::Sent(sent)) if !sent.duplicate => {
+                self.send((who, sent.id.0), c, view);
+                self.copy((c.channel, sent.seq), view);
+            }
             (Command::EditMessage(c), _) => {
                 self.at((c.channel, c.seq)).unwrap().text = Some(c.body.clone());
                 if let Some(calls) = &c.calls {
                     self.call((who, (c.channel, c.seq)), calls, view);
                 }
+                self.repeat_edit((c.channel, c.seq));
             }
             (Command::DeleteMessage(c), _) => self.delete((c.channel, c.seq)),
             (Command::DecideReport(c), _) if c.delete => {
@@ -68,12 +75,17 @@ impl Naive {
                     let said = self.at((c.channel, old.seq)).filter(|said| said.id == old.id);
                     if let Some(said) = said.filter(|said| c.overwrite || said.text.is_none()) {
                         said.text = Some(old.body.clone());
+                        self.repeat_edit((c.channel, old.seq));
                     }
                 }
             }
             (Command::ConfirmMessage(c), _) => {
-                let said = self.at((c.channel, c.seq)).unwrap();
-                said.confirmed.as_mut().unwrap().extend((said.sender != who).then_some(who));
+                assert!(self.at((c.channel, c.seq)).unwrap().confirmed.is_some());
+                for place in self.with_copy((c.channel, c.seq)) {
+                    let said = self.at(place).unwrap();
+                    let confirmer = (said.sender != who).then_some(who);
+                    said.confirmed.iter_mut().for_each(|people| people.extend(confirmer));
+                }
             }
             (Command::OpenThread(c), Reply::Thread { id, .. }) if !self.roots.contains_key(&id.0) => {
                 self.roots.insert(id.0, (c.channel, c.seq));
@@ -127,17 +139,42 @@ impl Naive {
     }
 
     fn delete(&mut self, place: Place) {
-        let said = self.at(place).unwrap();
-        *said = Said { id: said.id, sender: said.sender, ..Said::default() };
+        for place in self.with_copy(place) {
+            let said = self.at(place).unwrap();
+            *said = Said { id: said.id, sender: said.sender, ..Said::default() };
+        }
+    }
+
+    fn with_copy(&self, place: Place) -> Vec<Place> {
+        self.copies.get(&place).copied().into_iter().chain([place]).collect()
+    }
+
+    fn copy(&mut self, reply: Place, view: &MemoryView) {
+        let channel = self.roots[&reply.0].0;
+        let place = (channel, self.last(channel) + 1);
+        let id = view.row::<rows::Message>(Key::Message(ChannelId(channel), place.1)).unwrap().unwrap().id;
+        let said = Said { id, ..self.at(reply).unwrap().clone() };
+        self.read.insert((channel, said.sender), place.1);
+        self.said.entry(channel).or_default().push(said);
+        self.copies.extend([(reply, place), (place, reply)]);
+    }
+
+    fn repeat_edit(&mut self, place: Place) {
+        let edited = self.at(place).unwrap().clone();
+        let other = self.copies.get(&place).copied().and_then(|other| self.at(other));
+        if let Some(other) = other.filter(|other| other.text.is_some() && other.text != edited.text) {
+            (other.text, other.calls, other.calls_all) = (edited.text, edited.calls, edited.calls_all);
+        }
     }
 
     /// Gives a command to the node and to this.
     fn order(&mut self, node: &mut Node, envelope: &Envelope) {
+        let command = super::scheduled::as_message(envelope, &node.view);
         let entry = node.command(envelope);
         let applied = node.apply(&entry);
         let Ok(reply) = &applied.outcome else { return };
         let who = envelope.actor.as_ref().map_or(0, |actor| actor.user);
-        self.take((who, envelope.command.as_ref().unwrap(), reply), &node.view);
+        self.take((who, &command, reply), &node.view);
         for write in &applied.writes {
             let Key::Member(channel, user) = write.key else { continue };
             match (&write.before, &write.after) {

@@ -179,11 +179,14 @@ fn decency_samples() -> Vec<Command> {
 
 fn put_off_samples() -> Vec<Command> {
     let text = |text: &str| text.to_owned();
-    vec![
+    [
         Command::SaveDraft(SaveDraft { channel: ID, body: text("草稿"), seen_ms: Some(1_800_000_000_000) }),
         Command::Plan(Plan { channel: ID, seq: 300, body: text("明天见"), at_ms: 1_800_000_000_000 }),
         Command::EndPlan(EndPlan { plan: ID, due: true, refused: text("channel_archived") }),
     ]
+    .into_iter()
+    .chain(crate::replay::scheduled::samples(ID, OTHER))
+    .collect()
 }
 
 fn file() -> File {

@@ -116,6 +116,8 @@ impl Watched {
             Command::SaveDraft(c) => hides(&mut c.channel, &hidden_stream),
             Command::FollowThread(c) => hides(&mut c.thread, &hidden_stream),
             Command::Plan(c) => hides(&mut c.channel, &hidden_channel),
+            Command::ScheduleMessage(c) => hides(&mut c.channel, &hidden_stream),
+            Command::SendAndCopy(c) => hides(&mut c.channel, &hidden_stream),
             Command::UpdateChannel(c) => hides(&mut c.channel, &hidden_channel),
             Command::RemoveMember(c) => hides(&mut c.channel, &hidden_channel),
             Command::UpdateMembership(c) => hides(&mut c.channel, &hidden_channel),
@@ -193,18 +195,22 @@ fn shares_a_channel(view: &holdfast::projection::memory_view::MemoryView, one: u
 
 /// A client id within a sender's latest sends names one message; any other makes one.
 fn exactly_once(sends: &mut Sends, order: (&Actor, &Command), applied: &Applied) {
-    let (actor, Command::SendMessage(command)) = order else { return };
+    let (actor, client_id) = match order {
+        (actor, Command::SendMessage(c) | Command::SendAndCopy(c)) => (actor, c.client_id.clone()),
+        (actor, Command::SendPlan(c)) => (actor, holdfast::core::chat::planned::scheduled::client_id(c.plan)),
+        _ => return,
+    };
     let Ok(Reply::Sent(sent)) = &applied.outcome else { return };
     let own = sends.entry(actor.user).or_default();
     let recent = own.len().saturating_sub(usize::from(limits::SENT_RING));
-    let first = own[recent..].iter().find(|(client_id, _)| client_id[..] == command.client_id[..]).map(|(_, id)| *id);
+    let first = own[recent..].iter().find(|(known, _)| known[..] == client_id[..]).map(|(_, id)| *id);
     assert_eq!(sent.duplicate, first.is_some());
     match first {
         Some(id) => {
             assert_eq!(sent.id.0, id, "a resend names another message");
             assert!(applied.writes.is_empty() && applied.events.is_empty(), "a resend left something");
         }
-        None => own.push((command.client_id.to_vec(), sent.id.0)),
+        None => own.push((client_id.to_vec(), sent.id.0)),
     }
 }
 
@@ -490,6 +496,7 @@ impl State {
         indexes_agree(node, self);
         crate::replay::marks::agree(node, &self.messages);
         crate::replay::outgoing::agree(node);
+        crate::replay::scheduled::agree(node);
     }
 
     fn check_channel(&self, id: u64, channel: &rows::Channel) {

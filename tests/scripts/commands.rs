@@ -5,17 +5,18 @@
 mod cards;
 mod groups;
 mod outgoing;
+mod planned;
 mod sidebar;
 mod sign_in;
 
 use holdfast::core::command::{
     AcceptInvite, Actor, Command, ConfirmMessage, CreateChannel, CreateInvite, CreateSession, CreateUsers, Decision,
-    DeleteMessage, EditMessage, EndPlan, Envelope, EpochRecord, FieldText, FollowThread, MarkRead, NewUser, NoteBackup,
-    NoteBotUse, NotePair, NoteRestore, NoteUpdate, OpenDirect, OpenThread, PinMessage, Plan, PutMember, React,
-    ReadMark, RemoveMember, ResolveConflict, RestoreMessages, RestoredMessage, RevokeInvite, RevokeSession, SaveDraft,
-    SaveMessage, SendMessage, SetManager, SetPassword, SetPicture, SetUp, StateHashRecord, UpdateBackups,
-    UpdateChannel, UpdateChatRules, UpdateFileRules, UpdateMembership, UpdatePair, UpdateSettings, UpdateUser,
-    UpdateWelcome, UserDetails,
+    DeleteMessage, EditMessage, Envelope, EpochRecord, FieldText, FollowThread, MarkRead, NewUser, NoteBackup,
+    NoteBotUse, NotePair, NoteRestore, NoteUpdate, OpenDirect, OpenThread, PinMessage, PutMember, React, ReadMark,
+    RemoveMember, ResolveConflict, RestoreMessages, RestoredMessage, RevokeInvite, RevokeSession, SaveMessage,
+    SendMessage, SetManager, SetPassword, SetPicture, SetUp, StateHashRecord, UpdateBackups, UpdateChannel,
+    UpdateChatRules, UpdateFileRules, UpdateMembership, UpdatePair, UpdateSettings, UpdateUser, UpdateWelcome,
+    UserDetails,
 };
 use holdfast::core::entry::EntryKind;
 use holdfast::core::ids::{ChannelId, UserId};
@@ -24,7 +25,7 @@ use holdfast::core::rows::{self, ChannelKind, MemberRole, NotifyLevel, Role};
 use holdfast::core::view::ViewExt;
 use prost::Message as _;
 
-use crate::scripts::world::{Order, START_MS, World};
+use crate::scripts::world::{Order, World};
 
 type Made<T> = Result<T, String>;
 
@@ -35,6 +36,11 @@ struct Line {
 }
 
 impl Line {
+    fn with_verb(&self, verb: &str) -> Self {
+        let words = std::iter::once(verb.to_owned()).chain(self.words.iter().skip(1).cloned()).collect();
+        Self { words, options: self.options.clone() }
+    }
+
     fn word(&self, at: usize) -> Made<&str> {
         self.words.get(at).map(String::as_str).ok_or_else(|| format!("word {at} is missing"))
     }
@@ -277,7 +283,8 @@ fn command(world: &mut World, line: &Line) -> Made<(Command, Option<String>)> {
         "send" | "edit" | "delete" | "read" => (messages(world, line)?, None),
         "thread" | "follow" | "unfollow" => threads(world, line)?,
         "react" | "pin" | "save" | "confirm" => (mark(world, line)?, None),
-        "draft" | "plan" | "end-plan" => put_off(world, line)?,
+        "draft" | "plan" | "plan-set" | "send-plan" | "end-plan" => planned::command(world, line)?,
+        "send-both" => (planned::send_and_copy(messages(world, &line.with_verb("send"))?), None),
         "webhook" | "webhook-set" => outgoing::webhook(world, line)?,
         "outgoing" | "outgoing-set" | "slash" | "slash-set" | "addresses" | "delivered" => {
             outgoing::command(world, line)?
@@ -630,27 +637,6 @@ fn files(line: &Line) -> Made<Vec<rows::File>> {
         Ok(rows::File { hash, name: name.to_owned(), bytes: number(bytes)?, ..rows::File::default() })
     };
     line.option("files").map_or(Ok(Vec::new()), |text| text.split(',').map(file).collect())
-}
-
-/// `draft hall "text"`, `draft hall "text" seen=9000` when it goes on from the draft of t+9000ms (0: there was none),
-/// `plan later hall "text" in=3600000`, `plan later hall 3 in=..` for a reminder, `end-plan later due=true`.
-fn put_off(world: &World, line: &Line) -> Made<(Command, Option<String>)> {
-    let name = line.word(1)?;
-    if line.word(0)? == "draft" {
-        let seen_ms = line.number::<u64>("seen")?.map(|ms| if ms == 0 { 0 } else { START_MS + ms });
-        let draft = SaveDraft { channel: world.names.id('#', name)?, body: body(line.word(2)?), seen_ms };
-        return Ok((Command::SaveDraft(draft), None));
-    }
-    if line.word(0)? == "end-plan" {
-        let (due, refused) = (line.flag("due")?.unwrap_or_default(), line.text("refused").unwrap_or_default());
-        return Ok((Command::EndPlan(EndPlan { plan: world.names.id('%', name)?, due, refused }), None));
-    }
-    let (channel, what) = (world.names.id('#', line.word(2)?)?, line.word(3)?);
-    let seq = what.parse().unwrap_or_default();
-    let text = if seq > 0 { String::new() } else { body(what) };
-    let at_ms = (world.now_ms + line.number::<u64>("in")?.unwrap_or(3_600_000))
-        .saturating_sub(line.number("ago")?.unwrap_or(0));
-    Ok((Command::Plan(Plan { channel, seq, body: text, at_ms }), Some(format!("%{name}"))))
 }
 
 /// `calls=mia,max`, or `calls=all`, `calls=online`, `calls=nobody`.

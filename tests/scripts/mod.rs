@@ -96,6 +96,8 @@ scripts!(
     welcome,
     extras,
     planned,
+    scheduled,
+    copies,
     files,
     imports,
     repeated_imports,

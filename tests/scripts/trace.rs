@@ -84,6 +84,7 @@ fn refusal_line(refusal: &Refusal) -> String {
         Some(Current::Sidebar(sidebar)) => serde_json::to_string(sidebar),
         Some(Current::AddressRules(rules)) => serde_json::to_string(rules),
         Some(Current::Draft(draft)) => serde_json::to_string(draft),
+        Some(Current::Planned(planned)) => serde_json::to_string(planned),
         Some(Current::CardRules(rules)) => serde_json::to_string(rules),
         Some(Current::Backups(backups)) => serde_json::to_string(backups),
     };

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::planned::scheduled;
 use super::{Context, Reply, Ruled, files, messages, pictures};
 use crate::access;
 use crate::audit::Act;
@@ -115,6 +116,11 @@ pub fn places(
         let Key::Files(channel, seq) = key else { return };
         row.files.iter().for_each(|file| note(channel.0, seq, &file.hash));
     })?;
+    let all_plans = (Key::PlanContent(UserId(0), 0), Key::PlanContent(UserId(u64::MAX), u64::MAX));
+    each::<rows::PlanContent>(view, all_plans, |key, row| {
+        let Key::PlanContent(user, plan) = key else { return };
+        row.files.iter().for_each(|file| note(user.0, plan, &file.hash));
+    })?;
     each::<rows::Picture>(view, (Key::Picture(0), Key::Picture(u64::MAX)), |key, row| {
         let Key::Picture(of) = key else { return };
         note(of, 0, &row.hash);
@@ -128,7 +134,7 @@ pub fn places(
 pub enum FileUse {
     /// A file in a public or announcement channel.
     Public,
-    /// A file in a private channel, a group or a direct message.
+    /// A file in a private channel, a group, a direct message or a scheduled message.
     Private,
     /// The picture of a user or a channel.
     Picture,
@@ -219,6 +225,10 @@ fn describe_use(view: &(impl View + ?Sized), place: &FilePlace, file: &mut Store
         }
         return Ok(());
     }
+    if scheduled::content(view, UserId(place.of), place.seq)?.is_some() {
+        (file.used_as, file.username, file.sent_ms) = (FileUse::Private, username(place.of)?, None);
+        return Ok(());
+    }
     let id = ChannelId(place.of);
     let Some(message) = view.row::<rows::Message>(Key::Message(id, place.seq))? else { return Ok(()) };
     (file.used_as, file.username, file.sent_ms) =
@@ -245,7 +255,7 @@ pub(crate) fn remove(ctx: &mut Context<'_>, command: &RemoveFiles) -> Ruled<Repl
     let (mut ids, mut uses) = (BTreeSet::new(), 0_u64);
     for place in &command.places {
         let removed = if place.seq == 0 { pictures::remove(ctx, place.of, &place.hash)? } else { detach(ctx, place)? };
-        if removed {
+        if removed || scheduled::remove_file(ctx, place)? {
             ids.insert(data_encoding::HEXLOWER.encode(&place.hash));
             uses += 1;
         }

@@ -7,6 +7,7 @@ pub mod cards;
 pub mod channels;
 pub mod checklist;
 pub mod contents;
+pub mod copies;
 pub mod directories;
 pub mod earlier;
 pub mod emoji;

@@ -217,6 +217,11 @@ impl Command {
                 facts("plan", 4, Late::Gone).at(*channel),
             Self::EndPlan(EndPlan { plan: _, due: _, refused: _ }) =>
                 facts("end_plan", 4, Late::Gone),
+            Self::SendAndCopy(SendMessage { channel, client_id: _, body: _, files, extras: beside }) =>
+                facts("send_and_copy", highest(files, file).max(highest(beside, extras)).max(5), makes(Kind::Message)).at(*channel).making(2),
+            Self::ScheduleMessage(c) => chat::planned::commands::schedule(c),
+            Self::UpdatePlan(c) => chat::planned::commands::update(c),
+            Self::SendPlan(c) => chat::planned::commands::send(c),
             // Of two texts and of two statuses the later one counts: the rules say so.
             Self::UpdateCard(UpdateCard { user: _, texts }) =>
                 facts("update_card", 4.max(highest(texts, |FieldText { field: _, text: _ }| 4)), Late::Gone),
@@ -281,7 +286,7 @@ pub(crate) const fn file(shape: &File) -> u32 {
     4
 }
 
-fn extras(shape: &Extras) -> u32 {
+pub(crate) fn extras(shape: &Extras) -> u32 {
     let Extras { quote: _, forwarded, calls: called, receipt: _, confirmed: _ } = shape;
     let from = highest(forwarded, |Forwarded { channel: _, seq: _, sender: _, created_ms: _ }| 4);
     4.max(from).max(highest(called, calls))

@@ -223,7 +223,7 @@ pub fn view_of(
             fields.push(ConflictField { name: name.to_owned(), active, other });
         }
     }
-    let takes = !matches!(command, None | Some(Command::SendMessage(_) | Command::SetUp(_)));
+    let takes = !matches!(command, None | Some(Command::SendMessage(_) | Command::SendAndCopy(_) | Command::SetUp(_)));
     let person = |id: u64| (id > 0).then_some(UserId(id));
     Ok(event::Conflict {
         id: row.id.to_string(),

@@ -16,8 +16,8 @@ use crate::chat::{Context, Reply, Ruled, Sent, head, threads};
 use crate::chat::{earlier, extras, factors, links};
 use crate::command::{
     AcceptInvite, Command, CreateChannel, CreateSession, CreateUsers, EditMessage, EnterByDirectory, Envelope,
-    FollowThread, NewUser, NotePair, OpenDirect, PairEvent, Salvage, SendMessage, SetPassword, UpdateChannel,
-    UpdateUser,
+    FollowThread, NewUser, NotePair, OpenDirect, PairEvent, Salvage, ScheduleMessage, SendMessage, SetPassword,
+    UpdateChannel, UpdateUser,
 };
 use crate::event::{self, Event};
 use crate::ids::{ChannelId, InviteId, MessageId, UserId};
@@ -34,6 +34,8 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
     let command = envelope.command.as_ref().ok_or(RefusalCode::InvalidCommand)?;
     match command {
         Command::SendMessage(c) => send(machine, ctx, (item, c)),
+        Command::SendAndCopy(c) => crate::chat::copies::with_copy(ctx, |ctx| send(machine, ctx, (item, c))),
+        Command::ScheduleMessage(c) => schedule(machine, ctx, (item, c)),
         Command::EditMessage(c) => {
             let change = Change { seq: c.seq, version: c.version, body: Some(&c.body) };
             edit(ctx, ChannelId(c.channel), work, change)
@@ -187,6 +189,16 @@ fn beside(machine: &mut Machine, ctx: &Context<'_>, work: (&Salvage, &SendMessag
         Err(failure) => return Err(failure),
     };
     Ok(Some(rows::Extras { quote, ..extras }))
+}
+
+/// Schedules a message where its conversation and the message that it quotes are on this side.
+fn schedule(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, &ScheduleMessage)) -> Ruled<Reply> {
+    let (item, command) = work;
+    let content = command.content.clone().unwrap_or_default();
+    let message = SendMessage { channel: command.channel, extras: content.extras, ..SendMessage::default() };
+    let content = Some(rows::PlanContent { extras: beside(machine, ctx, (item, &message))?, ..content });
+    let channel = alias(ctx, ChannelId(command.channel))?.0;
+    machine.rule(ctx, &Command::ScheduleMessage(ScheduleMessage { channel, content, ..command.clone() }))
 }
 
 /// Whether a message with the client id of an item is that item's, sent again to the active. One that was there before the

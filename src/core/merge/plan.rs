@@ -8,10 +8,11 @@ use bytes::Bytes;
 use super::overlay::Overlay;
 use super::{encoded, inner, password_mark};
 use crate::audit;
-use crate::chat::Reply;
+use crate::chat::planned::scheduled;
+use crate::chat::{Reply, Sent, copies};
 use crate::command::{
-    Actor, Command, CreateUsers, DeleteMessage, EditMessage, Envelope, Late, MarkRead, NewUser, ReadMark, Salvage,
-    SendMessage, TailId, UpdateChannel, UpdateSettings, UpdateUser,
+    Actor, Command, CreateUsers, DeleteMessage, EditMessage, EndPlan, Envelope, Late, MarkRead, NewUser, ReadMark,
+    Salvage, SendMessage, TailId, UpdateChannel, UpdateSettings, UpdateUser,
 };
 use crate::entry::{Entry, EntryKind};
 use crate::ids::{ChannelId, Hlc, InviteId, SessionId, UserId};
@@ -127,6 +128,9 @@ impl<'a> Reading<'a> {
         let actor = actor.unwrap_or_default();
         let draft = Draft { header, actor, command, place: None, seen: password_before.unwrap_or_default() };
         let clashed = applied.writes.iter().any(|write| matches!(write.key, Key::Conflict(_)));
+        if let (Command::SendPlan(c), Ok(Reply::Sent(sent))) = (&draft.command, &applied.outcome) {
+            return self.plan_sent(&draft, c.plan, sent);
+        }
         match &applied.outcome {
             Ok(Reply::Sent(sent)) if !sent.duplicate => {
                 self.drafts.push(Some(Draft { place: Some((sent.channel, sent.seq)), ..draft }));
@@ -137,6 +141,26 @@ impl<'a> Reading<'a> {
             Ok(Reply::PutBack(_)) => self.put_back(&draft, &applied.writes)?,
             _ => self.draft(draft)?,
         }
+        Ok(())
+    }
+
+    /// A scheduled message that was sent is a message like any other, followed by the end of its plan.
+    fn plan_sent(&mut self, draft: &Draft, plan: u64, sent: &Sent) -> Result<(), ViewError> {
+        let part = |command, place| {
+            Some(Draft { header: draft.header, actor: draft.actor.clone(), command, place, seen: Bytes::new() })
+        };
+        if !sent.duplicate {
+            let place = (sent.channel, sent.seq);
+            // `item` fills in the rest.
+            let message =
+                SendMessage { channel: sent.channel.0, client_id: scheduled::client_id(plan), ..Default::default() };
+            let command = match copies::copy(&self.end, place)? {
+                Some(_) => Command::SendAndCopy(message),
+                None => Command::SendMessage(message),
+            };
+            self.drafts.push(part(command, Some(place)));
+        }
+        self.drafts.push(part(Command::EndPlan(EndPlan { plan, ..EndPlan::default() }), None));
         Ok(())
     }
 
@@ -252,11 +276,13 @@ impl<'a> Reading<'a> {
         let Draft { header, actor, command, place, seen } = draft;
         let mut item = blank(header);
         item.seen = seen;
+        let sending =
+            if matches!(command, Command::SendAndCopy(_)) { Command::SendAndCopy } else { Command::SendMessage };
         let command = match command {
-            Command::SendMessage(c) => {
+            Command::SendMessage(c) | Command::SendAndCopy(c) => {
                 let Some(place) = place else {
                     // A message that could not be put anywhere there either.
-                    item.envelope = sealed(actor, Command::SendMessage(c));
+                    item.envelope = sealed(actor, sending(c));
                     return Ok(Some(item));
                 };
                 let row = self.end.row::<rows::Message>(Key::Message(place.0, place.1))?;
@@ -274,7 +300,7 @@ impl<'a> Reading<'a> {
                 }
                 let extras = extras.map(|row| rows::Extras { confirmed: 0, ..(*row).clone() });
                 let files = files.map_or_else(Vec::new, |row| row.files.clone());
-                Command::SendMessage(SendMessage { body: row.body.clone(), files, extras, ..c })
+                sending(SendMessage { body: row.body.clone(), files, extras, ..c })
             }
             Command::CreateSession(c) => {
                 let user = self.end.row::<rows::User>(Key::User(UserId(c.user)))?;
@@ -323,6 +349,11 @@ impl<'a> Reading<'a> {
             Command::EditMessage(EditMessage { channel, seq, .. })
             | Command::DeleteMessage(DeleteMessage { channel, seq, .. }) => {
                 self.changed_text(item, (ChannelId(channel), seq), command)?
+            }
+            Command::ScheduleMessage(c) => {
+                let quote = c.content.as_ref().and_then(|held| held.extras.as_ref()).map_or(0, |beside| beside.quote);
+                self.aims_at(item, (ChannelId(c.channel), quote))?;
+                Command::ScheduleMessage(c)
             }
             Command::RevokeInvite(c) => {
                 let row = self.end.row::<rows::Invite>(Key::Invite(InviteId(c.invite)))?;

@@ -63,6 +63,7 @@ impl Caller {
         let daily = matches!(
             command,
             Command::SendMessage(_)
+                | Command::SendAndCopy(_)
                 | Command::EditMessage(_)
                 | Command::MarkRead(_)
                 | Command::SaveDraft(_)

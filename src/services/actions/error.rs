@@ -280,6 +280,7 @@ impl From<Refusal> for ApiError {
         error.0.current = refusal.current.and_then(|current| {
             let json = match *current {
                 Current::User(user) => serde_json::to_value(user),
+                Current::Planned(planned) => serde_json::to_value(planned),
                 Current::Channel(channel) => serde_json::to_value(channel),
                 Current::Message(message) => serde_json::to_value(message),
                 Current::Settings(settings) => serde_json::to_value(settings),

@@ -13,6 +13,8 @@ use crate::auth::names::SignInNames;
 
 /// The level of programs that understand what a message has beside text and files.
 const EXTRAS_LEVEL: u32 = 4;
+/// The level of programs that understand whole scheduled messages, and replies that are also sent to the channel.
+pub const SCHEDULING_LEVEL: u32 = 5;
 
 /// The 16 bytes of a client's own id for a message.
 ///

@@ -60,6 +60,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/linked", Own),
     ("/mentions", Own),
     ("/planned", Own),
+    ("/planned/{plan_id}/files/{file_id}", Absent(&SignedIn)),
     ("/saved", Own),
     ("/search", Own),
     ("/threads", Own),

@@ -2571,6 +2571,58 @@ export interface paths {
         delete: operations["delete_planned_plan_id"];
         options?: never;
         head?: never;
+        /** Edits a scheduled message, also one that was refused. Its time stays. */
+        patch: operations["patch_planned_plan_id"];
+        trace?: never;
+    };
+    "/api/v1/planned/{plan_id}/files/{file_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Downloads a file of your own scheduled message, also after you have left its conversation. */
+        get: operations["get_planned_plan_id_files_file_id"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/planned/{plan_id}/send": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sends a scheduled message now. It is sent once, however often this is called; if it is refused, it stays as it was. */
+        post: operations["post_planned_plan_id_send"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/planned/{plan_id}/time": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Reschedules a message or snoozes a reminder. One that was due or refused waits again. */
+        put: operations["put_planned_plan_id_time"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
         patch?: never;
         trace?: never;
     };
@@ -4436,6 +4488,16 @@ export interface components {
          * @enum {string}
          */
         ConflictState: "open" | "kept" | "taken" | "merged";
+        /** @description The thread reply that a channel message is a copy of. The copy's `quote` is the thread's root. */
+        CopyOf: {
+            /** @description The thread. */
+            channel_id: string;
+            /**
+             * Format: int64
+             * @description The reply's place there.
+             */
+            seq: number;
+        };
         /**
          * @description What to do about a conflict.
          * @enum {string}
@@ -5870,6 +5932,8 @@ export interface components {
         List_Planned: {
             /** @description The items. */
             items: {
+                /** @description It is a reply that will also be sent to the channel. Absent: no. */
+                also_to_channel?: boolean;
                 /**
                  * Format: int64
                  * @description When, in Unix milliseconds.
@@ -5881,15 +5945,32 @@ export interface components {
                 channel_id: string;
                 /** @description Its time has come: a reminder, or a text that could not be sent. */
                 due: boolean;
+                /** @description Its files, in their order. Absent: it has none. */
+                files?: components["schemas"]["File"][];
                 /** @description Its id. */
                 id: string;
+                /** @description Whom it mentions by name. Absent: nobody. */
+                mentions?: components["schemas"]["Mention"][];
+                /**
+                 * Format: int64
+                 * @description The `seq` of the message that it quotes. Absent: none.
+                 */
+                quote_seq?: number | null;
+                /** @description Everybody will be asked to confirm it. Absent: no. */
+                receipt?: boolean;
                 /** @description Why the text could not be sent: the code of the refusal. Null: it was not refused. */
                 refused?: string | null;
+                root?: null | components["schemas"]["Root"];
                 /**
                  * Format: int64
                  * @description The message that one is reminded of; null: the text is sent.
                  */
                 seq?: number | null;
+                /**
+                 * Format: int64
+                 * @description For `If-Match`; 1 when it was never edited.
+                 */
+                version: number;
             }[];
         };
         /** @description A whole list. */
@@ -6342,7 +6423,8 @@ export interface components {
          *         "due": false,
          *         "id": "1764316800000003072",
          *         "refused": null,
-         *         "seq": null
+         *         "seq": null,
+         *         "version": 1
          *       },
          *       "pos": "4736"
          *     }
@@ -6743,6 +6825,7 @@ export interface components {
             channel_id: string;
             /** @description The sender's own id for it, a UUID. */
             client_id: string;
+            copy_of?: null | components["schemas"]["CopyOf"];
             /**
              * Format: int64
              * @description When it was sent, in Unix milliseconds.
@@ -6793,6 +6876,8 @@ export interface components {
         };
         /** @description A message to be sent. */
         MessageCreate: {
+            /** @description For a reply: also send it to the thread's channel. */
+            also_to_channel?: boolean;
             /** @description Markdown; may be empty when there are files. */
             body: string;
             /**
@@ -7590,6 +7675,7 @@ export interface components {
                 channel_id: string;
                 /** @description The sender's own id for it, a UUID. */
                 client_id: string;
+                copy_of?: null | components["schemas"]["CopyOf"];
                 /**
                  * Format: int64
                  * @description When it was sent, in Unix milliseconds.
@@ -8193,6 +8279,8 @@ export interface components {
         };
         /** @description A message that is sent later, or a reminder of one. */
         Planned: {
+            /** @description It is a reply that will also be sent to the channel. Absent: no. */
+            also_to_channel?: boolean;
             /**
              * Format: int64
              * @description When, in Unix milliseconds.
@@ -8204,18 +8292,37 @@ export interface components {
             channel_id: string;
             /** @description Its time has come: a reminder, or a text that could not be sent. */
             due: boolean;
+            /** @description Its files, in their order. Absent: it has none. */
+            files?: components["schemas"]["File"][];
             /** @description Its id. */
             id: string;
+            /** @description Whom it mentions by name. Absent: nobody. */
+            mentions?: components["schemas"]["Mention"][];
+            /**
+             * Format: int64
+             * @description The `seq` of the message that it quotes. Absent: none.
+             */
+            quote_seq?: number | null;
+            /** @description Everybody will be asked to confirm it. Absent: no. */
+            receipt?: boolean;
             /** @description Why the text could not be sent: the code of the refusal. Null: it was not refused. */
             refused?: string | null;
+            root?: null | components["schemas"]["Root"];
             /**
              * Format: int64
              * @description The message that one is reminded of; null: the text is sent.
              */
             seq?: number | null;
+            /**
+             * Format: int64
+             * @description For `If-Match`; 1 when it was never edited.
+             */
+            version: number;
         };
         /** @description Something that is put off. */
         PlannedCreate: {
+            /** @description For a reply: also send it to the thread's channel. */
+            also_to_channel?: boolean;
             /**
              * Format: int64
              * @description When, in Unix milliseconds: at most a year ahead.
@@ -8223,11 +8330,43 @@ export interface components {
             at_ms: number;
             /** @description The text that is sent then. */
             body?: string;
+            /** @description The IDs of your complete uploads, in the order in which they are shown. */
+            files?: string[];
+            /**
+             * Format: int64
+             * @description The `seq` of a message in the same conversation that this one quotes.
+             */
+            quote_seq?: number | null;
+            /** @description Ask everybody to confirm it. */
+            receipt?: boolean;
             /**
              * Format: int64
              * @description The message that one wants to be reminded of, instead of a text.
              */
             seq?: number | null;
+        };
+        /** @description Changes to a scheduled message. What is absent stays as it is. */
+        PlannedEdit: {
+            /** @description The IDs of your complete uploads to add. */
+            add_files?: string[];
+            /** @description For a reply: whether it is also sent to the channel. */
+            also_to_channel?: boolean | null;
+            /** @description Markdown; may be empty when there are files. */
+            body?: string | null;
+            /** @description Whether everybody is asked to confirm it. */
+            receipt?: boolean | null;
+            /** @description The IDs of its files to remove. */
+            remove_files?: string[];
+            /** @description Stop quoting a message. */
+            remove_quote?: boolean;
+        };
+        /** @description A new time. */
+        PlannedTime: {
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds: at most a year ahead.
+             */
+            at_ms: number;
         };
         /** @description Who is online. */
         Presence: {
@@ -15894,6 +16033,154 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    patch_planned_plan_id: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path: {
+                plan_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PlannedEdit"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Planned"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_planned_plan_id_files_file_id: {
+        parameters: {
+            query?: {
+                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                ticket?: string;
+            };
+            header?: never;
+            path: {
+                plan_id: string;
+                file_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": unknown;
+                };
+            };
+            206: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": unknown;
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_planned_plan_id_send: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                plan_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It was sent already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_planned_plan_id_time: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                plan_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PlannedTime"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Planned"];
+                };
             };
             "4XX": {
                 headers: {

@@ -147,7 +147,8 @@ pub(crate) fn page_of(
 /// Adds their files to messages from `first` to `last`. Most have none, so they are looked for together, and only where there are any.
 fn add_files(app: &App, (id, first, last): (ChannelId, u64, u64), items: &mut [Message]) -> Result<(), ApiError> {
     let state = app.node.projection();
-    if files::usage(state, id.0)?.files == 0 {
+    // The files of a reply's copy count for its thread, not for the channel.
+    if files::usage(state, id.0)?.files == 0 && marks::of_channel(state, id)?.threads == 0 {
         return Ok(());
     }
     let range = Key::Files(id, first)..=Key::Files(id, last);
@@ -180,6 +181,9 @@ pub(crate) struct MessageCreate {
     /// Ask everybody to confirm it.
     #[serde(default)]
     receipt: bool,
+    /// For a reply: also send it to the thread's channel.
+    #[serde(default)]
+    also_to_channel: bool,
 }
 
 /// The place of a message that is forwarded.
@@ -231,7 +235,8 @@ pub(crate) async fn send(
     };
     let extras = body.extras(&app);
     let command = messages::send((id, client_id), (body.body, files), extras);
-    let sent = expect_reply!(app.act(user.caller(), command).await?, Reply::Sent(sent) => sent)?;
+    let reply = super::copies::send(&app, user.caller(), command, body.also_to_channel).await?;
+    let sent = expect_reply!(reply, Reply::Sent(sent) => sent)?;
     app.files.mark_sent(user.id(), body.files).await;
     let status = if sent.duplicate {
         // The message may quote one that was edited after its sender lost access.

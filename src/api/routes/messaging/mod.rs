@@ -1,6 +1,7 @@
 //! Messages, threads, reactions and search.
 
 pub(crate) mod chat_settings;
+pub(crate) mod copies;
 pub(crate) mod linked;
 pub(crate) mod mentions;
 pub(crate) mod messages;
@@ -9,6 +10,7 @@ pub(crate) mod reactions;
 pub(crate) mod receipts;
 pub(crate) mod saved;
 pub(crate) mod scheduled;
+pub(crate) mod scheduled_changes;
 pub(crate) mod search;
 pub(crate) mod threads;
 
@@ -44,6 +46,9 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(scheduled::save))
         .routes(routes!(scheduled::list))
         .routes(routes!(scheduled::create))
-        .routes(routes!(scheduled::remove))
+        .routes(routes!(scheduled::remove, scheduled_changes::edit))
+        .routes(routes!(scheduled_changes::reschedule))
+        .routes(routes!(scheduled_changes::send_now))
+        .routes(routes!(scheduled_changes::download))
         .routes(routes!(chat_settings::one, chat_settings::update))
 }

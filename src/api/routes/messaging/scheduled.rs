@@ -4,9 +4,11 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use holdfast_core::chat::{Reply, planned};
-use holdfast_core::command::{Command, EndPlan, Plan, SaveDraft};
+use holdfast_core::command::{Command, EndPlan, Plan, SaveDraft, ScheduleMessage};
 use holdfast_core::event::{Draft, Planned};
 use holdfast_core::ids::ChannelId;
+use holdfast_core::rows;
+use holdfast_services::actions::messages::{self, SCHEDULING_LEVEL};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -56,7 +58,8 @@ pub(crate) async fn save(
     responses((status = 200, body = List<Planned>), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(State(app): State<App>, user: Authed) -> Result<Response, ApiError> {
     let found = planned::of_user(app.node.projection(), user.id())?;
-    let mut items: Vec<Planned> = found.iter().map(|(id, row)| Planned::of(*id, row)).collect();
+    let items = found.iter().map(|(id, row)| planned::shown(app.node.projection(), user.id(), *id, row));
+    let mut items = items.collect::<Result<Vec<Planned>, _>>()?;
     items.sort_by_key(|planned| planned.at_ms);
     app.encode(List { items }).await
 }
@@ -73,6 +76,30 @@ pub(crate) struct PlannedCreate {
     /// The message that one wants to be reminded of, instead of a text.
     #[serde(default)]
     seq: Option<u64>,
+    /// The IDs of your complete uploads, in the order in which they are shown.
+    #[serde(default)]
+    files: Vec<String>,
+    /// The `seq` of a message in the same conversation that this one quotes.
+    #[serde(default)]
+    quote_seq: Option<u64>,
+    /// Ask everybody to confirm it.
+    #[serde(default)]
+    receipt: bool,
+    /// For a reply: also send it to the thread's channel.
+    #[serde(default)]
+    also_to_channel: bool,
+}
+
+impl PlannedCreate {
+    /// What the message has beside text and files.
+    fn extras(&self, app: &App) -> Option<rows::Extras> {
+        // A pair that has not finished its upgrade stores the text alone, and resolves its mentions when it is sent.
+        let stores_mentions = self.seq.unwrap_or(0) == 0 && app.node.level() >= SCHEDULING_LEVEL;
+        let calls = messages::calls(&app.names, &app.node, &self.body).filter(|_| stores_mentions);
+        let (quote, receipt) = (self.quote_seq.unwrap_or(0), self.receipt);
+        let extras = rows::Extras { quote, calls, receipt, ..rows::Extras::default() };
+        (extras != rows::Extras::default()).then_some(extras)
+    }
 }
 
 /// Sends a message later, or reminds one of a message.
@@ -85,8 +112,19 @@ pub(crate) async fn create(
     Place(id): Place<ChannelId>,
     Json(body): Json<PlannedCreate>,
 ) -> Result<(StatusCode, axum::Json<Planned>), ApiError> {
-    let plan = Plan { channel: id.0, seq: body.seq.unwrap_or(0), body: body.body, at_ms: body.at_ms };
-    let reply = app.act(user.caller(), Command::Plan(plan)).await?;
+    let files = app.files.take(user.id(), &body.files).await?;
+    let content =
+        rows::PlanContent { files, extras: body.extras(&app), also_to_channel: body.also_to_channel, edits: 0 };
+    let (channel, seq, at_ms) = (id.0, body.seq.unwrap_or(0), body.at_ms);
+    let command = if content == rows::PlanContent::default() {
+        Command::Plan(Plan { channel, seq, body: body.body, at_ms })
+    } else if seq == 0 {
+        Command::ScheduleMessage(ScheduleMessage { channel, at_ms, body: body.body, content: Some(content) })
+    } else {
+        return Err(ApiError::invalid_body("a reminder has no files, quote, receipt or copy".to_owned()));
+    };
+    let reply = app.act(user.caller(), command).await?;
+    app.files.mark_sent(user.id(), body.files).await;
     expect_reply!(reply, Reply::Planned(planned) => (StatusCode::CREATED, axum::Json(planned)))
 }
 

@@ -35,6 +35,16 @@ pub struct Source {
     pub created_ms: u64,
 }
 
+/// The thread reply that a channel message is a copy of. The copy's `quote` is the thread's root.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+pub struct CopyOf {
+    /// The thread.
+    #[schema(value_type = String)]
+    pub channel_id: crate::ids::ChannelId,
+    /// The reply's place there.
+    pub seq: u64,
+}
+
 /// Somebody whom a message calls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Mention {

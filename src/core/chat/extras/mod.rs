@@ -243,6 +243,9 @@ pub(crate) fn tell(view: &(impl View + ?Sized), extras: &rows::Extras, message: 
     }
     message.receipt = extras.receipt.then_some(event::Receipt { confirmed: extras.confirmed, mine: false });
     message.quote = if extras.quote == 0 { None } else { quoted(view, (message.channel_id, extras.quote))? };
+    if extras.quote > 0 {
+        message.copy_of = super::copies::shown(view, (message.channel_id, message.seq))?;
+    }
     Ok(())
 }
 

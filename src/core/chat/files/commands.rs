@@ -35,10 +35,10 @@ pub struct RemoveFiles {
 /// One use of a stored file.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct FilePlace {
-    /// The channel or thread of the message; for a picture, its user or channel.
+    /// The channel or thread of the message; for a picture, its user or channel; for a scheduled message, its author.
     #[prost(fixed64, tag = "1")]
     pub of: u64,
-    /// The message's sequence number; 0: a picture.
+    /// The message's sequence number, or the ID of the scheduled message; 0: a picture.
     #[prost(uint64, tag = "2")]
     pub seq: u64,
     /// The BLAKE3 of the content, 32 bytes.

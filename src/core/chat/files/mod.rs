@@ -7,7 +7,7 @@ pub(crate) mod commands;
 pub(crate) mod events;
 pub(crate) mod row;
 
-use super::{Context, Reply, Ruled, extras, threads};
+use super::{Context, Reply, Ruled, copies, extras, threads};
 use crate::audit::{self, Act};
 use crate::command::UpdateFileRules;
 use crate::event;
@@ -142,6 +142,10 @@ pub(super) fn attach_to(
         refer(ctx, file)?;
     }
     ctx.changes.put(Key::Files(id, seq), rows::Files { files: files.to_vec() })?;
+    // The files of a copy are listed and counted with its reply.
+    if copies::original(&ctx.changes, (id, seq))?.is_some() {
+        return Ok(());
+    }
     ctx.changes.put(Key::OwnFiles(sender, message), rows::Place { channel: id.0, seq })?;
     use_more(ctx, sender.0, files)?;
     use_more(ctx, id.0, files)
@@ -154,19 +158,22 @@ pub(crate) fn detach(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message
         let_go(ctx, file)?;
     }
     ctx.changes.delete(Key::Files(id, seq))?;
+    if copies::original(&ctx.changes, (id, seq))?.is_some() {
+        return Ok(());
+    }
     ctx.changes.delete(Key::OwnFiles(UserId(message.sender), message.id))?;
     use_less(ctx, message.sender, &row.files)?;
     use_less(ctx, id.0, &row.files)
 }
 
-fn use_more(ctx: &mut Context<'_>, of: u64, files: &[rows::File]) -> Ruled<()> {
+pub(super) fn use_more(ctx: &mut Context<'_>, of: u64, files: &[rows::File]) -> Ruled<()> {
     let mut used = usage(&ctx.changes, of)?;
     used.files += files.len() as u64;
     used.bytes = files.iter().fold(used.bytes, |sum, file| sum.saturating_add(file.bytes));
     Ok(ctx.changes.put(Key::FileUsage(of), used)?)
 }
 
-fn use_less(ctx: &mut Context<'_>, of: u64, files: &[rows::File]) -> Ruled<()> {
+pub(super) fn use_less(ctx: &mut Context<'_>, of: u64, files: &[rows::File]) -> Ruled<()> {
     let mut used = usage(&ctx.changes, of)?;
     used.files = used.files.saturating_sub(files.len() as u64);
     used.bytes = files.iter().fold(used.bytes, |sum, file| sum.saturating_sub(file.bytes));

@@ -3,6 +3,7 @@
 use serde::Serialize;
 use utoipa::ToSchema;
 
+use crate::event::{File, Mention, Root};
 use crate::ids::ChannelId;
 use crate::rows;
 
@@ -36,10 +37,36 @@ pub struct Planned {
     pub due: bool,
     /// Why the text could not be sent: the code of the refusal. Null: it was not refused.
     pub refused: Option<String>,
+    /// For `If-Match`; 1 when it was never edited.
+    pub version: u64,
+    /// It is in the thread of this message; `channel_id` is the thread's ID. Absent: it is in a channel.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub root: Option<Root>,
+    /// Its files, in their order. Absent: it has none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub files: Vec<File>,
+    /// The `seq` of the message that it quotes. Absent: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub quote_seq: Option<u64>,
+    /// Whom it mentions by name. Absent: nobody.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub mentions: Vec<Mention>,
+    /// Everybody will be asked to confirm it. Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub receipt: bool,
+    /// It is a reply that will also be sent to the channel. Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub also_to_channel: bool,
 }
 
 impl Planned {
-    /// The view of a row.
+    /// The view of a row, without what lies beside it.
     #[must_use]
     pub fn of(id: u64, row: &rows::Planned) -> Self {
         Self {
@@ -50,6 +77,13 @@ impl Planned {
             at_ms: row.at_ms,
             due: row.due,
             refused: (!row.refused.is_empty()).then(|| row.refused.clone()),
+            version: 1,
+            root: None,
+            files: Vec::new(),
+            quote_seq: None,
+            mentions: Vec::new(),
+            receipt: false,
+            also_to_channel: false,
         }
     }
 }

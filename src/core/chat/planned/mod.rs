@@ -6,10 +6,11 @@
 pub(crate) mod commands;
 pub(crate) mod events;
 pub(crate) mod row;
+pub mod scheduled;
 
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled};
+use super::{Context, Reply, Ruled, threads};
 use crate::access::Readable;
 use crate::access::stream;
 use crate::command::{EndPlan, Plan, SaveDraft};
@@ -74,7 +75,7 @@ pub fn drafts(view: &(impl View + ?Sized), user: UserId) -> Result<Vec<event::Dr
 
 /// Puts something off.
 pub(crate) fn plan(ctx: &mut Context<'_>, command: &Plan) -> Ruled<Reply> {
-    let user = UserId(ctx.acting_user()?.id);
+    ctx.acting_user()?;
     let id = ChannelId(command.channel);
     let seat = ctx.acting_seat(&stream(&ctx.changes, id)?.channel)?;
     if command.seq > 0 {
@@ -90,20 +91,36 @@ pub(crate) fn plan(ctx: &mut Context<'_>, command: &Plan) -> Ruled<Reply> {
     if command.body.len() > limits::MESSAGE_BYTES_MAX {
         return Err(RefusalCode::MessageTooLong.into());
     }
+    let Plan { channel, seq, body, at_ms } = command.clone();
+    insert(ctx, rows::Planned { channel, seq, body, at_ms, due: false, refused: String::new() })
+}
+
+fn check_time(ctx: &Context<'_>, at_ms: u64) -> Ruled<()> {
     let ahead = ctx.now_ms..=ctx.now_ms + limits::PLANNED_DAYS_MAX * DAY_MS;
-    if ctx.late_ms == 0 && !ahead.contains(&command.at_ms) {
+    if ctx.late_ms == 0 && !ahead.contains(&at_ms) {
         return Err(RefusalCode::PlanTimeInvalid.into());
     }
+    Ok(())
+}
+
+/// Stores a new plan of the actor under the entry's ID.
+fn insert(ctx: &mut Context<'_>, row: rows::Planned) -> Ruled<Reply> {
+    let (user, at_ms) = (UserId(ctx.actor.user), row.at_ms);
+    check_time(ctx, at_ms)?;
     if of_user(&ctx.changes, user)?.len() >= limits::PLANNED_PER_PERSON_MAX {
         return Err(RefusalCode::TooManyPlans.into());
     }
-    let Plan { channel, seq, body, at_ms } = command.clone();
-    let row = rows::Planned { channel, seq, body, at_ms, due: false, refused: String::new() };
-    let planned = event::Planned::of(ctx.id, &row);
+    let planned = announce(ctx, user, ctx.id, &row)?;
     ctx.changes.put(Key::Planned(user, ctx.id), row)?;
     ctx.changes.put(Key::DueAt(at_ms, ctx.id), rows::Reference { id: user.0 })?;
-    ctx.events.push(Event::PlannedUpdated { user, planned: planned.clone(), ended: false });
     Ok(Reply::Planned(planned))
+}
+
+/// Tells the author's devices how a plan is now.
+fn announce(ctx: &mut Context<'_>, user: UserId, plan: u64, row: &rows::Planned) -> Ruled<event::Planned> {
+    let planned = shown(&ctx.changes, user, plan, row)?;
+    ctx.events.push(Event::PlannedUpdated { user, planned: planned.clone(), ended: false });
+    Ok(planned)
 }
 
 /// Its time has come, or it is not wanted any more. Also when whoever planned it was disabled: else it would be due for ever.
@@ -111,18 +128,51 @@ pub(crate) fn end(ctx: &mut Context<'_>, command: &EndPlan) -> Ruled<Reply> {
     let user = UserId(ctx.actor.user);
     let key = Key::Planned(user, command.plan);
     let row = ctx.changes.row::<rows::Planned>(key)?.ok_or(RefusalCode::PlanNotFound)?;
+    if !command.due {
+        return remove(ctx, user, command.plan, &row).map(|()| Reply::Done);
+    }
     if !row.due {
         ctx.changes.delete(Key::DueAt(row.at_ms, command.plan))?;
     }
-    let row = rows::Planned { due: command.due, refused: command.refused.clone(), ..(*row).clone() };
-    let planned = event::Planned::of(command.plan, &row);
-    if command.due {
-        ctx.changes.put(key, row)?;
-    } else {
-        ctx.changes.delete(key)?;
-    }
-    ctx.events.push(Event::PlannedUpdated { user, planned, ended: !command.due });
+    let row = rows::Planned { due: true, refused: command.refused.clone(), ..(*row).clone() };
+    announce(ctx, user, command.plan, &row)?;
+    ctx.changes.put(key, row)?;
     Ok(Reply::Done)
+}
+
+/// Removes a plan with its content.
+fn remove(ctx: &mut Context<'_>, user: UserId, plan: u64, row: &rows::Planned) -> Ruled<()> {
+    if !row.due {
+        ctx.changes.delete(Key::DueAt(row.at_ms, plan))?;
+    }
+    let planned = event::Planned { due: false, refused: None, ..shown(&ctx.changes, user, plan, row)? };
+    ctx.changes.delete(Key::Planned(user, plan))?;
+    ctx.events.push(Event::PlannedUpdated { user, planned, ended: true });
+    scheduled::release(ctx, user, plan)
+}
+
+/// A plan as its author sees it. It has nothing of other messages, which the author may no longer be allowed to read.
+///
+/// # Errors
+/// A failing state.
+pub fn shown(
+    view: &(impl View + ?Sized),
+    user: UserId,
+    plan: u64,
+    row: &rows::Planned,
+) -> Result<event::Planned, ViewError> {
+    let content = scheduled::content(view, user, plan)?.unwrap_or_default();
+    let extras = content.extras.clone().unwrap_or_default();
+    Ok(event::Planned {
+        version: content.edits + 1,
+        root: threads::root(view, ChannelId(row.channel))?,
+        files: content.files.iter().map(event::File::from).collect(),
+        quote_seq: (extras.quote > 0).then_some(extras.quote),
+        mentions: extras.calls.iter().flat_map(|calls| &calls.people).map(event::Mention::of).collect(),
+        receipt: extras.receipt,
+        also_to_channel: content.also_to_channel,
+        ..event::Planned::of(plan, row)
+    })
 }
 
 /// What somebody has put off, by id.

@@ -1,5 +1,7 @@
 //! The rows of what people have begun or put off: drafts, messages that are sent later, reminders. Shapes only.
 
+use crate::rows::{Extras, File};
+
 /// What somebody was writing in a conversation.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Draft {
@@ -32,4 +34,21 @@ pub struct Planned {
     /// Why the text was refused: a stable code.
     #[prost(string, tag = "6")]
     pub refused: String,
+}
+
+/// What a scheduled message has beside its text.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct PlanContent {
+    /// Its files, in their order.
+    #[prost(message, repeated, tag = "1")]
+    pub files: Vec<File>,
+    /// Its quote, mentions and request to confirm.
+    #[prost(message, optional, tag = "2")]
+    pub extras: Option<Extras>,
+    /// It is a reply that is also sent to the channel.
+    #[prost(bool, tag = "3")]
+    pub also_to_channel: bool,
+    /// How often the scheduled message was edited. Ignored in commands.
+    #[prost(uint64, tag = "4")]
+    pub edits: u64,
 }
