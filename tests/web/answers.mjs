@@ -176,6 +176,7 @@ step("a message is sent at its time, and a reminder comes", async () => {
   await olivia.goto(`${URL_BASE}/c/${channel}?dialog=planned`);
   await olivia.getByRole("list", { name: en.nav.planned }).getByText("Good morning, later").waitFor();
   await screen(olivia, "answers-planned");
-  await olivia.getByRole("button", { name: en.planned.cancel, exact: true }).click();
+  await olivia.getByRole("button", { name: en.planned.delete, exact: true }).click();
+  await olivia.getByRole("dialog", { name: en.planned.delete_title }).getByRole("button", { name: en.planned.delete }).click();
   await olivia.getByText(en.planned.none).waitFor();
 });

@@ -198,6 +198,11 @@ fn people_react_pin_and_save() {
 }
 
 #[test]
+fn people_schedule_and_paste_messages() {
+    with_a_server("composer.mjs", &[]);
+}
+
+#[test]
 fn people_quote_call_and_confirm() {
     with_a_server("answers.mjs", &[]);
 }

@@ -191,7 +191,8 @@ piece("later: a draft, a scheduled message and a reminder", async () => {
   await shows(planned, fill(t.planned.reminder_of, { text: "别忘了发票" }));
   await audited("planned");
   const scheduled = planned.locator("li", { hasText: "早上好" });
-  await use(button(t.planned.cancel, scheduled));
+  await use(button(t.planned.delete, scheduled));
+  await use(button(t.planned.delete, await opened(t.planned.delete_title)));
   await closed(scheduled, planned);
   await escape(planned, afterOwnMenu);
 });

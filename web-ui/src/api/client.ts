@@ -11,7 +11,7 @@ const SESSION_OVER = new Set(["unauthenticated", "session_expired"]);
 /** The answers of a node that does not take the request now while the other one may. */
 const GO_ELSEWHERE = new Set(["not_active", "shutting_down"]);
 /** POSTs that do no harm twice: by a client id, or by what they do. An answer that was lost may have been a yes. */
-const REPEATABLE_POST = /\/(messages|read|log(in|out)|check|direct)$/;
+const REPEATABLE_POST = /\/(messages|read|log(in|out)|check|direct|send)$/;
 
 /** How long a request is repeated while the active node is being found: twice the longest promotion. */
 export const PATIENCE_MS = 15_000;

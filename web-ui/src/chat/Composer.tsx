@@ -13,7 +13,7 @@ import { isSlashed, loadSlash, useSlash } from "../slash/load";
 import { loadDraft, saveDraft } from "../store/keep";
 import { useLive, useStore } from "../store/live";
 import { callsEverybody } from "../store/mention";
-import type { Attachment } from "../store/state";
+import type { Attached, Attachment } from "../store/state";
 import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
 import { useWriting } from "../writing/load";
@@ -30,7 +30,7 @@ interface Props {
   channelId: string;
   title: string;
   placeholder: string;
-  onSend: (body: string) => void;
+  onSend: (body: string, attached: Attached) => void;
   /** ArrowUp in an empty field; true when there was something to edit. */
   onEditLast: () => boolean;
 }
@@ -38,7 +38,7 @@ interface Props {
 /** The share of the limit from which the count of bytes is shown. */
 const COUNT_FROM = 0.8;
 /** Members from which on calling everybody is asked about first. */
-const CALLS_MANY = 20;
+export const CALLS_MANY = 20;
 
 const NO_FILES: readonly Attachment[] = [];
 
@@ -71,7 +71,8 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
   const bytes = byteLength(text);
   const tooLong = bytes > max;
   const wait = useSlowMode(channelId);
-  const closed = wait > 0 || tooLong || refused || (text.trim() === "" && attached.length === 0);
+  const invalid = tooLong || refused || (text.trim() === "" && attached.length === 0);
+  const closed = wait > 0 || invalid;
   const inCode = isInCode(text, area.current?.selectionStart ?? text.length);
 
   const change = (next: string) => {
@@ -80,16 +81,20 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
     if (next.trim() !== "") store.typing(channelId);
   };
   const clear = () => {
-    change("");
+    store.clearAttached(channelId);
+    // Scheduling takes a moment: what was typed since then stays.
+    if ((area.current?.value ?? text) === text) change("");
     area.current?.focus();
   };
   const callsMany = useEntry(channelId)?.channel.member_count ?? 0;
-  const [asking, setAsking] = useState(false);
-  const send = (sure = false) => {
-    if (closed) return;
-    if (!sure && callsMany > CALLS_MANY && callsEverybody(text)) return setAsking(true);
-    const typed = trimmed(text);
-    const say = () => onSend(typed);
+  const [asking, setAsking] = useState<"now" | "later" | null>(null);
+  const [scheduling, setScheduling] = useState(false);
+  const send = (when: "now" | "later" = "now", sure = false) => {
+    if (when === "now" ? closed : invalid) return;
+    if (!sure && callsMany > CALLS_MANY && callsEverybody(text)) return setAsking(when);
+    if (when === "later") return setScheduling(true);
+    const [typed, withIt] = [trimmed(text), store.attached(channelId)];
+    const say = () => onSend(typed, withIt);
     if (attached.length === 0 && isSlashed(typed)) loadSlash().then((part) => part.use(channelId, typed, say), say);
     else say();
     clear();
@@ -127,6 +132,7 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
         onCompositionStart={ime.onCompositionStart}
         onCompositionEnd={ime.onCompositionEnd}
       />
+      {writing ? <writing.Paste area={area} value={text} /> : null}
       <div className="ch-tools" data-error={tooLong || wait > 0 || undefined}>
         <div className="ch-attach">{files ? <files.Choose channelId={channelId} area={area} /> : null}</div>
         {writing ? <writing.Tools area={area} channelId={channelId} /> : null}
@@ -139,9 +145,7 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
                 ? t("composer.bytes", { bytes: number(bytes), max: number(max) })
                 : t(`composer.hint${touch ? "_touch" : enter === "breaks" ? "_breaks" : inCode ? "_code" : ""}`)}
         </span>
-        {planned && !closed && attached.length === 0 ? (
-          <planned.Later channelId={channelId} text={trimmed(text)} onDone={clear} />
-        ) : null}
+        {planned && !invalid ? <planned.LaterButton onClick={() => send("later")} /> : null}
         <button
           type="button"
           className="ch-send"
@@ -153,14 +157,25 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
           <Icon name="send" size={17} />
         </button>
       </div>
+      {planned && scheduling ? (
+        <planned.Later
+          channelId={channelId}
+          text={trimmed(text)}
+          onDone={clear}
+          onClose={() => {
+            setScheduling(false);
+            area.current?.focus();
+          }}
+        />
+      ) : null}
       <Confirm
-        opened={asking}
+        opened={asking !== null}
         calm
         title={t("composer.call_title")}
         text={t("composer.call_text", { count: callsMany })}
-        confirm={t("composer.send")}
-        onClose={() => setAsking(false)}
-        onConfirm={async () => send(true)}
+        confirm={t(asking === "later" ? "planned.later" : "composer.send")}
+        onClose={() => setAsking(null)}
+        onConfirm={async () => send(asking ?? "now", true)}
       />
     </div>
   );

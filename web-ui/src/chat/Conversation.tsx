@@ -9,6 +9,7 @@ import { toApiError } from "../api/errors";
 import type { ChannelEntry } from "../api/types";
 import { useFiles } from "../files/load";
 import { useSubmit } from "../login/fields";
+import { usePlanned } from "../planned/load";
 import { useLive, useStore } from "../store/live";
 import { directPeer, may } from "../store/state";
 import { Picture } from "../ui/Avatar";
@@ -83,6 +84,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
   const id = entry.channel.id;
   const isChannel = entry.channel.kind !== "direct" && entry.channel.group == null;
   const files = useFiles();
+  const planned = usePlanned();
   const { picture } = useView();
 
   const editLast = useCallback(() => {
@@ -99,13 +101,14 @@ function Opened({ entry }: { entry: ChannelEntry }) {
         <Timeline ref={timeline} entry={entry} title={title} editing={editing} onEdit={setEditing} />
         <div className="ch-bottom">
           <TypingLine channelId={id} />
+          {planned ? <planned.Scheduled channelId={id} /> : null}
           {may(entry, "write") ? (
             <Composer
               channelId={id}
               title={title}
               placeholder={t(isChannel ? "composer.placeholder_channel" : "composer.placeholder", { name: title })}
-              onSend={(body) => {
-                store.send(id, body);
+              onSend={(body, attached) => {
+                store.send(id, body, attached);
                 timeline.current?.toNewest();
               }}
               onEditLast={editLast}

@@ -1,7 +1,7 @@
 // Changing an own message in its place. What was typed stays when the server refuses.
 import { Button } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
-import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from "react";
+import { type KeyboardEvent, useEffect, useId, useLayoutEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { number } from "../i18n/format";
@@ -25,6 +25,7 @@ export function EditBox({ message, onDone }: { message: Message; onDone: () => v
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const area = useRef<HTMLTextAreaElement>(null);
+  const noteId = useId();
   const ime = useImeGuard();
   const touch = useMediaQuery(TOUCH);
   const { enter } = useChoices();
@@ -82,12 +83,17 @@ export function EditBox({ message, onDone }: { message: Message; onDone: () => v
         dir="auto"
         value={text}
         aria-label={t("composer.edit_label")}
+        aria-describedby={noteId}
         onChange={(event) => change(event.currentTarget.value)}
         onKeyDown={onKeyDown}
         onCompositionStart={ime.onCompositionStart}
         onCompositionEnd={ime.onCompositionEnd}
       />
       {writing ? <writing.Offers area={area} ime={ime} channelId={message.channel_id} /> : null}
+      {writing ? <writing.Paste area={area} value={text} /> : null}
+      <p className="ch-edit-note" id={noteId}>
+        {t("composer.edit_note")}
+      </p>
       <ErrorNote error={error} />
       <div className="hf-row">
         <Button size="compact-sm" onClick={save} loading={busy} disabled={invalid}>

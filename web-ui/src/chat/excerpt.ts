@@ -7,7 +7,7 @@ const CHARS_MAX = 200;
 const WORD_OR_EMPHASIS = /[\p{L}\p{N}]+[*_]?|([*_])(\S(?:.*?\S)??)\1(?![\p{L}\p{N}])/gu;
 
 /** What was said, or that something was sent without a word. */
-export function lineOf({ body, files }: Message, t: TFunction): string {
+export function lineOf({ body, files }: Pick<Message, "body" | "files">, t: TFunction): string {
   if (body || !files) return excerpt(body);
   const pictures = files.every((file) => file.media_type.startsWith("image/"));
   return t(pictures ? "chat.sent_pictures" : "chat.sent_files", { count: files.length });

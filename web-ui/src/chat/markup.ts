@@ -9,7 +9,7 @@ import MarkdownIt, {
 } from "markdown-it";
 import cjkFriendly from "markdown-it-cjk-friendly";
 import { markCalls } from "./calls";
-import { pastedCells, pastedColumns } from "./pasted";
+import { breakCells, pastedCells, pastedColumns } from "./pasted";
 
 type BlockRule = (state: StateBlock, startLine: number, endLine: number, silent: boolean) => boolean;
 type InlineRule = (state: StateInline, silent: boolean) => boolean;
@@ -53,6 +53,7 @@ export function chatMarkup(): Markdown {
   // What interrupts quotes also ends tables, whose rows look like columns.
   md.block.ruler.before("code", "pasted_cells", pastedCells, { alt: ["paragraph"] });
   md.block.ruler.before("code", "pasted_columns", pastedColumns, { alt: ["paragraph"] });
+  md.core.ruler.push("chat_cells", breakCells);
   md.core.ruler.push("chat_calls", markCalls);
   md.core.ruler.after("block", "chat_blocks", ({ tokens, src }) => finishBlocks(tokens, src));
   md.inline.ruler.at("newline", newline);

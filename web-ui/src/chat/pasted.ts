@@ -1,7 +1,7 @@
 // Tables that were copied from a spreadsheet, whose cells are parted by tabs, or from a terminal, whose columns are made
 // of spaces: both fall apart as ordinary text.
 import { eastAsianWidth } from "get-east-asian-width";
-import type { StateBlock } from "markdown-it";
+import type { StateBlock, StateCore, Token } from "markdown-it";
 
 /** Rows of a spreadsheet: the same number of tabs in each, and more than the indent of code. */
 export function pastedCells(state: StateBlock, startLine: number, endLine: number, silent: boolean): boolean {
@@ -48,6 +48,19 @@ export function pastedColumns(state: StateBlock, startLine: number, endLine: num
   token.content = `${state.getLines(startLine, state.line, state.blkIndent, false)}\n`;
   token.map = [startLine, state.line];
   return true;
+}
+
+/** `<br>` is a line break in the cell of a table, as in GitHub's Markdown: a row cannot have several lines. */
+export function breakCells(state: StateCore): void {
+  const lines = (token: Token): Token[] =>
+    token.content.split("<br>").flatMap((content, index) => {
+      const text = Object.assign(new state.Token("text", "", 0), { content });
+      return index === 0 ? [text] : [new state.Token("softbreak", "br", 0), text];
+    });
+  for (const [index, block] of state.tokens.entries()) {
+    if (!block.children || !/^t[hd]_open$/.test(state.tokens[index - 1]?.type ?? "")) continue;
+    block.children = block.children.flatMap((token) => (token.type === "text" ? lines(token) : [token]));
+  }
 }
 
 function rawLine(state: StateBlock, line: number): string {

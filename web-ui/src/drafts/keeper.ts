@@ -108,6 +108,8 @@ export class Keeper {
       return;
     }
     const step = agree(here, there);
+    // It was sent or discarded on another device: its quote must not go with the next message here.
+    if (step === "take" && there.body === "" && here.text !== "") this.store.accompany(place, null);
     const quietMs = Date.now() - (this.typedMs.get(place) ?? 0);
     if (step === "same") {
       if (!isSame(here.seen ?? NONE, there) || here.sent) this.keep(place, there);

@@ -26,7 +26,7 @@ export function Tray({ channelId, title, area }: Props) {
   const files = useLive((state) => state.trays[channelId] ?? NONE);
   const lost = useLive((state) => files.some(({ key }) => state.uploads[key]?.kept === false));
   const notes = useNotes(channelId);
-  const dragging = useDrop((dropped) => {
+  const dragging = useDrop(area, (dropped) => {
     addFiles(store, channelId, dropped);
     area.current?.focus();
   });
@@ -84,18 +84,28 @@ function Notes({ notes, onClose }: { notes: readonly Note[]; onClose: () => void
   );
 }
 
+/** Of several message boxes one takes the files: that of the uppermost dialog, else that of the thread or conversation they land on. */
+function isMeant(area: HTMLTextAreaElement | null, target: EventTarget | null): boolean {
+  const dialog = [...document.querySelectorAll('[role="dialog"]')].at(-1);
+  if (dialog) return dialog.contains(area);
+  const threadOf = (element: EventTarget | null) => (element instanceof Element ? element.closest(".th-page") : null);
+  return threadOf(target) === threadOf(area);
+}
+
 /** Takes files that are dropped anywhere on the page; true while they hover over it. */
-function useDrop(onFiles: (files: File[]) => void): boolean {
+function useDrop(area: RefObject<HTMLTextAreaElement | null>, onFiles: (files: File[]) => void): boolean {
   const [dragging, setDragging] = useState(false);
   useEffect(() => {
     const hasFiles = (event: DragEvent) => event.dataTransfer?.types.includes("Files") ?? false;
-    const isOpen = () => document.querySelector('[role="dialog"]') === null;
     // Without this the browser leaves the page and opens the file.
     const over = (event: DragEvent) => {
       if (!hasFiles(event)) return;
+      const isFirst = !event.defaultPrevented;
       event.preventDefault();
-      if (event.dataTransfer) event.dataTransfer.dropEffect = isOpen() ? "copy" : "none";
-      setDragging(isOpen());
+      const isMine = isMeant(area.current, event.target);
+      // Another box may have taken them already.
+      if (event.dataTransfer && (isMine || isFirst)) event.dataTransfer.dropEffect = isMine ? "copy" : "none";
+      setDragging(isMine);
     };
     const leave = (event: DragEvent) => {
       if (event.relatedTarget === null) setDragging(false);
@@ -104,7 +114,7 @@ function useDrop(onFiles: (files: File[]) => void): boolean {
       setDragging(false);
       if (!hasFiles(event)) return;
       event.preventDefault();
-      if (isOpen()) onFiles([...(event.dataTransfer?.files ?? [])]);
+      if (isMeant(area.current, event.target)) onFiles([...(event.dataTransfer?.files ?? [])]);
     };
     window.addEventListener("dragover", over);
     window.addEventListener("dragleave", leave);
@@ -124,7 +134,7 @@ function usePaste(area: RefObject<HTMLTextAreaElement | null>, onFiles: (files: 
   useEffect(() => {
     const paste = (event: ClipboardEvent) => {
       const target = event.target as Element | null;
-      if (target !== area.current && target?.closest?.('input, textarea, [role="dialog"]')) return;
+      if (target !== area.current && (target?.closest?.("input, textarea") || !isMeant(area.current, target))) return;
       const files = event.clipboardData ? pastedFiles(event.clipboardData, t("files.pasted"), new Date()) : [];
       if (files.length === 0) return;
       event.preventDefault();

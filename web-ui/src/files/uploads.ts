@@ -133,6 +133,11 @@ export class Uploads {
     );
   }
 
+  /** The uploads of files that stay in their tray until they are scheduled, once all have arrived. Throws ApiError. */
+  finished(files: readonly Attachment[]): Promise<string[]> {
+    return Promise.all(files.map(async (file) => this.run(this.tasks.get(file.key) ?? (await this.adopt(file)))));
+  }
+
   // ---- inside
 
   /** Asks how large a file may be, now and then. */

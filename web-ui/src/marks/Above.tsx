@@ -13,14 +13,24 @@ export function Above({ message }: { message: Message }) {
   const store = useStore();
   const names = useNames();
   const show = useShow();
-  const { quote, forwarded } = message;
+  const { quote, forwarded, copy_of: reply } = message;
   const author = quote?.sender_id ?? forwarded?.sender_id;
   useEffect(() => {
     if (author) store.needUsers([author]);
   }, [store, author]);
   return (
     <>
-      {quote ? (
+      {quote && reply ? (
+        <button
+          type="button"
+          className="mk-quote"
+          title={t("marks.to_reply")}
+          onClick={() => show({ ...reply, root: { channel_id: message.channel_id, seq: quote.seq } })}
+        >
+          <strong>{t("marks.replied")}</strong>
+          <span dir="auto">{quote.deleted ? t("chat.deleted") : excerpt(quote.body) || quote.file}</span>
+        </button>
+      ) : quote ? (
         <button
           type="button"
           className="mk-quote"

@@ -1,5 +1,5 @@
 // Above the message field: the message that the next one quotes, and whether it asks everybody to confirm it.
-import { type RefObject, useEffect } from "react";
+import { type RefObject, useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { lineOf } from "../chat/excerpt";
 import { useNames } from "../chat/names";
@@ -16,8 +16,12 @@ export function Quoting({ channelId, area }: Props) {
   const store = useStore();
   const names = useNames();
   const { quote, receipt } = useLive((state) => state.beside[channelId]) ?? {};
+  // A quote that was restored with the draft takes no focus, and may have been edited or deleted since.
+  const restored = useRef(quote);
+  const current = useLive((state) => state.timelines[channelId]?.messages.find(({ seq }) => seq === quote?.seq));
   useEffect(() => {
-    if (quote) area.current?.focus();
+    if (quote && quote !== restored.current) area.current?.focus();
+    restored.current = undefined;
   }, [quote, area]);
   const drop = (label: string, change: { quote?: undefined; receipt?: false }) => (
     <button
@@ -39,7 +43,7 @@ export function Quoting({ channelId, area }: Props) {
         <div className="mk-quoting">
           <span className="mk-quote">
             <strong dir="auto">{names(quote.sender_id)}</strong>
-            <span dir="auto">{lineOf(quote, t)}</span>
+            <span dir="auto">{current?.deleted_ms != null ? t("chat.deleted") : lineOf(current ?? quote, t)}</span>
           </span>
           {drop(t("marks.no_quote"), { quote: undefined })}
         </div>

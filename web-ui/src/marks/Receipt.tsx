@@ -89,8 +89,8 @@ function People({ message, own, onDone }: { message: Message; own: boolean; onDo
     const { users } = store.get();
     const called = asked.map((one) => users[one.user_id]?.username).filter((name) => name !== undefined);
     const who = asked.length <= CALLED_MAX && called.length === asked.length ? called : ["all"];
-    store.accompany(message.channel_id, { quote: message });
-    store.send(message.channel_id, `${who.map((name) => `@${name}`).join(" ")} ${t("marks.reminder")}`);
+    const body = `${who.map((name) => `@${name}`).join(" ")} ${t("marks.reminder")}`;
+    store.sendWith(message.channel_id, body, { quote_seq: message.seq });
     onDone();
   });
   const save = useSubmit(async () => {

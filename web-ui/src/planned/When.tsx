@@ -23,13 +23,15 @@ function usual() {
 
 interface Props {
   title: string;
+  /** What the field for another time begins with; absent: tomorrow morning. */
+  initialMs?: number | undefined;
   onChoose: (atMs: number) => Promise<unknown>;
   onClose: () => void;
 }
 
-export function When({ title, onChoose, onClose }: Props) {
+export function When({ title, initialMs, onChoose, onClose }: Props) {
   const { t } = useTranslation();
-  const [typed, setTyped] = useState(() => localTime(morning(1)));
+  const [typed, setTyped] = useState(() => localTime(initialMs ?? morning(1)));
   const chosen = new Date(typed).getTime();
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);

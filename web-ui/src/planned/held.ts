@@ -15,6 +15,21 @@ export function heardOf({ planned, ended }: Told): void {
   held.put(ended ? others : [...others, planned].sort((a, b) => a.at_ms - b.at_ms));
 }
 
+/** Shows a new plan before its event arrives. If the event came first, it knows better. */
+export function remember(plan: Plan): void {
+  const before = held.get();
+  if (before && !before.some((one) => one.id === plan.id))
+    held.put([...before, plan].sort((a, b) => a.at_ms - b.at_ms));
+}
+
+/** Takes a plan off the list before its event arrives. */
+export const forget = (id: string) => held.put(held.get()?.filter((one) => one.id !== id) ?? null);
+
+export const dueFirst = (list: readonly Plan[]) => [
+  ...list.filter(({ due }) => due),
+  ...list.filter(({ due }) => !due),
+];
+
 /** Asks anew, after a start and whenever something may have been missed. */
 export const refresh = () => plans().then(({ items }) => held.put(items));
 

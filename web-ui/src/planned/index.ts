@@ -5,8 +5,10 @@ import { offerErrorTexts } from "../ui/error-text";
 
 export { DueRow } from "./DueRow";
 export { heardOf, refresh } from "./held";
-export { Later } from "./Later";
+export { Later, LaterButton } from "./Later";
 export { Planned } from "./Planned";
+export { PlanRow } from "./PlanRow";
+export { Scheduled } from "./Scheduled";
 export { When } from "./When";
 
 offerTexts({

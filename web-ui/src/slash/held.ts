@@ -54,11 +54,21 @@ export const heardOf = ({ channel_id: channelId, command, text }: Told) =>
 
 /** Asks the program that a text is for; `otherwise` when there is none: then it is a message that begins with a slash. */
 export async function use(channelId: string, typed: string, otherwise: () => void): Promise<void> {
+  if (!(await isCommand(typed))) return otherwise();
+  await ask(add({ channelId, typed, text: null, waiting: true, error: null }), channelId, parse(typed));
+}
+
+/** The name of the command, and the text behind it. */
+function parse(typed: string): [string, string] {
   const [, word = "", text = ""] = /^[/／](\S+)\s*([\s\S]*)$/.exec(typed) ?? [];
-  const name = word.toLowerCase();
+  return [word.toLowerCase(), text];
+}
+
+/** Whether a program answers this text. */
+export async function isCommand(typed: string): Promise<boolean> {
+  const [name] = parse(typed);
   const all = await allCommands().catch(() => known?.items ?? []);
-  if (!all.some((command) => command.name === name)) return otherwise();
-  await ask(add({ channelId, typed, text: null, waiting: true, error: null }), channelId, [name, text]);
+  return all.some((command) => command.name === name);
 }
 
 /** Asks once more. */

@@ -4,7 +4,7 @@ import { needTexts, offerTexts } from "../i18n";
 import { offerErrorTexts } from "../ui/error-text";
 
 export { Answers } from "./Answers";
-export { heardOf, use } from "./held";
+export { heardOf, isCommand, use } from "./held";
 
 offerTexts({
   en: { slash: () => import("../i18n/locales/en.slash.json") },

@@ -4,7 +4,7 @@ import type { OutboxItem } from "./state";
 
 const outboxPrefix = (userId: string) => `holdfast.outbox.${userId}.`;
 
-function attempt<T>(act: () => T, otherwise: T): T {
+export function attempt<T>(act: () => T, otherwise: T): T {
   try {
     return act();
   } catch {

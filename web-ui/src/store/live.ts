@@ -17,10 +17,12 @@ import { Hub } from "../realtime/hub";
 import { loadSidebar } from "../sidebar/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
+import { loadBeside, saveBeside } from "./beside";
 import { loadOutbox } from "./keep";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
 import {
+  type Attached,
   type Beside,
   entryOf,
   initialState,
@@ -64,7 +66,7 @@ export class LiveStore {
   private leftUnread: string | undefined;
 
   constructor(private readonly me: Me) {
-    this.state = initialState(me.user, me.settings);
+    this.state = { ...initialState(me.user, me.settings), beside: loadBeside(me.user.id) };
     this.sender = new Sender({
       userId: me.user.id,
       put: (item) => this.set(reduce.putOutbox(this.state, item)),
@@ -191,22 +193,35 @@ export class LiveStore {
     return page;
   }
 
-  /** Sends a text with the files that were added to it. */
-  send(channelId: string, body: string): void {
+  /** Sends a text with what was attached to it. */
+  send(channelId: string, body: string, { files, beside }: Attached): void {
     this.typingSentMs.delete(channelId);
-    const { trays, beside } = this.state;
-    const { quote, receipt } = beside[channelId] ?? {};
-    this.sender.send(channelId, body, trays[channelId], {
-      ...(quote ? { quote_seq: quote.seq } : {}),
-      ...(receipt ? { receipt } : {}),
-    });
-    this.set({ ...this.state, trays: { ...trays, [channelId]: [] }, beside: { ...beside, [channelId]: {} } });
+    this.sender.send(channelId, body, files, beside);
   }
 
-  /** Says what goes with the next message in a conversation. */
-  accompany(channelId: string, change: Beside): void {
-    const { beside } = this.state;
-    this.set({ ...this.state, beside: { ...beside, [channelId]: { ...beside[channelId], ...change } } });
+  /** What waits in a message box beside its text. */
+  attached(channelId: string): Attached {
+    const { quote, receipt, also } = this.state.beside[channelId] ?? {};
+    const beside = {
+      ...(quote ? { quote_seq: quote.seq } : {}),
+      ...(receipt ? { receipt } : {}),
+      ...(also ? { also_to_channel: also } : {}),
+    };
+    return { files: this.state.trays[channelId] ?? [], beside };
+  }
+
+  /** Forgets that, once its message has taken it. Files that are not in the outbox by now are given up. */
+  clearAttached(channelId: string): void {
+    this.set({ ...this.state, trays: { ...this.state.trays, [channelId]: [] } });
+    this.accompany(channelId, null);
+  }
+
+  /** Says what goes with the next message in a conversation; null: nothing. */
+  accompany(channelId: string, change: Beside | null): void {
+    const { beside, me } = this.state;
+    const next = change ? { ...beside[channelId], ...change } : {};
+    saveBeside(me.id, channelId, next);
+    this.set({ ...this.state, beside: { ...beside, [channelId]: next } });
   }
 
   /** Sends a text that was not written in that conversation, or a message of another one. */

@@ -30,14 +30,23 @@ export interface Beside {
   quote?: Message | undefined;
   /** Everybody is asked to confirm it. */
   receipt?: boolean;
+  /** It is a reply that is also sent to the channel. */
+  also?: boolean;
 }
 
 /** The same as it is sent. */
 export interface SentBeside {
+  also_to_channel?: boolean;
   quote_seq?: number;
   receipt?: boolean;
   /** The message that is forwarded: its text is taken. */
   forward?: { channel_id: string; seq: number };
+}
+
+/** Everything that goes with one message beside its text. */
+export interface Attached {
+  files: readonly Attachment[];
+  beside: SentBeside;
 }
 
 /** A message that the server has not confirmed yet. */

@@ -9,6 +9,7 @@ import { TypingLine } from "../chat/Conversation";
 import { MessageRow } from "../chat/MessageRow";
 import { useEntry } from "../chat/names";
 import { Timeline, type TimelineHandle } from "../chat/Timeline";
+import { usePlanned } from "../planned/load";
 import { useLive, useStore } from "../store/live";
 import { may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
@@ -89,7 +90,8 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
   const [editing, setEditing] = useState<number | null>(null);
   const meId = useLive((state) => state.me.id);
   const name = t("threads.name", { name: title });
-  const [also, setAlso] = useState(false);
+  const also = useLive((state) => state.beside[id]?.also ?? false);
+  const planned = usePlanned();
   const editLast = () => {
     const held = store.get().timelines[id]?.messages ?? [];
     const own = held.findLast((message) => message.sender_id === meId && message.deleted_ms == null);
@@ -116,9 +118,14 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
       />
       <div className="ch-bottom">
         <TypingLine channelId={id} />
+        {planned ? <planned.Scheduled channelId={id} /> : null}
         {writes ? (
           <label className="th-also">
-            <input type="checkbox" checked={also} onChange={(event) => setAlso(event.currentTarget.checked)} />
+            <input
+              type="checkbox"
+              checked={also}
+              onChange={(event) => store.accompany(id, { also: event.currentTarget.checked })}
+            />
             {t("threads.also", { name: title })}
           </label>
         ) : null}
@@ -127,11 +134,8 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
             channelId={id}
             title={name}
             placeholder={t("threads.placeholder")}
-            onSend={(body) => {
-              store.send(id, body);
-              // There it quotes the message that it answers.
-              if (also && body) store.sendWith(root.channel_id, body, { quote_seq: root.seq });
-              setAlso(false);
+            onSend={(body, attached) => {
+              store.send(id, body, attached);
               timeline.current?.toNewest();
             }}
             onEditLast={editLast}
