@@ -126,7 +126,10 @@ impl App {
             // A scheduled message counts when it is scheduled.
             if matches!(
                 command,
-                Command::SendMessage(_) | Command::SendTranscript(_) | Command::Plan(Plan { seq: 0, .. })
+                Command::SendMessage(_)
+                    | Command::SendAndCopy(_) | Command::SendTranscript(_)
+                    | Command::ScheduleMessage(_)
+                    | Command::Plan(Plan { seq: 0, .. })
             ) {
                 let pace = (self.hub.messages_per_minute(), now_ms());
                 self.sends.take_message(caller.user(), pace).map_err(ApiError::too_many_changes)?;

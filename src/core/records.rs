@@ -12,7 +12,7 @@ use prost::Message as _;
 
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::keys::{KeyBytes, LookupHash, Part};
-use super::rows::{Addition, Transcript};
+use super::rows::{Addition, PlanContent, Transcript};
 use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
 use super::rows::{
     Audit, Backups, Blob, Bot, Channel, ChannelHead, ChannelMarks, ChatRules, Confirmed, Conflict, Draft, Earlier,
@@ -37,7 +37,7 @@ use super::rows::{Probe, ProbeV1};
 ///   conversations of several people; reports of messages, people who are kept out for a time, slow mode;
 ///   outgoing webhooks and slash commands.
 /// - 4: the checklist of a restore; the last purge of deleted files; the syslog export; transcripts; additions to groups;
-///   pinned replies; replies to announcements; the index of confirmation requests.
+///   pinned replies; replies to announcements; the index of confirmation requests; the content of scheduled messages; copies of replies.
 pub const FORMAT: u32 = 4;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -450,6 +450,12 @@ records! {
     128 Transcript(channel: ChannelId, seq: u64) => Transcript = 1, Long, "transcripts", since 4;
     /// Whom the sender of a message added to its group, where the message is such a notice.
     129 Addition(channel: ChannelId, seq: u64) => Addition = 1, Long, "group_additions", since 4;
+    /// What a scheduled message has beside its text, by the plan's id.
+    131 PlanContent(user: UserId, plan: u64) => PlanContent = 1, Long, "plan_contents", since 4;
+    /// The reply that a channel message is a copy of.
+    132 CopyOf(channel: ChannelId, seq: u64) => Place, Small, "copies_of_replies", since 4;
+    /// The copy of a reply in its channel.
+    133 CopiedTo(thread: ChannelId, seq: u64) => Place, Small, "copied_replies", since 4;
     /// The threads of a channel that have pinned replies.
     134 PinnedThread(channel: ChannelId, thread: ChannelId) => Reference, Small, "pinned_threads", since 4;
     /// An announcement channel in which all members may reply.

@@ -476,6 +476,11 @@ fn planned() -> rows::Planned {
     rows::Planned { channel: 8, seq: 300, body, at_ms: 400, due: true, refused }
 }
 
+fn plan_content() -> rows::PlanContent {
+    let file = rows::File { hash: vec![7; 32].into(), name: "报告.pdf".to_owned(), bytes: 300, ..Default::default() };
+    rows::PlanContent { files: vec![file], extras: Some(extras()), also_to_channel: true, edits: 2 }
+}
+
 fn card_text() -> rows::CardText {
     rows::CardText { field: 2, text: "港务部".to_owned(), changed_ms: 4 }
 }
@@ -551,6 +556,9 @@ fn samples_of_format_4() -> Vec<Sample> {
         ("group_addition", Key::Addition(ChannelId(8), 300), rows::Addition { people: vec![9, 10] }.into()),
         ("pinned_thread", Key::PinnedThread(ChannelId(8), ChannelId(12)), rows::Reference { id: 12 }.into()),
         ("replies_allowed", Key::RepliesAllowed(ChannelId(8)), rows::Reference { id: 8 }.into()),
+        ("plan_content", Key::PlanContent(UserId(9), 12), plan_content().into()),
+        ("copy_of", Key::CopyOf(ChannelId(8), 301), rows::Place { channel: 11, seq: 2 }.into()),
+        ("copied_to", Key::CopiedTo(ChannelId(11), 2), rows::Place { channel: 8, seq: 301 }.into()),
     ]
 }
 

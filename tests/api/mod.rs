@@ -39,6 +39,7 @@ mod roles;
 mod routes;
 mod rude;
 
+mod scheduled;
 mod search;
 mod setup_join;
 mod shares;

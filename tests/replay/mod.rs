@@ -16,6 +16,7 @@ mod outgoing;
 mod payloads;
 mod properties;
 mod safety;
+mod scheduled;
 mod sign_in;
 
 use std::path::{Path, PathBuf};

@@ -121,7 +121,8 @@ step("a message is sent at its time, and a reminder comes", async () => {
   await olivia.goto(`${URL_BASE}/c/${channel}?dialog=planned`);
   await olivia.getByRole("list", { name: en.nav.planned }).getByText("Good morning, later").waitFor();
   await screen(olivia, "answers-planned");
-  await olivia.getByRole("button", { name: en.planned.cancel, exact: true }).click();
+  await olivia.getByRole("button", { name: en.planned.delete, exact: true }).click();
+  await olivia.getByRole("dialog", { name: en.planned.delete_title }).getByRole("button", { name: en.planned.delete }).click();
   await olivia.getByText(en.planned.none).waitFor();
 });
 
@@ -181,7 +182,7 @@ for (const kind of PLACES) {
 
   step(`${kind}: an edited message keeps what it said`, async () => {
     await act(olivia, "Tea", en.chat.edit);
-    await olivia.getByText(en.chat.edit_warning).waitFor();
+    await olivia.getByText(en.composer.edit_note).waitFor();
     await olivia.getByRole("textbox", { name: en.composer.edit_label }).fill("Tea at five?");
     await olivia.keyboard.press("Enter");
     await first(xiaoyu, "Tea at five?").waitFor();

@@ -213,6 +213,11 @@ fn messages_are_acted_on_by_menu_keys_and_touch() {
 }
 
 #[test]
+fn people_schedule_and_paste_messages() {
+    with_a_server("composer.mjs", &[]);
+}
+
+#[test]
 fn people_quote_call_and_confirm() {
     with_a_server("answers.mjs", &[]);
 }

@@ -224,7 +224,7 @@ pub fn view_of(
         }
     }
     let takes =
-        !matches!(command, None | Some(Command::SendMessage(_) | Command::SendTranscript(_) | Command::SetUp(_)));
+        !matches!(command, None | Some(Command::SendMessage(_) | Command::SendTranscript(_) | Command::SendAndCopy(_) | Command::SetUp(_)));
     let person = |id: u64| (id > 0).then_some(UserId(id));
     Ok(event::Conflict {
         id: row.id.to_string(),

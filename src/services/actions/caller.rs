@@ -64,6 +64,7 @@ impl Caller {
             command,
             Command::SendMessage(_)
                 | Command::SendTranscript(_)
+                | Command::SendAndCopy(_)
                 | Command::EditMessage(_)
                 | Command::MarkRead(_)
                 | Command::SaveDraft(_)

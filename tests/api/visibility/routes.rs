@@ -61,6 +61,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/mentions", Own),
     ("/notifications", Own),
     ("/planned", Own),
+    ("/planned/{plan_id}/files/{file_id}", Absent(&SignedIn)),
     ("/saved", Own),
     ("/search", Own),
     ("/threads", Own),

@@ -11,6 +11,7 @@ import { useFiles } from "../files/load";
 import { useForward } from "../forward/load";
 import { useSubmit } from "../login/fields";
 import { useMarks } from "../marks/load";
+import { usePlanned } from "../planned/load";
 import { useLive, useStore } from "../store/live";
 import {directPeer, isEditable, may, isAmongPeople} from "../store/state";
 import { Picture } from "../ui/Avatar";
@@ -86,6 +87,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
   const isChannel = entry.channel.kind !== "direct" && entry.channel.group == null;
   const files = useFiles();
   const forward = useForward();
+  const planned = usePlanned();
   const { picture } = useView();
 
   const editLast = useCallback(() => {
@@ -103,13 +105,14 @@ function Opened({ entry }: { entry: ChannelEntry }) {
         {forward ? <forward.SelectionBar streamId={id} /> : null}
         <div className="ch-bottom">
           <TypingLine channelId={id} />
+          {planned ? <planned.Scheduled channelId={id} /> : null}
           {may(entry, "write") ? (
             <Composer
               channelId={id}
               title={title}
               placeholder={t(isChannel ? "composer.placeholder_channel" : "composer.placeholder", { name: title })}
-              onSend={(body) => {
-                store.send(id, body);
+              onSend={(body, attached) => {
+                store.send(id, body, attached);
                 timeline.current?.toNewest();
               }}
               onEditLast={editLast}

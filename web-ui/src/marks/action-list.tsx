@@ -11,7 +11,7 @@ import { usePlanned } from "../planned/load";
 import { useSidebar } from "../sidebar/load";
 import { useLive, useStore } from "../store/live";
 import { channelOf, pathOf } from "../store/place";
-import { may } from "../store/state";
+import { isEditable, may } from "../store/state";
 import { copyText } from "../ui/feedback";
 import { Icon as Common, Drawing, type IconName } from "../ui/icons";
 import type { DialogName } from "./ActionDialog";
@@ -49,7 +49,8 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
   const go = useGo();
   const store = useStore();
   const [planned, moderation, sidebar] = [usePlanned(), useModeration(), useSidebar()];
-  const own = useLive((state) => state.me.id === message.sender_id);
+  const meId = useLive((state) => state.me.id);
+  const own = meId === message.sender_id;
   const mayReply = useMayReply(channelOf(message));
   const { archived } = entry.channel;
   const isReply = message.root != null;
@@ -92,9 +93,7 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
       inToolbar: true,
       run: marking.pin,
     },
-    own &&
-      !archived &&
-      !message.forwarded && { label: t("chat.edit"), icon: icon("edit"), key: "edit", inToolbar: true, run: onEdit },
+    isEditable(message, meId) && !archived && { label: t("chat.edit"), icon: icon("edit"), key: "edit", inToolbar: true, run: onEdit },
     dialog("forward", t("marks.forward"), "send"),
     { label: t("marks.select"), icon: icon("check"), run: () => startSelection(message) },
     planned && dialog("remind", t("planned.remind"), "bell"),
@@ -113,7 +112,7 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
     dialog("readers", t("marks.who_read"), "people"),
     message.edited_ms != null && dialog("earlier", t("marks.earlier"), "clock"),
     !own && moderation && dialog("report", t("moderation.report_message"), "alert"),
-    (own ? !archived : may(entry, "moderate")) && {
+    (own && !message.added ? !archived : may(entry, "moderate")) && {
       label: t("chat.delete"),
       icon: icon("trash"),
       key: "delete",

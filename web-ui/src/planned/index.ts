@@ -4,8 +4,10 @@ import { needTexts, offerTexts } from "../i18n";
 import { offerErrorTexts } from "../ui/error-text";
 
 export { heardOf, refresh } from "./held";
-export { Later } from "./Later";
+export { Later, LaterButton } from "./Later";
 export { Planned } from "./Planned";
+export { PlanRow } from "./PlanRow";
+export { Scheduled } from "./Scheduled";
 export { When } from "./When";
 
 offerTexts({

@@ -11,6 +11,7 @@ import { useEntry } from "../chat/names";
 import { Timeline, type TimelineHandle } from "../chat/Timeline";
 import { useForward } from "../forward/load";
 import { useMayReply } from "../marks/announcements";
+import { usePlanned } from "../planned/load";
 import { useLive, useStore } from "../store/live";
 import { isEditable, may } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
@@ -92,7 +93,8 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
   const [editing, setEditing] = useState<number | null>(null);
   const meId = useLive((state) => state.me.id);
   const name = t("threads.name", { name: title });
-  const [also, setAlso] = useState(false);
+  const also = useLive((state) => state.beside[id]?.also ?? false);
+  const planned = usePlanned();
   // A thread that was marked as unread is read again when it is next opened.
   useEffect(() => () => store.resumeReading(id), [store, id]);
   const editLast = () => {
@@ -122,9 +124,14 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
       {forward ? <forward.SelectionBar streamId={id} root={root} /> : null}
       <div className="ch-bottom">
         <TypingLine channelId={id} />
+        {planned ? <planned.Scheduled channelId={id} /> : null}
         {may(entry, "write") ? (
           <label className="th-also">
-            <input type="checkbox" checked={also} onChange={(event) => setAlso(event.currentTarget.checked)} />
+            <input
+              type="checkbox"
+              checked={also}
+              onChange={(event) => store.accompany(id, { also: event.currentTarget.checked })}
+            />
             {t("threads.also", { name: title })}
           </label>
         ) : null}
@@ -133,11 +140,8 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
             channelId={id}
             title={name}
             placeholder={t("threads.placeholder")}
-            onSend={(body) => {
-              store.send(id, body);
-              // There it quotes the message that it answers.
-              if (also && body) store.sendWith(root.channel_id, body, { quote_seq: root.seq });
-              setAlso(false);
+            onSend={(body, attached) => {
+              store.send(id, body, attached);
               timeline.current?.toNewest();
             }}
             onEditLast={editLast}
