@@ -6,11 +6,11 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use holdfast_base::input::day::days;
-use holdfast_core::access::Circle;
-use holdfast_core::chat::{calls, groups, saved, webhooks};
+use holdfast_core::access::{Circle, Seat};
+use holdfast_core::chat::{calls, groups, saved, suspensions, webhooks};
 use holdfast_core::ids::{ChannelId, Hlc, UserId};
 use holdfast_core::keys::Key;
-use holdfast_core::rows::{self, ChannelKind};
+use holdfast_core::rows::{self, ChannelKind, Role};
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use jiff::Timestamp;
 use jiff::civil::Date;
@@ -20,8 +20,8 @@ use super::book::NameBook;
 use super::contents::Mark;
 use super::language::FilterKey;
 use super::names::NameSearch;
+use super::part::Part;
 use super::query::{Filter, Query};
-use super::units::Part;
 use crate::limits::SEARCH_MEANT_MAX;
 
 /// Who searches, and when.
@@ -36,6 +36,15 @@ pub struct Asker<'a, V> {
     pub now_ms: u64,
     /// The names of people and channels.
     pub names: &'a NameBook,
+}
+
+/// The conversations that a search covers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scope {
+    /// Those that one is a member of.
+    Joined,
+    /// Also the channels that one could join now.
+    Joinable,
 }
 
 /// A part of a search that means nothing here.
@@ -53,8 +62,9 @@ pub struct NotUnderstood {
 pub struct Asked {
     /// What the texts must have.
     pub(super) parts: Vec<Part>,
-    /// Where to look: never where one may not read.
+    /// Where to look: never outside the scope.
     pub(super) channels: BTreeSet<ChannelId>,
+    pub(super) scope: Scope,
     /// Who must have written it; `None`: anybody.
     pub(super) senders: Option<BTreeSet<UserId>>,
     /// The ids, which say when a message was written.
@@ -87,16 +97,26 @@ impl Asked {
     }
 }
 
+/// What the names in filters are compared with.
+struct Known {
+    /// The conversations that one is a member of.
+    own: BTreeSet<ChannelId>,
+    /// Their webhooks, if a filter names a sender.
+    programs: Vec<Arc<rows::Webhook>>,
+}
+
 impl<V: View> Asker<'_, V> {
     /// Understands what was typed.
     ///
     /// # Errors
     /// A failing state.
-    pub fn understand(&self, typed: &str) -> Result<Asked, ViewError> {
+    pub fn understand(&self, typed: &str, scope: Scope) -> Result<Asked, ViewError> {
         let Query { parts, filters, name } = Query::new(typed);
+        let own = self.own_channels()?;
         let mut asked = Asked {
             parts,
-            channels: self.own_channels()?,
+            channels: &own | &self.joinable(scope)?,
+            scope,
             senders: None,
             ids: 0..u64::MAX,
             marks: Vec::new(),
@@ -106,9 +126,10 @@ impl<V: View> Asker<'_, V> {
             not_understood: Vec::new(),
         };
         let names_senders = filters.iter().any(|filter| filter.key == FilterKey::From && !is_me(&filter.value));
-        let programs = if names_senders { self.programs(&asked.channels)? } else { Vec::new() };
+        let programs = if names_senders { self.programs(&own)? } else { Vec::new() };
+        let known = Known { own, programs };
         for Filter { key, value, typed } in &filters {
-            if let Err((code, detail)) = self.filter(&mut asked, (*key, value), &programs)? {
+            if let Err((code, detail)) = self.filter(&mut asked, (*key, value), &known)? {
                 asked.not_understood.push(NotUnderstood { typed: typed.clone(), code, detail });
             }
         }
@@ -125,19 +146,19 @@ impl<V: View> Asker<'_, V> {
         &self,
         asked: &mut Asked,
         (key, value): (FilterKey, &str),
-        programs: &[Arc<rows::Webhook>],
+        known: &Known,
     ) -> Result<Result<(), (&'static str, String)>, ViewError> {
         let no_value = |known: &str| Ok(Err(("unknown_value", format!("write one of these behind it: {known}"))));
         match (key, value.to_lowercase().as_str()) {
             (FilterKey::From, _) => {
-                let people = self.people_meant(value, programs)?;
+                let people = self.people_meant(value, &known.programs)?;
                 if people.is_empty() {
                     return Ok(Err(("unknown_person", format!("nobody here is called {value:?}"))));
                 }
                 asked.senders = Some(within(asked.senders.take(), people));
             }
             (FilterKey::In, _) => {
-                let channels = self.channels_meant(value, &asked.channels)?;
+                let channels = self.channels_meant(value, &known.own, &asked.channels)?;
                 if channels.is_empty() {
                     return Ok(Err((
                         "unknown_channel",
@@ -193,6 +214,27 @@ impl<V: View> Asker<'_, V> {
         Ok(rows.iter().filter_map(|(key, _)| if let Key::Membership(_, id) = key { Some(*id) } else { None }).collect())
     }
 
+    /// The channels that the scope adds to one's own. They come from memory; [`Asker::may_join`] decides for each hit.
+    fn joinable(&self, scope: Scope) -> Result<BTreeSet<ChannelId>, ViewError> {
+        if scope == Scope::Joined || self.user.role() == Role::Guest {
+            return Ok(BTreeSet::new());
+        }
+        let mut channels = self.names.joinable();
+        for (id, suspension) in suspensions::of_user(self.view, UserId(self.user.id))? {
+            if suspension.until_ms > self.now_ms {
+                channels.remove(&id);
+            }
+        }
+        Ok(channels)
+    }
+
+    /// Whether one could join, without being added, a channel that one is not in.
+    pub(super) fn may_join(&self, channel: &rows::Channel) -> Result<bool, ViewError> {
+        let key = Key::Suspension(ChannelId(channel.id), UserId(self.user.id));
+        let is_suspended = self.view.row::<rows::Suspension>(key)?.is_some_and(|row| row.until_ms > self.now_ms);
+        Ok(!is_suspended && Seat::of(channel, self.user.role(), None).join().is_ok())
+    }
+
     /// Whom a name means: whoever is called exactly so, or else everybody whose name has it.
     fn people_meant(&self, typed: &str, programs: &[Arc<rows::Webhook>]) -> Result<BTreeSet<UserId>, ViewError> {
         if is_me(typed) {
@@ -238,14 +280,22 @@ impl<V: View> Asker<'_, V> {
         Ok(found)
     }
 
-    /// Which of one's own conversations a name means; one with a single person has that one's names.
-    fn channels_meant(&self, typed: &str, own: &BTreeSet<ChannelId>) -> Result<BTreeSet<ChannelId>, ViewError> {
+    /// Which of the `searched` conversations a name means; one with a single person has that one's names.
+    fn channels_meant(
+        &self,
+        typed: &str,
+        own: &BTreeSet<ChannelId>,
+        searched: &BTreeSet<ChannelId>,
+    ) -> Result<BTreeSet<ChannelId>, ViewError> {
         let search = NameSearch::new(Some(typed.trim_start_matches(['#', '＃', '@', '＠'])));
         let (mut exact, mut all) = (BTreeSet::new(), BTreeSet::new());
         if search.is_empty() {
             return Ok(all);
         }
-        for id in own {
+        // Of the other channels, only the rows of those with such a name are read.
+        let named = if searched.is_subset(own) { Vec::new() } else { self.names.channels(&search) };
+        let others = named.iter().filter(|id| searched.contains(*id) && !own.contains(*id)).take(SEARCH_MEANT_MAX);
+        for id in own.intersection(searched).chain(others) {
             let Some(channel) = self.view.row::<rows::Channel>(Key::Channel(*id))? else { continue };
             let names = self.names_of(&channel)?;
             let names: Vec<&str> = names.iter().map(String::as_str).collect();

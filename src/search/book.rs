@@ -1,9 +1,10 @@
 //! The names of all people and channels in the form in which they are compared, in memory: they are looked through with every search.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_core::access::is_open;
 use holdfast_core::chat::groups;
-use holdfast_core::event::Event;
+use holdfast_core::event::{Channel, Event};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
@@ -22,6 +23,8 @@ type Names = RwLock<BTreeMap<u64, Box<[String]>>>;
 pub struct NameBook {
     people: Names,
     channels: Names,
+    /// Whether each public or announcement channel is archived.
+    public: RwLock<BTreeMap<ChannelId, bool>>,
 }
 
 fn forms(names: &[&str]) -> Box<[String]> {
@@ -53,6 +56,9 @@ impl NameBook {
             for (_, row) in rows.iter().filter(|(_, row)| !row.name.is_empty() || row.is_group()) {
                 let name = groups::title(view, row)?;
                 self.channels.write().entry(row.id).or_insert_with(|| forms(&[&name]));
+                if is_open(row.kind()) {
+                    self.public.write().entry(ChannelId(row.id)).or_insert(row.archived);
+                }
             }
             match rows.last() {
                 Some((_, row)) if rows.len() == PAGE_CHUNK_ROWS => first = row.id + 1,
@@ -72,13 +78,26 @@ impl NameBook {
                 Event::ChannelCreated { entry, .. } if !entry.channel.name.is_empty() => {
                     let channel = &entry.channel;
                     self.channels.write().entry(channel.id.0).or_insert_with(|| forms(&[&channel.name]));
+                    self.note_public(channel);
                 }
                 Event::ChannelUpdated { channel } if !channel.name.is_empty() => {
                     self.channels.write().insert(channel.id.0, forms(&[&channel.name]));
+                    self.note_public(channel);
                 }
                 _ => {}
             }
         }
+    }
+
+    fn note_public(&self, channel: &Channel) {
+        if is_open(channel.kind) {
+            self.public.write().insert(channel.id, channel.archived);
+        }
+    }
+
+    /// The public and announcement channels that are not archived.
+    pub(super) fn joinable(&self) -> BTreeSet<ChannelId> {
+        self.public.read().iter().filter(|(_, is_archived)| !**is_archived).map(|(id, _)| *id).collect()
     }
 
     /// The people with such a name, the nearest first.

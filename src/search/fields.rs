@@ -10,10 +10,11 @@ use tantivy::{Index, IndexSettings, IndexSortByField, Order, TantivyDocument, Te
 use super::attached::Attached;
 use super::contents::contents;
 use super::numbers::Numbers;
+use super::terms::indexed;
 use super::units::Units;
 
 /// Grows with every change of the fields, of the units of texts and of what messages have: an index of another one is made anew.
-pub(super) const FORMAT: u32 = 3;
+pub(super) const FORMAT: u32 = 4;
 
 /// The name of our tokenizer in the schema.
 const TOKENIZER: &str = "units";
@@ -107,7 +108,9 @@ struct Terms;
 
 /// The terms of one text.
 struct TermStream {
-    units: Units,
+    /// Each is followed by a line feed.
+    terms: String,
+    /// Where the next one begins.
     next: usize,
     token: Token,
 }
@@ -116,19 +119,17 @@ impl Tokenizer for Terms {
     type TokenStream<'a> = TermStream;
 
     fn token_stream<'a>(&'a mut self, text: &'a str) -> TermStream {
-        TermStream { units: Units::of(text), next: 0, token: Token::default() }
+        TermStream { terms: indexed(&Units::of(text)), next: 0, token: Token::default() }
     }
 }
 
 impl TokenStream for TermStream {
     fn advance(&mut self) -> bool {
-        if self.next >= self.units.len() {
-            return false;
-        }
+        let Some((term, _)) = self.terms.get(self.next..).and_then(|rest| rest.split_once('\n')) else { return false };
         self.token.position = self.next;
         self.token.text.clear();
-        self.token.text.push_str(self.units.term(self.next));
-        self.next += 1;
+        self.token.text.push_str(term);
+        self.next += term.len() + 1;
         true
     }
 

@@ -3,26 +3,30 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use holdfast_core::access::Readable;
+use holdfast_core::access::{self, Readable};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
+use holdfast_core::refusal::RuleError;
 use holdfast_core::rows;
 use holdfast_core::view::{View, ViewError, ViewExt};
 
-use super::asked::{Asked, Asker};
+use super::asked::{Asked, Asker, Scope};
 use super::attached::{Attached, Attachments};
 use super::contents::contents;
 use super::error::SearchError;
 use super::matcher::Matcher;
+use super::passage::{Passage, joined};
 use super::units::Units;
 use super::walk::{Proposed, Walk};
 use super::{SearchIndex, folder::Opened};
-use crate::limits::{SEARCH_HIGHLIGHTS_MAX, SEARCH_LOADED_BYTES_PER_BYTE, SEARCH_ROWS_READ_MAX, SEARCH_TEXT_BYTES_MAX};
+use crate::limits::{SEARCH_LOADED_BYTES_PER_BYTE, SEARCH_ROWS_READ_MAX, SEARCH_TEXT_BYTES_MAX};
 
 /// A message that was found.
 pub struct Hit {
     /// The channel whose members read it.
     pub channel: Arc<rows::Channel>,
+    /// Whoever searches is a member of it.
+    pub is_joined: bool,
     /// The channel or the thread where it stands.
     pub stream: ChannelId,
     /// Its place there.
@@ -31,6 +35,20 @@ pub struct Hit {
     pub message: Arc<rows::Message>,
     /// Where its text has what was looked for, in code units of UTF-16: in order, none within another.
     pub highlights: Vec<Range<u32>>,
+    /// The files that have the words which its text lacks.
+    pub files: Vec<FileMatch>,
+}
+
+/// A file of a message that has some of what was looked for.
+pub struct FileMatch {
+    /// Its place among the files of the message, from 0.
+    pub index: usize,
+    /// Its name.
+    pub name: String,
+    /// Where its name has what was looked for.
+    pub name_highlights: Vec<Range<u32>>,
+    /// Where its text has it; `None` if only the name was needed.
+    pub passage: Option<Passage>,
 }
 
 /// Some of the messages that were found, the newest first.
@@ -106,7 +124,7 @@ struct Places<'a, V> {
     asker: &'a Asker<'a, V>,
     attachments: &'a Attachments,
     readable: Readable<'a, V>,
-    matcher: Matcher<'a>,
+    matcher: Matcher,
     /// The text that this page has cost so far.
     searched_bytes: usize,
 }
@@ -114,60 +132,63 @@ struct Places<'a, V> {
 impl<V: View> Places<'_, V> {
     /// Compares what the index proposes with what is there.
     fn judge(&mut self, proposed: &Proposed, asked: &Asked) -> Result<Option<Hit>, ViewError> {
-        let Some(channel) = self.readable.channel(proposed.stream)? else { return Ok(None) };
+        let own = self.readable.channel(proposed.stream)?;
+        let is_joined = own.is_some();
+        let channel = if is_joined || asked.scope == Scope::Joined { own } else { self.joinable(proposed.stream)? };
+        let Some(channel) = channel else { return Ok(None) };
         let key = Key::Message(proposed.stream, proposed.seq);
         let row = self.asker.view.row::<rows::Message>(key)?.filter(|row| row.id == proposed.id);
         let Some(message) = row.filter(|row| !asked.by_others || row.sender != self.asker.user.id) else {
             return Ok(None);
         };
         let files = self.attachments.of(self.asker.view, (proposed.stream, proposed.seq))?;
-        Ok(highlights((&message, &files), (asked, &self.matcher), &mut self.searched_bytes).map(|highlights| Hit {
-            channel,
-            stream: proposed.stream,
-            seq: proposed.seq,
-            message,
-            highlights,
-        }))
+        let contents = contents(&message, &files);
+        self.searched_bytes +=
+            contents.texts.iter().map(|text| text.len()).sum::<usize>() / SEARCH_LOADED_BYTES_PER_BYTE;
+        if contents.texts.is_empty() || !asked.marks.iter().all(|mark| contents.marks.contains(mark)) {
+            return Ok(None);
+        }
+        let mut missing: Vec<usize> = (0..asked.parts.len()).collect();
+        let highlights = joined(self.search(&message.body, &mut missing).concat());
+        let files = self.search_files(&files, &mut missing);
+        let (stream, seq) = (proposed.stream, proposed.seq);
+        Ok(missing.is_empty().then_some(Hit { channel, is_joined, stream, seq, message, highlights, files }))
     }
-}
 
-/// Where a message has what was looked for; `None` when it has not all of it.
-fn highlights(
-    (message, files): (&rows::Message, &[Attached]),
-    (asked, matcher): (&Asked, &Matcher<'_>),
-    searched_bytes: &mut usize,
-) -> Option<Vec<Range<u32>>> {
-    let contents = contents(message, files);
-    *searched_bytes += contents.texts.iter().map(|text| text.len()).sum::<usize>() / SEARCH_LOADED_BYTES_PER_BYTE;
-    if contents.texts.is_empty() || !asked.marks.iter().all(|mark| contents.marks.contains(mark)) {
-        return None;
+    /// The channel of a stream that one does not read, if one could join it.
+    fn joinable(&self, stream: ChannelId) -> Result<Option<Arc<rows::Channel>>, ViewError> {
+        match access::stream(self.asker.view, stream) {
+            Ok(stream) => Ok(self.asker.may_join(&stream.channel)?.then_some(stream.channel)),
+            Err(RuleError::Refused(_)) => Ok(None),
+            Err(RuleError::View(error)) => Err(error),
+        }
     }
-    let (mut missing, mut places): (Vec<usize>, _) = ((0..asked.parts.len()).collect(), Vec::new());
-    // One text at a time, and only while something is missing: the units of a file take megabytes.
-    for (at, text) in contents.texts.iter().enumerate() {
+
+    /// The places of each part in a text, and takes the parts that it has off `missing`. Does not look if nothing is missing: the units
+    /// of a file take megabytes.
+    fn search(&mut self, text: &str, missing: &mut Vec<usize>) -> Vec<Vec<Range<u32>>> {
         if missing.is_empty() {
-            break;
+            return Vec::new();
         }
-        *searched_bytes += text.len();
-        let found = matcher.places(&Units::of(text));
-        missing.retain(|part| found.get(*part).is_none_or(Vec::is_empty));
-        if at == 0 {
-            places = found.concat();
-        }
+        let units = Units::of(text);
+        self.searched_bytes += text.len().max(units.text(units.all()).len());
+        let places = self.matcher.places(&units);
+        missing.retain(|part| places[*part].is_empty());
+        places
     }
-    missing.is_empty().then(|| joined(places))
-}
 
-/// Places in order, with those that touch as one.
-fn joined(mut places: Vec<Range<u32>>) -> Vec<Range<u32>> {
-    places.sort_by_key(|place| (place.start, place.end));
-    let mut joined: Vec<Range<u32>> = Vec::new();
-    for place in places {
-        match joined.last_mut() {
-            Some(last) if place.start <= last.end => last.end = last.end.max(place.end),
-            _ => joined.push(place),
+    /// The files that have missing parts, in their names or their texts.
+    fn search_files(&mut self, files: &[Attached], missing: &mut Vec<usize>) -> Vec<FileMatch> {
+        let mut matches = Vec::new();
+        for (index, file) in files.iter().enumerate() {
+            let missed = missing.len();
+            let name_highlights = joined(self.search(&file.name, missing).concat());
+            let (text, wanted) = (file.text.as_deref().unwrap_or_default(), missing.clone());
+            let passage = Passage::of(text, &self.search(text, missing), &wanted);
+            if missing.len() < missed {
+                matches.push(FileMatch { index, name: file.name.clone(), name_highlights, passage });
+            }
         }
+        matches
     }
-    joined.truncate(SEARCH_HIGHLIGHTS_MAX);
-    joined
 }

@@ -2,13 +2,13 @@
 //!
 //! | module | |
 //! |---|---|
-//! | `contents`, `units`, `simplified` | what a message has; what a text consists of; pure |
+//! | `contents`, `units`, `terms`, `simplified` | what a message has; what a text consists of, and its terms in the index; pure |
 //! | `attached` | its files, and the text that is in them |
 //! | `fields`, `columns`, `folder`, `numbers`, `position` | the index on the disk, in `search/` |
 //! | `heard`, `replay` | which messages have changed: from the apply thread, from the log |
 //! | `writing`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
-//! | `language`, `asked` | what was typed; what it means for who asks |
-//! | `walk`, `hits` | the newest messages first; the check on their texts |
+//! | `language`, `query`, `part`, `asked` | what was typed; its patterns; what it means for who asks |
+//! | `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
 //! | `names`, `pinyin`, `book` | people and channels by their names |
 //!
 //! - The index only proposes: a message is found when the state still has it, with these words, where one may read.
@@ -32,11 +32,14 @@ pub mod limits;
 mod matcher;
 mod names;
 mod numbers;
+mod part;
+mod passage;
 mod pinyin;
 mod position;
 mod query;
 mod replay;
 mod simplified;
+mod terms;
 mod trouble;
 mod units;
 mod walk;
@@ -55,10 +58,11 @@ use holdfast_store::node::{Node, Published};
 use parking_lot::{Mutex, RwLock};
 use tokio_util::sync::CancellationToken;
 
-pub use asked::Asker;
+pub use asked::{Asker, Scope};
 pub use error::SearchError;
-pub use hits::Hit;
+pub use hits::{FileMatch, Hit};
 pub use names::{NameSearch, name_order};
+pub use passage::Passage;
 pub use query::check_limits;
 pub use trouble::Trouble;
 

@@ -7,10 +7,16 @@ pub use holdfast_limits::*;
 /// Whole terms that the index is asked for. The others are only checked in the messages that it proposes.
 pub const SEARCH_TERMS_MAX: usize = 64;
 /// The same for prefixes, each of which reads up to [`SEARCH_BEGINNING_WORDS_MAX`] words side by side.
-pub const SEARCH_PREFIXES_MAX: usize = 6;
-/// Letters of a word that the index keeps together; a longer one, such as a key or an address, becomes several. Every dictionary word
-/// is shorter, and 10 million messages have fewer terms.
-pub const SEARCH_WORD_CHARS_MAX: usize = 64;
+pub const SEARCH_PREFIXES_MAX: usize = 10;
+/// Characters of a word or number that the index keeps; the rest is checked in the text. Enough to tell words apart, and it bounds
+/// what the parts of a long name or number add to the index.
+pub const SEARCH_WORD_CHARS_MAX: usize = 16;
+/// Last digits of a number that the index keeps. Three typed digits then stand for at most 1,111 terms, however many numbers there are.
+pub const SEARCH_ENDING_DIGITS_MAX: usize = 6;
+/// Digits in a row of numbers that may still be one number written with spaces, such as a bank account. More are a table.
+pub const SEARCH_NUMBER_DIGITS_MAX: u32 = 24;
+/// Bytes of all patterns of a search, each a bit of the matcher's state. The longest search of the widest characters fits.
+pub const SEARCH_PATTERN_BYTES_MAX: usize = 2_048;
 /// People or channels that `from:` and `in:` may mean at once, when what was typed is only a part of their names.
 pub const SEARCH_MEANT_MAX: usize = 200;
 /// Messages that are read for one page. Mostly as many as are shown; more when the terms of a long search stand apart in many texts, or
@@ -24,6 +30,10 @@ pub const SEARCH_LOADED_BYTES_PER_BYTE: usize = 16;
 pub const SEARCH_STRIDE_MESSAGES: usize = 16;
 /// Places in one message that are marked: more than anybody looks at.
 pub const SEARCH_HIGHLIGHTS_MAX: usize = 50;
+/// The passage of a file from its first match on, in code units of UTF-16: about two lines in the list of results.
+pub const SEARCH_PASSAGE_CHARS: u32 = 160;
+/// The most that a passage has before its first match: the match is in the first lines on a phone too.
+pub const SEARCH_PASSAGE_LEAD_CHARS: u32 = 30;
 
 // ---- how the index is written ----
 

@@ -1,6 +1,6 @@
 //! Walks through the messages that the index proposes, the newest first, and stops where nobody looks any further.
 
-use std::cmp::Ordering;
+use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeSet, BinaryHeap};
 use std::ops::Range;
 use std::sync::Arc;
@@ -19,7 +19,8 @@ use super::beginning::Beginning;
 use super::columns::Columns;
 use super::contents::Mark;
 use super::folder::Opened;
-use super::units::{Part, Term};
+use super::part::Part;
+use super::terms::Term;
 use crate::limits::{SEARCH_PREFIXES_MAX, SEARCH_STRIDE_MESSAGES, SEARCH_TERMS_MAX};
 
 /// A message that the index proposes.
@@ -232,20 +233,48 @@ pub(super) fn marked(opened: &Opened, mark: Mark) -> Result<Vec<Place>, TantivyE
 
 /// What the terms of a message must be. A long search gives only some of them: every proposed message is checked for the whole of it.
 fn query(opened: &Opened, asked: &Asked) -> Box<dyn Query> {
-    let (text, mark) = (opened.fields.text, opened.fields.mark);
-    let (mut whole, mut prefixes) = (BTreeSet::new(), BTreeSet::new());
-    // From the end, where the word is that is still being typed.
-    for wanted in asked.parts.iter().flat_map(Part::terms).rev() {
-        match wanted {
-            Term::Whole(wanted) if whole.len() < SEARCH_TERMS_MAX => drop(whole.insert(wanted)),
-            Term::Begin(wanted) if prefixes.len() < SEARCH_PREFIXES_MAX => drop(prefixes.insert(wanted)),
-            _ => {}
-        }
-    }
-    let mut all: Vec<Box<dyn Query>> = whole.iter().map(|wanted| term(text, wanted)).collect();
-    all.extend(prefixes.iter().map(|wanted| Box::new(Beginning::new(text, wanted)) as Box<dyn Query>));
-    all.extend(asked.marks.iter().map(|wanted| term(mark, wanted.term())));
+    let mut budget = Budget { whole: SEARCH_TERMS_MAX, prefixes: SEARCH_PREFIXES_MAX };
+    let mut parts: Vec<&Part> = asked.parts.iter().collect();
+    // The longest are in the fewest messages.
+    parts.sort_by_key(|part| Reverse(part.patterns().map(|pattern| pattern.steps.len()).min()));
+    let mut all: Vec<_> = parts.into_iter().filter_map(|part| budget.query(opened.fields.text, part)).collect();
+    all.extend(asked.marks.iter().map(|wanted| term(opened.fields.mark, wanted.term())));
     every(all)
+}
+
+/// The terms that a search may still ask the index for.
+#[derive(Clone, Copy)]
+struct Budget {
+    whole: usize,
+    prefixes: usize,
+}
+
+impl Budget {
+    /// The messages that may have one of a part's patterns; `None` when the budget does not allow a term for each pattern.
+    fn query(&mut self, field: Field, part: &Part) -> Option<Box<dyn Query>> {
+        let count = part.patterns().count();
+        let share = Self { whole: self.whole / count, prefixes: self.prefixes / count };
+        let (mut left, mut any) = (*self, Vec::new());
+        for pattern in part.patterns() {
+            let (mut whole, mut prefixes) = (BTreeSet::new(), BTreeSet::new());
+            for wanted in &pattern.terms {
+                match wanted {
+                    Term::Whole(wanted) if whole.len() < share.whole => drop(whole.insert(wanted)),
+                    Term::Begin(wanted) if prefixes.len() < share.prefixes => drop(prefixes.insert(wanted)),
+                    _ => {}
+                }
+            }
+            let mut all: Vec<Box<dyn Query>> = whole.iter().map(|wanted| term(field, wanted)).collect();
+            all.extend(prefixes.iter().map(|wanted| Box::new(Beginning::new(field, wanted)) as Box<dyn Query>));
+            if all.is_empty() {
+                return None;
+            }
+            left = Self { whole: left.whole - whole.len(), prefixes: left.prefixes - prefixes.len() };
+            any.push(every(all));
+        }
+        *self = left;
+        if count == 1 { any.pop() } else { Some(Box::new(BooleanQuery::union(any))) }
+    }
 }
 
 fn every(mut queries: Vec<Box<dyn Query>>) -> Box<dyn Query> {
@@ -264,7 +293,9 @@ fn term(field: Field, text: &str) -> Box<dyn Query> {
 mod tests {
     use tantivy::TantivyDocument;
 
+    use super::super::asked::Scope;
     use super::super::folder::Folder;
+    use super::super::part::Fit;
     use super::*;
     use holdfast_core::rows;
 
@@ -287,8 +318,9 @@ mod tests {
         for channels in [&[9][..], &[3], &[1, 9], &[5]] {
             for ids in [0..u64::MAX, 802..4_010, 0..2, MESSAGES..u64::MAX] {
                 let asked = Asked {
-                    parts: Part::new("茶", true).into_iter().collect(),
+                    parts: Part::new("茶", Fit::Partial).into_iter().collect(),
                     channels: channels.iter().copied().map(ChannelId).collect(),
+                    scope: Scope::Joined,
                     senders: None,
                     ids: ids.clone(),
                     marks: Vec::new(),

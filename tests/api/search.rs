@@ -63,6 +63,122 @@ async fn everything_one_may_read_is_found_however_it_is_written() {
 }
 
 #[tokio::test]
+async fn words_numbers_and_names_are_found_by_their_parts() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let all = [
+        "Shipments for the warehouses are packed",
+        "张工 18612349876，合计 45600 元",
+        "刘工 (021) 6543-2100，合计 7,250 元",
+        "PaymentGatewayClient is written in C# ⭐",
+        "plan C: port it to C++",
+    ];
+    for text in all {
+        owner.say(&channel, text).await;
+    }
+    let [words, plain, grouped, sharp, plus] = all;
+    finds(&owner, "c++", &[plus]).await;
+    for (typed, expected) in [
+        ("warehouse ship", words),
+        ("pack from:me ware", words),
+        ("9876", plain),
+        ("186 1234 9876", plain),
+        ("１８６-１２３４-９８７６", plain),
+        ("45,600", plain),
+        ("02165432100", grouped),
+        ("432100", grouped),
+        ("合计7250元", grouped),
+        ("GatewayClient", sharp),
+        ("c#", sharp),
+        ("⭐", sharp),
+    ] {
+        assert_eq!(texts(&owner, typed).await, [expected], "{typed}");
+    }
+    let found = ask(&owner, "186 1234 9876", "").await;
+    assert_eq!(found["items"][0]["highlights"], json!([{"start": 3, "end": 14}]));
+    server.stop().await;
+}
+
+/// The texts that are found with `include_unjoined`, each with `joined`.
+async fn everywhere(person: &Person, typed: &str) -> Value {
+    let found = ask(person, typed, "&include_unjoined=true").await;
+    found["items"].as_array().unwrap().iter().map(|hit| json!([hit["message"]["body"], hit["joined"]])).collect()
+}
+
+#[tokio::test]
+async fn channels_that_one_could_join_are_searched_on_request() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let anna = owner.invite("member", &[]).await;
+    let own = owner.channel("public", &[&anna]).await;
+    let guest = owner.invite("guest", &[&own]).await;
+    let token = owner.api.post("/bots", json!({"name": "Builder", "channel_ids": [own]})).await.expect(201);
+    let bot = Person { api: owner.api.with_token(token["token"].as_str().unwrap()), ..owner.clone() };
+    let made = owner.api.post("/channels", json!({"kind": "public", "name": "采购部"})).await.expect(201);
+    let open = made["channel"]["id"].as_str().unwrap();
+    let (secret, news) = (owner.channel("private", &[]).await, owner.channel("announcement", &[]).await);
+    for (channel, text) in [(&*own, "tea own"), (&*secret, "tea secret"), (&*news, "tea news"), (open, "tea open")] {
+        owner.say(channel, text).await;
+    }
+    owner.say(&owner.thread(open, 1).await, "tea reply").await;
+    finds(&owner, "reply", &["tea reply"]).await;
+
+    let (only_own, in_open) = (json!([["tea own", true]]), json!([["tea reply", false], ["tea open", false]]));
+    assert_eq!(texts(&anna, "tea").await, ["tea own"]);
+    let all = json!([["tea reply", false], ["tea open", false], ["tea news", false], ["tea own", true]]);
+    assert_eq!(everywhere(&anna, "tea").await, all);
+    assert_eq!(everywhere(&anna, "tea in:caigou").await, in_open);
+    assert_eq!(ask(&anna, "tea in:采购部", "").await["not_understood"][0]["code"], "unknown_channel");
+    for outsider in [&guest, &bot] {
+        assert_eq!(everywhere(outsider, "tea").await, only_own);
+        let named = ask(outsider, "in:采购部", "&include_unjoined=true").await;
+        assert_eq!(named["not_understood"][0]["code"], "unknown_channel");
+    }
+
+    // Nobody can join an archived channel, nor one that they are suspended from.
+    owner.api.patch(&format!("/channels/{news}"), 1, json!({"archived": true})).await.expect(200);
+    anna.api.put(&format!("/channels/{open}/members/{}", anna.id), json!({})).await.expect(200);
+    let suspension = format!("/channels/{open}/suspensions/{}", anna.id);
+    owner.api.put(&suspension, json!({"seconds": 3600})).await.expect(204);
+    assert_eq!(everywhere(&anna, "tea").await, only_own);
+    owner.api.delete(&suspension).await.expect(204);
+    assert_eq!(everywhere(&anna, "tea in:采购部").await, in_open);
+
+    server.stop().await;
+    server.restart().await;
+    let anna = Person { api: server.api().with_token(anna.token()), ..anna.clone() };
+    finds(&anna, "tea", &["tea own"]).await;
+    assert_eq!(everywhere(&anna, "tea").await, json!([["tea reply", false], ["tea open", false], ["tea own", true]]));
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_hit_in_a_file_has_its_name_and_its_passage() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let minutes = format!("{}\n👍 决定：采购两台叉车\n", "无关的内容。".repeat(200));
+    let mut uploads = Vec::new();
+    for (name, content) in [("agenda.txt", "nothing"), ("minutes-v3.txt", &minutes)] {
+        uploads.push(crate::support::files::upload(&owner.api, name, content.as_bytes()).await);
+    }
+    let message = json!({"client_id": client_id(), "body": "from Monday", "files": uploads});
+    owner.api.post(&format!("/channels/{channel}/messages"), message).await.expect(201);
+    finds(&owner, "叉车", &["from Monday"]).await;
+    let matches = async |typed: &str| ask(&owner, typed, "").await["items"][0]["file_matches"].clone();
+    let named = json!([{"start": 0, "end": 7}]);
+    assert_eq!(
+        matches("monday minutes 叉车").await,
+        json!([{"index": 1, "name": "minutes-v3.txt", "name_highlights": named,
+                "passage": "👍 决定：采购两台叉车", "passage_highlights": [{"start": 10, "end": 12}]}])
+    );
+    assert_eq!(
+        matches("minutes").await,
+        json!([{"index": 1, "name": "minutes-v3.txt", "name_highlights": named, "passage": null, "passage_highlights": []}])
+    );
+    assert_eq!(matches("monday").await, json!([]));
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn repetitions_are_free_and_different_words_and_filters_are_limited() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let channel = owner.channel("private", &[]).await;
@@ -207,7 +323,14 @@ async fn long_lists_come_in_pages_and_nonsense_is_refused() {
     assert_eq!(seen, [7, 6, 5, 4, 3, 2, 1]);
     assert_eq!(ask(&owner, " ", "").await["items"], json!([]));
     let long = "a".repeat(501);
-    for query in ["q=a&limit=0", "q=a&before=x", "q=a&time_zone=Mars", "q=a&sort=x", &format!("q={long}")] {
+    for query in [
+        "q=a&limit=0",
+        "q=a&before=x",
+        "q=a&time_zone=Mars",
+        "q=a&include_unjoined=x",
+        "q=a&sort=x",
+        &format!("q={long}"),
+    ] {
         owner.api.get(&format!("/search?{query}")).await.refused(400, "invalid_query");
     }
     server.stop().await;
@@ -229,7 +352,7 @@ async fn an_index_that_is_behind_lost_or_damaged_is_mended() {
     server.stop().await;
 
     let folder = server.data().join("search");
-    for damage in ["none", "deleted", "damaged", "no numbers"] {
+    for damage in ["none", "deleted", "damaged", "no numbers", "older format"] {
         let index = folder.join("index");
         match damage {
             "deleted" => std::fs::remove_dir_all(&folder).unwrap(),
@@ -244,6 +367,14 @@ async fn an_index_that_is_behind_lost_or_damaged_is_mended() {
                 }
             }
             "no numbers" => std::fs::remove_file(index.join("numbers")).unwrap(),
+            "older format" => {
+                let mut meta: Value = serde_json::from_slice(&std::fs::read(index.join("meta.json")).unwrap()).unwrap();
+                let mut position: Value = serde_json::from_str(meta["payload"].as_str().unwrap()).unwrap();
+                position["format"] = json!(3);
+                // Without its segments it finds nothing unless it is rebuilt.
+                (meta["payload"], meta["segments"]) = (json!(position.to_string()), json!([]));
+                std::fs::write(index.join("meta.json"), meta.to_string()).unwrap();
+            }
             _ => {}
         }
         server.restart().await;

@@ -4,14 +4,19 @@
 mod language;
 #[path = "../../src/search/matcher.rs"]
 mod matcher;
+#[path = "../../src/search/part.rs"]
+mod part;
 #[path = "../../src/search/query.rs"]
 mod query;
 #[path = "../../src/search/simplified.rs"]
 mod simplified;
+#[path = "../../src/search/terms.rs"]
+mod terms;
 #[path = "../../src/search/units.rs"]
 mod units;
 
 use matcher::Matcher;
+use part::{Fit, Part};
 use query::Query;
 use units::Units;
 
@@ -28,10 +33,13 @@ pub(crate) fn run(input: &[u8]) {
     }
     for (part, places) in parts.iter().zip(Matcher::new(&parts).places(&units)) {
         let alone = Matcher::new(std::slice::from_ref(part));
-        assert!(!part.terms().is_empty(), "the index needs a term");
-        assert!(!alone.places(part.units())[0].is_empty(), "a text contains itself");
+        assert!(part.patterns().all(|pattern| !pattern.terms.is_empty()), "the index needs a term");
         assert_eq!(alone.places(&units)[0], places, "parts do not affect each other");
         assert!(places.iter().all(|place| place.start < place.end && place.end as usize <= length));
     }
+    if let Some(whole) = Part::new(typed, Fit::Whole) {
+        assert!(!Matcher::new(&[whole]).places(&Units::of(typed))[0].is_empty(), "a text contains itself");
+    }
+    assert!(terms::indexed(&units).lines().all(|term| !term.is_empty()));
     calls::behind_signs(&calls::without_code(message)).for_each(drop);
 }

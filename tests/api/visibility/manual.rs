@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::{Reader, World};
-use crate::support::{Api, Ws};
+use crate::support::{Api, Ws, until};
 
 /// The table's columns, but for the last one: root.
 const COLUMNS: [(&str, Reader); 5] = [
@@ -23,7 +23,8 @@ fn table<'a>(manual: &'a str, heading: &str) -> Vec<Vec<&'a str>> {
 
 /// Everything that a reader can get of these conversations and of the whole server, as one text.
 async fn everything(api: &Api, world: &World, public: &str) -> String {
-    let lists = "/channels /channels/browse /users /files /search?q=zqsecret /search?q=zqpublic /reports /presence /audit?limit=200 /audit/export \
+    let lists = "/channels /channels/browse /users /files /reports /presence /audit?limit=200 /audit/export \
+                 /search?q=zqsecret&include_unjoined=true /search?q=zqpublic&include_unjoined=true \
                  /admin/channels /admin/files /admin/overview /admin/conflicts /admin/logs /settings/files/usage";
     let mut paths: Vec<String> = lists.split_whitespace().map(str::to_owned).collect();
     for id in [&world.channel, &world.direct, &world.group, &world.thread, public] {
@@ -49,7 +50,7 @@ async fn sees(row: &str, (api, all): (&Api, &str), world: &World) -> bool {
         "who has a group or a direct message with whom" => has(&[&world.direct, &world.group]),
         "a reported message, and the name of its channel" => has(&["zqreported-text", "zqreported-name"]),
         "the names of public channels" => has(&["zqpublic-name"]),
-        "messages in a public channel, before joining it" => has(&["zqpublic-text"]),
+        "messages in a public channel, by search, before joining it" => has(&["zqpublic-text"]),
         "the names of the largest files in public channels" => has(&["zqpublic-file"]),
         "size, date, sender and content hash of the largest files, private ones too" => {
             has(&[world.first["files"][0]["id"].as_str().unwrap()])
@@ -90,6 +91,8 @@ async fn add_channels(world: &World) -> String {
         .await
         .expect(204);
     world.owner.api.patch(&format!("/users/{}", leaver.id), 1, json!({"disabled": true})).await.expect(200);
+    let is_indexed = async || insider.api.get("/search?q=zqreported").await.text().contains("zqreported-text");
+    until("the search finds them", async || is_indexed().await.then_some(())).await;
     ids.swap_remove(0)
 }
 

@@ -8919,14 +8919,31 @@ export interface components {
             /** @description People whose names have it, the nearest first: only on the first page, and only when there are no filters and phrases. */
             people: components["schemas"]["User"][];
         };
+        /** @description A file of a message whose name or text has some of what was looked for. */
+        SearchFileMatch: {
+            /** @description Its place in the message's `files`, from 0. */
+            index: number;
+            /** @description Its name. */
+            name: string;
+            /** @description Where `name` has what was looked for, in order. */
+            name_highlights: components["schemas"]["Highlight"][];
+            /** @description About 200 characters of its text around a match, on one line; null if the name was enough. */
+            passage?: string | null;
+            /** @description Where `passage` has what was looked for, in order. */
+            passage_highlights: components["schemas"]["Highlight"][];
+        };
         /** @description A message that was found. */
         SearchHit: {
             /** @description What kind of channel it is. */
             channel_kind: components["schemas"]["ChannelKind"];
             /** @description The name of its channel; empty for a direct one. */
             channel_name: string;
+            /** @description The files that have the words which `body` lacks. */
+            file_matches: components["schemas"]["SearchFileMatch"][];
             /** @description Where its `body` has what was looked for, in order. */
             highlights: components["schemas"]["Highlight"][];
+            /** @description Whether one is a member of that channel; false only with `include_unjoined`. */
+            joined: boolean;
             /** @description The message. */
             message: components["schemas"]["Message"];
         };
@@ -16101,6 +16118,8 @@ export interface operations {
                 before?: string;
                 /** @description The IANA time zone of the days in `q`; the organisation's if absent. */
                 time_zone?: string;
+                /** @description `true`: also searches the public and announcement channels that one has not joined but could. It adds nothing for guests. */
+                include_unjoined?: boolean;
             };
             header?: never;
             path?: never;

@@ -1,5 +1,7 @@
 //! The search: messages by their words, people and channels by their names.
 
+use std::ops::Range;
+
 use axum::extract::State;
 use holdfast_base::clock::now_ms;
 use holdfast_core::access::Seat;
@@ -9,7 +11,7 @@ use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind};
 use holdfast_core::view::ViewExt;
-use holdfast_search::{Asker, Hit, NameSearch, SearchError, SearchIndex, check_limits};
+use holdfast_search::{Asker, FileMatch, Hit, NameSearch, Scope, SearchError, SearchIndex, check_limits};
 use holdfast_store::projection::Projection;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
@@ -33,6 +35,8 @@ pub(crate) struct SearchParams {
     before: Option<String>,
     /// The IANA time zone of the days in `q`; the organisation's if absent.
     time_zone: Option<String>,
+    /// `true`: also searches the public and announcement channels that one has not joined but could. It adds nothing for guests.
+    include_unjoined: Option<bool>,
 }
 
 /// What was found.
@@ -61,8 +65,27 @@ pub(crate) struct SearchHit {
     channel_name: String,
     /// What kind of channel it is.
     channel_kind: ChannelKind,
+    /// Whether one is a member of that channel; false only with `include_unjoined`.
+    joined: bool,
     /// Where its `body` has what was looked for, in order.
     highlights: Vec<Highlight>,
+    /// The files that have the words which `body` lacks.
+    file_matches: Vec<SearchFileMatch>,
+}
+
+/// A file of a message whose name or text has some of what was looked for.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct SearchFileMatch {
+    /// Its place in the message's `files`, from 0.
+    index: usize,
+    /// Its name.
+    name: String,
+    /// Where `name` has what was looked for, in order.
+    name_highlights: Vec<Highlight>,
+    /// About 200 characters of its text around a match, on one line; null if the name was enough.
+    passage: Option<String>,
+    /// Where `passage` has what was looked for, in order.
+    passage_highlights: Vec<Highlight>,
 }
 
 /// A piece of a text, counted in code units of UTF-16, as JavaScript counts.
@@ -111,9 +134,28 @@ impl SearchHit {
             message: files::message(view, (hit.stream, hit.seq), &hit.message)?,
             channel_name: hit.channel.name.clone(),
             channel_kind: hit.channel.kind(),
-            highlights: hit.highlights.iter().map(|place| Highlight { start: place.start, end: place.end }).collect(),
+            joined: hit.is_joined,
+            highlights: highlights(&hit.highlights),
+            file_matches: hit.files.iter().map(SearchFileMatch::of).collect(),
         })
     }
+}
+
+impl SearchFileMatch {
+    fn of(file: &FileMatch) -> Self {
+        let passage = file.passage.as_ref();
+        Self {
+            index: file.index,
+            name: file.name.clone(),
+            name_highlights: highlights(&file.name_highlights),
+            passage: passage.map(|passage| passage.text.clone()),
+            passage_highlights: passage.map_or_else(Vec::new, |passage| highlights(&passage.highlights)),
+        }
+    }
+}
+
+fn highlights(places: &[Range<u32>]) -> Vec<Highlight> {
+    places.iter().map(|place| Highlight { start: place.start, end: place.end }).collect()
 }
 
 /// Finds messages, people and channels among all that one may read.
@@ -132,12 +174,13 @@ pub(crate) async fn find(
     let limit = page::limit(params.limit)?;
     let before = params.before.as_deref().map(|cursor| page::cursor(Some(cursor))).transpose()?;
     let zone = params.time_zone.as_deref().map(zone).transpose()?;
+    let scope = if params.include_unjoined == Some(true) { Scope::Joinable } else { Scope::Joined };
     let person = user.identity.user.clone();
     let work = move |app: &App| {
         let view = app.node.projection();
         let zone = zone.map_or_else(|| of_organisation(view), Ok)?;
         let asker = Asker { view, user: &person, zone, now_ms: now_ms(), names: app.search.names() };
-        let mut asked = asker.understand(&typed)?;
+        let mut asked = asker.understand(&typed, scope)?;
         let name = asked.name.take().filter(|_| before.is_none());
         if let Some(before) = before {
             asked.before(before);
