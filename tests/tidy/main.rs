@@ -570,6 +570,7 @@ const BOTH_LANGUAGES: &[&str] = &[
     "docs/OPERATIONS",
     "docs/PAIR",
     "docs/PHONES",
+    "docs/SEARCH",
     "docs/SIGN-IN",
     "docs/SECURITY",
     "docs/SIZING",

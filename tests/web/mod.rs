@@ -168,6 +168,11 @@ fn the_search_finds_messages_people_and_channels() {
 }
 
 #[test]
+fn keys_typed_while_a_dialog_loads_are_kept_for_it() {
+    with_a_server("type-ahead.mjs", &[]);
+}
+
+#[test]
 fn people_and_channels_have_pictures() {
     with_a_server("pictures.mjs", &[]);
 }

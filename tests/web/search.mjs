@@ -1,5 +1,5 @@
 // The search, with real messages in English and Chinese: names while one types, messages, chips, a message in its place and the way back,
-// an input method, a lost connection, a phone.
+// an input method, a lost connection, a phone, passages of files, channels that one has not joined.
 //
 // HOLDFAST_URL           origin of the server, for example https://127.0.0.1:8443
 // HOLDFAST_SETUP_LINK    its one-time set-up link (the server must not be set up yet)
@@ -11,8 +11,9 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
 import { audit as auditOf } from "./audit.mjs";
-import { fill, launch, patience, texts } from "./browser.mjs";
-import { URL_BASE, ask, gather, http, signedIn as inBrowser } from "./people.mjs";
+import { fill, launch, patience, screen, texts } from "./browser.mjs";
+import { URL_BASE, ask, call, gather, http, signedIn as inBrowser } from "./people.mjs";
+import { PLACES, createPlace, say } from "./places.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -221,16 +222,8 @@ test("an input method composes undisturbed", async () => {
 test("a lost connection is said, and the search goes on by itself", async () => {
   const page = await signedIn();
   await openChannel(page, "general");
-  // Also when the search itself has not been loaded yet.
   await page.context().setOffline(true);
-  await page.keyboard.press("Control+K");
-  const again = page.getByRole("dialog").getByRole("button", { name: en.common.retry });
-  await again.waitFor();
-  await page.context().setOffline(false);
-  await again.click();
-  await field(page).waitFor();
-  await until("the focus in the field", () => field(page).evaluate((input) => input === document.activeElement));
-  await page.context().setOffline(true);
+  await search(page);
   await page.keyboard.type("备份");
   await page.getByRole("dialog").getByRole("alert").waitFor();
   await page.context().setOffline(false);
@@ -264,3 +257,85 @@ test("on a phone in Chinese the search is a page, and back leads to it", async (
   assert.equal(await chips(page).count(), 1);
   await page.context().close();
 });
+
+/** Uploads a text file, and returns the ID of the upload. */
+async function upload(token, name, text) {
+  const content = Buffer.from(text);
+  const metadata = `filename ${Buffer.from(name).toString("base64")}`;
+  const headers = { "upload-length": `${content.length}`, "upload-metadata": metadata };
+  const { id } = await ask(token, "POST", "/files/uploads", undefined, headers);
+  const part = { "upload-offset": "0", "content-type": "application/offset+octet-stream" };
+  await call(token, "PATCH", `/files/uploads/${id}`, content, part);
+  return id;
+}
+
+const indexed = (token, q, count) =>
+  until("the index", async () => (await ask(token, "GET", `/search?q=${encodeURIComponent(q)}`)).items.length === count);
+
+for (const kind of PLACES) {
+  test(`a hit in a file shows its passage, and opens with the focus on its message (${kind})`, async () => {
+    const place = await createPlace(kind, olivia, { name: "contracts" });
+    await place.say(olivia, `an older ${kind}word`);
+    const text = `${"Nothing of interest. ".repeat(40)}The ${kind}word costs 12,800 yuan. ${"More text. ".repeat(40)}`;
+    await place.say(olivia, "the offer", { files: [await upload(olivia, "offer-v3.txt", text)] });
+    await indexed(olivia, `${kind}word`, 2);
+    const page = await signedIn();
+    await openChannel(page, "general");
+    await search(page);
+    await page.keyboard.type(`12800 ${kind}w`);
+    await hits(page).getByText("offer-v3.txt").waitFor();
+    await answered(page);
+    assert.deepEqual(await hits(page).locator(".se-file mark").allTextContents(), [`${kind}word`, "12,800"]);
+    await field(page).fill(`${kind}word`);
+    await until("both", async () => (await hits(page).count()) === 2);
+    await hits(page).first().click();
+    await page.getByText(fill(en.search.at, { at: 1, count: 2 })).waitFor();
+    await until("the focus on it", () => place.row(page, "the offer").evaluate((row) => row === document.activeElement));
+    await page.getByRole("button", { name: en.search.older }).click();
+    await page.getByText(fill(en.search.at, { at: 2, count: 2 })).waitFor();
+    await place.pane(page).locator("article[data-marked]").getByText(`an older ${kind}word`).waitFor();
+    await page.context().close();
+  });
+}
+
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const UNJOINED = [
+  { kind: "channel", words: zh, word: "叉车", options: { locale: "zh-CN", ...PHONE } },
+  { kind: "thread", words: en, word: "forklift", options: {} },
+];
+
+for (const { kind, words, word, options } of UNJOINED) {
+  test(`a channel that one has not joined is searched on request, and joined from its hit (${kind})`, async () => {
+    const { token } = people.anna;
+    const wanted = { kind: "public", name: `采购 ${kind}`, topic: "供应商与报价 · Suppliers and offers" };
+    const { channel } = await ask(token, "POST", "/channels", wanted);
+    await say(token, channel.id, "Offers for next year");
+    const stream = kind === "channel" ? channel : (await ask(token, "POST", `/channels/${channel.id}/messages/1/thread`)).root.thread;
+    const minutes = `会议纪要\n经比较三家供应商的报价，决定采购两台 ${word}，合计 128,000 元。\n下周一签订合同。`;
+    await say(token, stream.id, "请查收 the minutes", { files: [await upload(token, "采购会议纪要-修订版-v3.txt", minutes)] });
+    await indexed(token, `${word} in:"${wanted.name}"`, 1);
+
+    const page = await signedIn(options);
+    const picture = (name) => screen(page, `${name}.${options.locale ?? "en"}.${page.viewportSize().width}`);
+    await page.goto(`${URL_BASE}/c/${channels.general}?dialog=search`);
+    await field(page).fill(`${word} in:"${wanted.name}" `);
+    await page.getByText(words.search.unjoined_hint).waitFor();
+    await chips(page).click();
+    await page.getByText(words.search.nothing).waitFor();
+    await picture("hint");
+    await page.getByRole("button", { name: words.search.unjoined_search }).click();
+    await hits(page).getByText(words.search.not_joined).waitFor();
+    assert.ok(await page.getByRole("checkbox", { name: words.search.unjoined }).isChecked());
+    await answered(page);
+    await picture("unjoined-results");
+    if (kind === "thread") await audit(page, "unjoined");
+    await hits(page).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    await page.getByRole("main").locator("mark").getByText(word).waitFor();
+    await picture("unjoined-hit");
+    await page.getByRole("button", { name: fill(words.browse.join_name, { name: wanted.name }) }).click();
+    const area = page.locator(kind === "channel" ? "#messages" : ".th-page");
+    await area.locator("article[data-marked]").getByText("请查收 the minutes").waitFor();
+    await page.context().close();
+  });
+}

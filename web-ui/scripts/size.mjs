@@ -35,7 +35,7 @@ const texts = (part) => ["en", "zh-CN"].map((locale) => `src/i18n/locales/${loca
 const worst = (entries, parts) =>
   Math.max(...[0, 1].map((language) => gzip(closure([...entries, ...parts.map((part) => texts(part)[language])]).js)));
 const login = worst(["index.html"], [""]);
-const chat = worst(["index.html", "src/chat/ChatApp.tsx"], ["", ".chat"]);
+const chat = worst(["index.html", "src/chat/ChatApp.tsx"], ["", ".chat", ".search"]);
 const SCREENS =
   "overview/Overview pair/Pair backups/Backups people/People people/Channels phones/Reach directories/Directories security/Security security/Audit system/Logs system/Jobs system/Files system/Settings system/Support";
 const screens = SCREENS.split(" ").map((name) => `src/admin/screens/${name}.tsx`);

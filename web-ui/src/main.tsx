@@ -10,7 +10,9 @@ import { needTexts, startI18n } from "./i18n";
 import { ErrorBoundary } from "./ui/failure";
 import { resolveVariables, theme } from "./ui/theme";
 
-const Chat = lazy(async () => (await Promise.all([import("./chat/ChatApp"), needTexts("chat")]))[0]);
+const Chat = lazy(
+  async () => (await Promise.all([import("./chat/ChatApp"), needTexts("chat"), needTexts("search")]))[0],
+);
 const Console = lazy(async () => (await import("./admin")).ready);
 
 const HOME = "/admin";

@@ -9,6 +9,7 @@ import { toApiError } from "../api/errors";
 import type { ChannelEntry } from "../api/types";
 import { useFiles } from "../files/load";
 import { useSubmit } from "../login/fields";
+import { ShownHit } from "../search/ShownHit";
 import { useLive, useStore } from "../store/live";
 import { directPeer, may } from "../store/state";
 import { Picture } from "../ui/Avatar";
@@ -16,10 +17,11 @@ import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import { Avatar } from "./Avatar";
 import { Composer } from "./Composer";
-import { useJoin } from "./join";
+import { useEnter } from "./join";
 import { keyIn } from "./keys";
 import { channelIcon, useEntry, useNames, useTitles } from "./names";
 import { useNav } from "./nav";
+import { usePanelKeys } from "./panel-keys";
 import { Reached } from "./Reached";
 import { BESIDE, useGo, useView } from "./router";
 import { Timeline, type TimelineHandle } from "./Timeline";
@@ -36,11 +38,14 @@ export function Conversation({ channelId }: { channelId: string }) {
 function Outside({ channelId }: { channelId: string }) {
   const { t } = useTranslation();
   const go = useGo();
-  const join = useJoin();
-  const { m } = useView();
+  const enter = useEnter();
+  const { m, q, dialog } = useView();
   const guest = useLive((state) => state.me.role === "guest");
   const found = useQuery({ queryKey: ["channel", channelId], queryFn: () => calls.channel(channelId), retry: false });
-  const { busy, error, submit } = useSubmit(() => join(channelId, m));
+  // The address stays, with the message or reply that it points at.
+  const { busy, error, submit } = useSubmit(() => enter(channelId));
+  const question = dialog ? undefined : q;
+  const hint = question ? "search.join_hint" : m === undefined ? "chat.join_hint" : "chat.join_message_hint";
   const channel = found.data?.may.join ? found.data.channel : null;
   const unreachable = found.error && toApiError(found.error).status !== 404 ? found.error : null;
   return (
@@ -53,10 +58,9 @@ function Outside({ channelId }: { channelId: string }) {
       ) : (
         <div className="ch-welcome">
           <h1>{channel ? channel.name : t("chat.not_found")}</h1>
-          <p className="hf-dim">
-            {channel ? t(m === undefined ? "chat.join_hint" : "chat.join_message_hint") : t("chat.not_found_hint")}
-          </p>
+          <p className="hf-dim">{channel ? t(hint) : t("chat.not_found_hint")}</p>
           {channel?.topic ? <p>{channel.topic}</p> : null}
+          {channel && question ? <ShownHit question={question} /> : null}
           <ErrorNote error={error ?? unreachable} />
           {channel ? (
             <Button loading={busy} onClick={() => submit()}>
@@ -210,6 +214,7 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
   const { panel } = useView();
   const { narrow } = useNav();
   const beside = useMediaQuery(BESIDE, true, { getInitialValueInEffect: false });
+  usePanelKeys(!beside);
   const open = panel !== undefined;
   const isThread = panel?.startsWith("thread-") ?? false;
   const name = t(isThread ? "chat.thread" : "details.title");
@@ -263,6 +268,7 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
       opened={open}
       onClose={() => go.panel(undefined)}
       position="right"
+      attributes={{ content: { "data-panel": true } }}
       size={isThread || narrow ? "100%" : 360}
       classNames={isThread ? { body: "th-drawer" } : {}}
       title={name}

@@ -2,13 +2,14 @@
 // the keys that work everywhere.
 import { useMediaQuery } from "@mantine/hooks";
 import { Outlet, useRouterState } from "@tanstack/react-router";
-import { lazy, Suspense, useEffect, useMemo } from "react";
+import { useEffect, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { followAccount } from "../i18n";
-import { Trail } from "../search/load";
+import { Trail } from "../search/Trail";
 import { useLive } from "../store/live";
 import { keepFocus } from "../ui/focus";
 import { useFreshPage } from "../ui/fresh-page";
+import { Dialogs } from "./dialogs/Dialogs";
 import { keyIn } from "./keys";
 import { LinkBanner } from "./LinkBanner";
 import { NavContext } from "./nav";
@@ -16,9 +17,6 @@ import { useBadges } from "./notices/badges";
 import { useNotices } from "./notices/notices";
 import { useGo, useView } from "./router";
 import { Sidebar } from "./Sidebar";
-
-/** They come right after the first page. */
-const Dialogs = lazy(() => import("./dialogs/Dialogs").then(({ Dialogs }) => ({ default: Dialogs })));
 
 export function Shell() {
   const { t } = useTranslation();
@@ -40,9 +38,7 @@ export function Shell() {
           <LinkBanner />
           <Sidebar />
         </main>
-        <Suspense>
-          <Dialogs />
-        </Suspense>
+        <Dialogs />
       </NavContext>
     );
   }
@@ -59,9 +55,7 @@ export function Shell() {
           <Outlet />
         </div>
       </div>
-      <Suspense>
-        <Dialogs />
-      </Suspense>
+      <Dialogs />
     </NavContext>
   );
 }

@@ -6,20 +6,31 @@ import { useStore } from "../store/live";
 import { putEntry, putUsers } from "../store/reduce";
 import { useGo } from "./router";
 
-/** Joins a channel, or finds that one is in it, and goes there: to the message `m` if there is one. */
-export function useJoin(): (channelId: string, m?: number) => Promise<void> {
+/** Joins a channel, unless one is in it. */
+export function useEnter(): (channelId: string) => Promise<void> {
   const store = useStore();
-  const go = useGo();
   return useCallback(
-    async (channelId, m) => {
+    async (channelId) => {
       if (!store.get().channels[channelId]) {
         await calls.putMember(channelId, store.get().me.id);
         const { member, ...entry } = await calls.channel(channelId);
         if (member) store.apply((state) => putEntry(state, { ...entry, member }));
       }
+    },
+    [store],
+  );
+}
+
+/** Joins a channel, or finds that one is in it, and goes there: to the message `m` if there is one. */
+export function useJoin(): (channelId: string, m?: number) => Promise<void> {
+  const enter = useEnter();
+  const go = useGo();
+  return useCallback(
+    async (channelId, m) => {
+      await enter(channelId);
       go.channel(channelId, m);
     },
-    [store, go],
+    [enter, go],
   );
 }
 

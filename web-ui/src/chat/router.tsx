@@ -7,6 +7,7 @@ import { type Place, threadPanel } from "../store/place";
 import { Failure } from "../ui/failure";
 import { Conversation } from "./Conversation";
 import { Shell } from "./Shell";
+import { keepKeysForDialog } from "./type-ahead";
 import { Welcome } from "./Welcome";
 
 export const DIALOGS = [
@@ -109,13 +110,16 @@ export function useGo() {
   const router = useRouter();
   return useMemo(() => {
     const held = () => router.state.location;
-    const open = (change: Partial<ViewSearch>, over: boolean) =>
+    const open = (change: Partial<ViewSearch>, over: boolean) => {
+      // From this moment: the address changes later, and the dialog appears later still.
+      if (change.dialog && change.dialog !== (held().search as ViewSearch).dialog) keepKeysForDialog(change.dialog);
       void navigate({
         to: ".",
         search: (search: ViewSearch) => ({ ...search, ...change }),
         replace: over,
         state: over ? true : (state) => ({ ...state, opened: true }),
       });
+    };
     let leaving: string | undefined;
     const close = (change: Partial<ViewSearch>) => {
       const { state } = held();

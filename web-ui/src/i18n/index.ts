@@ -83,11 +83,13 @@ const LOADERS: Record<Locale, Record<Part, Loader>> = {
     start: () => import("./locales/en.json"),
     setup: () => import("./locales/en.setup.json"),
     chat: () => import("./locales/en.chat.json"),
+    search: () => import("./locales/en.search.json"),
   },
   "zh-CN": {
     start: () => import("./locales/zh-CN.json"),
     setup: () => import("./locales/zh-CN.setup.json"),
     chat: () => import("./locales/zh-CN.chat.json"),
+    search: () => import("./locales/zh-CN.search.json"),
   },
 };
 

@@ -2,6 +2,7 @@
 import { useTranslation } from "react-i18next";
 import type { Asking } from "./asked";
 import { KEYS, type Key } from "./language";
+import { useScope } from "./scope";
 import { chosenDay, isDay, KINDS } from "./values";
 
 export function Filters({ asking, onDone }: { asking: Asking; onDone: () => void }) {
@@ -54,4 +55,15 @@ export function Filters({ asking, onDone }: { asking: Asking; onDone: () => void
       ))}
     </div>
   );
+}
+
+export function ScopeChoice() {
+  const { t } = useTranslation();
+  const { offered, unjoined, setUnjoined } = useScope();
+  return offered ? (
+    <label className="se-scope">
+      <input type="checkbox" checked={unjoined} onChange={(event) => setUnjoined(event.currentTarget.checked)} />
+      {t("search.unjoined")}
+    </label>
+  ) : null;
 }

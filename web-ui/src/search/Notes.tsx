@@ -7,6 +7,7 @@ import { ErrorNote, Loading } from "../ui/feedback";
 import type { Asking } from "./asked";
 import type { Answer } from "./calls";
 import type { Results } from "./results";
+import { useScope } from "./scope";
 
 /** Codes of the server for which there are words. */
 const REASONS = ["unknown_person", "unknown_channel", "unknown_day", "unknown_value", "no_words"] as const;
@@ -45,14 +46,20 @@ interface OutcomeProps {
   current: boolean;
   /** There are people or conversations of that name. */
   named: boolean;
+  /** A button was used: the focus goes back to the field. */
+  onDone: () => void;
 }
 
 /** Below the results: how many there are, or what one can try. */
-export function Outcome({ asking, results, current, named }: OutcomeProps) {
+export function Outcome({ asking, results, current, named, onDone }: OutcomeProps) {
   const { t } = useTranslation();
   const { first, hits, error, loading, more } = results;
   const isAnswer = asking.question !== "" && current && !error && !first?.not_understood.length;
   const nothing = isAnswer && hits.length === 0 && !more && !first?.index.off;
+  // A search within one conversation finds no more in a wider scope, unless its name is not among one's own.
+  const isElsewhere = asking.filters.some(({ key }) => key === "in")
+    ? current && first?.not_understood.some(({ code }) => code === "unknown_channel")
+    : nothing;
   return (
     <>
       <div className="se-count" role="status">
@@ -60,6 +67,7 @@ export function Outcome({ asking, results, current, named }: OutcomeProps) {
         {isAnswer && hits.length > 0 ? t(more ? "search.found_more" : "search.found", { count: hits.length }) : null}
       </div>
       {loading && !error && hits.length === 0 ? <Loading /> : null}
+      {isElsewhere ? <ScopeHint onDone={onDone} /> : null}
       {nothing && !named ? <Tips asking={asking} /> : null}
     </>
   );
@@ -77,6 +85,25 @@ function Filling({ index }: { index: Answer["index"] }) {
       {index.total > 0 ? (
         <progress className="se-progress" max={index.total} value={index.done} aria-label={t("search.progress")} />
       ) : null}
+    </div>
+  );
+}
+
+/** Offers the channels that were left out. */
+function ScopeHint({ onDone }: { onDone: () => void }) {
+  const { t } = useTranslation();
+  const { offered, unjoined, setUnjoined } = useScope();
+  if (!offered || unjoined) return null;
+  const widen = () => {
+    setUnjoined(true);
+    onDone();
+  };
+  return (
+    <div className="se-widen">
+      {t("search.unjoined_hint")}
+      <Button variant="light" size="sm" onClick={widen}>
+        {t("search.unjoined_search")}
+      </Button>
     </div>
   );
 }

@@ -2,7 +2,6 @@
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { channelIcon, useNames, useTitles } from "../chat/names";
-import { useFiles } from "../files/load";
 import { fullDate, number } from "../i18n/format";
 import { useLive } from "../store/live";
 import { channelOf } from "../store/place";
@@ -11,22 +10,20 @@ import { Avatar } from "../ui/Avatar";
 import { Icon, type IconName } from "../ui/icons";
 import type { Hit } from "./calls";
 import { momentLabel } from "./days";
+import { HitText } from "./HitText";
 import type { Name } from "./names";
-import { snippet } from "./snippet";
 import { isDay, type Value } from "./values";
 
-export type Option =
-  | Name
-  | Value
-  | { kind: "all"; id: string; count: number }
-  | { kind: "hit"; id: string; hit: Hit; inFile: boolean };
+export type Option = Name | Value | { kind: "all"; id: string; count: number } | { kind: "hit"; id: string; hit: Hit };
+
+const publicIcon = (kind: Hit["channel_kind"]): IconName => (kind === "announcement" ? "megaphone" : "hash");
 
 export function OptionContent({ option }: { option: Option }) {
   const { t } = useTranslation();
   const online = useLive((state) => state.online);
   switch (option.kind) {
     case "hit":
-      return <HitContent hit={option.hit} inFile={option.inFile} />;
+      return <HitContent hit={option.hit} />;
     case "entry":
       return <EntryContent entry={option.entry} />;
     case "person": {
@@ -35,7 +32,7 @@ export function OptionContent({ option }: { option: Option }) {
       return <Line icon={avatar} text={name} hint={option.user.username} />;
     }
     case "channel": {
-      const icon = option.channel.kind === "announcement" ? "megaphone" : "hash";
+      const icon = publicIcon(option.channel.kind);
       return <Line icon={<Icon name={icon} />} text={option.channel.name} hint={t("search.not_joined")} />;
     }
     case "all":
@@ -97,13 +94,12 @@ function EntryContent({ entry }: { entry: ChannelEntry }) {
   );
 }
 
-function HitContent({ hit, inFile }: { hit: Hit; inFile: boolean }) {
+export function HitContent({ hit }: { hit: Hit }) {
   const { t } = useTranslation();
   const { message } = hit;
   const names = useNames();
   const titles = useTitles();
   const entry = useLive((state) => state.channels[channelOf(message)]);
-  const files = useFiles();
   const name = names(message.sender_id);
   const meId = useLive((state) => state.me.id);
   // Who wrote it stands there already.
@@ -116,27 +112,16 @@ function HitContent({ hit, inFile }: { hit: Hit; inFile: boolean }) {
         <span className="se-about">
           <strong dir="auto">{name}</strong>
           <span className="se-place">
-            {entry ? <Icon name={channelIcon(entry)} size={13} /> : null}
+            <Icon name={entry ? channelIcon(entry) : publicIcon(hit.channel_kind)} size={13} />
             <span dir="auto">{place}</span>
           </span>
+          {message.root ? <span className="se-tag">{t("chat.thread")}</span> : null}
+          {entry || hit.joined ? null : <span className="se-tag">{t("search.not_joined")}</span>}
           <time dateTime={new Date(message.created_ms).toISOString()} title={fullDate(message.created_ms)}>
             {momentLabel(message.created_ms, new Date())}
           </time>
         </span>
-        {message.body ? (
-          <span className="se-text" dir="auto">
-            {snippet(message.body, hit.highlights).map((piece, index) =>
-              piece.found ? (
-                // biome-ignore lint/suspicious/noArrayIndexKey: the pieces of a text keep their order
-                <mark key={index}>{piece.text}</mark>
-              ) : (
-                piece.text
-              ),
-            )}
-          </span>
-        ) : null}
-        {message.files && files ? <files.FileNames message={message} /> : null}
-        {inFile ? <small>{t("search.in_file")}</small> : null}
+        <HitText hit={hit} />
       </span>
     </>
   );

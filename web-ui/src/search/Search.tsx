@@ -1,5 +1,6 @@
 // One search for people, channels, messages and their files. Names are there while one types, messages after a pause or at once by
 // Enter. The address holds what is asked, so that the results are there again when one comes back from a message.
+import "./search.css";
 import { useNavigate, useParams, useRouter } from "@tanstack/react-router";
 import { useCallback, useEffect, useId, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -14,7 +15,7 @@ import { ErrorNote } from "../ui/feedback";
 import { useAsked } from "./asked";
 import { Box } from "./Box";
 import type { Hit } from "./calls";
-import { Filters } from "./Filters";
+import { Filters, ScopeChoice } from "./Filters";
 import { List } from "./List";
 import { type Asked, type Key, read } from "./language";
 import { Outcome, Warnings } from "./Notes";
@@ -47,8 +48,6 @@ export function Search() {
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<unknown>(null);
   useKeptQuestion(question);
-  // The dialog opened before this was loaded.
-  useEffect(() => field.current?.focus(), []);
 
   const names = useMemo((): Option[] => {
     if (draft || filters.length > 0) return [];
@@ -57,8 +56,8 @@ export function Search() {
     return [...named.slice(0, NAMES_ROWS), { kind: "all", id: "all", count: named.length }];
   }, [draft, filters, text, named, allNames]);
   const hits = useMemo(
-    () => (draft || question === "" ? [] : results.hits.map((hit) => optionOf(hit, read(question).text !== ""))),
-    [draft, question, results.hits],
+    () => (draft ? [] : results.hits.map((hit): Option => ({ kind: "hit", id: hit.message.id, hit }))),
+    [draft, results.hits],
   );
   const options = useMemo(() => (draft ? values : [...names, ...hits]), [draft, values, names, hits]);
   // Enter takes a name that fits. A message is opened only when somebody has gone to it.
@@ -127,6 +126,7 @@ export function Search() {
         onKey={onKey}
       />
       <Filters asking={asking} onDone={() => field.current?.focus()} />
+      <ScopeChoice />
       <ErrorNote error={failure} />
       {draft ? null : <Warnings results={results} current={current} />}
       <List
@@ -145,16 +145,18 @@ export function Search() {
         onPick={pick}
         results={draft ? null : results}
       >
-        {draft ? null : <Outcome asking={asking} results={results} current={current} named={names.length > 0} />}
+        {draft ? null : (
+          <Outcome
+            asking={asking}
+            results={results}
+            current={current}
+            named={names.length > 0}
+            onDone={() => field.current?.focus()}
+          />
+        )}
       </List>
     </div>
   );
-}
-
-/** Where no word of a message is marked, they stand in its files. */
-function optionOf(hit: Hit, hasWords: boolean): Option {
-  const inFile = hasWords && hit.highlights.length === 0 && hit.message.files != null;
-  return { kind: "hit", id: hit.message.id, hit, inFile };
 }
 
 /** What is asked at first: what the address says, or the open conversation when somebody searches in it. */

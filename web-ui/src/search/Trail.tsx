@@ -1,14 +1,17 @@
 // Above a conversation that was opened from the search: which hit it shows, the way to the next one, and back to all of them.
+import "./trail.css";
 import { useNavigate, useParams, useRouter } from "@tanstack/react-router";
 import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { useGo, useView, type ViewSearch } from "../chat/router";
 import { number } from "../i18n/format";
+import { useLive } from "../store/live";
 import { Icon, type IconName } from "../ui/icons";
 import { useArrival } from "./arrival";
 import { read } from "./language";
 import { useResults } from "./results";
 import { useOpenHit } from "./Search";
+import { replyIn, useShownIndex } from "./shown";
 import { useLabels } from "./values";
 
 export function Trail({ question }: { question: string }) {
@@ -17,14 +20,16 @@ export function Trail({ question }: { question: string }) {
   const navigate = useNavigate();
   const router = useRouter();
   const labels = useLabels();
-  const { m } = useView();
+  const view = useView();
   const { channelId } = useParams({ strict: false });
   const results = useResults(question);
   const open = useOpenHit(question, true);
   const pressed = useRef<HTMLButtonElement | null>(null);
   const { hits } = results;
-  const at = hits.findIndex(({ message }) => message.channel_id === channelId && message.seq === m);
-  useArrival({ channelId, seq: m, hit: hits[at], pressed });
+  const at = useShownIndex(hits);
+  // In a channel that one has not joined, the message appears only after joining.
+  const joinedId = useLive((state) => state.channels[channelId ?? ""]?.channel.id);
+  useArrival({ channelId: joinedId, seq: view.m, reply: replyIn(view), hit: hits[at], pressed });
   // Before the last hit that is known, the next page is fetched.
   const nearEnd = at >= 0 && at >= hits.length - 2;
   const { more } = results;

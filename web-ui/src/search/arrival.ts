@@ -8,24 +8,30 @@ import { whenMarked } from "./marked";
 interface Aim {
   channelId: string | undefined;
   seq: number | undefined;
+  /** The number of the reply to that message, if the hit is one. */
+  reply: number | undefined;
   /** What is known of the message; its words are marked. */
   hit: Hit | undefined;
   /** The button that led here keeps the focus, so that one can go on. */
   pressed: RefObject<HTMLButtonElement | null>;
 }
 
-export function useArrival({ channelId, seq, hit, pressed }: Aim): void {
+export function useArrival({ channelId, seq, reply, hit, pressed }: Aim): void {
   const [row, setRow] = useState<HTMLElement | null>(null);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the same number in another conversation is another message
   useEffect(
     () =>
-      whenMarked(seq, (found, busy) => {
-        setRow(found);
-        const button = pressed.current;
-        pressed.current = null;
-        if (!busy) (button?.isConnected && !button.disabled ? button : found).focus({ preventScroll: true });
-      }),
-    [seq, channelId],
+      whenMarked(
+        reply ?? seq,
+        (found, busy) => {
+          setRow(found);
+          const button = pressed.current;
+          pressed.current = null;
+          if (!busy) (button?.isConnected && !button.disabled ? button : found).focus({ preventScroll: true });
+        },
+        reply ? ".th-page" : "#messages",
+      ),
+    [seq, reply, channelId],
   );
   useEffect(() => {
     const body = row?.querySelector(".ch-body");

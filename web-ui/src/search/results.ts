@@ -4,6 +4,7 @@ import { useEffect, useMemo } from "react";
 import { NETWORK_ERROR, toApiError } from "../api/errors";
 import { useStore } from "../store/live";
 import { type Answer, type Hit, search } from "./calls";
+import { useScope } from "./scope";
 
 const PAGE_ROWS = 30;
 /** How often it is asked again while older messages are still being added. */
@@ -27,9 +28,10 @@ export interface Results {
 
 export function useResults(asked: string): Results {
   const store = useStore();
+  const { unjoined } = useScope();
   const found = useInfiniteQuery({
-    queryKey: ["search", asked],
-    queryFn: ({ pageParam }) => search(asked, PAGE_ROWS, pageParam),
+    queryKey: ["search", asked, unjoined],
+    queryFn: ({ pageParam }) => search(asked, { limit: PAGE_ROWS, before: pageParam, unjoined }),
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (last) => last.next_cursor ?? undefined,
     enabled: asked !== "",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { snippet } from "./snippet";
+import { highlighted, snippet } from "./snippet";
 
 const shown = (body: string, ...words: string[]) =>
   snippet(
@@ -29,4 +29,13 @@ test("begins near the first place of a long message, and never within a characte
   expect(shown(`${"🚀".repeat(400)}end`, "end")).not.toMatch(
     /[\uD800-\uDBFF](?![\uDC00-\uDFFF])|(?<![\uD800-\uDBFF])[\uDC00-\uDFFF]/,
   );
+});
+
+test("the passage of a file keeps what would be formatting in a message", () => {
+  expect(highlighted("__init__ 👍 **x**", [{ start: 2, end: 6 }])).toEqual([
+    { text: "__", found: false },
+    { text: "init", found: true },
+    { text: "__ 👍 **x**", found: false },
+  ]);
+  expect(highlighted("plan", [{ start: 0, end: 4 }])).toEqual([{ text: "plan", found: true }]);
 });

@@ -52,6 +52,14 @@ export function snippet(body: string, places: readonly Place[]): Piece[] {
   return pieces;
 }
 
+/** A plain text, such as the passage of a file, cut at its marked places. They are in order and do not overlap. */
+export function highlighted(text: string, places: readonly Place[]): Piece[] {
+  const cuts = [0, ...places.flatMap(({ start, end }) => [start, end])];
+  return cuts
+    .map((at, index) => ({ text: text.slice(at, cuts[index + 1]), found: index % 2 === 1 }))
+    .filter((piece) => piece.text !== "");
+}
+
 /** The beginning of the word at a place, if it is near. */
 function wordAt(text: string, at: number): number {
   const blank = text.slice(at, at + BEFORE_CHARS / 2).search(/\s/);

@@ -11,6 +11,7 @@ import { search } from "./calls";
 import { agoLabel, dayLabel, daysAgo, dayText } from "./days";
 import { type Filter, type Key, plain } from "./language";
 import { isCalled, useNames } from "./names";
+import { useScope } from "./scope";
 
 export interface Value {
   kind: "value";
@@ -58,12 +59,13 @@ export function useValues(draft: Filter | null): Value[] {
   const titles = useTitles();
   const me = useLive((state) => state.me);
   const users = useLive((state) => state.users);
+  const { unjoined } = useScope();
   const isName = draft?.key === "from" || draft?.key === "in";
   const text = isName ? draft.value.trim() : "";
   const [paused] = useDebouncedValue(text, PAUSE_MS);
   const answer = useQuery({
     queryKey: ["search-names", paused],
-    queryFn: () => search(paused, 1),
+    queryFn: () => search(paused, { limit: 1 }),
     enabled: paused !== "",
   });
   const current = paused === text ? answer.data : undefined;
@@ -118,13 +120,16 @@ export function useValues(draft: Filter | null): Value[] {
     }
     return names
       .flatMap((name) => {
+        if (name.kind === "channel" && unjoined) {
+          return [make(name.channel.name, name.channel.name, { hint: t("search.not_joined") })];
+        }
         if (name.kind !== "entry") return [];
         if (name.entry.channel.kind !== "direct") return [make(name.entry.channel.name, titles(name.entry))];
         const peer = users[directPeer(name.entry, me.id)];
         return peer ? [{ ...person(peer), label: titles(name.entry) }] : [];
       })
       .slice(0, VALUES_MAX);
-  }, [draft, names, current, users, me, titles, t]);
+  }, [draft, names, current, users, me, titles, t, unjoined]);
 }
 
 /** The day that was chosen in a calendar; nothing while its year is still being typed. */

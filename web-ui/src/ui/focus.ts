@@ -31,7 +31,7 @@ export function keepFocus(): () => void {
   let wasDisabled = false;
 
   const note = ({ target }: FocusEvent) => {
-    if (!(target instanceof HTMLElement)) return;
+    if (!(target instanceof HTMLElement) || target.matches("[data-type-ahead]")) return;
     const layer = target.closest(LAYER) ?? document.body;
     const others = trail.filter((one) => one.layer !== layer && one.layer.isConnected);
     trail = [{ layer, places: standIns(target) }, ...others];

@@ -1,6 +1,7 @@
-// The dialogs that the address can open. Each loads when it is first needed.
+// The dialogs that the address can open. The search is in the first load; the others load when they are first needed, and what
+// is typed meanwhile is kept for them.
 import { Modal } from "@mantine/core";
-import { type ComponentType, lazy, Suspense, useEffect, useLayoutEffect, useRef, useState } from "react";
+import { type ComponentType, lazy, Suspense, useLayoutEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { OwnFiles } from "../../files/lists/load";
 import { Mentions, Saved } from "../../marks/lists";
@@ -9,13 +10,14 @@ import { useModeration } from "../../moderation/load";
 import { OwnStatus } from "../../people/dialog";
 import { usePeople } from "../../people/load";
 import { Planned } from "../../planned/dialog";
-import { Search } from "../../search/load";
+import { Search } from "../../search/Search";
 import { Followed } from "../../threads/lists";
 import { Loading } from "../../ui/feedback";
 import { useEarlyClick } from "../../ui/later";
 import { Shortcuts } from "../../writing/dialog";
 import { useNav } from "../nav";
 import { arrival, type DialogName, useGo, useView } from "../router";
+import { focusedElement, keepKeysForDialog } from "../type-ahead";
 
 const CONTENT: Record<DialogName, ComponentType<{ onClose: () => void }>> = {
   create: lazy(() => import("./CreateChannel")),
@@ -39,11 +41,8 @@ export function Dialogs() {
   const { t } = useTranslation();
   const go = useGo();
   const { dialog, q } = useView();
-  // The last one keeps its content while the dialog fades out.
-  const [shown, setShown] = useState<DialogName | undefined>(dialog);
-  useEffect(() => {
-    if (dialog) setShown(dialog);
-  }, [dialog]);
+  const { name, count } = useLastOpened(dialog);
+  useLayoutEffect(() => (dialog ? keepKeysForDialog(dialog) : undefined), [dialog]);
   // A message that was found takes the focus itself.
   useFocusAfter(dialog, q === undefined);
   const { narrow } = useNav();
@@ -65,7 +64,6 @@ export function Dialogs() {
     keys: t("nav.keys"),
     status: t("nav.status"),
   };
-  const name = dialog ?? shown;
   const Content = name ? CONTENT[name] : null;
   const wide = name === "search" || name === "find" || name === "files" || name === "threads" || name === "moderation";
   const close = () => go.dialog(undefined);
@@ -78,14 +76,14 @@ export function Dialogs() {
         opened={dialog !== undefined}
         onClose={close}
         returnFocus={false}
+        attributes={{ content: { "data-dialog": dialog } }}
         fullScreen={narrow && (wide || name === "preferences" || name === "keys")}
         size={wide ? 720 : name === "preferences" || name === "keys" ? 640 : 480}
         title={name ? titles[name] : ""}
         closeButtonProps={{ "aria-label": t("common.close") }}
       >
         {Content ? (
-          <Suspense fallback={<Loading />}>
-            <FocusFirst />
+          <Suspense key={count} fallback={<Loading />}>
             <Content onClose={close} />
           </Suspense>
         ) : null}
@@ -100,7 +98,7 @@ function useFocusAfter(dialog: DialogName | undefined, moves: boolean): void {
   useLayoutEffect(() => {
     if (dialog) {
       arrival.pending = false;
-      before.current ??= document.activeElement as HTMLElement | null;
+      before.current ??= focusedElement();
       return;
     }
     const chosen = arrival.pending || before.current?.isConnected === false;
@@ -111,10 +109,9 @@ function useFocusAfter(dialog: DialogName | undefined, moves: boolean): void {
   }, [dialog, moves]);
 }
 
-/** The dialog looked for a first field before its content was loaded: look again when it is there. */
-function FocusFirst() {
-  useEffect(() => {
-    document.querySelector<HTMLElement>('[role="dialog"] [data-autofocus]')?.focus();
-  }, []);
-  return null;
+/** The last dialog keeps its content while it fades out. `count` tells one opening from the next, which starts afresh. */
+function useLastOpened(dialog: DialogName | undefined): { name: DialogName | undefined; count: number } {
+  const [last, setLast] = useState({ dialog, name: dialog, count: 0 });
+  if (last.dialog !== dialog) setLast({ dialog, name: dialog ?? last.name, count: last.count + (dialog ? 1 : 0) });
+  return last;
 }
