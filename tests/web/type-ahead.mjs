@@ -12,6 +12,7 @@ import { createPlace } from "./places.mjs";
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
 const en = texts("en", "chat", "writing");
+const NOTHING = () => false;
 
 let browser;
 let olivia;
@@ -56,7 +57,7 @@ after(async () => {
 });
 
 test("the search needs no further script, and gets the keys from before its first frame", async () => {
-  await withHeld(/never/, async (page) => {
+  await withHeld(NOTHING, async (page) => {
     await page.route(/\/assets\//, (route) => route.abort());
     // No frame is drawn, as on a busy computer.
     await page.evaluate(() => {
@@ -133,14 +134,22 @@ test("keys press no button of a dialog that has no field", async () => {
   });
 });
 
-test("the emoji picker and a thread get what was typed for them", async () => {
-  await withHeld(/\/(emoji|Aspects)-.*\.js$/, async (page, release) => {
+test("the emoji picker gets what was typed, also after a failed load", async () => {
+  await withHeld(NOTHING, async (page) => {
+    await page.context().setOffline(true);
     await page.getByRole("button", { name: en.emoji.add }).click();
-    await dialog(page).getByRole("status").waitFor();
+    const again = dialog(page).getByRole("button", { name: en.common.retry });
+    await again.waitFor();
     await page.keyboard.type("red heart");
-    release();
+    await page.context().setOffline(false);
+    await page.keyboard.press("Tab");
+    assert.ok(await hasFocus(again));
+    await page.keyboard.press("Enter");
     await hasValue(dialog(page).getByRole("combobox"), "red heart");
   });
+});
+
+test("a thread gets what was typed, and Enter does not send it unseen", async () => {
   await withHeld(/\/Aspects-.*\.js$/, async (page, release) => {
     await page.getByRole("button", { name: /1 reply/ }).click();
     await page.locator(".ch-details").waitFor();
