@@ -24,7 +24,7 @@ export function RecipientPicker(choice: Props) {
   // Only for the pinyin of channel names: if it fails, channels are still found by their names.
   const named = useQuery({
     queryKey: ["forward-channels", query],
-    queryFn: async () => (await searchAll(query, 1)).channels.map((channel) => channel.id),
+    queryFn: async () => (await searchAll(query, { limit: 1 })).channels.map((channel) => channel.id),
     enabled: query !== "",
     retry: false,
   });

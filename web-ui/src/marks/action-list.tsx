@@ -112,7 +112,7 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
     dialog("readers", t("marks.who_read"), "people"),
     message.edited_ms != null && dialog("earlier", t("marks.earlier"), "clock"),
     !own && moderation && dialog("report", t("moderation.report_message"), "alert"),
-    (own && !message.added ? !archived : may(entry, "moderate")) && {
+    (own ? !archived : may(entry, "moderate")) && {
       label: t("chat.delete"),
       icon: icon("trash"),
       key: "delete",
