@@ -247,6 +247,7 @@ bench: build ## Run all benchmarks of docs/PERFORMANCE.md at full size (takes ho
 	$(BINARY) bench search --messages 10000000
 	$(BINARY) bench abuse
 	$(BINARY) bench import --seconds $(SECONDS_EACH)
+	$(BINARY) bench directory
 	$(BINARY) bench send --pair yes --seconds $(SECONDS_EACH)
 	$(BINARY) bench failover --rounds 20
 	$(BINARY) bench failover --rounds 20 --witness no

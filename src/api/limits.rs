@@ -9,6 +9,12 @@ pub use holdfast_services::limits::CARD_TEXT_CHARS_MAX;
 pub const HTTP_BODY_BYTES_MAX: usize = 128 << 10;
 /// How long a request may take in all, upload included.
 pub const HTTP_REQUEST_SECONDS_MAX: u64 = 60;
+/// Characters of a query in the staff directory.
+pub const STAFF_QUERY_CHARS_MAX: usize = 80;
+/// Users whose labels one request asks for: their IDs fit into a URL.
+pub const NAMESAKE_IDS_MAX: usize = 80;
+/// People of a department who are added to a channel at the same time, so that they share a few syncs of the log.
+pub const DEPARTMENT_ADDS_AT_ONCE: usize = 32;
 /// Items of a page when the client does not say.
 pub const PAGE_ITEMS_DEFAULT: usize = 50;
 /// Unread messages that are looked through for deleted ones, for one conversation: a badge counts no further than 99.

@@ -70,6 +70,8 @@ pub enum Scenario {
     Abuse,
     /// Many people are imported while others write.
     Import,
+    /// The staff directory of a large organisation is opened and searched.
+    Directory,
 }
 
 /// What is done to the active node of a pair.
@@ -104,7 +106,7 @@ impl Fault {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -115,6 +117,7 @@ impl Scenario {
         Self::Search,
         Self::Abuse,
         Self::Import,
+        Self::Directory,
     ];
 
     /// Its name on the command line.
@@ -131,6 +134,7 @@ impl Scenario {
             Self::Search => "search",
             Self::Abuse => "abuse",
             Self::Import => "import",
+            Self::Directory => "directory",
         }
     }
 }
@@ -146,7 +150,7 @@ impl FromStr for Scenario {
     fn from_str(text: &str) -> Result<Self, BenchError> {
         Self::ALL.into_iter().find(|scenario| scenario.name() == text).ok_or_else(|| {
             BenchError::options(format!(
-                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search, abuse and import"
+                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search, abuse, import and directory"
             ))
         })
     }
@@ -185,7 +189,7 @@ pub struct BenchOptions {
     pub connections: Option<usize>,
     /// Channels of the abusive account (`abuse`).
     pub channels: Option<usize>,
-    /// People to import (`import`).
+    /// People to import (`import`, `directory`).
     pub people: Option<u64>,
     /// Times that the active fails (`failover`).
     pub rounds: Option<u64>,
@@ -296,11 +300,14 @@ impl BenchOptions {
 
     fn check_import(&self) -> Result<(), BenchError> {
         match self.scenario {
-            Scenario::Import if self.url.is_some() => Err(BenchError::options(
-                "import creates thousands of accounts, so it only works on a server that it starts itself: leave out --url",
-            )),
-            Scenario::Import => Ok(()),
-            _ if self.people.is_some() => Err(BenchError::options("--people is for the scenario import")),
+            Scenario::Import | Scenario::Directory if self.url.is_some() => Err(BenchError::options(format!(
+                "{} creates thousands of accounts, so it only works on a server that it starts itself: leave out --url",
+                self.scenario.name()
+            ))),
+            Scenario::Import | Scenario::Directory => Ok(()),
+            _ if self.people.is_some() => {
+                Err(BenchError::options("--people is for the scenarios import and directory"))
+            }
             _ => Ok(()),
         }
     }

@@ -127,6 +127,8 @@ pub const BENCH_BACKUP_WARMUP_SECONDS: u64 = 20;
 pub const BENCH_BACKUP_CLIENTS: usize = 100;
 /// People in the `import` scenario, which has the load of `backup`: the most that one job takes.
 pub const BENCH_IMPORT_PEOPLE: u64 = 10_000;
+/// How often the `directory` scenario opens each screen.
+pub const BENCH_DIRECTORY_ROUNDS: usize = 20;
 /// Sizes of the files, in turn: documents, screenshots, photos, a presentation, a video. Most are small, most bytes are in
 /// large ones.
 pub const BENCH_FILE_SIZES: [u64; 16] = [

@@ -25,10 +25,21 @@ pub struct ImportFigures {
     pub p99_ratio: Option<f64>,
 }
 
+/// How long the requests of one screen take together (`directory`).
+#[derive(Clone, Debug, Serialize)]
+pub struct ScreenFigures {
+    /// What the user does.
+    pub name: &'static str,
+    /// The median.
+    pub p50_ms: f64,
+    /// The slowest round, the first one included.
+    pub max_ms: f64,
+}
+
 /// What a benchmark found. `null` in JSON: does not apply, or cannot be known.
 #[derive(Clone, Debug, Serialize)]
 pub struct BenchReport {
-    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search`, `abuse` or `import`.
+    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search`, `abuse`, `import` or `directory`.
     pub scenario: String,
     /// What was counted per second: acknowledged sends, deliveries, pages, connections opened or messages stored.
     pub rate_per_s: Option<f64>,
@@ -74,6 +85,8 @@ pub struct BenchReport {
     pub search: SearchFigures,
     /// What only `import` finds.
     pub import: Option<ImportFigures>,
+    /// What only `directory` finds.
+    pub screens: Option<Vec<ScreenFigures>>,
     /// The phases of `abuse`; the first is the quiet one.
     pub phases: Option<Vec<AbusePhase>>,
     /// The server's resident memory at the end of the measurement.
@@ -131,6 +144,7 @@ impl BenchReport {
             backup: BackupFigures::default(),
             search: SearchFigures::default(),
             import: None,
+            screens: None,
             phases: None,
             server_rss_bytes: None,
             server_cpu_seconds: None,
@@ -219,6 +233,9 @@ impl fmt::Display for BenchReport {
             line("p99 during / before", import.p99_ratio.map(|ratio| format!("{ratio:.2}")))?;
             line("people imported", Some(import.people.to_string()))?;
             line("import seconds", Some(format!("{:.1}", import.seconds)))?;
+        }
+        for ScreenFigures { name, p50_ms, max_ms } in self.screens.iter().flatten() {
+            line(name, Some(format!("p50 {p50_ms:.1} ms, max {max_ms:.1} ms")))?;
         }
         line("ready ms", self.ready_ms.map(|ms| format!("{ms:.0}")))?;
         for (name, value) in [

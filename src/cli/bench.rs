@@ -30,6 +30,8 @@ pub enum Scenario {
     Abuse,
     /// An import of many people under load: its duration and its effect on senders
     Import,
+    /// The staff directory of a large organisation: how long it takes to open and to search
+    Directory,
 }
 
 /// What is done to the active node.
@@ -122,7 +124,7 @@ pub struct BenchArgs {
     /// Channels of the abusive account (abuse) [default: 4900]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=5_000))]
     pub channels: Option<u16>,
-    /// People to import (import) [default: 10000]
+    /// People to import (import, directory) [default: 10000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub people: Option<u64>,
     /// Number of times the active node fails (failover) [default: 10]
@@ -156,6 +158,7 @@ impl Scenario {
             Self::Search => holdfast_bench::Scenario::Search,
             Self::Abuse => holdfast_bench::Scenario::Abuse,
             Self::Import => holdfast_bench::Scenario::Import,
+            Self::Directory => holdfast_bench::Scenario::Directory,
         }
     }
 }

@@ -70,6 +70,7 @@ use super::ids::UserId;
 /// - 5: whole messages from backups (`RestoredMessage::content`); the checklist after a restore (`NoteRestore::new_ca`,
 ///   `DismissRestoreTask`); removing stored files (`RemoveFiles`); audit records of what changes no state (`NoteAudit`); syslog export
 ///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`;
+///   mentions of departments (`Calls::departments`); profile fields from a directory (`Told::title`, `department`, `phone`);
 ///   `SetDirectory::by_sync`.
 pub const LEVEL: u32 = 5;
 

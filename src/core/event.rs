@@ -8,7 +8,7 @@ use super::rows::{self, ChannelKind, Everybody, MemberRole, NotifyLevel, Role};
 
 pub use crate::backups::events::{BackupPlaceView, BackupRetention, BackupSchedule, BackupTarget, Backups};
 pub use crate::chat::cards::events::{Card, CardMore, CardRules, NamedField, Status};
-pub use crate::chat::extras::events::{ChatRules, Mention, Quote, Receipt, Source};
+pub use crate::chat::extras::events::{ChatRules, DepartmentMention, Mention, Quote, Receipt, Source};
 pub use crate::chat::files::events::{File, FileRules};
 pub use crate::chat::groups::events::Group;
 pub use crate::chat::invites::events::Invite;
@@ -340,6 +340,10 @@ pub struct Message {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub mentions: Vec<Mention>,
+    /// The departments that it mentions. Absent: none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub departments: Vec<DepartmentMention>,
     /// It calls all members, or those who were online as it was sent. Absent: no.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(required = false)]
@@ -393,6 +397,7 @@ impl Message {
             quote: None,
             forwarded: None,
             mentions: Vec::new(),
+            departments: Vec::new(),
             everybody: None,
             receipt: None,
             reactions: Vec::new(),
@@ -731,6 +736,14 @@ pub enum Event {
         #[serde(skip)]
         audience: Audience,
     },
+    /// A profile changed; the node updates its staff directory.
+    #[serde(skip)]
+    CardUpdated {
+        /// Whose.
+        user: UserId,
+        /// The profile as it is now.
+        card: rows::Card,
+    },
     /// A session ended; the node closes its sockets.
     #[serde(skip)]
     SessionEnded {
@@ -774,7 +787,7 @@ impl Event {
             | Self::StatusUpdated { .. }
             | Self::ChatRulesUpdated { .. } => Audience::Everyone,
             Self::ModerationChanged { audience } => *audience,
-            Self::SessionEnded { .. } => Audience::Node,
+            Self::CardUpdated { .. } | Self::SessionEnded { .. } => Audience::Node,
         }
     }
 }

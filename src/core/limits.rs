@@ -70,6 +70,12 @@ pub const REACTIONS_PER_MESSAGE_MAX: u32 = 20;
 pub const PINS_PER_CHANNEL_MAX: usize = 50;
 /// Messages that somebody has saved.
 pub const SAVED_PER_PERSON_MAX: u32 = 1_000;
+/// Departments that one message mentions.
+pub const DEPARTMENT_MENTIONS_MAX: usize = 10;
+/// People whom one message mentions by department: each is a row that the apply thread writes. For more there is `@all`.
+pub const DEPARTMENT_MENTION_PEOPLE_MAX: usize = 1_000;
+/// People whom any member may mention by department where only managers may mention everybody: a team.
+pub const DEPARTMENT_MENTION_UNRESTRICTED_MAX: usize = 20;
 /// Messages of a channel to everybody that the list of mentions looks at.
 pub const CALLS_OF_ALL_LISTED: usize = 200;
 /// Characters of a quoted message that are told with the one that quotes it.

@@ -415,6 +415,7 @@ fn samples_of_signing_in() -> Vec<Sample> {
         channels: vec![8],
         out: true,
         mail: "li@corp".into(),
+        ..rows::Told::default()
     };
     let link = rows::Link { directory: 12, person: "7".into(), version: 2, told, shut_out: true, joined: vec![8] };
     let factor = rows::Factor {
@@ -465,7 +466,7 @@ fn extras() -> rows::Extras {
     rows::Extras {
         quote: 300,
         forwarded: Some(rows::Forwarded { channel: 8, seq: 299, sender: 9, created_ms: 300 }),
-        calls: Some(rows::Calls { people, everybody: 1 }),
+        calls: Some(rows::Calls { people, everybody: 1, departments: Vec::new() }),
         receipt: true,
         confirmed: 2,
     }

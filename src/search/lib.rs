@@ -10,6 +10,7 @@
 //! | `language`, `asked` | what was typed; what it means for who asks |
 //! | `walk`, `hits` | the newest messages first; the check on their texts |
 //! | `names`, `pinyin`, `book` | people and channels by their names |
+//! | `staff` | the staff directory |
 //!
 //! - The index only proposes: a message is found when the state still has it, with these words, where one may read.
 //! - Each node has its own index; it may be deleted at any time while the server is stopped. Backups do not have it.
@@ -37,6 +38,7 @@ mod position;
 mod query;
 mod replay;
 mod simplified;
+mod staff;
 mod trouble;
 mod units;
 mod walk;
@@ -60,6 +62,7 @@ pub use error::SearchError;
 pub use hits::Hit;
 pub use names::{NameSearch, name_order};
 pub use query::check_limits;
+pub use staff::{StaffIndex, StaffQuery};
 pub use trouble::Trouble;
 
 use attached::Attachments;
@@ -84,6 +87,7 @@ struct Shared {
     distrusted: AtomicBool,
     standing: Mutex<Standing>,
     names: NameBook,
+    staff: StaffIndex,
     attachments: Attachments,
 }
 
@@ -132,6 +136,7 @@ impl SearchIndex {
             distrusted: AtomicBool::new(false),
             standing: Mutex::default(),
             names: NameBook::default(),
+            staff: StaffIndex::default(),
             attachments: Attachments::new(files),
         }))
     }
@@ -146,7 +151,14 @@ impl SearchIndex {
     /// # Errors
     /// A failing state.
     pub fn learn(&self, view: &impl View) -> Result<(), ViewError> {
+        self.0.staff.learn(view)?;
         self.0.names.learn(view)
+    }
+
+    /// The staff directory.
+    #[must_use]
+    pub fn staff(&self) -> &StaffIndex {
+        &self.0.staff
     }
 
     /// The names of people and channels.
@@ -161,6 +173,7 @@ impl SearchIndex {
             self.0.heard.follow(events, to);
         }
         self.0.names.follow(events);
+        self.0.staff.follow(events);
     }
 
     /// How the index stands.

@@ -2,6 +2,13 @@
 
 pub use holdfast_limits::*;
 
+// ---- the staff directory ----
+
+/// Digits from which a query is looked for in phone numbers: the shortest extension.
+pub const STAFF_PHONE_DIGITS_MIN: usize = 3;
+/// Digits from which a stored number is also found with a country code before it.
+pub const STAFF_PHONE_WHOLE_DIGITS_MIN: usize = 7;
+
 // ---- what is asked ----
 
 /// Whole terms that the index is asked for. The others are only checked in the messages that it proposes.

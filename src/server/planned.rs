@@ -10,6 +10,7 @@ use holdfast_core::command::{Actor, Command, EndPlan, Envelope};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::refusal::Refusal;
 use holdfast_core::rows;
+use holdfast_services::actions::mentions::Text;
 use holdfast_services::actions::messages::{calling, calls, send};
 use holdfast_store::node::{ProposeError, Role};
 
@@ -35,7 +36,7 @@ async fn do_due(app: &App) {
         let (due, refused) = if row.seq > 0 {
             (true, String::new())
         } else {
-            match ask(app, user, message(app, plan, &row)).await {
+            match ask(app, user, message(app, user, plan, &row)).await {
                 Ok(()) => (false, String::new()),
                 Err(Some(refusal)) => (true, refusal.code.as_str().to_owned()),
                 // Busy, or not active any more: it is looked at again.
@@ -49,9 +50,10 @@ async fn do_due(app: &App) {
 }
 
 /// The message, under a client id that follows from the plan: sent twice it is one.
-fn message(app: &App, plan: u64, row: &rows::Planned) -> Command {
+fn message(app: &App, user: UserId, plan: u64, row: &rows::Planned) -> Command {
     let client_id = Bytes::from([&plan.to_be_bytes()[..], b"planned!"].concat());
-    let extras = calling(calls(&app.names, &app.node, &row.body));
+    let text = Text { channel: ChannelId(row.channel), writer: Some(user), body: &row.body, chosen: &[] };
+    let extras = calling(calls(&app.names, &app.node, text));
     send((ChannelId(row.channel), client_id), (row.body.clone(), Vec::new()), extras)
 }
 

@@ -2,6 +2,7 @@
 
 pub mod actions;
 pub mod auth;
+pub mod departments;
 pub mod directory;
 pub mod files;
 pub mod incoming_webhooks;

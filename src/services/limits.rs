@@ -173,6 +173,12 @@ pub const IMPORT_PEOPLE_MAX: usize = 1_000;
 pub const IMPORT_JOB_PEOPLE_MAX: usize = 10_000;
 /// Rows, columns or sheets that a note of an import lists; the rest are counted.
 pub const IMPORT_NOTE_ITEMS_MAX: usize = 20;
+/// People with one display name who are compared with each other. Of more, the others are mentioned by username or from the list.
+pub const NAMESAKES_COMPARED_MAX: usize = 100;
+/// Levels of a department's path, as in WeCom; deeper ones are ignored.
+pub const DEPARTMENT_LEVELS_MAX: usize = 15;
+/// Bytes that a directory account's channels (16 each) and profile fields may take in its link, a row that must stay below 4,000 bytes.
+pub const DIRECTORY_LINK_EXTRA_BYTES_MAX: usize = 2_000;
 /// What a card says in one field.
 pub const CARD_TEXT_CHARS_MAX: usize = 120;
 /// Bytes of an imported email address (RFC 5321, 4.5.3.1.3).

@@ -86,6 +86,19 @@ async fn an_import_is_measured_as_a_ratio() {
 }
 
 #[tokio::test]
+async fn each_screen_of_the_directory_is_measured() {
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        people: Some(10),
+        no_tls: true,
+        ..BenchOptions::new(Scenario::Directory)
+    };
+    let report = tokio::task::spawn_blocking(move || bench::run(options)).await.unwrap().unwrap();
+    assert!(report.passed() && report.to_string().contains("open the directory"), "{report}");
+    assert!(report.screens.unwrap().iter().all(|screen| 0.0 < screen.p50_ms && screen.p50_ms <= screen.max_ms));
+}
+
+#[tokio::test]
 async fn the_search_is_measured_beside_a_server_without_an_index() {
     let options = BenchOptions {
         program: Some(env!("CARGO_BIN_EXE_holdfast").into()),

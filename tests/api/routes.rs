@@ -259,12 +259,13 @@ fn channels() -> Vec<Route> {
 
 fn messages() -> Vec<Route> {
     use Who::Guest;
-    let create = json!({"client_id": client_id(), "body": "text", "files": [], "forward": null, "quote_seq": 1, "receipt": false});
+    let create = json!({"client_id": client_id(), "body": "text", "mentions": [], "files": [], "forward": null, "quote_seq": 1, "receipt": false});
+    let edit = json!({"body": "other", "mentions": []});
     vec![
         route("GET", "/channels/{channel_id}/messages", Guest),
         with_body("POST", "/channels/{channel_id}/messages", Guest, create),
         route("GET", "/channels/{channel_id}/messages/{seq}", Guest),
-        versioned(with_body("PATCH", "/channels/{channel_id}/messages/{seq}", Guest, json!({"body": "other"}))),
+        versioned(with_body("PATCH", "/channels/{channel_id}/messages/{seq}", Guest, edit)),
         versioned(route("DELETE", "/channels/{channel_id}/messages/{seq}", Guest)),
         with_body("POST", "/channels/{channel_id}/read", Guest, json!({"seq": 1})),
         route("POST", "/channels/{channel_id}/typing", Guest),
@@ -344,6 +345,11 @@ fn cards() -> Vec<Route> {
         with_body("PATCH", "/users/{user_id}/card", Guest, card),
         route("GET", "/settings/cards", Guest),
         versioned(with_body("PATCH", "/settings/cards", Admin, named)),
+        route("GET", "/staff", Guest),
+        route("GET", "/staff/departments", Guest),
+        route("GET", "/staff/namesakes", Guest),
+        with_body("POST", "/channels/{channel_id}/departments", Guest, json!({"path": "Galley"})),
+        with_body("POST", "/channels/{channel_id}/mentions/check", Guest, json!({"body": "@cook", "mentions": []})),
         route("GET", "/statuses", Guest),
         route("GET", "/me/sidebar", Guest),
         route("GET", "/me/unread", Guest),

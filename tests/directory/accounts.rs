@@ -84,6 +84,29 @@ async fn who_is_disabled_there_is_cut_off_and_the_directory_undoes_only_that() {
 }
 
 #[tokio::test]
+async fn the_profile_and_the_staff_directory_follow_the_directory() {
+    let corp = Corp::openldap(0).await;
+    for (attribute, value) in [("ou", "Sales/East"), ("title", "Engineer"), ("telephoneNumber", "+86 21 5550 1234")] {
+        corp.set(ZHANG, attribute, value);
+    }
+    let (_server, owner, directory) = corp.chat(json!({})).await;
+    let zhang = enter(&owner.api, "zhang.wei").await;
+    let listed = async |department: &str| {
+        let entry = owner.api.get(&format!("/staff?department={department}")).await.expect(200)["items"][0].clone();
+        json!([entry["user"]["id"], entry["title"], entry["phone"]])
+    };
+    assert_eq!(listed("Sales").await, json!([zhang.id, "Engineer", "+86 21 5550 1234"]));
+
+    zhang.api.patch(&format!("/users/{}/card", zhang.id), 1, json!({"title": "Lead"})).await.expect(200);
+    for (attribute, value) in [("ou", "Service"), ("title", ""), ("telephoneNumber", "")] {
+        corp.set(ZHANG, attribute, value);
+    }
+    directory.sync().await;
+    assert_eq!(listed("Service").await, json!([zhang.id, "Lead", ""]), "the directory clears only what it wrote");
+    assert_eq!(listed("Sales").await, json!([null, null, null]));
+}
+
+#[tokio::test]
 async fn an_account_hangs_on_the_person_and_never_on_a_name() {
     let corp = Corp::openldap(0).await;
     let (_server, owner, directory) = corp.chat(json!({})).await;

@@ -342,7 +342,7 @@ impl Crowd {
         let called = |at: u8| rows::Called { user: pick(&self.users, step.a ^ at), name: format!("name {at}") };
         let mut people: Vec<_> = (0..step.c >> 4 & 3).map(called).collect();
         people.dedup_by_key(|one| one.user);
-        rows::Calls { people, everybody: i32::from(step.c % 3) }
+        rows::Calls { people, everybody: i32::from(step.c % 3), departments: Vec::new() }
     }
 
     /// Quotes, calls, forwards and asks.

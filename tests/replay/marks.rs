@@ -52,8 +52,8 @@ pub(crate) fn agree(node: &Node, messages: &Messages) {
                 let message = &messages[&channel.0][seq];
                 assert!(message.deleted_ms == 0 && *row.as_ref() != rows::Extras::default());
                 assert!(row.quote <= *messages[&channel.0].keys().last().unwrap(), "a quote of what is not there");
-                for one in row.calls.iter().flat_map(|calls| &calls.people) {
-                    assert!(called.remove(&(channel.0, *seq, one.user)), "{one:?} is not called");
+                for user in row.calls.iter().flat_map(rows::Calls::users).collect::<BTreeSet<_>>() {
+                    assert!(called.remove(&(channel.0, *seq, user.0)), "{user} is not called");
                 }
                 assert_eq!(confirmed.remove(&message.id).unwrap_or_default(), row.confirmed);
             }

@@ -402,7 +402,8 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
         SendMessage { channel: ID, client_id: sixteen(), body: String::new(), files: vec![file()], extras: None };
     assert_eq!(Command::SendMessage(sent.clone()).facts().level, 4);
     lines.push(("with_files", sealed(Command::SendMessage(sent))));
-    let calls = Calls { people: vec![Called { user: ID, name: "王小明".to_owned() }], everybody: 1 };
+    let calls =
+        Calls { people: vec![Called { user: ID, name: "王小明".to_owned() }], everybody: 1, departments: vec![] };
     let forwarded = Some(Forwarded { channel: ID, seq: 299, sender: OTHER, created_ms: 1_800_000_000_000 });
     let extras = Extras { quote: 300, forwarded, calls: Some(calls.clone()), receipt: true, confirmed: 2 };
     let (client_id, body) = (sixteen(), "hello".to_owned());
@@ -412,6 +413,7 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     let edited = EditMessage { channel: ID, seq: 300, version: 2, body: "hello".to_owned(), calls: Some(calls) };
     assert_eq!(Command::EditMessage(edited.clone()).facts().level, 4);
     lines.push(("with_calls", sealed(Command::EditMessage(edited))));
+    lines.extend(with_departments());
     let by = RestoredBy { actor: Some(actor.clone()), name: "anna".to_owned() };
     let backup = "20270115T080000Z-00000000000000000300".to_owned();
     let restored = NoteRestore { new_ca: false, backup, index: 300, at_ms: 1_800_000_000_000, by: Some(by) };
@@ -431,6 +433,23 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     lines.push(("state_hash_record", record.encode_to_vec()));
     lines.push(("epoch_record", EpochRecord { rules: Some(1) }.encode_to_vec()));
     lines
+}
+
+/// A mention of a department, and a department from a directory.
+fn with_departments() -> [(&'static str, Vec<u8>); 2] {
+    use holdfast::core::{command::EnterByDirectory, rows};
+    let departments = vec![rows::CalledDepartment { name: "销售部".to_owned(), users: vec![ID] }];
+    let calls = Some(Calls { departments, ..Calls::default() });
+    let edited = Command::EditMessage(EditMessage { calls, ..EditMessage::default() });
+    let told =
+        rows::Told {
+            title: "经理".into(), department: "销售部".into(), phone: "801".into(), ..Default::default()
+        };
+    let entered = Command::EnterByDirectory(EnterByDirectory { told, ..EnterByDirectory::default() });
+    [("with_departments", edited), ("with_profile", entered)].map(|(name, command)| {
+        assert_eq!(command.facts().level, 5, "{name}");
+        (name, Envelope { actor: None, command: Some(command) }.encode_to_vec())
+    })
 }
 
 #[test]

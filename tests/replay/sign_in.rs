@@ -25,6 +25,7 @@ pub(crate) fn samples(id: u64) -> Vec<Command> {
         channels: vec![id],
         out: true,
         mail: "li@corp".into(),
+        ..Told::default()
     };
     let secret = || Secret::text(SECRET);
     let factor =

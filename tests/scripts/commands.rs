@@ -4,6 +4,7 @@
 
 mod cards;
 mod groups;
+mod mentions;
 mod outgoing;
 mod sidebar;
 mod sign_in;
@@ -494,7 +495,7 @@ fn messages(world: &mut World, line: &Line) -> Made<Command> {
             seq,
             version,
             body: body(line.word(3)?),
-            calls: calls(world, line)?,
+            calls: mentions::calls(world, line)?,
         }),
         _ => Command::DeleteMessage(DeleteMessage { channel, seq, version }),
     })
@@ -653,20 +654,6 @@ fn put_off(world: &World, line: &Line) -> Made<(Command, Option<String>)> {
     Ok((Command::Plan(Plan { channel, seq, body: text, at_ms }), Some(format!("%{name}"))))
 }
 
-/// `calls=mia,max`, or `calls=all`, `calls=online`, `calls=nobody`.
-fn calls(world: &World, line: &Line) -> Made<Option<rows::Calls>> {
-    let Some(names) = line.option("calls") else { return Ok(None) };
-    let mut calls = rows::Calls::default();
-    for name in names.split(',').filter(|name| *name != "nobody") {
-        match name {
-            "all" => calls.set_everybody(rows::Everybody::All),
-            "online" => calls.set_everybody(rows::Everybody::Online),
-            _ => calls.people.push(rows::Called { user: world.names.id('@', name)?, name: name.to_owned() }),
-        }
-    }
-    Ok(Some(calls))
-}
-
 /// `quote=3`, `forward=hall/3`, `receipt=true`, and whom it calls.
 fn extras(world: &World, line: &Line) -> Made<Option<rows::Extras>> {
     let from = |text: &str| {
@@ -677,7 +664,7 @@ fn extras(world: &World, line: &Line) -> Made<Option<rows::Extras>> {
     let extras = rows::Extras {
         quote: line.number("quote")?.unwrap_or_default(),
         forwarded: line.option("forward").map(from).transpose()?,
-        calls: calls(world, line)?,
+        calls: mentions::calls(world, line)?,
         receipt: line.flag("receipt")?.unwrap_or_default(),
         confirmed: 0,
     };

@@ -72,6 +72,7 @@ macro_rules! scripts {
 }
 
 scripts!(
+    departments,
     set_up,
     users,
     sessions,

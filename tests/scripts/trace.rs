@@ -103,6 +103,7 @@ fn audience(audience: Audience) -> String {
 fn event_text(event: &Event) -> String {
     match event {
         Event::SessionEnded { user, session } => format!("session {session} of {user} ended"),
+        Event::CardUpdated { user, .. } => format!("profile of {user} changed"),
         other => serde_json::to_string(other).unwrap(),
     }
 }

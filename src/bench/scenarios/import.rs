@@ -64,7 +64,12 @@ fn staff_list(people: u64) -> String {
 }
 
 /// Starts the job and waits for its end.
-async fn import(http: &mut Http, admin: &str, file: &str, progress: &mut Progress) -> Result<Duration, BenchError> {
+pub(super) async fn import(
+    http: &mut Http,
+    admin: &str,
+    file: &str,
+    progress: &mut Progress,
+) -> Result<Duration, BenchError> {
     let started = Instant::now();
     let body = json!({"name": "staff.csv", "file": file, "dry_run": false, "role": "member", "channel_ids": []});
     http.call(Call::post(JOB_PATH, Some(admin), body)).await?;

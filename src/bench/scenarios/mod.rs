@@ -2,6 +2,7 @@
 
 mod abuse;
 mod backup;
+mod directory;
 mod failover;
 mod fanout;
 mod history;
@@ -58,6 +59,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         Scenario::Search => Box::pin(search::run(&mut run)).await?,
         Scenario::Abuse => Box::pin(abuse::run(&mut run)).await?,
         Scenario::Import => Box::pin(import::run(&mut run)).await?,
+        Scenario::Directory => Box::pin(directory::run(&mut run)).await?,
     }
     let Run { mut target, mut report, .. } = run;
     if let Err(error) = target.end().await {

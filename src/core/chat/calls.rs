@@ -56,10 +56,7 @@ pub fn between(
     let range = Key::Extras(id, first)..=Key::Extras(id, last);
     let beside = view.rows::<rows::Extras>(range, Direction::Up, limits::PAGE_CHUNK_ROWS)?;
     if beside.len() < limits::PAGE_CHUNK_ROWS {
-        let is_called = |calls: &rows::Calls| {
-            calls.everybody() == rows::Everybody::All || calls.people.iter().any(|one| one.user == user.0)
-        };
-        let called = beside.iter().filter(|(_, row)| row.calls.as_ref().is_some_and(is_called));
+        let called = beside.iter().filter(|(_, row)| row.calls.as_ref().is_some_and(|calls| calls.mentions(user)));
         return Ok(called.filter_map(|(key, _)| seq_of(key)).collect());
     }
     // So much is unread that it is less work to go through what calls this person.

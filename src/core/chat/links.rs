@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::channels::{self, Joining};
 use super::users::{self, Creation};
-use super::{Context, Reply, Ruled, directories, pictures, sessions, welcome};
+use super::{Context, Reply, Ruled, cards, directories, pictures, sessions, welcome};
 use crate::audit::{self, Act};
 use crate::command::{EnterByDirectory, LinkAccounts, Linking, NewUser, SyncDirectory};
 use crate::event::Event;
@@ -89,6 +89,7 @@ pub(crate) fn enter(ctx: &mut Context<'_>, command: &EnterByDirectory) -> Ruled<
 pub(crate) fn take_in(ctx: &mut Context<'_>, made: &rows::User, command: &EnterByDirectory) -> Ruled<Reply> {
     let (EnterByDirectory { directory, person, told }, id) = (command.clone(), UserId(made.id));
     welcome::join(ctx, made)?;
+    cards::follow_directory(ctx, id, &Told::default(), &told)?;
     let joined = follow_channels(ctx, id, (&Link::default(), &told))?;
     ctx.changes.put(key_of(directory, &person), rows::Reference { id: made.id })?;
     ctx.changes.put(Key::Link(id), Link { directory, person, version: 1, told, shut_out: false, joined })?;
@@ -107,6 +108,7 @@ pub(crate) fn sync(ctx: &mut Context<'_>, command: &SyncDirectory) -> Ruled<Repl
             of(&ctx.changes, id)?.filter(|link| (link.directory, link.version) == (command.directory, new.version));
         let Some(link) = link else { continue };
         let (row, shut_out) = follow(ctx, id, (&link, &new.told))?;
+        cards::follow_directory(ctx, id, &link.told, &new.told)?;
         let joined = follow_channels(ctx, id, (&link, &new.told))?;
         changed.push((row, joined.clone()));
         let link = Link { version: link.version + 1, told: new.told.clone(), shut_out, joined, ..(*link).clone() };

@@ -287,8 +287,9 @@ fn extras(shape: &Extras) -> u32 {
     4.max(from).max(highest(called, calls))
 }
 
-pub(crate) fn calls(Calls { people, everybody: _ }: &Calls) -> u32 {
-    4.max(highest(people, |Called { user: _, name: _ }| 4))
+pub(crate) fn calls(Calls { people, everybody: _, departments }: &Calls) -> u32 {
+    let departments = highest(departments, |crate::rows::CalledDepartment { name: _, users: _ }| 5);
+    4.max(highest(people, |Called { user: _, name: _ }| 4)).max(departments)
 }
 
 fn sidebar(shape: &Sidebar) -> u32 {

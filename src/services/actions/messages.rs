@@ -9,6 +9,7 @@ use holdfast_core::rows::{Calls, Extras, File};
 use holdfast_store::node::Node;
 
 use super::ApiError;
+use super::mentions::{self, ChosenMention, Text};
 use crate::auth::names::SignInNames;
 
 /// The level of programs that understand what a message has beside text and files.
@@ -30,22 +31,24 @@ pub fn client_id(text: &str) -> Result<Bytes, ApiError> {
 
 /// Whom a text calls, for the command that brings it. `None`: nobody, or a member of the pair would not understand it yet.
 #[must_use]
-pub fn calls(names: &SignInNames, node: &Node, body: &str) -> Option<Calls> {
-    if !body.contains(['@', '＠']) || node.level() < EXTRAS_LEVEL {
+pub fn calls(names: &SignInNames, node: &Node, text: Text<'_>) -> Option<Calls> {
+    if !text.body.contains(['@', '＠']) || node.level() < EXTRAS_LEVEL {
         return None;
     }
-    // A state that fails stops the node; the message does not wait for that.
-    names.called(node.projection(), body).ok().filter(|calls| *calls != Calls::default())
+    // A state that fails stops the node, and the rule refuses an unknown channel.
+    mentions::resolve(names, node, text).ok().map(|found| found.calls).filter(|calls| *calls != Calls::default())
 }
 
-/// The same of a text that takes another's place: it may call nobody any more.
+/// The same of a text that replaces that of the message `seq`: it may call nobody any more. A name keeps the person whom it mentioned,
+/// unless the writer chose another.
 #[must_use]
-pub fn calls_anew(who: (&SignInNames, &Node), place: (ChannelId, u64), body: &str) -> Option<Calls> {
-    let (names, node) = who;
-    calls(names, node, body).or_else(|| {
-        let before = extras::of_message(node.projection(), place).ok().flatten();
-        before.and_then(|row| row.calls.as_ref().map(|_| Calls::default()))
-    })
+pub fn calls_anew(names: &SignInNames, node: &Node, seq: u64, text: Text<'_>) -> Option<Calls> {
+    let before = extras::of_message(node.projection(), (text.channel, seq)).ok().flatten();
+    let before = before.as_ref().and_then(|row| row.calls.as_ref());
+    let kept = before.iter().flat_map(|calls| &calls.people);
+    let kept = kept.filter(|old| text.chosen.iter().all(|new| new.name != old.name)).map(ChosenMention::from);
+    let chosen: Vec<_> = kept.chain(text.chosen.iter().cloned()).collect();
+    calls(names, node, Text { chosen: &chosen, ..text }).or_else(|| before.map(|_| Calls::default()))
 }
 
 /// What goes with a text that only calls people.

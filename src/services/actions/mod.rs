@@ -4,6 +4,7 @@
 mod caller;
 mod error;
 pub mod import;
+pub mod mentions;
 pub mod messages;
 
 pub use caller::Caller;

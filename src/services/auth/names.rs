@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Bound;
 use std::sync::Arc;
 
-use holdfast_base::input::calls::{ALL, ONLINE, behind_signs, ends, without_code};
+use holdfast_base::input::calls::{ALL, ONLINE, ends};
 use holdfast_core::event::Event;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::{Key, name_hash};
@@ -21,6 +21,7 @@ use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use holdfast_store::node::Published;
 use parking_lot::RwLock;
 
+use crate::departments::{Department, Departments};
 use crate::limits;
 
 /// The sign-in names that a look at the state does not find by their key. Clones share them.
@@ -28,6 +29,7 @@ use crate::limits;
 pub struct SignInNames {
     unlike: Arc<RwLock<HashMap<String, Vec<UserId>>>>,
     shown: Arc<RwLock<Shown>>,
+    departments: Departments,
     /// Held while an account is made: two at once could get one name.
     making: Arc<tokio::sync::Mutex<()>>,
 }
@@ -98,6 +100,7 @@ impl Shown {
 impl SignInNames {
     /// Reads the names of all users. Users that come later are told by [`SignInNames::follow`].
     pub fn learn(&self, view: &impl View) -> Result<(), ViewError> {
+        self.departments.learn(view)?;
         let mut after = 0_u64;
         loop {
             let range = Key::User(UserId(after.saturating_add(1)))..=Key::User(UserId(u64::MAX));
@@ -116,6 +119,7 @@ impl SignInNames {
     /// Notes the users who were made and changed. Called by the apply thread.
     pub fn follow(&self, events: &[Published]) {
         for published in events {
+            self.departments.follow(&published.event);
             if let Event::UserCreated { user } | Event::UserUpdated { user } = &published.event {
                 self.note(user.id, &user.username);
                 self.shown.write().note(user.id, &user.display_name);
@@ -123,32 +127,35 @@ impl SignInNames {
         }
     }
 
-    /// Whom a text calls: by the longest name that stands behind an `@`. Who is in its channel is for the rules to say.
-    pub(crate) fn called(&self, view: &impl View, text: &str) -> Result<rows::Calls, ViewError> {
-        let mut calls = rows::Calls::default();
-        for rest in behind_signs(&without_code(text)).take(limits::CALLS_LOOKED_AT_MAX) {
-            let Some((name, who)) = self.longest(view, rest)? else { continue };
-            match who {
-                Who::People(people) => {
-                    for user in people.into_iter().take(2 * limits::CALLS_PER_MESSAGE_MAX) {
-                        if calls.people.len() < limits::CALLS_PER_MESSAGE_MAX
-                            && calls.people.iter().all(|one| one.user != user.0)
-                        {
-                            calls.people.push(rows::Called { user: user.0, name: name.to_owned() });
-                        }
-                    }
-                }
-                // All are more than those who are online.
-                Who::Everybody(Everybody::All) => calls.set_everybody(Everybody::All),
-                Who::Everybody(which) if calls.everybody() == Everybody::Nobody => calls.set_everybody(which),
-                Who::Everybody(_) => {}
-            }
-        }
-        Ok(calls)
+    /// The departments.
+    #[must_use]
+    pub const fn departments(&self) -> &Departments {
+        &self.departments
     }
 
-    /// The longest name that a text begins with, and whose it is.
-    fn longest<'a>(&self, view: &impl View, text: &'a str) -> Result<Option<(&'a str, Who)>, ViewError> {
+    /// The shortest name that mentions a department, and neither a person nor another department.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn mention_of(&self, view: &impl View, department: &Department) -> Result<String, ViewError> {
+        for name in self.departments.unique_names(department) {
+            if self.longest(view, &name)?.is_none_or(|(other, _)| other.len() < name.len()) {
+                return Ok(name);
+            }
+        }
+        Ok(format!("/{}", department.path))
+    }
+
+    /// The other users with this user's display name.
+    #[must_use]
+    pub fn namesakes(&self, user: UserId) -> Vec<UserId> {
+        let shown = self.shown.read();
+        let all = shown.names.get(&user).and_then(|name| shown.people.get(name)).into_iter().flatten();
+        all.copied().filter(|other| *other != user).take(limits::NAMESAKES_COMPARED_MAX).collect()
+    }
+
+    /// The longest name of a person, or for everybody, that a text begins with, and whose it is.
+    pub(crate) fn longest<'a>(&self, view: &impl View, text: &'a str) -> Result<Option<(&'a str, Who)>, ViewError> {
         if text.starts_with(|c: char| c.is_whitespace() || matches!(c, '@' | '＠')) {
             return Ok(None);
         }
@@ -165,10 +172,13 @@ impl SignInNames {
             if ONLINE.contains(&lower.as_str()) {
                 return Ok(Some((name, Who::Everybody(Everybody::Online))));
             }
-            let mut people = self.shown.read().people.get(&lower).cloned().unwrap_or_default();
+            let mut people = Vec::new();
             if !name.contains(char::is_whitespace) {
                 people.extend(exactly(view, &lower)?.map(|user| UserId(user.id)));
             }
+            let (by_username, shown) = (people.first().copied(), self.shown.read());
+            let by_name = shown.people.get(&lower).into_iter().flatten().filter(|user| Some(**user) != by_username);
+            people.extend(by_name.take(limits::NAMESAKES_COMPARED_MAX));
             if !people.is_empty() {
                 return Ok(Some((name, Who::People(people))));
             }
@@ -280,7 +290,8 @@ impl SignInNames {
 }
 
 /// Who is called by a name.
-enum Who {
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Who {
     People(Vec<UserId>),
     Everybody(Everybody),
 }
@@ -328,26 +339,22 @@ mod tests {
             names.shown.write().note(UserId(id), shown);
         }
         view.commit(&[]);
-        let called = |text: &str| {
-            let calls = names.called(&view, text).unwrap();
-            (calls.people.iter().map(|one| (one.user, one.name.clone())).collect::<Vec<_>>(), calls.everybody())
-        };
-        let one = |user: u64, name: &str| (vec![(user, name.to_owned())], Everybody::Nobody);
-        assert_eq!(called("请@林晓雨看一下"), one(3, "林晓雨"));
-        assert_eq!(called("＠林晓 你好"), one(2, "林晓"));
-        assert_eq!(called("@Lin.Xiao. And @lin.xiao"), one(2, "Lin.Xiao"));
-        assert_eq!(called("@anna lee"), one(4, "anna lee"));
-        assert_eq!(called("@ANNA, hello"), one(1, "ANNA"));
-        let all = "@here and @所有人";
-        assert_eq!(called(all), (Vec::new(), Everybody::All));
-        assert_eq!(called("@在线"), (Vec::new(), Everybody::Online));
-        for text in ["mail@anna", "`@anna`", "@annab", "@", "@ anna", "no sign"] {
-            assert_eq!(called(text), (Vec::new(), Everybody::Nobody), "{text}");
+        let called = |text: &'static str| names.longest(&view, text).unwrap();
+        let one = |user: u64, name: &'static str| Some((name, Who::People(vec![UserId(user)])));
+        assert_eq!(called("林晓雨看一下"), one(3, "林晓雨"));
+        assert_eq!(called("林晓 你好"), one(2, "林晓"));
+        assert_eq!(called("Lin.Xiao. And"), one(2, "Lin.Xiao"));
+        assert_eq!(called("anna lee"), one(4, "anna lee"));
+        assert_eq!(called("ANNA, hello"), one(1, "ANNA"));
+        assert_eq!(called("所有人"), Some(("所有人", Who::Everybody(Everybody::All))));
+        assert_eq!(called("在线"), Some(("在线", Who::Everybody(Everybody::Online))));
+        for text in ["annab", "", " anna"] {
+            assert_eq!(called(text), None, "{text}");
         }
         // Renamed, somebody is called by the new name.
         names.shown.write().note(UserId(2), "林晓（财务）");
-        assert_eq!(called("@林晓"), (Vec::new(), Everybody::Nobody));
-        assert_eq!(called("@林晓（财务）请看"), one(2, "林晓（财务）"));
+        assert_eq!(called("林晓"), None);
+        assert_eq!(called("林晓（财务）请看"), one(2, "林晓（财务）"));
     }
 
     #[test]
@@ -356,7 +363,7 @@ mod tests {
         names.shown.write().note(UserId(1), "的的");
         let ends = |text: &str| names.shown.read().name_ends(text);
         assert_eq!((ends(&"的".repeat(100)), ends(&"了".repeat(100)), ends("Allan")), (vec![6], vec![], vec![3]));
-        assert_eq!(names.called(&view, "@ΟΔΥΣΣΕΑΣ!").unwrap().people.len(), 1, "a final sigma");
+        assert!(names.longest(&view, "ΟΔΥΣΣΕΑΣ!").unwrap().is_some(), "a final sigma");
         // A former display name takes no memory, and does not take an equal sign-in name with it.
         for name in ["Anna", "Anne"] {
             names.shown.write().note(UserId(1), name);

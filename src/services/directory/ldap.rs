@@ -66,10 +66,14 @@ pub(super) fn having_id(settings: &DirectorySettings, id: &[u8]) -> String {
     id_attributes(settings).into_iter().map(|attribute| dn::equal(attribute, id)).collect()
 }
 
+/// Where a department is stored: in Active Directory, then in `inetOrgPerson` by name and by code. The first with a value counts.
+const DEPARTMENT_ATTRIBUTES: [&str; 3] = ["department", "ou", "departmentNumber"];
+
 /// What is asked of a person.
 pub(super) fn attributes(settings: &DirectorySettings) -> Vec<&str> {
     let mut all =
         vec![settings.username_attribute.as_str(), &settings.display_name_attribute, &settings.mail_attribute, "cn"];
+    all.extend(["title", "telephoneNumber"].into_iter().chain(DEPARTMENT_ATTRIBUTES));
     all.extend(id_attributes(settings));
     all.extend_from_slice(match settings.kind() {
         DirectoryKind::ActiveDirectory => &["userAccountControl", "accountExpires", "objectSid", "primaryGroupID"],
@@ -104,6 +108,7 @@ pub(super) fn person(settings: &DirectorySettings, entry: &Entry) -> Person {
         && ["userAccountControl", "accountExpires"].iter().any(|attribute| entry.bytes(attribute).is_empty())
         && (settings.disabled_filter.is_empty()
             || settings.disabled_filter.to_lowercase().contains("useraccountcontrol"));
+    let department = DEPARTMENT_ATTRIBUTES.into_iter().map(|name| entry.text(name)).find(|text| !text.is_empty());
     let mut ids = ids(settings, entry).into_iter();
     Person {
         id: ids.next().unwrap_or_default(),
@@ -112,6 +117,9 @@ pub(super) fn person(settings: &DirectorySettings, entry: &Entry) -> Person {
         name: entry.text(&settings.username_attribute).to_owned(),
         display_name: shown.unwrap_or(entry.text("cn")).to_owned(),
         mail: entry.text(&settings.mail_attribute).to_owned(),
+        title: entry.text("title").to_owned(),
+        department: department.unwrap_or_default().to_owned(),
+        phone: entry.text("telephoneNumber").to_owned(),
         disabled,
         groups: BTreeSet::new(),
     }

@@ -10,7 +10,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::dn;
-use crate::limits::{DISPLAY_NAME_CHARS_MAX, USERNAME_CHARS_MAX};
+use crate::limits::{CARD_TEXT_CHARS_MAX, DIRECTORY_LINK_EXTRA_BYTES_MAX, DISPLAY_NAME_CHARS_MAX, USERNAME_CHARS_MAX};
 
 /// Somebody of a directory.
 #[derive(Clone, Debug, Default)]
@@ -24,6 +24,9 @@ pub struct Person {
     /// The name that others see.
     pub display_name: String,
     pub(super) mail: String,
+    pub(super) title: String,
+    pub(super) department: String,
+    pub(super) phone: String,
     pub(super) disabled: bool,
     /// The directory does not reveal whether the person is disabled.
     pub(super) is_status_hidden: bool,
@@ -74,7 +77,8 @@ impl Person {
         let rules = settings.groups.iter().filter(|rule| self.groups.contains(rule.group.as_str()));
         let channels: BTreeSet<u64> = rules.clone().flat_map(|rule| rule.channel_ids.iter().copied()).collect();
         let shown: String = self.display_name.chars().take(DISPLAY_NAME_CHARS_MAX).collect();
-        Some(Told {
+        let field = |text: &str| forms::card(text, CARD_TEXT_CHARS_MAX).unwrap_or_default();
+        let told = Told {
             display_name: forms::display_name(&shown).unwrap_or_else(|_| username.clone()),
             username,
             role: rules.filter_map(|rule| rule.role).max().unwrap_or(Role::Member.into()),
@@ -83,7 +87,12 @@ impl Person {
             mail: crate::notifications::smtp::address(&self.mail)
                 .map(|address| address.to_string())
                 .unwrap_or_default(),
-        })
+            title: field(&self.title),
+            department: field(&self.department),
+            phone: field(&self.phone),
+        };
+        let bytes = 16 * told.channels.len() + told.title.len() + told.department.len() + told.phone.len();
+        Some(if bytes > DIRECTORY_LINK_EXTRA_BYTES_MAX { told.without_profile() } else { told })
     }
 
     /// The person, known as `person`, beside an account.

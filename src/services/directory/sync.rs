@@ -29,6 +29,9 @@ use crate::actions::ApiError;
 use crate::auth::names::SignInNames;
 use crate::limits;
 
+/// The level of programs that understand profile fields from a directory.
+const PROFILE_LEVEL: u32 = 5;
+
 /// The accounts of a directory.
 pub(super) type Links = Vec<(UserId, Arc<Link>)>;
 
@@ -211,6 +214,11 @@ impl Directories {
         users.into_iter().map(name).collect()
     }
 
+    /// What a directory says, as far as every member of the pair understands it.
+    fn understood(&self, told: rows::Told) -> rows::Told {
+        if self.node.level() < PROFILE_LEVEL { told.without_profile() } else { told }
+    }
+
     /// The changes without new names that are one with another account's.
     fn possible(&self, changes: Vec<Retold>) -> Result<Vec<Retold>, ApiError> {
         let (view, mut left) = (self.node.projection(), Vec::new());
@@ -219,6 +227,7 @@ impl Directories {
             if self.names.find(view, &change.told.username)?.is_some_and(|other| other.id != change.user) {
                 change.told.username.clone_from(&link.told.username);
             }
+            change.told = self.understood(change.told);
             left.extend((change.told != link.told).then_some(change));
         }
         Ok(left)
@@ -276,7 +285,7 @@ impl Directories {
         self.propose(Command::EnterByDirectory(EnterByDirectory {
             directory: directory.id,
             person: person.id.clone(),
-            told,
+            told: self.understood(told),
         }))
         .await?;
         links::account(view, directory.id, &person.id)?.ok_or_else(ApiError::login_failed)

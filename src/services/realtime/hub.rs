@@ -461,7 +461,7 @@ fn encode_all(events: &[Published], wanted: &[bool]) -> Vec<Option<Bytes>> {
     let mut ends = Vec::with_capacity(events.len());
     for (at, (published, wanted)) in events.iter().zip(wanted).enumerate() {
         payload.clear();
-        if *wanted && !matches!(published.event, Event::SessionEnded { .. }) {
+        if *wanted && published.event.audience() != Audience::Node {
             write_json(&mut payload, &DurableEvent { event: &published.event, pos: told_pos(events, at) });
             websocket_frame::encode_text(&mut frames, &payload);
         }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::events::{encode, position_text};
 use crate::actions::ApiError;
+use crate::actions::mentions::ChosenMention;
 use crate::actions::messages::client_id;
 
 /// The value of `Sec-WebSocket-Accept` for a client's key (RFC 6455, 4.2.2). The protocol asks for SHA-1; nothing rests
@@ -42,6 +43,7 @@ struct Raw<'a> {
     body: Option<String>,
     seq: Option<u64>,
     version: Option<u32>,
+    mentions: Option<Vec<ChosenMention>>,
 }
 
 /// What a client asks for.
@@ -50,9 +52,9 @@ pub(super) enum Op {
     /// Sign in and, with a position, resume.
     Hello { token: Option<String>, pos: Option<u64> },
     /// Send a message.
-    Send { channel: ChannelId, client_id: Bytes, body: String },
+    Send { channel: ChannelId, client_id: Bytes, body: String, mentions: Vec<ChosenMention> },
     /// Edit a message.
-    Edit { channel: ChannelId, seq: u64, version: u32, body: String },
+    Edit { channel: ChannelId, seq: u64, version: u32, body: String, mentions: Vec<ChosenMention> },
     /// Delete a message.
     Delete { channel: ChannelId, seq: u64, version: u32 },
     /// Move a read mark.
@@ -93,8 +95,8 @@ impl Raw<'_> {
         let fields = self.present();
         let allowed: &[&str] = match self.op.as_ref() {
             "hello" => &["token", "pos"],
-            "send" => &["channel_id", "client_id", "body"],
-            "edit" => &["channel_id", "seq", "version", "body"],
+            "send" => &["channel_id", "client_id", "body", "mentions"],
+            "edit" => &["channel_id", "seq", "version", "body", "mentions"],
             "delete" => &["channel_id", "seq", "version"],
             "read" => &["channel_id", "seq"],
             "typing" => &["channel_id"],
@@ -113,12 +115,14 @@ impl Raw<'_> {
                 channel: channel(&self.channel_id)?,
                 client_id: client_id(&self.client_id)?,
                 body: self.body.ok_or_else(|| missing("body"))?,
+                mentions: self.mentions.unwrap_or_default(),
             }),
             "edit" => Ok(Op::Edit {
                 channel: channel(&self.channel_id)?,
                 seq: self.seq.ok_or_else(|| missing("seq"))?,
                 version: self.version.ok_or_else(|| missing("version"))?,
                 body: self.body.ok_or_else(|| missing("body"))?,
+                mentions: self.mentions.unwrap_or_default(),
             }),
             "delete" => Ok(Op::Delete {
                 channel: channel(&self.channel_id)?,
@@ -134,7 +138,7 @@ impl Raw<'_> {
     }
 
     /// The names of the optional fields that were given.
-    fn present(&self) -> [Option<&'static str>; 7] {
+    fn present(&self) -> [Option<&'static str>; 8] {
         [
             (!self.token.is_empty()).then_some("token"),
             (!self.pos.is_empty()).then_some("pos"),
@@ -143,6 +147,7 @@ impl Raw<'_> {
             self.body.is_some().then_some("body"),
             self.seq.is_some().then_some("seq"),
             self.version.is_some().then_some("version"),
+            self.mentions.is_some().then_some("mentions"),
         ]
     }
 }

@@ -26,6 +26,7 @@ use super::outbox::{CloseReason, Outbox};
 use super::protocol::{self, Empty, HelloBody, Op, PosBody};
 use super::read_marks::ReadMarks;
 use super::socket::{Socket, Step};
+use crate::actions::mentions::Text;
 use crate::actions::{ApiError, Caller, messages};
 use crate::auth::names::SignInNames;
 use crate::auth::send_limit::SendLimiter;
@@ -361,12 +362,14 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
             }
             say(protocol::ok(&id, Empty {}));
         }
-        Op::Send { channel, client_id, body } => {
-            let extras = messages::calling(messages::calls(&context.names, &context.node, &body));
+        Op::Send { channel, client_id, body, mentions } => {
+            let text = Text { channel, writer: Some(session.user), body: &body, chosen: &mentions };
+            let extras = messages::calling(messages::calls(&context.names, &context.node, text));
             propose(context, session, (id, messages::send((channel, client_id), (body, Vec::new()), extras)));
         }
-        Op::Edit { channel, seq, version, body } => {
-            let calls = messages::calls_anew((&context.names, &context.node), (channel, seq), &body);
+        Op::Edit { channel, seq, version, body, mentions } => {
+            let text = Text { channel, writer: Some(session.user), body: &body, chosen: &mentions };
+            let calls = messages::calls_anew(&context.names, &context.node, seq, text);
             propose(context, session, (id, messages::edit((channel, seq), version, (body, calls))));
         }
         Op::Delete { channel, seq, version } => {

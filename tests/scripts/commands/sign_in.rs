@@ -26,7 +26,7 @@ pub(super) fn command(world: &World, line: &Line) -> Made<(Command, Option<Strin
         role,
         channels,
         out: line.flag("out")? == Some(true),
-        mail: String::new(),
+        ..Told::default()
     };
     let (person, secret) = (line.text("person").unwrap_or_default().into(), line.option("secret").map(Secret::text));
     let command = match what {

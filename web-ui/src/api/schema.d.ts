@@ -1326,6 +1326,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/departments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Adds the current people of a department and its sub-departments, up to 1,000. After an error, repeating the request adds the rest. */
+        post: operations["post_channels_channel_id_departments"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/draft": {
         parameters: {
             query?: never;
@@ -1427,6 +1444,23 @@ export interface paths {
         head?: never;
         /** Changes one's own side of a membership. */
         patch: operations["patch_channels_channel_id_membership"];
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/mentions/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** The mentions of a text that would reach nobody in this channel or thread. Guests learn nothing of people they do not know. */
+        post: operations["post_channels_channel_id_mentions_check"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/api/v1/channels/{channel_id}/messages": {
@@ -2994,6 +3028,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/staff": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The staff directory by name, without bots and disabled accounts. In a search, matches by name come first. */
+        get: operations["get_staff"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/staff/departments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The departments below one, or those with a name, with their head counts. */
+        get: operations["get_staff_departments"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/staff/namesakes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Those of some users who share their display name with another enabled account, and what tells them apart. */
+        get: operations["get_staff_namesakes"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/statuses": {
         parameters: {
             query?: never;
@@ -4327,6 +4412,13 @@ export interface components {
             /** @description Nobody is told how far others have read. */
             read_marks_hidden?: boolean | null;
         };
+        /** @description The person whom the writer chose for a name in the text. */
+        ChosenMention: {
+            /** @description The name as it stands in the text, behind the `@`. Ignored if the text does not have it. */
+            name: string;
+            /** @description Who. */
+            user_id: string;
+        };
         /** @description The configuration in force. */
         Configuration: {
             /** @description Every setting. */
@@ -4450,6 +4542,38 @@ export interface components {
              * @description Keep its author out of the channel for so many seconds.
              */
             suspend_seconds?: number | null;
+        };
+        /** @description A department to add to a channel. */
+        DepartmentAdd: {
+            /** @description Its path. */
+            path: string;
+        };
+        /** @description The result of adding a department. */
+        DepartmentAdded: {
+            /** @description How many people were added. */
+            added: number;
+        };
+        /** @description A department. */
+        DepartmentEntry: {
+            /** @description How many people it has, including those of its sub-departments. */
+            count: number;
+            /** @description Whether it has sub-departments. */
+            has_children: boolean;
+            /** @description What to write after `@` to mention it. */
+            mention: string;
+            /** @description Its name. */
+            name: string;
+            /** @description Its name after those of its parents, joined by `/`. */
+            path: string;
+        };
+        /** @description A department that a message mentions. Its people are not listed. */
+        DepartmentMention: {
+            /** @description How many people it mentions. */
+            count: number;
+            /** @description The reader is one of them. Only in responses that read messages; absent: no. */
+            mine?: boolean;
+            /** @description The name as it stands in the text, behind the `@`. */
+            name: string;
         };
         /** @description With whom to speak. */
         DirectBody: {
@@ -5793,6 +5917,16 @@ export interface components {
             }[];
         };
         /** @description A whole list. */
+        List_Namesake: {
+            /** @description The items. */
+            items: {
+                /** @description What to show beside the name: the department if that tells them apart, otherwise the username. */
+                label: string;
+                /** @description Who. */
+                user_id: string;
+            }[];
+        };
+        /** @description A whole list. */
         List_OutgoingWebhook: {
             /** @description The items. */
             items: {
@@ -6697,6 +6831,18 @@ export interface components {
             /** @description Who. */
             user_id: string;
         };
+        /** @description A text as it would be sent. */
+        MentionCheck: {
+            /** @description Markdown. */
+            body: string;
+            /** @description The people whom the writer chose for names in the text. */
+            mentions?: components["schemas"]["ChosenMention"][];
+        };
+        /** @description What the mentions of a text would do. */
+        MentionReport: {
+            /** @description Those that reach nobody, in the order of the text. */
+            unreached: components["schemas"]["UnreachedMention"][];
+        };
         /** @description A channel's fields. */
         MergedChannel: {
             /** @description Read-only and out of the way. */
@@ -6753,6 +6899,8 @@ export interface components {
              * @description When it was deleted, in Unix milliseconds.
              */
             deleted_ms?: number | null;
+            /** @description The departments that it mentions. Absent: none. */
+            departments?: components["schemas"]["DepartmentMention"][];
             /**
              * Format: int64
              * @description When it was last edited, in Unix milliseconds.
@@ -6803,6 +6951,8 @@ export interface components {
             /** @description The ids of complete uploads of one's own, in the order in which they are shown. */
             files?: string[];
             forward?: null | components["schemas"]["ForwardedPlace"];
+            /** @description The people whom the writer chose for names in the text. Other names are looked up. */
+            mentions?: components["schemas"]["ChosenMention"][];
             /**
              * Format: int64
              * @description The `seq` of a message in the same conversation that this one quotes.
@@ -6842,6 +6992,8 @@ export interface components {
         MessageUpdate: {
             /** @description Markdown. */
             body: string;
+            /** @description The people whom the writer chose for names in the text. Other names keep the people whom they mentioned. */
+            mentions?: components["schemas"]["ChosenMention"][];
         };
         /** @description Which texts are to come back, from where. */
         MessagesAsked: {
@@ -6936,6 +7088,13 @@ export interface components {
             kept: boolean;
             /** @description Its name. */
             name: string;
+        };
+        /** @description A user who has the same display name as another. */
+        Namesake: {
+            /** @description What to show beside the name: the department if that tells them apart, otherwise the username. */
+            label: string;
+            /** @description Who. */
+            user_id: string;
         };
         /** @description What a node is. */
         NodeInfo: {
@@ -7533,6 +7692,24 @@ export interface components {
             next_cursor?: string | null;
         };
         /** @description One page of a list. */
+        Page_DepartmentEntry: {
+            /** @description The items. */
+            items: {
+                /** @description How many people it has, including those of its sub-departments. */
+                count: number;
+                /** @description Whether it has sub-departments. */
+                has_children: boolean;
+                /** @description What to write after `@` to mention it. */
+                mention: string;
+                /** @description Its name. */
+                name: string;
+                /** @description Its name after those of its parents, joined by `/`. */
+                path: string;
+            }[];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+        };
+        /** @description One page of a list. */
         Page_Invite: {
             /** @description The items. */
             items: {
@@ -7600,6 +7777,8 @@ export interface components {
                  * @description When it was deleted, in Unix milliseconds.
                  */
                 deleted_ms?: number | null;
+                /** @description The departments that it mentions. Absent: none. */
+                departments?: components["schemas"]["DepartmentMention"][];
                 /**
                  * Format: int64
                  * @description When it was last edited, in Unix milliseconds.
@@ -9298,6 +9477,26 @@ export interface components {
             /** @description Who wrote it. */
             sender_id: string;
         };
+        /** @description A person in the staff directory. A missing field is empty. */
+        StaffEntry: {
+            /** @description The department, as the profile has it. */
+            department: string;
+            /** @description The phone number. */
+            phone: string;
+            /** @description The job title. */
+            title: string;
+            /** @description Who. */
+            user: components["schemas"]["User"];
+        };
+        /** @description One page of the staff directory. */
+        StaffPage: {
+            /** @description The people. */
+            items: components["schemas"]["StaffEntry"][];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+            /** @description How many people all pages have. */
+            total: number;
+        };
         /** @description What somebody does just now. */
         Status: {
             /** @description A single emoji, or empty. */
@@ -9491,6 +9690,20 @@ export interface components {
             /** @description The setup code, or the token of the setup link. */
             token: string;
         };
+        /** @description A mention that reaches nobody. */
+        UnreachedMention: {
+            /** @description The name as it stands in the text. */
+            name: string;
+            /** @description Why. */
+            reason: components["schemas"]["UnreachedReason"];
+            /** @description The people who have that name; empty for a department. */
+            users: components["schemas"]["User"][];
+        };
+        /**
+         * @description Why a mention reaches nobody.
+         * @enum {string}
+         */
+        UnreachedReason: "not_in_channel" | "ambiguous_person" | "ambiguous_department" | "empty_department" | "managers_only" | "too_many";
         /** @description From where on one wants to read again. */
         UnreadBody: {
             /**
@@ -13053,6 +13266,39 @@ export interface operations {
             };
         };
     };
+    post_channels_channel_id_departments: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DepartmentAdd"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DepartmentAdded"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     put_channels_channel_id_draft: {
         parameters: {
             query?: never;
@@ -13272,6 +13518,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["OwnMember"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_channels_channel_id_mentions_check: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MentionCheck"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MentionReport"];
                 };
             };
             "4XX": {
@@ -16801,6 +17080,112 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SetupRestoreFound"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_staff: {
+        parameters: {
+            query?: {
+                /** @description Words from a name, title or department, also in pinyin, or at least 3 digits of a phone number. Up to 80 characters. */
+                query?: string;
+                /** @description Only the people of the department with this path and of its sub-departments. */
+                department?: string;
+                /** @description With `department`: only those whom adding it to this channel would add. */
+                not_in?: string;
+                /** @description How many, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StaffPage"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_staff_departments: {
+        parameters: {
+            query?: {
+                /** @description The path of the department whose children are listed; absent: the top level. */
+                parent?: string;
+                /** @description Part of a name, also in pinyin, or of a path with `/`. Searches all levels, whatever `parent` is. */
+                query?: string;
+                /** @description Count only the members of this channel, and leave out departments without any. */
+                channel_id?: string;
+                /** @description How many, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_DepartmentEntry"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_staff_namesakes: {
+        parameters: {
+            query?: {
+                /** @description Up to 80 user IDs, separated by commas. */
+                ids?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Namesake"];
                 };
             };
             "4XX": {

@@ -20,6 +20,7 @@ use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
+use holdfast_services::actions::mentions::Text;
 use holdfast_services::actions::{Caller, messages};
 use holdfast_services::incoming_webhooks::{self, Language, Manners, Outcome, Posted, Sender};
 use holdfast_services::limits::SHARE_BYTES_PER_SECOND;
@@ -250,7 +251,8 @@ impl Arrival {
     async fn say(&self, webhook: Webhook, text: String) -> Result<(), Refused> {
         let app = &self.app;
         let client_id = Bytes::copy_from_slice(uuid::Uuid::new_v4().as_bytes());
-        let extras = messages::calling(messages::calls(&app.names, &app.node, &text));
+        let posted = Text { channel: webhook.channel, writer: None, body: &text, chosen: &[] };
+        let extras = messages::calling(messages::calls(&app.names, &app.node, posted));
         let command = messages::send((webhook.channel, client_id), (text, Vec::new()), extras);
         let caller = Caller::signing_in(webhook.id, self.address.unwrap_or(std::net::Ipv4Addr::LOCALHOST.into()));
         app.act(caller, command).await.map(drop).map_err(|error| refused(&error))

@@ -13,6 +13,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows::{self, Secret, SlashSpec};
 use holdfast_core::view::{ViewError, ViewExt as _};
+use holdfast_services::actions::mentions::Text;
 use holdfast_services::actions::{Caller, messages};
 use holdfast_services::outgoing_webhooks::{Asked, Later, Line, Signed, asked, new_secret};
 use serde::{Deserialize, Serialize};
@@ -286,7 +287,8 @@ fn plain(name: &str) -> String {
 /// Writes for a command.
 async fn say(app: &App, command: &rows::Slash, (channel, text): (ChannelId, String)) -> Result<(), ApiError> {
     let client_id = Bytes::copy_from_slice(uuid::Uuid::new_v4().as_bytes());
-    let extras = messages::calling(messages::calls(&app.names, &app.node, &text));
+    let posted = Text { channel, writer: None, body: &text, chosen: &[] };
+    let extras = messages::calling(messages::calls(&app.names, &app.node, posted));
     let message = messages::send((channel, client_id), (text, Vec::new()), extras);
     let caller = Caller::signing_in(UserId(command.id), std::net::Ipv4Addr::LOCALHOST.into());
     app.act(caller, message).await.map(drop)

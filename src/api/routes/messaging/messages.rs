@@ -6,11 +6,12 @@ use axum::response::{IntoResponse as _, Response};
 use holdfast_core::access::Readable;
 use holdfast_core::chat::{self, Reply, earlier as texts, extras, files, head, marks};
 use holdfast_core::event::{Message, Root};
-use holdfast_core::ids::ChannelId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_services::actions::mentions::{ChosenMention, Text};
 use holdfast_services::actions::messages;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -168,6 +169,9 @@ pub(crate) struct MessageCreate {
     client_id: String,
     /// Markdown; may be empty when there are files.
     body: String,
+    /// The people whom the writer chose for names in the text. Other names are looked up.
+    #[serde(default)]
+    mentions: Vec<ChosenMention>,
     /// The ids of complete uploads of one's own, in the order in which they are shown.
     #[serde(default)]
     files: Vec<String>,
@@ -195,7 +199,8 @@ pub(crate) struct ForwardedPlace {
 
 impl MessageCreate {
     /// What the message has beside text and files.
-    fn extras(&self, app: &App) -> Option<rows::Extras> {
+    fn extras(&self, app: &App, channel: ChannelId, writer: UserId) -> Option<rows::Extras> {
+        let text = Text { channel, writer: Some(writer), body: &self.body, chosen: &self.mentions };
         let place = |from: ForwardedPlace| rows::Forwarded {
             channel: from.channel_id.0,
             seq: from.seq,
@@ -204,7 +209,7 @@ impl MessageCreate {
         let extras = rows::Extras {
             quote: self.quote_seq.unwrap_or(0),
             forwarded: self.forward.map(place),
-            calls: messages::calls(&app.names, &app.node, &self.body),
+            calls: messages::calls(&app.names, &app.node, text),
             receipt: self.receipt,
             confirmed: 0,
         };
@@ -229,7 +234,7 @@ pub(crate) async fn send(
         Err(_) if chat::messages::was_sent(app.node.projection(), user.id(), &client_id).unwrap_or(false) => Vec::new(),
         taken => taken?,
     };
-    let extras = body.extras(&app);
+    let extras = body.extras(&app, id, user.id());
     let command = messages::send((id, client_id), (body.body, files), extras);
     let sent = expect_reply!(app.act(user.caller(), command).await?, Reply::Sent(sent) => sent)?;
     app.files.mark_sent(user.id(), body.files).await;
@@ -303,6 +308,9 @@ pub(crate) async fn earlier(
 pub(crate) struct MessageUpdate {
     /// Markdown.
     body: String,
+    /// The people whom the writer chose for names in the text. Other names keep the people whom they mentioned.
+    #[serde(default)]
+    mentions: Vec<ChosenMention>,
 }
 
 /// A version as a message has it.
@@ -323,7 +331,8 @@ pub(crate) async fn edit(
     if_match: IfMatch,
     Json(body): Json<MessageUpdate>,
 ) -> Result<axum::Json<Message>, ApiError> {
-    let calls = messages::calls_anew((&app.names, &app.node), (id, seq), &body.body);
+    let text = Text { channel: id, writer: Some(user.id()), body: &body.body, chosen: &body.mentions };
+    let calls = messages::calls_anew(&app.names, &app.node, seq, text);
     let command = messages::edit((id, seq), version(if_match), (body.body, calls));
     let reply = app.act(user.caller(), command).await?;
     expect_reply!(reply, Reply::Message(message) => axum::Json(message))

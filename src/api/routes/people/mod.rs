@@ -1,9 +1,12 @@
 //! Accounts, sign-in, invitations and profiles.
 
 pub(crate) mod account;
+pub(crate) mod departments;
 pub(crate) mod invites;
 pub mod login;
+pub(crate) mod mention_check;
 pub mod profiles;
+pub(crate) mod staff;
 pub(crate) mod statuses;
 pub mod two_factor;
 pub mod users;
@@ -42,6 +45,11 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(two_factor::rules, two_factor::update_rules))
         .routes(routes!(profiles::one, profiles::update))
         .routes(routes!(profiles::rules, profiles::update_rules))
+        .routes(routes!(staff::list))
+        .routes(routes!(staff::namesakes))
+        .routes(routes!(departments::list))
+        .routes(routes!(departments::add_to_channel))
+        .routes(routes!(mention_check::check))
         .routes(routes!(statuses::list))
         .routes(routes!(statuses::set))
 }

@@ -14,13 +14,13 @@ use serde_json::{Map, Value as Json};
 use super::{Context, Reply, Ruled, users};
 use crate::audit::{self, Act};
 use crate::command::{FieldText, UpdateCard, UpdateCardRules};
-use crate::event;
+use crate::event::{self, Event};
 use crate::ids::UserId;
 use crate::keys::Key;
 use crate::limits;
 use crate::refusal::{Current, Refusal, RefusalCode};
 use crate::rows::{self, CARD_FIELDS_OWN_AFTER, CardField, CardRules, CardText, NamedField, Role};
-use crate::view::{View, ViewError, ViewExt};
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// Which fields cards have.
 ///
@@ -78,7 +78,7 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateCard) -> Ruled<Reply
     }
     let view = event::Card::of(id, &card, &rules);
     if !after.is_empty() {
-        ctx.changes.put(Key::Card(id), card)?;
+        store(ctx, id, card)?;
         if !own {
             let [before, after] = [before, after].map(|texts| Some(Json::Object(texts)));
             ctx.audit(Act { action: "user.update_card", kind: "user", target: id.0, before, after });
@@ -94,9 +94,54 @@ pub(crate) fn create(ctx: &mut Context<'_>, user: UserId, texts: &[FieldText]) -
         write(&mut card, (*field, text), (ctx.now_ms, false));
     }
     if !card.texts.is_empty() {
-        ctx.changes.put(Key::Card(user), card)?;
+        store(ctx, user, card)?;
     }
     Ok(())
+}
+
+/// Writes the fields that changed in a user's directory. A value that was removed there is cleared only if nobody has replaced it here.
+pub(crate) fn follow_directory(ctx: &mut Context<'_>, user: UserId, was: &rows::Told, told: &rows::Told) -> Ruled<()> {
+    let mut card = ctx.changes.row::<rows::Card>(Key::Card(user))?.map_or_else(Default::default, |row| (*row).clone());
+    let mut has_changed = false;
+    for (field, old, new) in [
+        (CardField::Title, &was.title, &told.title),
+        (CardField::Department, &was.department, &told.department),
+        (CardField::Phone, &was.phone, &told.phone),
+    ] {
+        if old != new && (!new.is_empty() || card.text(field as u32) == old) {
+            has_changed |= write(&mut card, (field as u32, new), (ctx.now_ms, false)).is_some();
+        }
+    }
+    if has_changed { store(ctx, user, card) } else { Ok(()) }
+}
+
+fn store(ctx: &mut Context<'_>, user: UserId, card: rows::Card) -> Ruled<()> {
+    ctx.changes.put(Key::Card(user), card.clone())?;
+    ctx.events.push(Event::CardUpdated { user, card });
+    Ok(())
+}
+
+/// Calls `visit` for every user and their card. For building an index at startup.
+///
+/// # Errors
+/// A failing state.
+pub fn visit_all(
+    view: &(impl View + ?Sized),
+    mut visit: impl FnMut(&event::User, &rows::Card),
+) -> Result<(), ViewError> {
+    let (mut first, empty) = (UserId(0), rows::Card::default());
+    loop {
+        let range = Key::User(first)..=Key::User(UserId(u64::MAX));
+        let users = view.rows::<rows::User>(range, Direction::Up, limits::PAGE_CHUNK_ROWS)?;
+        let Some(last) = users.last().map(|(_, user)| UserId(user.id)) else { return Ok(()) };
+        let cards = view.rows::<rows::Card>(Key::Card(first)..=Key::Card(last), Direction::Up, usize::MAX)?;
+        for (_, user) in &users {
+            let at = cards.binary_search_by_key(&Key::Card(UserId(user.id)), |(key, _)| *key).ok();
+            let card = at.and_then(|at| cards.get(at)).map_or(&empty, |(_, card)| &**card);
+            visit(&event::User::of(user, None), card);
+        }
+        first = UserId(last.0 + 1);
+    }
 }
 
 /// Writes a text into a card, and gives what stood there; `None`: nothing changed.

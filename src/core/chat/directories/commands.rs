@@ -119,6 +119,7 @@ pub(crate) fn link(LinkAccounts { directory, accounts }: &LinkAccounts) -> Facts
     facts("link_accounts", 4.max(highest(accounts, |Linking { user: _, person: _ }| 4)), late)
 }
 
-const fn level_of(Told { username: _, display_name: _, role: _, channels: _, out: _, mail: _ }: &Told) -> u32 {
-    4
+const fn level_of(told: &Told) -> u32 {
+    let Told { username: _, display_name: _, role: _, channels: _, out: _, mail: _, title, department, phone } = told;
+    if title.is_empty() && department.is_empty() && phone.is_empty() { 4 } else { 5 }
 }

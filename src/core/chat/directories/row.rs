@@ -188,6 +188,23 @@ pub struct Told {
     /// The address for mail.
     #[prost(string, tag = "6")]
     pub mail: String,
+    /// The job title, for the profile. Level 5.
+    #[prost(string, tag = "7")]
+    pub title: String,
+    /// The department, likewise.
+    #[prost(string, tag = "8")]
+    pub department: String,
+    /// The work phone, likewise.
+    #[prost(string, tag = "9")]
+    pub phone: String,
+}
+
+impl Told {
+    /// The same without the profile fields.
+    #[must_use]
+    pub fn without_profile(self) -> Self {
+        Self { title: String::new(), department: String::new(), phone: String::new(), ..self }
+    }
 }
 
 /// That an account is somebody's of a directory.

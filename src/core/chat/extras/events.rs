@@ -53,6 +53,27 @@ impl Mention {
     }
 }
 
+/// A department that a message mentions. Its people are not listed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+pub struct DepartmentMention {
+    /// The name as it stands in the text, behind the `@`.
+    pub name: String,
+    /// How many people it mentions.
+    pub count: usize,
+    /// The reader is one of them. Only in responses that read messages; absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub mine: bool,
+}
+
+impl DepartmentMention {
+    /// The view of a row for a reader, or for everybody.
+    #[must_use]
+    pub fn of(row: &rows::CalledDepartment, reader: Option<UserId>) -> Self {
+        Self { name: row.name.clone(), count: row.users.len(), mine: reader.is_some_and(|reader| row.has(reader)) }
+    }
+}
+
 /// A message that everybody is asked to confirm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Receipt {

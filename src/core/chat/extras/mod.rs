@@ -6,6 +6,7 @@
 //! - A text calls members of its channel only.
 
 pub(crate) mod commands;
+pub mod departments;
 pub(crate) mod events;
 pub(crate) mod row;
 
@@ -61,7 +62,9 @@ pub(super) fn check(view: &(impl View + ?Sized), id: ChannelId, extras: &rows::E
 
 fn is_whole(calls: &rows::Calls) -> bool {
     let name = |one: &rows::Called| (1..=limits::USERNAME_BYTES_TYPED_MAX).contains(&one.name.len());
-    calls.people.len() <= limits::CALLS_PER_MESSAGE_MAX && calls.people.iter().all(name)
+    calls.people.len() <= limits::CALLS_PER_MESSAGE_MAX
+        && calls.people.iter().all(name)
+        && departments::are_valid(calls)
 }
 
 /// Puts it beside a new message; gives it back as it was kept.
@@ -101,7 +104,7 @@ fn call(
     ((id, seq), message): ((ChannelId, u64), u64),
     (stream, calls): (&Stream, &rows::Calls),
 ) -> Ruled<rows::Calls> {
-    let mut called = rows::Calls { people: Vec::new(), everybody: calls.everybody };
+    let mut called = rows::Calls { everybody: calls.everybody, ..rows::Calls::default() };
     if calls.everybody() != Everybody::Nobody
         && habits::rules(&ctx.changes)?.everybody_by_managers
         && !may_call_everybody(ctx, stream)?
@@ -109,13 +112,14 @@ fn call(
         called.set_everybody(Everybody::Nobody);
     }
     for one in &calls.people {
-        let user = UserId(one.user);
-        if ctx.changes.get(&Key::Member(ChannelId(stream.channel.id), user))?.is_none() {
-            continue;
+        if ctx.changes.get(&Key::Member(ChannelId(stream.channel.id), UserId(one.user)))?.is_some() {
+            called.people.push(one.clone());
         }
-        called.people.push(one.clone());
+    }
+    called.departments = departments::allowed(ctx, stream, &calls.departments)?;
+    for user in called.users() {
         ctx.changes.put(Key::Call(user, message), rows::Place { channel: id.0, seq })?;
-        if stream.thread.is_some() && one.user != ctx.actor.user {
+        if stream.thread.is_some() && user.0 != ctx.actor.user {
             threads::call(ctx, (id, user), seq)?;
         }
     }
@@ -167,8 +171,8 @@ pub(super) fn restore(
         uncall(ctx, ((id, seq), message), calls)?;
     }
     if let Some(calls) = &extras.calls {
-        for one in &calls.people {
-            ctx.changes.put(Key::Call(UserId(one.user), message), rows::Place { channel: id.0, seq })?;
+        for user in calls.users() {
+            ctx.changes.put(Key::Call(user, message), rows::Place { channel: id.0, seq })?;
         }
         if calls.everybody() == Everybody::All {
             ctx.changes.put(Key::CallOfAll(id, seq), rows::Reference { id: message })?;
@@ -178,8 +182,8 @@ pub(super) fn restore(
 }
 
 fn uncall(ctx: &mut Context<'_>, ((id, seq), message): ((ChannelId, u64), u64), calls: &rows::Calls) -> Ruled<()> {
-    for one in &calls.people {
-        ctx.changes.delete(Key::Call(UserId(one.user), message))?;
+    for user in calls.users() {
+        ctx.changes.delete(Key::Call(user, message))?;
     }
     if calls.everybody() == Everybody::All {
         ctx.changes.delete(Key::CallOfAll(id, seq))?;
@@ -239,6 +243,7 @@ pub(crate) fn tell(view: &(impl View + ?Sized), extras: &rows::Extras, message: 
         extras.forwarded.map(|from| event::Source { sender_id: UserId(from.sender), created_ms: from.created_ms });
     if let Some(calls) = &extras.calls {
         message.mentions = calls.people.iter().map(event::Mention::of).collect();
+        message.departments = departments::shown(calls, None);
         message.everybody = Some(calls.everybody()).filter(|everybody| *everybody != Everybody::Nobody);
     }
     message.receipt = extras.receipt.then_some(event::Receipt { confirmed: extras.confirmed, mine: false });
@@ -279,6 +284,9 @@ pub(super) fn add(
         let Key::Extras(_, seq) = key else { continue };
         let Some(message) = messages.iter_mut().find(|message| message.seq == seq) else { continue };
         tell(view, &row, message)?;
+        if let Some(calls) = &row.calls {
+            message.departments = departments::shown(calls, Some(reader));
+        }
         if let Some(receipt) = &mut message.receipt {
             receipt.mine = row.confirmed > 0 && view.get(&Key::Confirmed(message.id.0, reader))?.is_some();
         }

@@ -1,6 +1,8 @@
 //! The rows of what a message has beside its text and files: whom it calls, which message it quotes or was forwarded from, who confirmed
 //! it, and what it said before. Shapes only.
 
+use crate::ids::UserId;
+
 /// What a message has beside its text and files, where it has something.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Extras {
@@ -47,6 +49,45 @@ pub struct Calls {
     /// Whether everybody.
     #[prost(enumeration = "Everybody", tag = "2")]
     pub everybody: i32,
+    /// These departments. Level 5.
+    #[prost(message, repeated, tag = "3")]
+    pub departments: Vec<CalledDepartment>,
+}
+
+impl Calls {
+    /// Whether the message mentions this member of its channel: by name, by department or with `@all`. `@online` is not included, because
+    /// it depends on who was connected.
+    #[must_use]
+    pub fn mentions(&self, user: UserId) -> bool {
+        self.everybody() == Everybody::All
+            || self.people.iter().any(|one| one.user == user.0)
+            || self.departments.iter().any(|department| department.has(user))
+    }
+
+    /// The users who are mentioned by name or by department, possibly more than once. Each has a `Key::Call` row.
+    pub fn users(&self) -> impl Iterator<Item = UserId> {
+        let of_departments = self.departments.iter().flat_map(|department| department.users.iter().copied());
+        self.people.iter().map(|one| one.user).chain(of_departments).map(UserId)
+    }
+}
+
+/// A mentioned department, with its people at the time of writing.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct CalledDepartment {
+    /// The name as it stands in the text.
+    #[prost(string, tag = "1")]
+    pub name: String,
+    /// Its people in the channel, in ascending order.
+    #[prost(fixed64, repeated, tag = "2")]
+    pub users: Vec<u64>,
+}
+
+impl CalledDepartment {
+    /// Whether this user is one of its people.
+    #[must_use]
+    pub fn has(&self, user: UserId) -> bool {
+        self.users.binary_search(&user.0).is_ok()
+    }
 }
 
 /// Somebody who is called.
