@@ -563,6 +563,7 @@ const BOTH_LANGUAGES: &[&str] = &[
     "docs/APPLIANCE",
     "docs/BACKUPS",
     "docs/CONSOLE",
+    "docs/DIRECTORY",
     "docs/FIRST-HOUR",
     "docs/INTEGRATIONS",
     "docs/MANUAL",

@@ -178,6 +178,11 @@ fn people_have_cards_and_say_what_they_do() {
 }
 
 #[test]
+fn colleagues_are_found_and_mentioned() {
+    with_a_server("directory.mjs", &[]);
+}
+
+#[test]
 fn people_arrange_their_conversations() {
     with_a_server("sidebar.mjs", &[]);
 }

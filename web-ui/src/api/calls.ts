@@ -92,6 +92,8 @@ export const members = (id: string, cursor?: string, query?: string) =>
       },
     }),
   );
+export const namesakes = (ids: readonly string[]) =>
+  unwrap(http.GET(`${V1}/staff/namesakes`, { params: { query: { ids: ids.join(",") } } }));
 export const putMember = (id: string, user_id: string, role?: MemberRole) =>
   unwrap(
     http.PUT(`${V1}/channels/{channel_id}/members/{user_id}`, {
@@ -126,11 +128,11 @@ export const sendMessage = ({ channel_id, client_id, body, beside }: OutboxItem,
       body: { client_id, body, ...beside, ...(files.length > 0 ? { files: [...files] } : {}) },
     }),
   );
-export const editMessage = (message: Message, body: string) =>
+export const editMessage = (message: Message, body: string, mentions?: Schemas["ChosenMention"][]) =>
   unwrap(
     http.PATCH(`${V1}/channels/{channel_id}/messages/{seq}`, {
       params: { path: { channel_id: message.channel_id, seq: message.seq }, header: ifMatch(message.version) },
-      body: { body },
+      body: { body, ...(mentions ? { mentions } : {}) },
     }),
   );
 export const deleteMessage = (message: Message) =>

@@ -110,6 +110,7 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
       {drafts ? <drafts.Alike channelId={channelId} text={text} onText={setText} area={area} ime={ime} /> : null}
       {marks ? <marks.Quoting channelId={channelId} area={area} /> : null}
       {files ? <files.Tray channelId={channelId} title={title} area={area} /> : null}
+      {writing ? <writing.Unreached channelId={channelId} text={text} area={area} /> : null}
       {writing ? <writing.Preview text={text} /> : null}
       {writing ? <writing.Offers area={area} ime={ime} channelId={channelId} /> : null}
       <textarea

@@ -7,6 +7,7 @@ import type { Message } from "../api/types";
 import { number } from "../i18n/format";
 import { loadDraft, saveDraft } from "../store/keep";
 import { useStore } from "../store/live";
+import type { ChosenMention } from "../store/state";
 import { ErrorNote } from "../ui/feedback";
 import { useWriting } from "../writing/load";
 import { useChoices } from "./choices";
@@ -49,6 +50,7 @@ export function EditBox({ message, onDone }: { message: Message; onDone: () => v
   };
   const finish = () => {
     saveDraft(message.sender_id, place, "");
+    store.accompany(place, { mentions: undefined });
     // The field below these messages: beside a conversation a thread has one of its own.
     const page = area.current?.closest(".ch-timeline")?.parentElement;
     onDone();
@@ -57,11 +59,13 @@ export function EditBox({ message, onDone }: { message: Message; onDone: () => v
   const save = () => {
     const body = trimmed(text);
     if (invalid || busy) return;
-    if (body === message.body) return finish();
+    const chosen = store.get().beside[place];
+    const isMentioned = ({ user_id }: ChosenMention) => message.mentions?.some((one) => one.user_id === user_id);
+    if (body === message.body && (chosen?.mentions ?? []).every(isMentioned)) return finish();
     setBusy(true);
     setError(null);
     store
-      .edit(message, body)
+      .edit(message, body, chosen)
       .then(finish, setError)
       .finally(() => setBusy(false));
   };
@@ -87,7 +91,16 @@ export function EditBox({ message, onDone }: { message: Message; onDone: () => v
         onCompositionStart={ime.onCompositionStart}
         onCompositionEnd={ime.onCompositionEnd}
       />
-      {writing ? <writing.Offers area={area} ime={ime} channelId={message.channel_id} /> : null}
+      {writing ? (
+        <writing.Offers
+          area={area}
+          ime={ime}
+          channelId={message.channel_id}
+          place={place}
+          mentions={message.mentions}
+        />
+      ) : null}
+      {writing ? <writing.Unreached channelId={message.channel_id} text={text} area={area} place={place} /> : null}
       <ErrorNote error={error} />
       <div className="hf-row">
         <Button size="compact-sm" onClick={save} loading={busy} disabled={invalid}>

@@ -7,6 +7,7 @@ import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import type { ChannelEntry, Member, User } from "../api/types";
 import { useModeration } from "../moderation/load";
+import { useStaff } from "../staff/load";
 import { useLive, useStore } from "../store/live";
 import { putUsers } from "../store/reduce";
 import { may } from "../store/state";
@@ -19,7 +20,7 @@ import { PickList } from "./dialogs/PickList";
 import { PersonLine, usePeople } from "./dialogs/people";
 import { useSearchText } from "./dialogs/search";
 import { Name } from "./Name";
-import { useNames, useTitles } from "./names";
+import { useNames, usePersonName, useTitles } from "./names";
 
 /** From this many members a search is worth its place. */
 const SEARCH_FROM = 12;
@@ -188,7 +189,8 @@ function AddPeople({ entry, onAdded }: { entry: ChannelEntry; onAdded: () => voi
     search.setText("");
     onAdded();
   };
-  const name = asked ? asked.display_name || asked.username : "";
+  const name = usePersonName(asked ?? undefined);
+  const staff = useStaff();
   return (
     <div className="ch-add" ref={intoView}>
       <PickList
@@ -208,6 +210,7 @@ function AddPeople({ entry, onAdded }: { entry: ChannelEntry; onAdded: () => voi
         }}
         error={search.error}
       />
+      {staff ? <staff.AddDepartment entry={entry} /> : null}
       <Confirm
         calm
         opened={asked !== null}

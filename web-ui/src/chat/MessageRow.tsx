@@ -12,11 +12,12 @@ import { useThreads } from "../threads/load";
 import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
 import { Avatar } from "./Avatar";
-import { callsOf } from "./calls";
+import { callsOf, type Mentioning } from "./calls";
 import { EditBox } from "./EditBox";
 import { Fold } from "./Fold";
 import { isOnlyEmoji, renderMarkdown } from "./markdown";
 import { Name } from "./Name";
+import { usePersonName } from "./names";
 
 interface Props {
   message: Message;
@@ -34,7 +35,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
   const [hovered, setHovered] = useState(false);
   const [focused, setFocused] = useState(false);
   const [deleting, setDeleting] = useState(false);
-  const name = sender?.display_name || sender?.username || t("chat.unknown_user");
+  const name = usePersonName(sender);
   const deleted = message.deleted_ms != null;
   const files = useFiles();
   const threads = useThreads();
@@ -140,7 +141,7 @@ export function MessageHead({
   );
 }
 
-export function Body({ message }: { message: Pick<Message, "body" | "edited_ms" | "mentions" | "everybody"> }) {
+export function Body({ message }: { message: Pick<Message, "body" | "edited_ms"> & Mentioning }) {
   const { t } = useTranslation();
   const me = useLive((state) => state.me.id);
   return (

@@ -7,18 +7,20 @@ import type { OutboxItem } from "../store/state";
 import { useErrorText } from "../ui/error-text";
 import { Icon } from "../ui/icons";
 import { Body, MessageHead } from "./MessageRow";
+import { usePersonName } from "./names";
 
 export function OutboxRow({ item }: { item: OutboxItem }) {
   const { t } = useTranslation();
   const store = useStore();
   const errorText = useErrorText();
   const me = useLive((state) => state.me);
+  const name = usePersonName(me);
   const files = useFiles();
   const failed = item.status === "failed";
   const reason = errorText({ code: item.code ?? "internal" });
   return (
-    <article className="ch-msg" data-row="" data-unsent={item.status} tabIndex={-1} aria-label={me.display_name}>
-      <MessageHead id={me.id} name={me.display_name} atMs={item.created_ms} grouped={false}>
+    <article className="ch-msg" data-row="" data-unsent={item.status} tabIndex={-1} aria-label={name}>
+      <MessageHead id={me.id} name={name} atMs={item.created_ms} grouped={false}>
         <Body message={{ body: item.body, edited_ms: null }} />
         {item.files && files ? <files.OutboxFiles item={item} /> : null}
         <div className="ch-mark" data-failed={failed || undefined}>

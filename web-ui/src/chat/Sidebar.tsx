@@ -10,6 +10,7 @@ import { currentLocale } from "../i18n";
 import { useModeration } from "../moderation/load";
 import { usePlanned } from "../planned/load";
 import { useSidebar } from "../sidebar/load";
+import { DirectoryRow } from "../staff/load";
 import { useLive, useStore } from "../store/live";
 import { isAdmin } from "../store/state";
 import { Icon } from "../ui/icons";
@@ -60,6 +61,7 @@ export function Sidebar() {
         {narrow ? null : <kbd>{navigator.platform.startsWith("Mac") ? "⌘K" : "Ctrl K"}</kbd>}
       </UnstyledButton>
       <ThreadsRow />
+      <DirectoryRow />
       {planned ? <planned.DueRow /> : null}
       {moderation ? <moderation.NewsRow /> : null}
       {narrow && none ? (

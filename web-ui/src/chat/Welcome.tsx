@@ -11,6 +11,7 @@ import { Icon } from "../ui/icons";
 import mark from "../ui/mark.svg";
 import { Avatar } from "./Avatar";
 import { useJoin, useOpenDirect } from "./join";
+import { PersonName } from "./names";
 import { useNav } from "./nav";
 import { useGo } from "./router";
 
@@ -133,7 +134,9 @@ function Colleagues() {
         <OfferRow key={user.id} act={t("chat.write")} onAct={() => openDirect(user.id)}>
           <Avatar id={user.id} name={user.display_name || user.username} size={26} online={online.has(user.id)} />
           <span className="hf-pick-text">
-            <span>{user.display_name || user.username}</span>
+            <span>
+              <PersonName user={user} />
+            </span>
           </span>
         </OfferRow>
       ))}

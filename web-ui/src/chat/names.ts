@@ -1,8 +1,11 @@
 // How channels and people are called on the screen.
+
+import type { TFunction } from "i18next";
 import { useCallback } from "react";
 import { useTranslation } from "react-i18next";
-import type { ChannelEntry } from "../api/types";
+import type { ChannelEntry, User } from "../api/types";
 import { useLive } from "../store/live";
+import { labelOf, labels } from "../store/namesakes";
 import { directPeer, entryOf, type LiveState } from "../store/state";
 import type { IconName } from "../ui/icons";
 
@@ -13,14 +16,29 @@ export function channelIcon(entry: ChannelEntry): IconName {
   ] as IconName;
 }
 
-/** A function from a user id to the name to show. */
+function shownName(t: TFunction, user: User | undefined, label: string | undefined): string {
+  const name = user?.display_name || user?.username || t("chat.unknown_user");
+  return label ? t("nav.namesake", { name, label }) : name;
+}
+
+/** A function from a user id to the name to show. People with the same name get their department or username after it. */
 export function useNames(): (id: string) => string {
   const { t } = useTranslation();
   const users = useLive((state) => state.users);
-  return useCallback(
-    (id: string) => users[id]?.display_name || users[id]?.username || t("chat.unknown_user"),
-    [users, t],
-  );
+  const held = labels.use();
+  return useCallback((id: string) => shownName(t, users[id], users[id] && labelOf(held, id)), [users, held, t]);
+}
+
+/** The same for one person, who need not be in the store. Renders again only when this name changes. */
+export function usePersonName(user: User | undefined): string {
+  const { t } = useTranslation();
+  const label = labels.usePart((held) => user && labelOf(held, user.id));
+  return shownName(t, user, label);
+}
+
+/** The same as a component, for the rows of a list. */
+export function PersonName({ user }: { user: User }): string {
+  return usePersonName(user);
 }
 
 /** The title of a channel: its name, or who the others are. */

@@ -3,6 +3,7 @@
 import { createRootRoute, createRoute, createRouter, useNavigate, useRouter, useSearch } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { PhonesPage } from "../phones/load";
+import { DirectoryPage } from "../staff/load";
 import { type Place, threadPanel } from "../store/place";
 import { Failure } from "../ui/failure";
 import { Conversation } from "./Conversation";
@@ -44,6 +45,9 @@ export interface ViewSearch {
   q?: string | undefined;
   /** The picture that is looked at: the number of its message and its place in it, such as 12-0; in a list of files the channel first. */
   picture?: string;
+  /** In the staff directory: the path of the open department, and the query. */
+  department?: string;
+  find?: string;
   /** Whose card is open. */
   person?: string | undefined;
 }
@@ -56,6 +60,8 @@ function readSearch(raw: Record<string, unknown>): ViewSearch {
     ...(DIALOGS.includes(raw.dialog as DialogName) ? { dialog: raw.dialog as DialogName } : {}),
     ...(raw.q ? { q: String(raw.q) } : {}),
     ...(/^\d+(-\d+)+$/.test(String(raw.picture)) ? { picture: String(raw.picture) } : {}),
+    ...(raw.department ? { department: String(raw.department) } : {}),
+    ...(raw.find ? { find: String(raw.find) } : {}),
     ...(raw.person ? { person: String(raw.person) } : {}),
   };
 }
@@ -64,6 +70,7 @@ const root = createRootRoute({ component: Shell, validateSearch: readSearch, not
 const home = createRoute({ getParentRoute: () => root, path: "/", component: Welcome });
 const conversation = createRoute({ getParentRoute: () => root, path: "/c/$channelId", component: ConversationRoute });
 const phones = createRoute({ getParentRoute: () => root, path: "/phones", component: PhonesPage });
+const directory = createRoute({ getParentRoute: () => root, path: "/directory", component: DirectoryPage });
 
 function ConversationRoute() {
   const { channelId } = conversation.useParams();
@@ -72,7 +79,10 @@ function ConversationRoute() {
 
 export function createChatRouter() {
   // Each route has its own error boundary: when a conversation fails, the sidebar still leads to the others.
-  return createRouter({ routeTree: root.addChildren([home, conversation, phones]), defaultErrorComponent: Failure });
+  return createRouter({
+    routeTree: root.addChildren([home, conversation, phones, directory]),
+    defaultErrorComponent: Failure,
+  });
 }
 
 declare module "@tanstack/react-router" {

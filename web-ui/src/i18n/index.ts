@@ -7,6 +7,7 @@ import type backups from "./locales/en.backups.json";
 import type cards from "./locales/en.cards.json";
 import type chat from "./locales/en.chat.json";
 import type console from "./locales/en.console.json";
+import type contacts from "./locales/en.contacts.json";
 import type directories from "./locales/en.directories.json";
 import type entry from "./locales/en.entry.json";
 import type factor from "./locales/en.factor.json";
@@ -45,6 +46,7 @@ declare module "i18next" {
         typeof setup &
         typeof chat &
         typeof cards &
+        typeof contacts &
         typeof directories &
         typeof entry &
         typeof factor &

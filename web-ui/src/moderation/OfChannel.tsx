@@ -5,6 +5,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { removeMember } from "../api/calls";
 import type { Channel } from "../api/types";
+import { PersonName } from "../chat/names";
 import { shortDate } from "../i18n/format";
 import { useLive } from "../store/live";
 import { Confirm } from "../ui/Confirm";
@@ -49,7 +50,9 @@ export function OfChannel({ channel, onChanged }: { channel: Channel; onChanged:
               return (
                 <li key={user.id} className="mo-kept">
                   <span className="hf-pick-text">
-                    <span>{name}</span>
+                    <span>
+                      <PersonName user={user} />
+                    </span>
                     <small>{t("moderation.until", { time: shortDate(until_ms) })}</small>
                   </span>
                   <Button

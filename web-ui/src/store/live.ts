@@ -18,6 +18,7 @@ import { loadSidebar } from "../sidebar/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
 import { loadOutbox } from "./keep";
+import { forgetLabels } from "./namesakes";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
 import {
@@ -98,6 +99,8 @@ export class LiveStore {
         if (event.event === "command.answered") withPart(loadSlash, ({ heardOf }) => heardOf(event));
         if (event.event === "sidebar.updated") withPart(loadSidebar, ({ hear }) => hear(this, event.sidebar));
         if (event.event === "status.updated") withPart(loadPeople, ({ hear }) => hear(event));
+        if (event.event === "user.created" || event.event === "user.updated")
+          forgetLabels(event.user, this.state.users);
         for (const id of touched) void this.askAgain(id);
         if (event.event === "message.created") this.needUsers([event.message.sender_id]);
         if (fresh) for (const listener of this.messageListeners) listener(event.message);
@@ -195,10 +198,11 @@ export class LiveStore {
   send(channelId: string, body: string): void {
     this.typingSentMs.delete(channelId);
     const { trays, beside } = this.state;
-    const { quote, receipt } = beside[channelId] ?? {};
+    const { quote, receipt, mentions } = beside[channelId] ?? {};
     this.sender.send(channelId, body, trays[channelId], {
       ...(quote ? { quote_seq: quote.seq } : {}),
       ...(receipt ? { receipt } : {}),
+      ...(mentions ? { mentions } : {}),
     });
     this.set({ ...this.state, trays: { ...trays, [channelId]: [] }, beside: { ...beside, [channelId]: {} } });
   }
@@ -236,8 +240,8 @@ export class LiveStore {
     this.sender.remove(item);
   }
 
-  async edit(message: Message, body: string): Promise<void> {
-    this.messageKnown(await this.orDone(calls.editMessage(message, body), (now) => now.body === body));
+  async edit(message: Message, body: string, { mentions }: Beside = {}): Promise<void> {
+    this.messageKnown(await this.orDone(calls.editMessage(message, body, mentions), (now) => now.body === body));
   }
 
   async remove(message: Message): Promise<void> {

@@ -24,8 +24,17 @@ export interface Progress {
   kept: boolean;
 }
 
+/** The person who was chosen for a name in a text. */
+export interface ChosenMention {
+  user_id: string;
+  /** As it stands behind the `@`. */
+  name: string;
+}
+
 /** What goes with the next message beside its text. */
 export interface Beside {
+  /** The people who were chosen for the names in it. */
+  mentions?: ChosenMention[] | undefined;
   /** The message that it quotes. */
   quote?: Message | undefined;
   /** Everybody is asked to confirm it. */
@@ -34,6 +43,7 @@ export interface Beside {
 
 /** The same as it is sent. */
 export interface SentBeside {
+  mentions?: ChosenMention[];
   quote_seq?: number;
   receipt?: boolean;
   /** The message that is forwarded: its text is taken. */

@@ -17,7 +17,8 @@ export function colourOf(id: string): string {
 
 /** Two letters: of the first and last word, or the last two characters of a Chinese name. */
 export function initials(name: string): string {
-  const trimmed = name.trim();
+  // Without a label such as "（销售部）".
+  const trimmed = name.trim().replace(/(.)[（(].*$/, "$1");
   const han = [...trimmed].filter((char) => /\p{Script=Han}/u.test(char));
   if (han.length > 0) return han.slice(-2).join("");
   const words = trimmed.split(/\s+/).filter(Boolean);

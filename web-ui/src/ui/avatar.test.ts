@@ -17,3 +17,7 @@ test("the picture of a person has two letters, or the given name in Chinese", ()
   expect(initials("欧阳晓雨")).toBe("晓雨");
   expect(initials(" ")).toBe("?");
 });
+
+test("initials leave out a label after the name", () => {
+  expect(["张伟（销售部）", "Ann Lee (ann2)"].map(initials)).toEqual(["张伟", "AL"]);
+});

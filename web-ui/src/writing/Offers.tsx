@@ -4,7 +4,11 @@ import { type RefObject, useEffect, useId, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { ImeGuard } from "../chat/ime";
 import { keyIn } from "../chat/keys";
+import { PersonName } from "../chat/names";
+import { useStore } from "../store/live";
+import type { ChosenMention } from "../store/state";
 import { type Asked, askedAt, codeAt } from "./asked";
+import { choose, chosenIn, nameFor, stillIn, useChosen } from "./chosen";
 import { typeText } from "./format";
 import { useFormatKeys } from "./format-keys";
 import { useOffered } from "./offered";
@@ -15,10 +19,15 @@ interface Props {
   area: RefObject<HTMLTextAreaElement | null>;
   ime: ImeGuard;
   channelId: string;
+  /** For a message that is edited: its key in `beside`, and whom it mentions now. */
+  place?: string;
+  mentions?: ChosenMention[] | undefined;
 }
 
-export function Offers({ area, ime, channelId }: Props) {
+export function Offers({ area, ime, channelId, place = channelId, mentions }: Props) {
   const { t } = useTranslation();
+  const store = useStore();
+  useChosen(area, place, mentions);
   const id = useId();
   useFormatKeys(area);
   const { asked, close } = useAsked(area);
@@ -35,7 +44,17 @@ export function Offers({ area, ime, channelId }: Props) {
     const box = area.current;
     if (!one || !asked || !box) return;
     one.onTake?.();
-    typeText(box, one.text, asked.from, asked.from + asked.word.length + 1);
+    const end = asked.from + asked.word.length + 1;
+    if (one.person) {
+      const others = stillIn(box.value.slice(0, asked.from) + box.value.slice(end), chosenIn(store, place));
+      const name = nameFor(one.person, others);
+      // Without the space, `API@Ann` would be an email address.
+      const gap = /\w$/.test(box.value.slice(0, asked.from)) ? " " : "";
+      typeText(box, `${gap}@${name} `, asked.from, end);
+      choose(store, place, { user_id: one.person.id, name });
+    } else {
+      typeText(box, one.text, asked.from, end);
+    }
     close();
   };
   const onKey = (event: KeyboardEvent) => {
@@ -88,7 +107,7 @@ export function Offers({ area, ime, channelId }: Props) {
               onClick={() => take(index)}
             >
               {one.face}
-              <span dir="auto">{one.name}</span>
+              <span dir="auto">{one.person ? <PersonName user={one.person} /> : one.name}</span>
               <code>{one.hint}</code>
             </div>
           ))}

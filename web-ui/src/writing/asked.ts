@@ -1,6 +1,7 @@
 // Whether somebody who types wants an emoji, by a colon and the beginning of its name such as ":smi" or ":笑", to call a person by "@", or a
 // program by "/".
 import { isInCode } from "../chat/text-field";
+import { behindSigns } from "../store/mention";
 
 export interface Asked {
   kind: "emoji" | "person" | "command";
@@ -15,8 +16,7 @@ export interface Asked {
 }
 
 const BEGUN = /(?:^|([^\w:：/\\]))[:：]([a-z+-][\w+-]+|\p{Script=Han}+)$/iu;
-/** An address of mail has a word before the sign. */
-const CALLED = /(?:^|[^\w.+-])[@＠]([^\s@＠]{0,24})$/u;
+const CALLED = /[@＠]([^\s@＠]{0,24})$/u;
 /** At the beginning of a text. Chinese input methods make "、" of the key. */
 const SLASHED = /^[/／、]([\p{L}\p{N}_-]{0,32})$/u;
 const WHOLE = /(?:^|[^\w:/\\]):([\w+-]+):$/;
@@ -32,7 +32,8 @@ export function askedAt(text: string, caret: number): Asked | null {
   if (slashed !== undefined && caret < 40) return { kind: "command", from: 0, word: slashed, sure: slashed !== "" };
   const typed = text.slice(Math.max(0, caret - 60), caret);
   const called = CALLED.exec(typed)?.[1];
-  if (called !== undefined && !isCode(text, caret)) {
+  const line = text.slice(text.lastIndexOf("\n", caret - 1) + 1, caret);
+  if (called !== undefined && behindSigns(line).at(-1) === called && !isCode(text, caret)) {
     return { kind: "person", from: caret - called.length - 1, word: called, sure: called !== "" };
   }
   const [, before = "", word] = BEGUN.exec(typed) ?? [];

@@ -7,3 +7,4 @@ export { Preview } from "./Preview";
 export { Shortcuts } from "./Shortcuts";
 export { Tools } from "./Tools";
 export { ready } from "./texts";
+export { Unreached } from "./Unreached";

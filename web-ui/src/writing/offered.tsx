@@ -1,13 +1,15 @@
-// What is offered for what somebody types: emoji for ":smi", people of the conversation for "@zw", commands for "/de".
+// What is offered for what somebody types: emoji for ":smi", people and departments of the conversation for "@zw", commands for "/de".
 import { type ReactNode, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { members } from "../api/calls";
 import type { User } from "../api/types";
 import { currentLocale } from "../i18n";
 import type { SlashCommand } from "../slash/calls";
+import { type Department, departments } from "../staff/calls";
 import { useLive } from "../store/live";
 import { ALL, ONLINE } from "../store/mention";
 import { Avatar } from "../ui/Avatar";
+import { Icon } from "../ui/icons";
 import type { Asked } from "./asked";
 
 type Emoji = typeof import("../emoji/index");
@@ -19,10 +21,13 @@ export interface Offer {
   hint: string;
   /** What takes the place of what was typed. */
   text: string;
+  /** The person whom it mentions. */
+  person?: User;
   onTake?: () => void;
 }
 
 const OFFERED_MAX = 7;
+const DEPARTMENTS_MAX = 3;
 const ASK_PAUSE_MS = 120;
 const EVERYBODY = { all: ALL, online: ONLINE };
 
@@ -79,42 +84,65 @@ function useEmoji(wanted: boolean): Emoji | null {
   return emoji;
 }
 
-/** Members with such a name, also by pinyin and its initials: the server knows them all. */
+interface Found {
+  word: string;
+  people: readonly User[];
+  departments: readonly Department[];
+}
+
+/** Members and their departments with such a name, also by pinyin and its initials: the server knows them all. */
 function usePeople(word: string | null, channelId: string): readonly Offer[] {
   const { t } = useTranslation();
   const me = useLive((state) => state.me.id);
   const id = useLive((state) => state.threads[channelId]?.root.channel_id ?? channelId);
   const direct = useLive((state) => state.channels[id]?.channel.kind === "direct");
-  const [found, setFound] = useState<{ word: string; people: readonly User[] }>({ word: "", people: [] });
+  const [found, setFound] = useState<Found>({ word: "", people: [], departments: [] });
   useEffect(() => {
     if (word === null) return;
     let wanted = true;
-    const ask = () =>
-      members(id, undefined, word).then(
-        ({ items }) => wanted && setFound({ word, people: items.map((item) => item.person) }),
+    const ask = () => {
+      const query = { query: word, channel_id: id, limit: DEPARTMENTS_MAX };
+      // The other node of a pair may have an older version, without departments.
+      const groups = word === "" || direct ? null : departments(query).catch(() => null);
+      Promise.all([members(id, undefined, word), groups]).then(
+        ([{ items }, page]) =>
+          wanted && setFound({ word, people: items.map((item) => item.person), departments: page?.items ?? [] }),
         () => undefined,
       );
+    };
     const timer = setTimeout(ask, ASK_PAUSE_MS);
     return () => {
       wanted = false;
       clearTimeout(timer);
     };
-  }, [id, word]);
+  }, [id, word, direct]);
   if (word === null || !word.startsWith(found.word)) return [];
   const people = found.people.filter((user) => user.id !== me && !user.disabled);
-  const shared = (user: User) => people.some((other) => other !== user && other.display_name === user.display_name);
-  const offers = people.slice(0, OFFERED_MAX).map((user): Offer => {
+  const offers = people.slice(0, OFFERED_MAX - found.departments.length).map((user): Offer => {
     const name = user.display_name || user.username;
     return {
       key: user.id,
       face: <Avatar id={user.id} name={name} size={22} picture={user.picture} />,
       name,
       hint: user.username,
-      // Of two people with one name the sign-in name says who is meant.
-      text: `@${shared(user) ? user.username : name} `,
+      text: `@${name} `,
+      person: user,
     };
   });
   if (direct) return offers;
+  const groups = found.departments.map(
+    ({ path, mention, count }): Offer => ({
+      key: `/${path}`,
+      face: (
+        <span className="wr-group">
+          <Icon name="people" size={16} />
+        </span>
+      ),
+      name: mention,
+      hint: t("writing.department_hint", { count }),
+      text: `@${mention} `,
+    }),
+  );
   const typed = word.toLowerCase();
   const everybody = (["all", "online"] as const)
     .filter((which) => EVERYBODY[which].some((name) => name.startsWith(typed)))
@@ -128,5 +156,5 @@ function usePeople(word: string | null, channelId: string): readonly Offer[] {
         text: `@${name} `,
       };
     });
-  return [...offers, ...everybody].slice(0, OFFERED_MAX + 1);
+  return [...offers, ...groups, ...everybody].slice(0, OFFERED_MAX + 1);
 }

@@ -10,6 +10,7 @@ import { putEntry, putUsers } from "../../store/reduce";
 import { ErrorNote } from "../../ui/feedback";
 import { Icon } from "../../ui/icons";
 import { useOpenDirect } from "../join";
+import { PersonName } from "../names";
 import { useGo } from "../router";
 import { PickList } from "./PickList";
 import { PersonLine, usePeople } from "./people";
@@ -90,7 +91,7 @@ function Chosen({ people, onChange }: { people: readonly User[]; onChange: (peop
               aria-label={t("people.drop", { name })}
               onClick={() => onChange(people.filter((held) => held !== user))}
             >
-              {name}
+              <PersonName user={user} />
               <Icon name="close" size={13} />
             </button>
           </li>

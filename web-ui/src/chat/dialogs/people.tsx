@@ -5,6 +5,7 @@ import * as calls from "../../api/calls";
 import type { User } from "../../api/types";
 import { useLive } from "../../store/live";
 import { Avatar } from "../../ui/Avatar";
+import { PersonName } from "../names";
 import { useSearchText } from "./search";
 
 const PEOPLE_ROWS = 50;
@@ -33,7 +34,9 @@ export function PersonLine({ user }: { user: User }) {
     <>
       <Avatar id={user.id} name={user.display_name || user.username} size={30} online={online} picture={user.picture} />
       <span className="hf-pick-text">
-        <span>{user.display_name || user.username}</span>
+        <span>
+          <PersonName user={user} />
+        </span>
         <small>{user.username}</small>
       </span>
       {user.role === "bot" ? <span className="ch-tag">{t("role.bot")}</span> : null}
