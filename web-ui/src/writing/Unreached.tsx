@@ -75,7 +75,8 @@ export function Unreached({ channelId, text, area, place = channelId }: Props) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: the confirmations belong to one text
   useEffect(() => setAdded([]), [isDraft, sent]);
   const current = enabled ? (report.data?.unreached ?? []) : [];
-  const unreached = current.filter(({ name }) => `\n${body}`.includes(`\n@${name}`));
+  // The report may be that of an earlier text.
+  const unreached = current.filter(({ name }) => `\n${isDraft ? typed : body}`.includes(`\n@${name}`));
   const done = isDraft || !sent ? [] : added;
   if (!entry || unreached.length + done.length === 0) return null;
   const onAdded = (user: User) => {
