@@ -127,7 +127,8 @@ impl App {
             if matches!(
                 command,
                 Command::SendMessage(_)
-                    | Command::SendAndCopy(_) | Command::SendTranscript(_)
+                    | Command::SendAndCopy(_)
+                    | Command::SendTranscript(_)
                     | Command::ScheduleMessage(_)
                     | Command::Plan(Plan { seq: 0, .. })
             ) {

@@ -7,8 +7,9 @@ use super::ids::{ChannelId, MessageId, SessionId, UserId};
 use super::rows::{self, ChannelKind, Everybody, MemberRole, NotifyLevel, Role};
 
 pub use crate::backups::events::{BackupPlaceView, BackupRetention, BackupSchedule, BackupTarget, Backups};
+pub use crate::chat::audit_log::events::Audit;
 pub use crate::chat::cards::events::{Card, CardMore, CardRules, NamedField, Status};
-pub use crate::chat::extras::events::{ChatRules, CopyOf, Mention, Quote, Receipt, Source};
+pub use crate::chat::extras::events::{ChatRules, CopyOf, DepartmentMention, Mention, Quote, Receipt, Source};
 pub use crate::chat::files::events::{File, FileRules};
 pub use crate::chat::groups::events::Group;
 pub use crate::chat::invites::events::Invite;
@@ -353,6 +354,10 @@ pub struct Message {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub mentions: Vec<Mention>,
+    /// The departments that it mentions. Absent: none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub departments: Vec<DepartmentMention>,
     /// It calls all members, or those who were online as it was sent. Absent: no.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(required = false)]
@@ -409,6 +414,7 @@ impl Message {
             transcript: None,
             added: Vec::new(),
             mentions: Vec::new(),
+            departments: Vec::new(),
             everybody: None,
             receipt: None,
             reactions: Vec::new(),
@@ -423,59 +429,6 @@ fn uuid_text<S: serde::Serializer>(bytes: &bytes::Bytes, serializer: S) -> Resul
     let id = uuid::Uuid::from_slice(bytes).unwrap_or_default();
     let mut text = [0; uuid::fmt::Hyphenated::LENGTH];
     serializer.serialize_str(id.hyphenated().encode_lower(&mut text))
-}
-
-/// One administrative act.
-#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
-pub struct Audit {
-    /// The log index of the act: `holdfast log dump --from` shows the record, `log verify` proves it.
-    pub index: u64,
-    /// When, in Unix milliseconds.
-    pub at_ms: u64,
-    /// Who; null for the operator at the machine itself.
-    #[schema(value_type = Option<String>)]
-    pub actor_id: Option<UserId>,
-    /// From which session; null when there was none.
-    #[schema(value_type = Option<String>)]
-    pub session_id: Option<SessionId>,
-    /// From which address; `local` for the operator at the machine.
-    pub address: String,
-    /// What was done, for example `user.create`.
-    pub action: String,
-    /// To what: `user`, `channel`, `invite`, `session`, `settings`, `message`.
-    pub target_kind: String,
-    /// The id of what it was done to.
-    pub target_id: String,
-    /// The record before; null when there was none.
-    #[schema(value_type = Option<Object>)]
-    pub before: Option<serde_json::Value>,
-    /// The record after; null when there is none.
-    #[schema(value_type = Option<Object>)]
-    pub after: Option<serde_json::Value>,
-    /// When it arrived from the other side of a fork, in Unix milliseconds. Absent: it was done on this side.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub late_ms: Option<u64>,
-}
-
-impl Audit {
-    /// The view of a row.
-    #[must_use]
-    pub fn of(index: u64, row: &rows::Audit) -> Self {
-        let json = |text: &str| serde_json::from_str(text).ok();
-        Self {
-            index,
-            at_ms: row.at_ms,
-            actor_id: (row.actor > 0).then_some(UserId(row.actor)),
-            session_id: (row.session > 0).then_some(SessionId(row.session)),
-            address: row.address.clone(),
-            action: row.action.clone(),
-            target_kind: row.target_kind.clone(),
-            target_id: row.target.to_string(),
-            before: json(&row.before),
-            after: json(&row.after),
-            late_ms: (row.late_ms > 0).then_some(row.late_ms),
-        }
-    }
 }
 
 /// Who gets an event.
@@ -772,6 +725,14 @@ pub enum Event {
         #[serde(skip)]
         audience: Audience,
     },
+    /// A profile changed; the node updates its staff directory.
+    #[serde(skip)]
+    CardUpdated {
+        /// Whose.
+        user: UserId,
+        /// The profile as it is now.
+        card: rows::Card,
+    },
     /// A session ended; the node closes its sockets.
     #[serde(skip)]
     SessionEnded {
@@ -816,7 +777,7 @@ impl Event {
             | Self::StatusUpdated { .. }
             | Self::ChatRulesUpdated { .. } => Audience::Everyone,
             Self::ModerationChanged { audience } => *audience,
-            Self::SessionEnded { .. } => Audience::Node,
+            Self::CardUpdated { .. } | Self::SessionEnded { .. } => Audience::Node,
         }
     }
 }

@@ -10,6 +10,7 @@
 //! | `language`, `query`, `part`, `asked` | what was typed; its patterns; what it means for who asks |
 //! | `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
 //! | `names`, `pinyin`, `book` | people and channels by their names |
+//! | `staff` | the staff directory |
 //!
 //! - The index only proposes: a message is found when the state still has it, with these words, where one may read.
 //! - Each node has its own index; it may be deleted at any time while the server is stopped. Backups do not have it.
@@ -39,6 +40,7 @@ mod position;
 mod query;
 mod replay;
 mod simplified;
+mod staff;
 mod terms;
 mod trouble;
 mod units;
@@ -64,6 +66,7 @@ pub use hits::{FileMatch, Hit};
 pub use names::{NameSearch, name_order};
 pub use passage::Passage;
 pub use query::check_limits;
+pub use staff::{StaffIndex, StaffQuery};
 pub use trouble::Trouble;
 
 use attached::Attachments;
@@ -88,6 +91,7 @@ struct Shared {
     distrusted: AtomicBool,
     standing: Mutex<Standing>,
     names: NameBook,
+    staff: StaffIndex,
     attachments: Attachments,
 }
 
@@ -136,6 +140,7 @@ impl SearchIndex {
             distrusted: AtomicBool::new(false),
             standing: Mutex::default(),
             names: NameBook::default(),
+            staff: StaffIndex::default(),
             attachments: Attachments::new(files),
         }))
     }
@@ -150,7 +155,14 @@ impl SearchIndex {
     /// # Errors
     /// A failing state.
     pub fn learn(&self, view: &impl View) -> Result<(), ViewError> {
+        self.0.staff.learn(view)?;
         self.0.names.learn(view)
+    }
+
+    /// The staff directory.
+    #[must_use]
+    pub fn staff(&self) -> &StaffIndex {
+        &self.0.staff
     }
 
     /// The names of people and channels.
@@ -165,6 +177,7 @@ impl SearchIndex {
             self.0.heard.follow(events, to);
         }
         self.0.names.follow(events);
+        self.0.staff.follow(events);
     }
 
     /// How the index stands.

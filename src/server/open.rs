@@ -220,11 +220,12 @@ impl EventSink for Told {
 
     fn publish(&self, events: &[Published], pos: u64, wakes: &mut Vec<Waker>) {
         self.names.follow(events);
-        self.phones.follow(events);
         self.figures.follow(events);
         self.thread_files.follow(events);
         self.search.follow(events, pos);
         self.hub.publish(events, pos, wakes);
+        // After the hub, which notes whom `@online` means.
+        self.phones.follow(events);
     }
 }
 

@@ -12,6 +12,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::refusal::Refusal;
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
+use holdfast_services::actions::mentions::Text;
 use holdfast_services::actions::messages::{SCHEDULING_LEVEL, calling, calls, send};
 use holdfast_store::node::{ProposeError, Role};
 
@@ -38,7 +39,7 @@ async fn do_due(app: &App) {
         let (due, refused) = if row.seq > 0 {
             (true, String::new())
         } else {
-            match ask(app, user, message(app, plan, &row, is_atomic)).await {
+            match ask(app, user, message(app, (user, plan), &row, is_atomic)).await {
                 Ok(()) if is_atomic => continue,
                 Ok(()) => (false, String::new()),
                 Err(Some(refusal)) => (true, refusal.code.as_str().to_owned()),
@@ -58,8 +59,9 @@ async fn do_due(app: &App) {
 }
 
 /// The command that sends a plan's message. Until a pair has finished its upgrade it is an ordinary send, which leaves the plan.
-fn message(app: &App, plan: u64, row: &rows::Planned, is_atomic: bool) -> Command {
-    let calls = calls(&app.names, &app.node, &row.body);
+fn message(app: &App, (user, plan): (UserId, u64), row: &rows::Planned, is_atomic: bool) -> Command {
+    let text = Text { channel: ChannelId(row.channel), writer: Some(user), body: &row.body, chosen: &[] };
+    let calls = calls(&app.names, &app.node, text);
     if is_atomic {
         return Command::SendPlan(SendPlan { plan, channel: row.channel, due_ms: Some(row.at_ms), calls });
     }

@@ -122,3 +122,40 @@ async fn the_authors_in_a_list_are_fetched_by_id_and_a_guest_gets_only_colleague
     owner.api.get("/users?ids=1,x").await.refused(400, "invalid_query");
     server.stop().await;
 }
+
+#[tokio::test]
+async fn online_means_who_was_connected_and_a_reply_and_its_copy_notify_once() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (anna, ben) = (owner.invite("member", &[]).await, owner.invite("member", &[]).await);
+    let channel = owner.channel("private", &[&anna, &ben]).await;
+    anna.say(&channel, "the outing").await;
+    let thread = owner.thread(&channel, 1).await;
+    let mut page = Ws::page(&anna.api).await;
+    send(&owner, &thread, json!({"body": "@all sign up", "also_to_channel": true})).await;
+    owner.say(&channel, "@online cake").await;
+    assert_eq!(
+        [next(&mut page).await, next(&mut page).await],
+        [json!(["mention", "@all sign up"]), json!(["mention", "@online cake"])]
+    );
+    let _later = Ws::page(&ben.api).await;
+    assert_eq!(waiting(&anna).await, json!([["mention", "@online cake"], ["mention", "@all sign up"]]));
+    assert_eq!(waiting(&ben).await, json!([["mention", "@all sign up"]]));
+    assert_eq!(anna.api.get("/mentions").await.expect(200)["items"].as_array().unwrap().len(), 1);
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_scheduled_message_does_not_mark_what_its_author_has_not_seen_as_read() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let anna = owner.invite("member", &[]).await;
+    let channel = owner.channel("private", &[&anna]).await;
+    anna.say(&channel, "the outing").await;
+    let thread = owner.thread(&channel, 1).await;
+    owner.say(&thread, "which day?").await;
+    owner.say(&channel, "@all look").await;
+    let plan = json!({"at_ms": holdfast::node::now_ms() + 600_000, "body": "good morning", "also_to_channel": true});
+    let plan = anna.api.post(&format!("/channels/{thread}/planned"), plan).await.expect(201);
+    anna.api.post(&format!("/planned/{}/send", plan["id"].as_str().unwrap()), json!({})).await.expect(201);
+    assert_eq!(waiting(&anna).await, json!([["mention", "@all look"], ["reply", "which day?"]]));
+    server.stop().await;
+}

@@ -181,11 +181,16 @@ impl Naive {
     /// Gives a command to the node and to this.
     fn order(&mut self, node: &mut Node, envelope: &Envelope) {
         let command = super::scheduled::as_message(envelope, &node.view);
+        let sender = envelope.actor.as_ref().map_or(0, |actor| actor.user);
+        let mut unread = self.read.clone();
+        let is_scheduled = matches!(envelope.command, Some(Command::SendPlan(_)));
+        unread.retain(|(stream, user), read| is_scheduled && *user == sender && *read < self.last(*stream));
         let entry = node.command(envelope);
         let applied = node.apply(&entry);
         let Ok(reply) = &applied.outcome else { return };
         let who = envelope.actor.as_ref().map_or(0, |actor| actor.user);
         self.take((who, &command, reply), &node.view);
+        self.read.extend(unread);
         for write in &applied.writes {
             let Key::Member(channel, user) = write.key else { continue };
             match (&write.before, &write.after) {

@@ -4,6 +4,7 @@
 
 mod cards;
 mod groups;
+mod mentions;
 mod outgoing;
 mod planned;
 mod sidebar;
@@ -501,7 +502,7 @@ fn messages(world: &mut World, line: &Line) -> Made<Command> {
             seq,
             version,
             body: body(line.word(3)?),
-            calls: calls(world, line)?,
+            calls: mentions::calls(world, line)?,
         }),
         _ => Command::DeleteMessage(DeleteMessage { channel, seq, version }),
     })
@@ -639,20 +640,6 @@ fn files(line: &Line) -> Made<Vec<rows::File>> {
     line.option("files").map_or(Ok(Vec::new()), |text| text.split(',').map(file).collect())
 }
 
-/// `calls=mia,max`, or `calls=all`, `calls=online`, `calls=nobody`.
-fn calls(world: &World, line: &Line) -> Made<Option<rows::Calls>> {
-    let Some(names) = line.option("calls") else { return Ok(None) };
-    let mut calls = rows::Calls::default();
-    for name in names.split(',').filter(|name| *name != "nobody") {
-        match name {
-            "all" => calls.set_everybody(rows::Everybody::All),
-            "online" => calls.set_everybody(rows::Everybody::Online),
-            _ => calls.people.push(rows::Called { user: world.names.id('@', name)?, name: name.to_owned() }),
-        }
-    }
-    Ok(Some(calls))
-}
-
 /// `quote=3`, `forward=hall/3`, `receipt=true`, and whom it calls.
 fn extras(world: &World, line: &Line) -> Made<Option<rows::Extras>> {
     let from = |text: &str| {
@@ -663,7 +650,7 @@ fn extras(world: &World, line: &Line) -> Made<Option<rows::Extras>> {
     let extras = rows::Extras {
         quote: line.number("quote")?.unwrap_or_default(),
         forwarded: line.option("forward").map(from).transpose()?,
-        calls: calls(world, line)?,
+        calls: mentions::calls(world, line)?,
         receipt: line.flag("receipt")?.unwrap_or_default(),
         confirmed: 0,
     };

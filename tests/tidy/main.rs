@@ -564,6 +564,7 @@ const BOTH_LANGUAGES: &[&str] = &[
     "docs/BACKUPS",
     "docs/CONSOLE",
     "docs/FILES",
+    "docs/DIRECTORY",
     "docs/FIRST-HOUR",
     "docs/FORWARDING",
     "docs/INTEGRATIONS",

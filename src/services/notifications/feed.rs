@@ -166,7 +166,7 @@ impl Feed {
     fn gather(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
         let mut notes = if self.is_behind { self.catch_up(view, now_ms)? } else { Vec::new() };
         for (talk, seq) in std::mem::take(&mut self.held) {
-            notes.extend(Note::find(view, self.ear.user, talk, seq)?);
+            notes.extend(Note::find(view, &self.by.hub, self.ear.user, (talk, seq))?);
         }
         notes.retain(|note| note.waits && self.shown.get(&note.source).is_none_or(|shown| *shown < note.number));
         notes.sort_by_key(|note| (note.mark(), note.source, note.number));
@@ -176,7 +176,7 @@ impl Feed {
 
     /// What is behind the mark; and learns what the phone may show from before.
     fn catch_up(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
-        let (sources, mut missed) = (Sources::of(view, self.ear.user, now_ms)?, Vec::new());
+        let (sources, mut missed) = (Sources::of(view, &self.by.hub, self.ear.user, now_ms)?, Vec::new());
         let loud = sources.subscriptions.iter().filter(|own| own.every.is_some());
         self.by.phones.hear(self.ear.user, loud.map(|own| own.stream.id));
         // Also those of a muted channel: no event names them when it is muted no more.
@@ -195,7 +195,7 @@ impl Feed {
     /// Takes a notification away when its message waits no more.
     fn settle(&mut self, view: &dyn View, talk: Source) -> Result<Vec<Value>, ViewError> {
         let Some(seq) = self.shown.get(&talk) else { return Ok(Vec::new()) };
-        let kind = match Note::find(view, self.ear.user, talk, *seq)? {
+        let kind = match Note::find(view, &self.by.hub, self.ear.user, (talk, *seq))? {
             Some(note) if note.waits => return Ok(Vec::new()),
             _ if is_readable(view, self.ear.user, talk, *seq)? => "message_clear",
             // Out of the app's list, too.

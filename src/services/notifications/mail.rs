@@ -158,7 +158,7 @@ impl Notifier {
             return Ok(None);
         }
         let since = last.mark.max(rules.since);
-        let mut notes = Sources::of(view, user, now_ms)?.waiting(view, since)?;
+        let mut notes = Sources::of(view, &self.hub, user, now_ms)?.waiting(view, since)?;
         // Of a flood only the latest are seen, and they never get old.
         if notes.len() <= crate::limits::PHONE_NOTICES_MAX
             && notes.iter().all(|note| note.arrived_ms() + after_ms > now_ms)

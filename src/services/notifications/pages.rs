@@ -75,9 +75,9 @@ pub struct Notifications {
 ///
 /// # Errors
 /// A failing state.
-pub fn list(view: &dyn View, user: UserId) -> Result<Notifications, ViewError> {
+pub fn list(view: &dyn View, hub: &Hub, user: UserId) -> Result<Notifications, ViewError> {
     let now_ms = now_ms();
-    let mut notes = Sources::of(view, user, now_ms)?.waiting(view, 0)?;
+    let mut notes = Sources::of(view, hub, user, now_ms)?.waiting(view, 0)?;
     notes.sort_by_key(|note| (matches!(note.reason, Reason::Direct | Reason::Channel), Reverse(note.mark())));
     notes.truncate(NOTIFICATIONS_LISTED_MAX);
     notes.sort_by_key(|note| Reverse(note.mark()));
@@ -104,9 +104,11 @@ fn announce(view: &dyn View, hub: &Hub, change: Change) -> Result<(), ViewError>
         Ok(())
     };
     match change {
-        Change::Plan { user, id, at_ms } => send(user, Note::find(view, user, Source::Plan(id), at_ms)?),
+        Change::Plan { user, id, at_ms } => send(user, Note::find(view, hub, user, (Source::Plan(id), at_ms))?),
         Change::Message { id, seq } => {
-            let Some((stream, message)) = Stream::find(view, id)?.zip(Facts::of(view, id, seq)?) else { return Ok(()) };
+            let Some((stream, message)) = Stream::find(view, id)?.zip(Facts::of(view, hub, id, seq)?) else {
+                return Ok(());
+            };
             for user in hub.notified_members(stream.channel_id()) {
                 if let Some(own) = Subscription::of(view, user, &stream)? {
                     send(user, Note::of_message(view, &own, &message)?)?;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use holdfast_base::clock::now_ms;
 use holdfast_core::event::{Event, Message};
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
-use holdfast_core::rows::{Everybody, NotifyLevel};
+use holdfast_core::rows::NotifyLevel;
 use holdfast_store::node::Published;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -99,7 +99,7 @@ impl State {
 
     fn arrives(&self, message: &Message) {
         let (talk, seq) = (message.channel_id, Some(message.seq));
-        if message.receipt.is_some() || message.everybody == Some(Everybody::All) {
+        if message.receipt.is_some() || message.everybody.is_some() || !message.departments.is_empty() {
             return self.people.values().for_each(|person| person.tell(talk, seq));
         }
         let loud = self.loud.range((talk, UserId(0))..=(talk, UserId(u64::MAX))).map(|(_, user)| *user);

@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
-use holdfast_core::chat::extras;
+use holdfast_core::chat::{copies, extras, receipts};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Everybody, NotifyLevel};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 use serde::Serialize;
 use utoipa::ToSchema;
+
+use crate::realtime::Hub;
 
 /// Why a user is notified. If several apply, it is the first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -62,14 +64,30 @@ pub(super) struct Facts {
     extras: Arc<rows::Extras>,
     /// The author of the message that it quotes.
     quoted: Option<u64>,
+    request: Option<receipts::Request>,
+    /// Of `@online`: the members who were connected when it was sent, in order.
+    online: Arc<[UserId]>,
+    /// Of a reply's copy in the channel: the reply.
+    original: Option<Box<(Stream, Facts)>>,
 }
 
 impl Facts {
-    pub(super) fn of(view: &dyn View, id: ChannelId, seq: u64) -> Result<Option<Self>, ViewError> {
+    pub(super) fn of(view: &dyn View, hub: &Hub, id: ChannelId, seq: u64) -> Result<Option<Self>, ViewError> {
         let Some(row) = view.row::<rows::Message>(Key::Message(id, seq))? else { return Ok(None) };
         let extras = extras::of_message(view, (id, seq))?.unwrap_or_default();
-        let quoted = if extras.quote == 0 { None } else { view.row::<rows::Message>(Key::Message(id, extras.quote))? };
-        Ok(Some(Self { seq, row, extras, quoted: quoted.map(|row| row.sender) }))
+        let request = if extras.receipt { receipts::Request::of(view, (id, seq))? } else { None };
+        let is_for_online = extras.calls.as_ref().is_some_and(|calls| calls.everybody() == Everybody::Online);
+        let online = if is_for_online { hub.online_at(row.id) } else { Arc::default() };
+        let (mut quoted, mut original) = (None, None);
+        // A copy always quotes the root of its thread, and that is no reply to the root's author.
+        if extras.quote > 0 {
+            if let Some((thread, reply)) = copies::original(view, (id, seq))? {
+                original = Stream::find(view, thread)?.zip(Self::of(view, hub, thread, reply)?).map(Box::new);
+            } else {
+                quoted = view.row::<rows::Message>(Key::Message(id, extras.quote))?.map(|row| row.sender);
+            }
+        }
+        Ok(Some(Self { seq, row, extras, quoted, request, online, original }))
     }
 }
 
@@ -103,13 +121,11 @@ impl Subscription {
 
     /// Why a message notifies the user, whether it is read or not.
     pub(super) fn reason(&self, view: &dyn View, message: &Facts) -> Result<Option<Reason>, ViewError> {
-        let Facts { row, extras, quoted, .. } = message;
-        let mentions = |calls: &rows::Calls| {
-            calls.everybody() == Everybody::All || calls.people.iter().any(|one| one.user == self.user.0)
-        };
-        Ok(if row.sender == self.user.0 {
+        let Facts { row, extras, quoted, request, online, .. } = message;
+        let mentions = |calls: &rows::Calls| calls.mentions(self.user) || online.binary_search(&self.user).is_ok();
+        Ok(if row.sender == self.user.0 || self.is_told_by_original(view, message)? {
             None
-        } else if extras.receipt && self.is_asked(view, row)? {
+        } else if request.map_or(Ok(false), |request| request.awaits(view, self.user))? {
             Some(Reason::Confirm)
         } else if extras.calls.as_ref().is_some_and(mentions) {
             Some(Reason::Mention)
@@ -120,9 +136,10 @@ impl Subscription {
         })
     }
 
-    fn is_asked(&self, view: &dyn View, row: &rows::Message) -> Result<bool, ViewError> {
-        let member = view.row::<rows::Member>(Key::Member(self.stream.channel_id(), self.user))?;
-        Ok(member.is_some_and(|member| member.joined_ms <= row.created_ms)
-            && view.get(&Key::Confirmed(row.id, self.user))?.is_none())
+    /// A reply and its copy in the channel notify once: the reply if it can.
+    fn is_told_by_original(&self, view: &dyn View, message: &Facts) -> Result<bool, ViewError> {
+        let Some((thread, reply)) = message.original.as_deref() else { return Ok(false) };
+        let Some(there) = Self::of(view, self.user, thread)? else { return Ok(false) };
+        Ok(there.reason(view, reply)?.is_some_and(|reason| reason == Reason::Confirm || there.read_seq < u64::MAX))
     }
 }

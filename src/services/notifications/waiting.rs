@@ -15,6 +15,7 @@ use super::rule::{Facts, Reason, Stream, Subscription};
 use crate::limits::{
     NOTICE_AGE_MS_MAX, NOTICE_PROVIDER_MS_MAX, NOTICE_THREADS_MAX, PAGE_CHUNK_ROWS, PHONE_NOTICES_MAX,
 };
+use crate::realtime::Hub;
 
 /// What a notification stands for. A phone shows one for each.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,14 +52,19 @@ pub(super) struct Note {
 
 impl Note {
     /// Finds one by its source and number, whether it waits or not.
-    pub(super) fn find(view: &dyn View, user: UserId, source: Source, number: u64) -> Result<Option<Self>, ViewError> {
+    pub(super) fn find(
+        view: &dyn View,
+        hub: &Hub,
+        user: UserId,
+        (source, number): (Source, u64),
+    ) -> Result<Option<Self>, ViewError> {
         match source {
             Source::Plan(id) => {
                 let plan = view.row::<rows::Planned>(Key::Planned(user, id))?.filter(|plan| plan.at_ms == number);
                 plan.map_or(Ok(None), |plan| Self::of_plan(view, user, id, &plan))
             }
             Source::Stream(id) => {
-                let Some((own, message)) = subscription(view, user, id)?.zip(Facts::of(view, id, number)?) else {
+                let Some((own, message)) = subscription(view, user, id)?.zip(Facts::of(view, hub, id, number)?) else {
                     return Ok(None);
                 };
                 Self::of_message(view, &own, &message)
@@ -125,6 +131,7 @@ fn subscription(view: &dyn View, user: UserId, id: ChannelId) -> Result<Option<S
 
 /// The streams that may notify a user, and the user's plans.
 pub(super) struct Sources {
+    hub: Hub,
     user: UserId,
     now_ms: u64,
     pub(super) subscriptions: Vec<Subscription>,
@@ -133,7 +140,7 @@ pub(super) struct Sources {
 }
 
 impl Sources {
-    pub(super) fn of(view: &dyn View, user: UserId, now_ms: u64) -> Result<Self, ViewError> {
+    pub(super) fn of(view: &dyn View, hub: &Hub, user: UserId, now_ms: u64) -> Result<Self, ViewError> {
         let (mut subscriptions, mut requests) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
         let channels = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
         let mut threads = BTreeSet::new();
@@ -155,7 +162,7 @@ impl Sources {
                 subscriptions.extend(subscription(view, user, id)?);
             }
         }
-        Ok(Self { user, now_ms, subscriptions, requests })
+        Ok(Self { hub: hub.clone(), user, now_ms, subscriptions, requests })
     }
 
     /// What waits behind the mark `since`.
@@ -204,7 +211,7 @@ impl Sources {
             if notes.len() > PHONE_NOTICES_MAX && !personal.contains(&seq) {
                 continue;
             }
-            if let Some(message) = Facts::of(view, id, seq)? {
+            if let Some(message) = Facts::of(view, &self.hub, id, seq)? {
                 notes.extend(Note::of_message(view, own, &message)?);
             }
             if notes.last().is_some_and(|note| note.mark() <= since) {
@@ -228,7 +235,8 @@ fn personal(view: &dyn View, own: &Subscription, (first, last): (u64, u64)) -> R
     let range = Key::Extras(id, first)..=Key::Extras(id, last);
     for (key, extras) in view.rows::<rows::Extras>(range, Direction::Down, PAGE_CHUNK_ROWS)? {
         let Key::Extras(_, seq) = key else { continue };
-        found.extend((extras.quote > 0 || extras.receipt).then_some(seq));
+        let is_for_online = extras.calls.as_ref().is_some_and(|calls| calls.everybody() == rows::Everybody::Online);
+        found.extend((extras.quote > 0 || extras.receipt || is_for_online).then_some(seq));
     }
     Ok(found)
 }

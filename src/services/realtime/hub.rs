@@ -25,6 +25,7 @@ use tokio::sync::Notify;
 
 use super::changes::{Change, Changes};
 use super::events::{DurableEvent, PassingEvent, encode, encode_event, write_json};
+use super::online::OnlineMentions;
 use super::outbox::CloseReason;
 use super::ring::Subject;
 use super::ring::{Content, Kept, Ring};
@@ -61,6 +62,7 @@ struct State {
     /// How many sessions get `notification` events.
     notified: usize,
     changes: Changes,
+    online_mentions: OnlineMentions,
 }
 
 /// The hub. Clones share it.
@@ -200,6 +202,11 @@ impl Hub {
         users.sort_unstable();
         users.dedup();
         users
+    }
+
+    /// The members who were connected when a message with `@online` was sent, in order.
+    pub(crate) fn online_at(&self, message: u64) -> Arc<[UserId]> {
+        self.state.lock().online_mentions.of(message)
     }
 
     /// Sends a `notification` event. Not durable, not kept.
@@ -427,6 +434,12 @@ impl State {
                     session.unsubscribe(*channel_id);
                 }
             }
+            Event::MessageCreated { message } | Event::MessageUpdated { message }
+                if message.everybody == Some(rows::Everybody::Online) =>
+            {
+                let sessions = self.channels.get(&message.heard_in()).into_iter().flatten();
+                self.online_mentions.note(message.id.0, sessions.map(|session| session.user).collect());
+            }
             Event::ChatRulesUpdated { rules } => self.read_marks_hidden = rules.read_marks_hidden,
             Event::SessionEnded { user, session } => self.end_session(*user, *session),
             Event::UserUpdated { user } => {
@@ -515,7 +528,7 @@ fn encode_all(events: &[Published], wanted: &[bool]) -> Vec<Option<Bytes>> {
     let mut ends = Vec::with_capacity(events.len());
     for (at, (published, wanted)) in events.iter().zip(wanted).enumerate() {
         payload.clear();
-        if *wanted && !matches!(published.event, Event::SessionEnded { .. }) {
+        if *wanted && published.event.audience() != Audience::Node {
             write_json(&mut payload, &DurableEvent { event: &published.event, pos: told_pos(events, at) });
             websocket_frame::encode_text(&mut frames, &payload);
         }

@@ -6,6 +6,7 @@
 mod changes;
 mod events;
 mod hub;
+mod online;
 mod outbox;
 mod protocol;
 mod read_marks;

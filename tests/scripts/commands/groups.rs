@@ -1,7 +1,8 @@
 //! Conversations of several people, and what keeps conversations decent.
 
 use holdfast::core::command::{
-AddToGroup, CloseReport, Command, DecideReport, OpenGroup, ReportMessage, SendMessage, SendTranscript, SetSlowMode, SuspendMember, AllowReplies,
+    AddToGroup, AllowReplies, CloseReport, Command, DecideReport, OpenGroup, ReportMessage, SendMessage,
+    SendTranscript, SetSlowMode, SuspendMember,
 };
 use holdfast::core::keys::Key;
 use holdfast::core::rows;

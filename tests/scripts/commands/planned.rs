@@ -3,7 +3,8 @@
 use holdfast::core::command::{Command, EndPlan, Plan, SaveDraft, ScheduleMessage, SendPlan, UpdatePlan};
 use holdfast::core::rows::PlanContent;
 
-use super::{Line, Made, body, calls, extras, files};
+use super::mentions::calls;
+use super::{Line, Made, body, extras, files};
 use crate::scripts::world::{START_MS, World};
 
 /// - `draft hall "text"`; with `seen=9000` it goes on from the draft of t+9000ms (0: there was none).

@@ -26,9 +26,9 @@ export function ConversationKeys(): null {
 
   useEffect(() => {
     const sidebarOrder = () => {
-      const { channels, calls, sidebar } = store.get();
+      const { channels, notifications, sidebar } = store.get();
       const collator = new Intl.Collator(currentLocale(), { numeric: true, sensitivity: "base" });
-      const order = { titles, calls, collator, open, sections: sidebar.sections, directRows: 0 };
+      const order = { titles, notifications, collator, open, sections: sidebar.sections, directRows: 0 };
       return listRows(Object.values(channels), order).flatMap((row) => (row.type === "entry" ? [row.entry] : []));
     };
     const onKey = (event: KeyboardEvent) => {

@@ -10,6 +10,7 @@ import { currentLocale } from "../i18n";
 import { InboxRow } from "../inbox/InboxRow";
 import { useModeration } from "../moderation/load";
 import { useSidebar } from "../sidebar/load";
+import { DirectoryRow } from "../staff/load";
 import { useLive, useStore } from "../store/live";
 import { isAdmin } from "../store/state";
 import { Icon } from "../ui/icons";
@@ -60,6 +61,7 @@ export function Sidebar() {
       </UnstyledButton>
       <InboxRow />
       <ThreadsRow />
+      <DirectoryRow />
       {moderation ? <moderation.NewsRow /> : null}
       {narrow && none ? (
         <div className="ch-welcome">

@@ -22,6 +22,7 @@ import { loadBeside, saveBeside } from "./beside";
 import { loadOutbox } from "./keep";
 import { NotificationFeed } from "./notification-feed";
 import { endsByReading } from "./notifications";
+import { forgetLabels } from "./namesakes";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
 import {
@@ -104,6 +105,8 @@ export class LiveStore {
         if (event.event === "status.updated") withPart(loadPeople, ({ hear }) => hear(event));
         if (event.event === "channel.created") this.needUsers(event.entry.channel.group?.user_ids ?? []);
         if (event.event === "channel.updated") this.needUsers(event.channel.group?.user_ids ?? []);
+        if (event.event === "user.created" || event.event === "user.updated")
+          forgetLabels(event.user, this.state.users);
         for (const id of touched) void this.askAgain(id);
         if (event.event === "message.created") this.needUsers([event.message.sender_id]);
         this.notifications.hear(event);
@@ -211,10 +214,11 @@ export class LiveStore {
 
   /** What waits in a message box beside its text. */
   attached(channelId: string): Attached {
-    const { quote, receipt, also } = this.state.beside[channelId] ?? {};
+    const { quote, receipt, also, mentions } = this.state.beside[channelId] ?? {};
     const beside = {
       ...(quote ? { quote_seq: quote.seq } : {}),
       ...(receipt ? { receipt } : {}),
+      ...(mentions ? { mentions } : {}),
       ...(also ? { also_to_channel: also } : {}),
     };
     return { files: this.state.trays[channelId] ?? [], beside };
@@ -261,8 +265,8 @@ export class LiveStore {
     this.sender.remove(item);
   }
 
-  async edit(message: Message, body: string): Promise<void> {
-    this.messageKnown(await this.orDone(calls.editMessage(message, body), (now) => now.body === body));
+  async edit(message: Message, body: string, { mentions }: Beside = {}): Promise<void> {
+    this.messageKnown(await this.orDone(calls.editMessage(message, body, mentions), (now) => now.body === body));
   }
 
   async remove(message: Message): Promise<void> {

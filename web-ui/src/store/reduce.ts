@@ -10,6 +10,8 @@ type Marked = NonNullable<ChannelEntry["unread_from"]> & { channel_id: string };
 
 /** How long a sign of typing is shown after the last event. */
 export const TYPING_SHOWN_MS = 6_000;
+/** How the client ID of a scheduled message ends. Such a message leaves unread what its author has not read. */
+const SCHEDULED_CLIENT_ID_END = "706c-616e6e656421";
 
 export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): LiveState {
   const state = event.event === "message.updated" ? deletionSeen(held, event.message) : held;
@@ -91,7 +93,10 @@ function messageCreated(held: LiveState, message: Message): LiveState {
   next = withTimeline(messagesSeen(next, [message]), message.channel_id, (held) => addCreated(held, message));
   if (message.sender_id === state.me.id) {
     // Whoever writes has read: the server moves the mark with the message, and tells nobody, as everybody can do this.
-    next = readTo(dropOutbox(next, message.client_id), message.channel_id, message.seq);
+    next = dropOutbox(next, message.client_id);
+    const read = entryOf(next, message.channel_id)?.member.read_seq ?? 0;
+    const skipsUnread = message.client_id.endsWith(SCHEDULED_CLIENT_ID_END) && read < message.seq - 1;
+    if (!skipsUnread) next = readTo(next, message.channel_id, message.seq);
   }
   return typingOver(next, message.channel_id, message.sender_id);
 }

@@ -8,3 +8,4 @@ export { Paste } from "./paste/Paste";
 export { Shortcuts } from "./Shortcuts";
 export { Tools } from "./Tools";
 export { ready } from "./texts";
+export { Unreached } from "./Unreached";

@@ -1,7 +1,7 @@
 //! The messages that call one by name, or everybody.
 
 use axum::extract::State;
-use holdfast_core::chat::calls;
+use holdfast_core::chat::{calls, copies};
 use holdfast_core::event::Message;
 use holdfast_core::ids::ChannelId;
 
@@ -24,6 +24,8 @@ pub(crate) async fn list(
         let view = app.node.projection();
         let places = calls::of_user(view, user.id(), before)?.into_iter();
         let places = places.map(|(message, place)| (message, (ChannelId(place.channel), place.seq)));
+        // A reply that was also sent to the channel is listed once, as its copy.
+        let places = places.filter(|(_, place)| !matches!(copies::copy(view, *place), Ok(Some(_))));
         let by_others = |message: Message| Some(message).filter(|message| message.sender_id != user.id());
         Ok(page_of(view, (&user, limit), places, by_others)?)
     };

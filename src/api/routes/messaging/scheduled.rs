@@ -8,6 +8,7 @@ use holdfast_core::command::{Command, EndPlan, Plan, SaveDraft, ScheduleMessage}
 use holdfast_core::event::{Draft, Planned};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::rows;
+use holdfast_services::actions::mentions::{ChosenMention, Text};
 use holdfast_services::actions::messages::{self, SCHEDULING_LEVEL};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -73,6 +74,9 @@ pub(crate) struct PlannedCreate {
     /// The text that is sent then.
     #[serde(default)]
     body: String,
+    /// The people who were chosen for names in the text.
+    #[serde(default)]
+    mentions: Vec<ChosenMention>,
     /// The message that one wants to be reminded of, instead of a text.
     #[serde(default)]
     seq: Option<u64>,
@@ -92,10 +96,11 @@ pub(crate) struct PlannedCreate {
 
 impl PlannedCreate {
     /// What the message has beside text and files.
-    fn extras(&self, app: &App) -> Option<rows::Extras> {
+    fn extras(&self, app: &App, channel: ChannelId, user: &Authed) -> Option<rows::Extras> {
         // A pair that has not finished its upgrade stores the text alone, and resolves its mentions when it is sent.
         let stores_mentions = self.seq.unwrap_or(0) == 0 && app.node.level() >= SCHEDULING_LEVEL;
-        let calls = messages::calls(&app.names, &app.node, &self.body).filter(|_| stores_mentions);
+        let text = Text { channel, writer: Some(user.id()), body: &self.body, chosen: &self.mentions };
+        let calls = messages::calls(&app.names, &app.node, text).filter(|_| stores_mentions);
         let (quote, receipt) = (self.quote_seq.unwrap_or(0), self.receipt);
         let extras = rows::Extras { quote, calls, receipt, ..rows::Extras::default() };
         (extras != rows::Extras::default()).then_some(extras)
@@ -113,8 +118,12 @@ pub(crate) async fn create(
     Json(body): Json<PlannedCreate>,
 ) -> Result<(StatusCode, axum::Json<Planned>), ApiError> {
     let files = app.files.take(user.id(), &body.files).await?;
-    let content =
-        rows::PlanContent { files, extras: body.extras(&app), also_to_channel: body.also_to_channel, edits: 0 };
+    let content = rows::PlanContent {
+        files,
+        extras: body.extras(&app, id, &user),
+        also_to_channel: body.also_to_channel,
+        edits: 0,
+    };
     let (channel, seq, at_ms) = (id.0, body.seq.unwrap_or(0), body.at_ms);
     let command = if content == rows::PlanContent::default() {
         Command::Plan(Plan { channel, seq, body: body.body, at_ms })

@@ -8,10 +8,12 @@ use holdfast_core::chat::Reply;
 use holdfast_core::chat::planned::scheduled::content;
 use holdfast_core::command::{Command, SendPlan, UpdatePlan};
 use holdfast_core::event::{File, Message, Planned};
+use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows;
 use holdfast_core::view::{View as _, ViewExt as _};
+use holdfast_services::actions::mentions::{ChosenMention, Text};
 use holdfast_services::actions::messages;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
@@ -30,6 +32,9 @@ pub(crate) struct PlannedEdit {
     /// Markdown; may be empty when there are files.
     #[serde(default)]
     body: Option<String>,
+    /// The people who were chosen for names in the text. Other names keep the people whom they mentioned.
+    #[serde(default)]
+    mentions: Vec<ChosenMention>,
     /// The IDs of your complete uploads to add.
     #[serde(default)]
     add_files: Vec<String>,
@@ -68,8 +73,10 @@ pub(crate) async fn edit(
     files.extend(app.files.take(user.id(), &change.add_files).await?);
     let body = change.body.unwrap_or_else(|| row.body.clone());
     let mut extras = old.extras.clone().unwrap_or_default();
-    if body != row.body || extras.calls.is_none() {
-        extras.calls = messages::calls(&app.names, &app.node, &body);
+    if body != row.body || extras.calls.is_none() || !change.mentions.is_empty() {
+        let text =
+            Text { channel: ChannelId(row.channel), writer: Some(user.id()), body: &body, chosen: &change.mentions };
+        extras.calls = messages::calls_replacing(&app.names, &app.node, extras.calls.as_ref(), text);
     }
     extras.quote = if change.remove_quote { 0 } else { extras.quote };
     extras.receipt = change.receipt.unwrap_or(extras.receipt);
@@ -118,7 +125,8 @@ pub(crate) async fn send_now(
     Place(plan): Place<u64>,
 ) -> Result<(StatusCode, axum::Json<Message>), ApiError> {
     let row = app.node.projection().row::<rows::Planned>(Key::Planned(user.id(), plan))?.unwrap_or_default();
-    let calls = messages::calls(&app.names, &app.node, &row.body);
+    let text = Text { channel: ChannelId(row.channel), writer: Some(user.id()), body: &row.body, chosen: &[] };
+    let calls = messages::calls(&app.names, &app.node, text);
     let command = Command::SendPlan(SendPlan { plan, channel: row.channel, due_ms: None, calls });
     let sent = expect_reply!(app.act(user.caller(), command).await?, Reply::Sent(sent) => sent)?;
     readable(&app, &user, sent.channel)?;

@@ -10,5 +10,5 @@ use crate::{ApiError, App, Problem};
 #[utoipa::path(get, path = "/notifications", tag = "messages", security(("bearer" = [])),
     responses((status = 200, body = Notifications), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(State(app): State<App>, user: Authed) -> Result<axum::Json<Notifications>, ApiError> {
-    app.look(move |app| Ok(pages::list(app.node.projection(), user.id())?)).await.map(axum::Json)
+    app.look(move |app| Ok(pages::list(app.node.projection(), &app.hub, user.id())?)).await.map(axum::Json)
 }

@@ -1,6 +1,7 @@
 //! The audit log beyond what other rules write into it: records of what changes no state, what a reader may see of a record, and its export.
 
 pub(crate) mod commands;
+pub(crate) mod events;
 pub(crate) mod row;
 
 use std::borrow::Cow;

@@ -7,7 +7,7 @@ pub(crate) mod commands;
 pub(crate) mod events;
 pub(crate) mod row;
 
-use super::{Context, Reply, Ruled, extras, groups, threads, copies};
+use super::{Context, Reply, Ruled, copies, extras, groups, threads};
 use crate::audit::{self, Act};
 use crate::command::UpdateFileRules;
 use crate::event;

@@ -157,7 +157,39 @@ pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendP
     // First, or the files would count twice. A refusal below undoes it.
     remove(ctx, user, plan, &row)?;
     let message = SendMessage { body: row.body.clone(), files, extras, ..message };
-    if also_to_channel { copies::send(ctx, rings, &message) } else { messages::send(ctx, rings, &message) }
+    let unread = unread_marks(ctx, user, ChannelId(row.channel))?;
+    let reply =
+        if also_to_channel { copies::send(ctx, rings, &message) } else { messages::send(ctx, rings, &message) }?;
+    // Sending moves the sender's read marks, but the author of a scheduled message is not there to read.
+    if let Some((key, row)) = unread.channel {
+        ctx.changes.put(key, (*row).clone())?;
+    }
+    if let Some((key, row)) = unread.thread {
+        ctx.changes.put(key, (*row).clone())?;
+    }
+    Ok(reply)
+}
+
+/// The rows with a user's read marks in a stream and in its channel, where something is unread.
+struct UnreadMarks {
+    channel: Option<(Key, Arc<rows::Membership>)>,
+    thread: Option<(Key, Arc<rows::Following>)>,
+}
+
+fn unread_marks(ctx: &Context<'_>, user: UserId, id: ChannelId) -> Ruled<UnreadMarks> {
+    let view = &ctx.changes;
+    let channel = view.row::<rows::Thread>(Key::Thread(id))?.map_or(id, |thread| ChannelId(thread.channel));
+    let last_seq =
+        |id| view.row::<rows::ChannelHead>(Key::ChannelHead(id)).map(|head| head.map_or(0, |head| head.last_seq));
+    let (in_channel, in_thread) = (last_seq(channel)?, last_seq(id)?);
+    let (member, follower) = (Key::Membership(user, channel), Key::Following(user, id));
+    Ok(UnreadMarks {
+        channel: view.row::<rows::Membership>(member)?.filter(|row| row.read_seq < in_channel).map(|row| (member, row)),
+        thread: view
+            .row::<rows::Following>(follower)?
+            .filter(|row| row.read_seq < in_thread)
+            .map(|row| (follower, row)),
+    })
 }
 
 /// Takes a stored file off a scheduled message, for an admin. Returns whether it had the file.

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use prost::Message as _;
 
-use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, sessions, transcripts, pins};
+use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, pins, sessions, transcripts};
 use crate::access::stream;
 use crate::audit::{self, Act};
 use crate::command::{

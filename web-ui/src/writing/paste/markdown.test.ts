@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { chatMarkup } from "../../chat/markup";
-import { callsEverybody, mentions } from "../../store/mention";
+import { behindSigns, callsEverybody } from "../../store/mention";
 import { formattedPaste, plainPaste } from "./markdown";
 
 const markup = chatMarkup();
@@ -106,7 +106,7 @@ test.each([
 });
 
 describe("pasted text mentions nobody", () => {
-  const ben = { id: "1", username: "ben", display_name: "本" };
+  const mentionsBen = (text: string) => behindSigns(text.toLowerCase()).some((rest) => /^(?:ben|本)/.test(rest));
   const texts = [
     "tell @ben and @all",
     "请＠所有人注意",
@@ -118,7 +118,7 @@ describe("pasted text mentions nobody", () => {
   ];
   test.each(texts)("%j", (text) => {
     for (const markdown of [paste(`<p><b>${text}</b></p>`), plainPaste(text)]) {
-      expect([mentions(markdown, ben), callsEverybody(markdown)], markdown).toEqual([false, false]);
+      expect([mentionsBen(markdown), callsEverybody(markdown)], markdown).toEqual([false, false]);
     }
   });
   test("also right behind a link", () => {
