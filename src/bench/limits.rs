@@ -129,6 +129,8 @@ pub const BENCH_BACKUP_CLIENTS: usize = 100;
 pub const BENCH_IMPORT_PEOPLE: u64 = 10_000;
 /// How often the `directory` scenario opens each screen.
 pub const BENCH_DIRECTORY_ROUNDS: usize = 20;
+/// Items in the inbox that it opens: as many as the server lists.
+pub const BENCH_INBOX_MESSAGES: u64 = 500;
 /// Sizes of the files, in turn: documents, screenshots, photos, a presentation, a video. Most are small, most bytes are in
 /// large ones.
 pub const BENCH_FILE_SIZES: [u64; 16] = [

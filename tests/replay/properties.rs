@@ -86,13 +86,7 @@ impl Watched {
         let view = &self.node.view;
         let actor = envelope.actor.as_ref().map_or(0, |actor| actor.user);
         let guest = user(view, actor).is_some_and(|row| row.role() == Role::Guest);
-        let hidden_channel = |id: u64| {
-            let row = view.row::<rows::Channel>(Key::Channel(ChannelId(id))).unwrap();
-            let secret =
-                row.is_some_and(|row| guest || matches!(row.kind(), ChannelKind::Direct | ChannelKind::Private));
-            let inside = view.get(&Key::Member(ChannelId(id), UserId(actor))).unwrap().is_some();
-            secret && !inside && !crate::replay::decency::was_inside(view, id, actor)
-        };
+        let hidden_channel = |id: u64| is_hidden(view, id, actor, guest);
         let hidden_stream = |id: u64| {
             let thread = view.row::<rows::Thread>(Key::Thread(ChannelId(id))).unwrap();
             hidden_channel(thread.map_or(id, |row| row.channel))
@@ -197,6 +191,13 @@ fn shares_a_channel(view: &holdfast::projection::memory_view::MemoryView, one: u
         view.iter().filter_map(in_channel).collect()
     };
     !channels(one).is_disjoint(&channels(other))
+}
+
+fn is_hidden(view: &MemoryView, channel: u64, actor: u64, guest: bool) -> bool {
+    let row = view.row::<rows::Channel>(Key::Channel(ChannelId(channel))).unwrap();
+    let secret = row.is_some_and(|row| guest || matches!(row.kind(), ChannelKind::Direct | ChannelKind::Private));
+    let inside = view.get(&Key::Member(ChannelId(channel), UserId(actor))).unwrap().is_some();
+    secret && !inside && !crate::replay::decency::was_inside(view, channel, actor)
 }
 
 /// A client id within a sender's latest sends names one message; any other makes one.

@@ -28,7 +28,7 @@ fn reply(channel: u64, client_id: Vec<u8>) -> Command {
 /// One of each.
 pub(crate) fn samples(plan: u64, channel: u64) -> Vec<Command> {
     let (at_ms, body, content) = (1_800_000_000_000, "明天见".to_owned(), Some(content(true)));
-    let calls = Some(Calls { people: Vec::new(), everybody: 1 });
+    let calls = Some(Calls { everybody: 1, ..Calls::default() });
     vec![
         Command::ScheduleMessage(ScheduleMessage { channel, at_ms, body: body.clone(), content: content.clone() }),
         Command::UpdatePlan(UpdatePlan { plan, at_ms: Some(at_ms), version: 2, body, content }),

@@ -17,10 +17,11 @@ use serde_json::{Value, json};
 
 use super::Notifier;
 use super::phones::{Bell, Ear};
-use super::rule::{Reason, Stream};
+use super::rule::Stream;
 use super::waiting::{Note, Source, Sources, followed, is_resting};
 use super::words::{Words, by_talk, link};
 use crate::limits;
+use crate::realtime::Reason;
 
 /// From where on a phone wants to be told.
 #[derive(Clone, Copy)]

@@ -19,7 +19,6 @@ mod words;
 
 pub use feed::Since;
 pub use phones::Phones;
-pub use rule::Reason;
 
 /// What phones and mail work with.
 #[derive(Clone)]

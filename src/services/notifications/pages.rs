@@ -5,61 +5,30 @@ use std::cmp::Reverse;
 
 use holdfast_base::clock::now_ms;
 use holdfast_core::event::Root;
-use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::ids::UserId;
 use holdfast_core::view::{View, ViewError};
 use holdfast_store::node::Node;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-use super::rule::{Facts, Reason, Stream, Subscription};
+use super::rule::{Facts, Stream, Subscription};
 use super::waiting::{Note, Source, Sources, is_in_quiet_hours};
 use crate::limits::{NOTIFICATION_CHARS_MAX, NOTIFICATIONS_LISTED_MAX};
-use crate::realtime::{Change, Hub};
+use crate::realtime::{Change, Hub, Notification, Reason};
 
-/// Something that waits for a user.
-#[derive(Clone, Serialize, ToSchema)]
-pub struct Notification {
-    /// The id of the message, or of the reminder or scheduled message.
-    id: String,
-    /// Why the user is notified.
-    reason: Reason,
-    /// The channel or thread.
-    #[schema(value_type = String)]
-    channel_id: ChannelId,
-    /// The message there; 0 for a scheduled message.
-    seq: u64,
-    /// In a thread: the message that it replies to.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(required = false)]
-    root: Option<Root>,
-    /// The author.
-    #[schema(value_type = String)]
-    sender_id: UserId,
-    /// The first 300 characters of the text. Empty for a reminder of a message that the user can no longer read.
-    body: String,
-    /// The name of the first file, if there is no text.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(required = false)]
-    file: Option<String>,
-    /// When it arrived or became due, in Unix milliseconds.
-    at_ms: u64,
-}
-
-impl Notification {
-    fn of(view: &dyn View, note: &Note) -> Result<Self, ViewError> {
-        let files = if note.row.body.is_empty() { note.files(view)? } else { Default::default() };
-        Ok(Self {
-            id: if let Source::Plan(id) = note.source { id } else { note.row.id }.to_string(),
-            reason: note.reason,
-            channel_id: note.stream.id,
-            seq: note.seq,
-            root: note.stream.root.map(|seq| Root { channel_id: note.stream.channel_id(), seq }),
-            sender_id: UserId(note.row.sender),
-            body: note.row.body.chars().take(NOTIFICATION_CHARS_MAX).collect(),
-            file: files.files.first().map(|file| file.name.clone()),
-            at_ms: note.arrived_ms(),
-        })
-    }
+fn shown(view: &dyn View, note: &Note) -> Result<Notification, ViewError> {
+    let files = if note.row.body.is_empty() { note.files(view)? } else { Default::default() };
+    Ok(Notification {
+        id: if let Source::Plan(id) = note.source { id } else { note.row.id }.to_string(),
+        reason: note.reason,
+        channel_id: note.stream.id,
+        seq: note.seq,
+        root: note.stream.root.map(|seq| Root { channel_id: note.stream.channel_id(), seq }),
+        sender_id: UserId(note.row.sender),
+        body: note.row.body.chars().take(NOTIFICATION_CHARS_MAX).collect(),
+        file: files.files.first().map(|file| file.name.clone()),
+        at_ms: note.arrived_ms(),
+    })
 }
 
 /// What waits for a user.
@@ -81,7 +50,7 @@ pub fn list(view: &dyn View, hub: &Hub, user: UserId) -> Result<Notifications, V
     notes.sort_by_key(|note| (matches!(note.reason, Reason::Direct | Reason::Channel), Reverse(note.mark())));
     notes.truncate(NOTIFICATIONS_LISTED_MAX);
     notes.sort_by_key(|note| Reverse(note.mark()));
-    let items = notes.iter().map(|note| Notification::of(view, note)).collect::<Result<_, _>>()?;
+    let items = notes.iter().map(|note| shown(view, note)).collect::<Result<_, _>>()?;
     Ok(Notifications { items, quiet: is_in_quiet_hours(view, user, now_ms)? })
 }
 
@@ -99,7 +68,7 @@ pub async fn dispatch(node: Node, hub: Hub) {
 fn announce(view: &dyn View, hub: &Hub, change: Change) -> Result<(), ViewError> {
     let send = |user: UserId, note: Option<Note>| -> Result<(), ViewError> {
         if let Some(note) = note.filter(|note| note.waits) {
-            hub.notify(user, Notification::of(view, &note)?, is_in_quiet_hours(view, user, now_ms())?);
+            hub.notify(user, shown(view, &note)?, is_in_quiet_hours(view, user, now_ms())?);
         }
         Ok(())
     };

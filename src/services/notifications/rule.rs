@@ -7,31 +7,8 @@ use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Everybody, NotifyLevel};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
-use serde::Serialize;
-use utoipa::ToSchema;
 
-use crate::realtime::Hub;
-
-/// Why a user is notified. If several apply, it is the first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-#[schema(as = NotificationReason)]
-pub enum Reason {
-    /// The message requests a confirmation that the user has not given.
-    Confirm,
-    /// It mentions the user, a group of the user, or everyone.
-    Mention,
-    /// It quotes the user, or is in a thread that the user follows.
-    Reply,
-    /// It is in a direct or group conversation.
-    Direct,
-    /// It is in a channel that the user has set to all messages.
-    Channel,
-    /// A reminder is due.
-    Reminder,
-    /// A scheduled message could not be sent.
-    Unsent,
-}
+use crate::realtime::{Hub, Reason};
 
 /// A channel or a thread.
 #[derive(Clone)]

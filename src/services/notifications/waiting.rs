@@ -11,11 +11,11 @@ use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
 use jiff::tz::TimeZone;
 
-use super::rule::{Facts, Reason, Stream, Subscription};
+use super::rule::{Facts, Stream, Subscription};
 use crate::limits::{
     NOTICE_AGE_MS_MAX, NOTICE_PROVIDER_MS_MAX, NOTICE_THREADS_MAX, PAGE_CHUNK_ROWS, PHONE_NOTICES_MAX,
 };
-use crate::realtime::Hub;
+use crate::realtime::{Hub, Reason};
 
 /// What a notification stands for. A phone shows one for each.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,10 +6,10 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Shows};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
-use super::rule::Reason;
 use super::waiting::Note;
 use crate::limits::{NOTICE_CHARS_MAX, PHONE_NOTICES_MAX};
 use crate::outgoing_webhooks::sender_name;
+use crate::realtime::Reason;
 
 /// Speaks to one person.
 pub(super) struct Words<'a> {

@@ -9,8 +9,8 @@ use utoipa::openapi::schema::{OneOfBuilder, Schema};
 use utoipa::openapi::{Ref, RefOr};
 use utoipa::{PartialSchema, ToSchema};
 
+use super::notification::Notification;
 use crate::limits;
-use crate::notifications::pages::Notification;
 
 /// One frame of each event, a line each, as a server sent it.
 const EXAMPLES: &str = include_str!("events.jsonl");

@@ -25,13 +25,13 @@ use tokio::sync::Notify;
 
 use super::changes::{Change, Changes};
 use super::events::{DurableEvent, PassingEvent, encode, encode_event, write_json};
+use super::notification::Notification;
 use super::online::OnlineMentions;
 use super::outbox::CloseReason;
 use super::ring::Subject;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
 use crate::limits;
-use crate::notifications::pages::Notification;
 
 /// Numbers for the status page and the metrics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -6,6 +6,7 @@
 mod changes;
 mod events;
 mod hub;
+mod notification;
 mod online;
 mod outbox;
 mod protocol;
@@ -18,6 +19,7 @@ pub mod takeover;
 pub(crate) use changes::Change;
 pub use events::LiveEvent;
 pub use hub::Hub;
+pub use notification::{Notification, Reason};
 pub use outbox::CloseReason;
 pub use protocol::handshake_accept;
 pub use read_marks::ReadMarks;

@@ -1367,10 +1367,27 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The messages of a channel that have files, the newest first; `files` has only those that were asked for. */
+        /** The messages of a channel and the replies in its threads that have files, the newest first; `files` has only those that were asked for. */
         get: operations["get_channels_channel_id_files"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/group-members": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Adds people to a group message. They can read its whole history, and a notice in it names them. */
+        post: operations["post_channels_channel_id_group-members"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1534,6 +1551,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/messages/{seq}/files/{file_id}/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A read-only preview of a text, CSV, Word or Excel file, for those who may download it. A file without one gets 422 with the code
+         *     `preview_encrypted`, `preview_damaged`, `preview_too_large` or `preview_unsupported`.
+         */
+        get: operations["get_channels_channel_id_messages_seq_files_file_id_preview"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/messages/{seq}/reactions": {
         parameters: {
             query?: never;
@@ -1576,7 +1613,8 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /** Whether a message asks the caller to confirm it, and how many have done so. */
+        get: operations["get_channels_channel_id_messages_seq_receipt"];
         /** Confirms a message whose sender asks for it. */
         put: operations["put_channels_channel_id_messages_seq_receipt"];
         post?: never;
@@ -1593,7 +1631,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Who is asked to confirm a message, by user id: the members of its channel but its sender. Nobody, when it does not ask for that. */
+        /**
+         * Who is asked to confirm a message, by user id: the members of its channel except its sender, bots, disabled accounts and those who
+         *     joined later. A member who has confirmed is always listed. Nobody, when it does not ask for that.
+         */
         get: operations["get_channels_channel_id_messages_seq_receipts"];
         put?: never;
         post?: never;
@@ -1655,6 +1696,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/messages/{seq}/transcript": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** All messages of the transcript that a message has. */
+        get: operations["get_channels_channel_id_messages_seq_transcript"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/picture": {
         parameters: {
             query?: never;
@@ -1680,7 +1738,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The pinned messages of a channel, the latest pinned first: all of them, as there are few. */
+        /** The pinned messages and replies of a channel, the latest pinned first: all of them, as there are few. */
         get: operations["get_channels_channel_id_pins"];
         put?: never;
         post?: never;
@@ -1749,9 +1807,27 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** How far each member has read. It is told in channels of up to 1,000 members, and unless the organisation hides it. */
+        /** How far each member has read; in a thread, each member who follows it. It is told in channels of up to 1,000 members, and unless the organisation hides it. */
         get: operations["get_channels_channel_id_read-marks"];
         put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/replies": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Whether all members of an announcement channel may reply in threads. False for every other kind of channel. */
+        get: operations["get_channels_channel_id_replies"];
+        /** Allows all members of an announcement channel to reply in threads, or turns that off again. For the channel's managers. */
+        put: operations["put_channels_channel_id_replies"];
         post?: never;
         delete?: never;
         options?: never;
@@ -1811,6 +1887,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/transcripts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Forwards several messages as one. The server copies their texts, files, authors and times. */
+        post: operations["post_channels_channel_id_transcripts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/typing": {
         parameters: {
             query?: never;
@@ -1836,7 +1929,10 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Marks a conversation as unread from a message on. The read mark stays where it is; when it moves, this is over. */
+        /**
+         * Marks a conversation or a thread as unread from a message on. The read mark stays where it is; when it moves, this is over.
+         *     Marking a thread also follows it.
+         */
         put: operations["put_channels_channel_id_unread"];
         post?: never;
         /** Takes that back: one has read again what one wanted to. */
@@ -2450,6 +2546,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/notifications": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** What notifies you and is not yet read, confirmed or dismissed. Phones and email follow the same rule. */
+        get: operations["get_notifications"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/outgoing": {
         parameters: {
             query?: never;
@@ -2603,6 +2716,58 @@ export interface paths {
         post?: never;
         /** Takes back what one has put off, or has seen. */
         delete: operations["delete_planned_plan_id"];
+        options?: never;
+        head?: never;
+        /** Edits a scheduled message, also one that was refused. Its time stays. */
+        patch: operations["patch_planned_plan_id"];
+        trace?: never;
+    };
+    "/api/v1/planned/{plan_id}/files/{file_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Downloads a file of your own scheduled message, also after you have left its conversation. */
+        get: operations["get_planned_plan_id_files_file_id"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/planned/{plan_id}/send": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sends a scheduled message now. It is sent once, however often this is called; if it is refused, it stays as it was. */
+        post: operations["post_planned_plan_id_send"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/planned/{plan_id}/time": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Reschedules a message or snoozes a reminder. One that was due or refused waits again. */
+        put: operations["put_planned_plan_id_time"];
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -4528,6 +4693,16 @@ export interface components {
          * @enum {string}
          */
         ConflictState: "open" | "kept" | "taken" | "merged";
+        /** @description The thread reply that a channel message is a copy of. The copy's `quote` is the thread's root. */
+        CopyOf: {
+            /** @description The thread. */
+            channel_id: string;
+            /**
+             * Format: int64
+             * @description The reply's place there.
+             */
+            seq: number;
+        };
         /**
          * @description What to do about a conflict.
          * @enum {string}
@@ -4851,6 +5026,31 @@ export interface components {
             /** @description The worst of the checks. */
             verdict: "ok" | "warn" | "fail";
         };
+        /** @description A read-only view of a file's content. Every string is plain text. */
+        DocumentPreview: {
+            /** @description The encoding in which the file was read, by its WHATWG name. */
+            encoding: string;
+            /** @enum {string} */
+            kind: "text";
+            /** @description The text; lines end with a line feed. */
+            text: string;
+            /** @description The file has more than this. */
+            truncated: boolean;
+        } | {
+            /** @description Its paragraphs and tables in order. */
+            blocks: components["schemas"]["PreviewBlock"][];
+            /** @enum {string} */
+            kind: "document";
+            /** @description The file has more than this. */
+            truncated: boolean;
+        } | {
+            /** @enum {string} */
+            kind: "workbook";
+            /** @description Its visible sheets in order. */
+            sheets: components["schemas"]["PreviewSheet"][];
+            /** @description The file has more sheets than these. */
+            truncated: boolean;
+        };
         /** @description What one was writing in a conversation. */
         Draft: {
             /** @description The text; empty: there is none any more. */
@@ -5021,6 +5221,29 @@ export interface components {
             seq: number;
             /** @description By whom. */
             user_id: string;
+        } | {
+            /** @description The thread. */
+            channel_id: string;
+            /** @enum {string} */
+            event: "reply.pinned";
+            /** @description Whether it is pinned now. */
+            pinned: boolean;
+            /** @description The message that the thread replies to. The reply is among the pins of its channel. */
+            root: components["schemas"]["Root"];
+            /**
+             * Format: int64
+             * @description The reply's number in the thread.
+             */
+            seq: number;
+            /** @description By whom. */
+            user_id: string;
+        } | {
+            /** @description Whether all members may reply now. */
+            allowed: boolean;
+            /** @description The channel. */
+            channel_id: string;
+            /** @enum {string} */
+            event: "replies.updated";
         } | {
             /** @description Where. */
             channel_id: string;
@@ -5424,7 +5647,7 @@ export interface components {
             last_ms: number;
             /**
              * Format: int64
-             * @description The newest answer.
+             * @description The newest answer; 0: none yet.
              */
             last_seq: number;
             /** @description One is not notified of answers. */
@@ -5438,6 +5661,7 @@ export interface components {
             root: components["schemas"]["Root"];
             /** @description Which. */
             thread_id: string;
+            unread_from?: null | components["schemas"]["UnreadFrom"];
         };
         /** @description The threads that one follows. */
         FollowedThreads: {
@@ -5483,6 +5707,11 @@ export interface components {
             /** @description Somebody gave it a name; else `name` lists its people. */
             named: boolean;
             /** @description Who is in it. */
+            user_ids: string[];
+        };
+        /** @description Whom to add to a group message. */
+        GroupAddition: {
+            /** @description The users. Those who are in the group already are skipped. */
             user_ids: string[];
         };
         /** @description With whom to speak. */
@@ -6004,6 +6233,8 @@ export interface components {
         List_Planned: {
             /** @description The items. */
             items: {
+                /** @description It is a reply that will also be sent to the channel. Absent: no. */
+                also_to_channel?: boolean;
                 /**
                  * Format: int64
                  * @description When, in Unix milliseconds.
@@ -6015,15 +6246,32 @@ export interface components {
                 channel_id: string;
                 /** @description Its time has come: a reminder, or a text that could not be sent. */
                 due: boolean;
+                /** @description Its files, in their order. Absent: it has none. */
+                files?: components["schemas"]["File"][];
                 /** @description Its id. */
                 id: string;
+                /** @description Whom it mentions by name. Absent: nobody. */
+                mentions?: components["schemas"]["Mention"][];
+                /**
+                 * Format: int64
+                 * @description The `seq` of the message that it quotes. Absent: none.
+                 */
+                quote_seq?: number | null;
+                /** @description Everybody will be asked to confirm it. Absent: no. */
+                receipt?: boolean;
                 /** @description Why the text could not be sent: the code of the refusal. Null: it was not refused. */
                 refused?: string | null;
+                root?: null | components["schemas"]["Root"];
                 /**
                  * Format: int64
                  * @description The message that one is reminded of; null: the text is sent.
                  */
                 seq?: number | null;
+                /**
+                 * Format: int64
+                 * @description For `If-Match`; 1 when it was never edited.
+                 */
+                version: number;
             }[];
         };
         /** @description A whole list. */
@@ -6099,6 +6347,30 @@ export interface components {
                 until_ms: number;
                 /** @description Who. */
                 user: components["schemas"]["User"];
+            }[];
+        };
+        /** @description A whole list. */
+        List_TranscriptEntry: {
+            /** @description The items. */
+            items: {
+                /** @description Who sent it. */
+                author: components["schemas"]["TranscriptAuthor"];
+                /** @description Markdown. */
+                body: string;
+                /**
+                 * Format: int64
+                 * @description When, in Unix milliseconds.
+                 */
+                created_ms: number;
+                /**
+                 * Format: int32
+                 * @description How many forwarded messages it is nested in.
+                 */
+                depth: number;
+                /** @description Its files. They are among the files of the message that has the transcript, and are downloaded from there. */
+                files: components["schemas"]["File"][];
+                /** @description Its author forwarded the deeper entries that follow; it has no text or files of its own. */
+                forwarded: boolean;
             }[];
         };
         /** @description A whole list. */
@@ -6230,6 +6502,24 @@ export interface components {
          *       "pos": "4722",
          *       "seq": 1,
          *       "user_id": "1764313200000000001"
+         *     }
+         * @example {
+         *       "channel_id": "1764316900000001024",
+         *       "event": "reply.pinned",
+         *       "pinned": true,
+         *       "pos": "4722",
+         *       "root": {
+         *         "channel_id": "1764316800000001024",
+         *         "seq": 1
+         *       },
+         *       "seq": 1,
+         *       "user_id": "1764313200000000001"
+         *     }
+         * @example {
+         *       "allowed": true,
+         *       "channel_id": "1764316800000001024",
+         *       "event": "replies.updated",
+         *       "pos": "4722"
          *     }
          * @example {
          *       "channel_id": "1764316800000001024",
@@ -6476,7 +6766,8 @@ export interface components {
          *         "due": false,
          *         "id": "1764316800000003072",
          *         "refused": null,
-         *         "seq": null
+         *         "seq": null,
+         *         "version": 1
          *       },
          *       "pos": "4736"
          *     }
@@ -6505,6 +6796,19 @@ export interface components {
          *       "online": [
          *         "1764314100000002048"
          *       ]
+         *     }
+         * @example {
+         *       "event": "notification",
+         *       "notification": {
+         *         "at_ms": 1764317100000,
+         *         "body": "@all The tide turns at six.",
+         *         "channel_id": "1764316800000001024",
+         *         "id": "1764317100000004096",
+         *         "reason": "mention",
+         *         "sender_id": "1764313200000000001",
+         *         "seq": 1
+         *       },
+         *       "quiet": false
          *     }
          */
         LiveEvent: components["schemas"]["DurableEvent"] | components["schemas"]["PassingEvent"];
@@ -6883,12 +7187,15 @@ export interface components {
         };
         /** @description One message. */
         Message: {
+            /** @description It is the notice that its sender added these users to the group. Absent: no. */
+            added?: string[];
             /** @description Markdown; empty once deleted. */
             body: string;
             /** @description Where it is. */
             channel_id: string;
             /** @description The sender's own id for it, a UUID. */
             client_id: string;
+            copy_of?: null | components["schemas"]["CopyOf"];
             /**
              * Format: int64
              * @description When it was sent, in Unix milliseconds.
@@ -6933,6 +7240,7 @@ export interface components {
              */
             seq: number;
             thread?: null | components["schemas"]["Thread"];
+            transcript?: null | components["schemas"]["TranscriptSummary"];
             /**
              * Format: int32
              * @description For `If-Match`; 1 when it was never changed.
@@ -6941,6 +7249,8 @@ export interface components {
         };
         /** @description A message to be sent. */
         MessageCreate: {
+            /** @description For a reply: also send it to the thread's channel. */
+            also_to_channel?: boolean;
             /** @description Markdown; may be empty when there are files. */
             body: string;
             /**
@@ -7190,7 +7500,7 @@ export interface components {
             mail_off: boolean;
             /**
              * Format: int32
-             * @description From this minute of the day on, phone and mail wait...
+             * @description From this minute of the day on, pages are silent and phone and mail wait...
              * @default 0
              */
             quiet_from: number;
@@ -7205,6 +7515,44 @@ export interface components {
              * @default
              */
             time_zone: string;
+        };
+        /** @description Something that waits for a user. */
+        Notification: {
+            /**
+             * Format: int64
+             * @description When it arrived or became due, in Unix milliseconds.
+             */
+            at_ms: number;
+            /** @description The first 300 characters of the text. Empty for a reminder of a message that the user can no longer read. */
+            body: string;
+            /** @description The channel or thread. */
+            channel_id: string;
+            /** @description The name of the first file, if there is no text. */
+            file?: string | null;
+            /** @description The id of the message, or of the reminder or scheduled message. */
+            id: string;
+            /** @description Why the user is notified. */
+            reason: components["schemas"]["NotificationReason"];
+            root?: null | components["schemas"]["Root"];
+            /** @description The author. */
+            sender_id: string;
+            /**
+             * Format: int64
+             * @description The message there; 0 for a scheduled message.
+             */
+            seq: number;
+        };
+        /**
+         * @description Why a user is notified. If several apply, it is the first.
+         * @enum {string}
+         */
+        NotificationReason: "confirm" | "mention" | "reply" | "direct" | "channel" | "reminder" | "unsent";
+        /** @description What waits for a user. */
+        Notifications: {
+            /** @description The newest first, up to 500. Beyond that, ordinary messages of channels and direct conversations are left out first. */
+            items: components["schemas"]["Notification"][];
+            /** @description The user's quiet hours are in effect: show no pop-up and play no sound. */
+            quiet: boolean;
         };
         /**
          * @description When a channel may notify its member.
@@ -7486,6 +7834,7 @@ export interface components {
             looked_at: boolean;
             /** @description Where the message stands. */
             place_id: string;
+            root?: null | components["schemas"]["Root"];
             /**
              * Format: int64
              * @description Its number there.
@@ -7761,12 +8110,15 @@ export interface components {
         Page_Message: {
             /** @description The items. */
             items: {
+                /** @description It is the notice that its sender added these users to the group. Absent: no. */
+                added?: string[];
                 /** @description Markdown; empty once deleted. */
                 body: string;
                 /** @description Where it is. */
                 channel_id: string;
                 /** @description The sender's own id for it, a UUID. */
                 client_id: string;
+                copy_of?: null | components["schemas"]["CopyOf"];
                 /**
                  * Format: int64
                  * @description When it was sent, in Unix milliseconds.
@@ -7811,6 +8163,7 @@ export interface components {
                  */
                 seq: number;
                 thread?: null | components["schemas"]["Thread"];
+                transcript?: null | components["schemas"]["TranscriptSummary"];
                 /**
                  * Format: int32
                  * @description For `If-Match`; 1 when it was never changed.
@@ -7861,6 +8214,7 @@ export interface components {
                 reason: components["schemas"]["ReportReason"];
                 /** @description Who reported it. */
                 reporter_id: string;
+                root?: null | components["schemas"]["Root"];
                 /** @description Who wrote it. */
                 sender_id: string;
                 /**
@@ -7887,6 +8241,7 @@ export interface components {
                 read_seq?: number | null;
                 /** @description The message that it answers; its `thread` tells of the answers. */
                 root: components["schemas"]["Message"];
+                unread_from?: null | components["schemas"]["UnreadFrom"];
             }[];
             /** @description Where the next page begins; null at the end. */
             next_cursor?: string | null;
@@ -8257,6 +8612,12 @@ export interface components {
             text: string;
         } | {
             /** @enum {string} */
+            event: "notification";
+            notification?: null | components["schemas"]["Notification"];
+            /** @description The user's quiet hours are in effect: show no pop-up and play no sound. */
+            quiet: boolean;
+        } | {
+            /** @enum {string} */
             event: "presence";
             /** @description Who went. */
             offline: string[];
@@ -8372,6 +8733,8 @@ export interface components {
         };
         /** @description A message that is sent later, or a reminder of one. */
         Planned: {
+            /** @description It is a reply that will also be sent to the channel. Absent: no. */
+            also_to_channel?: boolean;
             /**
              * Format: int64
              * @description When, in Unix milliseconds.
@@ -8383,18 +8746,37 @@ export interface components {
             channel_id: string;
             /** @description Its time has come: a reminder, or a text that could not be sent. */
             due: boolean;
+            /** @description Its files, in their order. Absent: it has none. */
+            files?: components["schemas"]["File"][];
             /** @description Its id. */
             id: string;
+            /** @description Whom it mentions by name. Absent: nobody. */
+            mentions?: components["schemas"]["Mention"][];
+            /**
+             * Format: int64
+             * @description The `seq` of the message that it quotes. Absent: none.
+             */
+            quote_seq?: number | null;
+            /** @description Everybody will be asked to confirm it. Absent: no. */
+            receipt?: boolean;
             /** @description Why the text could not be sent: the code of the refusal. Null: it was not refused. */
             refused?: string | null;
+            root?: null | components["schemas"]["Root"];
             /**
              * Format: int64
              * @description The message that one is reminded of; null: the text is sent.
              */
             seq?: number | null;
+            /**
+             * Format: int64
+             * @description For `If-Match`; 1 when it was never edited.
+             */
+            version: number;
         };
         /** @description Something that is put off. */
         PlannedCreate: {
+            /** @description For a reply: also send it to the thread's channel. */
+            also_to_channel?: boolean;
             /**
              * Format: int64
              * @description When, in Unix milliseconds: at most a year ahead.
@@ -8402,17 +8784,141 @@ export interface components {
             at_ms: number;
             /** @description The text that is sent then. */
             body?: string;
+            /** @description The IDs of your complete uploads, in the order in which they are shown. */
+            files?: string[];
+            /** @description The people who were chosen for names in the text. */
+            mentions?: components["schemas"]["ChosenMention"][];
+            /**
+             * Format: int64
+             * @description The `seq` of a message in the same conversation that this one quotes.
+             */
+            quote_seq?: number | null;
+            /** @description Ask everybody to confirm it. */
+            receipt?: boolean;
             /**
              * Format: int64
              * @description The message that one wants to be reminded of, instead of a text.
              */
             seq?: number | null;
         };
+        /** @description Changes to a scheduled message. What is absent stays as it is. */
+        PlannedEdit: {
+            /** @description The IDs of your complete uploads to add. */
+            add_files?: string[];
+            /** @description For a reply: whether it is also sent to the channel. */
+            also_to_channel?: boolean | null;
+            /** @description Markdown; may be empty when there are files. */
+            body?: string | null;
+            /** @description The people who were chosen for names in the text. Other names keep the people whom they mentioned. */
+            mentions?: components["schemas"]["ChosenMention"][];
+            /** @description Whether everybody is asked to confirm it. */
+            receipt?: boolean | null;
+            /** @description The IDs of its files to remove. */
+            remove_files?: string[];
+            /** @description Stop quoting a message. */
+            remove_quote?: boolean;
+        };
+        /** @description A new time. */
+        PlannedTime: {
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds: at most a year ahead.
+             */
+            at_ms: number;
+        };
         /** @description Who is online. */
         Presence: {
             /** @description The users with at least one open connection. */
             online: string[];
         };
+        /** @description A part of a document. */
+        PreviewBlock: {
+            /** @description A paragraph, heading or list item. */
+            paragraph: components["schemas"]["PreviewParagraph"];
+        } | {
+            /** @description The rows of a table. */
+            table: components["schemas"]["PreviewCell"][][];
+        };
+        /** @description A cell of a document's table. */
+        PreviewCell: {
+            /**
+             * Format: int32
+             * @description How many columns it spans.
+             */
+            columns: number;
+            /** @description Its paragraphs, including those of nested tables. */
+            paragraphs: components["schemas"]["PreviewParagraph"][];
+            /**
+             * Format: int32
+             * @description How many rows it spans.
+             */
+            rows: number;
+        };
+        /** @description A merged cell, by indexes into the `rows` and `columns` of its sheet. */
+        PreviewMerge: {
+            /** @description Its first column. */
+            column: number;
+            /** @description How many columns it spans. */
+            columns: number;
+            /** @description Its first row. */
+            row: number;
+            /** @description How many rows it spans. */
+            rows: number;
+        };
+        /** @description A paragraph, heading or list item. */
+        PreviewParagraph: {
+            /** @description It is centred. */
+            centred?: boolean;
+            /**
+             * Format: int32
+             * @description The depth of a list item, from 0.
+             */
+            depth?: number | null;
+            /**
+             * Format: int32
+             * @description The level of a heading, from 1.
+             */
+            heading?: number | null;
+            /** @description The number or bullet of a list item, such as `2.1` or `•`. */
+            marker?: string | null;
+            /** @description Its text. */
+            runs: components["schemas"]["PreviewRun"][];
+        };
+        /** @description A row of a sheet. */
+        PreviewRow: {
+            /** @description Its cells, formatted as in the spreadsheet. Empty cells at the end are left out. */
+            cells: string[];
+            /**
+             * Format: int32
+             * @description Its number in the spreadsheet, from 1.
+             */
+            number: number;
+        };
+        /** @description A piece of a paragraph with one style. */
+        PreviewRun: {
+            /** @description How it looks. */
+            styles?: components["schemas"]["PreviewStyle"][];
+            /** @description Its text, with tabs and line feeds. */
+            text: string;
+        };
+        /** @description A sheet without its hidden rows and columns and its empty rows. */
+        PreviewSheet: {
+            /** @description The letters of its columns. */
+            columns: string[];
+            /** @description Its merged cells. */
+            merges: components["schemas"]["PreviewMerge"][];
+            /** @description Its name; empty for a CSV file. */
+            name: string;
+            /** @description Its rows. */
+            rows: components["schemas"]["PreviewRow"][];
+            /** @description The sheet has more than this. */
+            truncated: boolean;
+        };
+        /**
+         * @description A style of a run.
+         * @enum {string}
+         */
+        PreviewStyle: "bold" | "italic" | "underline" | "strike" | "superscript" | "subscript" | "image";
         /** @description A problem as clients see it (`application/problem+json`). */
         Problem: {
             /** @description With `not_active`: the address of the active node, as far as this one knows. */
@@ -8604,6 +9110,21 @@ export interface components {
             /** @description Whoever asks has. Only in answers to who reads messages; absent: no. */
             mine?: boolean;
         };
+        /** @description The progress of a request to confirm. */
+        ReceiptStatus: {
+            /** @description The caller is asked, and may have confirmed already. */
+            asked: boolean;
+            /**
+             * Format: int32
+             * @description How many users have confirmed.
+             */
+            confirmed: number;
+            /**
+             * Format: int32
+             * @description Those, plus the users who have yet to confirm. In a channel of more than 200 members only the sender gets it; others get null.
+             */
+            total?: number | null;
+        };
         /** @description The last mail to somebody, which the mail server did not take. */
         RefusedMail: {
             address: string;
@@ -8612,6 +9133,11 @@ export interface components {
             at_ms: number;
             /** @description The recipient's sign-in name. */
             username: string;
+        };
+        /** @description Who may reply to announcements. */
+        ReplySetting: {
+            /** @description All members may reply in threads; otherwise only those who may post. */
+            allowed: boolean;
         };
         /** @description A message that somebody has reported. */
         Report: {
@@ -8640,6 +9166,7 @@ export interface components {
             reason: components["schemas"]["ReportReason"];
             /** @description Who reported it. */
             reporter_id: string;
+            root?: null | components["schemas"]["Root"];
             /** @description Who wrote it. */
             sender_id: string;
             /**
@@ -9098,14 +9625,31 @@ export interface components {
             /** @description People whose names have it, the nearest first: only on the first page, and only when there are no filters and phrases. */
             people: components["schemas"]["User"][];
         };
+        /** @description A file of a message whose name or text has some of what was looked for. */
+        SearchFileMatch: {
+            /** @description Its place in the message's `files`, from 0. */
+            index: number;
+            /** @description Its name. */
+            name: string;
+            /** @description Where `name` has what was looked for, in order. */
+            name_highlights: components["schemas"]["Highlight"][];
+            /** @description About 200 characters of its text around a match, on one line; null if the name was enough. */
+            passage?: string | null;
+            /** @description Where `passage` has what was looked for, in order. */
+            passage_highlights: components["schemas"]["Highlight"][];
+        };
         /** @description A message that was found. */
         SearchHit: {
             /** @description What kind of channel it is. */
             channel_kind: components["schemas"]["ChannelKind"];
             /** @description The name of its channel; empty for a direct one. */
             channel_name: string;
+            /** @description The files that have the words which `body` lacks. */
+            file_matches: components["schemas"]["SearchFileMatch"][];
             /** @description Where its `body` has what was looked for, in order. */
             highlights: components["schemas"]["Highlight"][];
+            /** @description Whether one is a member of that channel; false only with `include_unjoined`. */
+            joined: boolean;
             /** @description The message. */
             message: components["schemas"]["Message"];
         };
@@ -9684,11 +10228,59 @@ export interface components {
             read_seq?: number | null;
             /** @description The message that it answers; its `thread` tells of the answers. */
             root: components["schemas"]["Message"];
+            unread_from?: null | components["schemas"]["UnreadFrom"];
         };
         /** @description A set-up token to be checked. */
         TokenBody: {
             /** @description The setup code, or the token of the setup link. */
             token: string;
+        };
+        /** @description The author of a message in a transcript. */
+        TranscriptAuthor: {
+            /** @description The user, webhook or slash command. */
+            id: string;
+            /** @description Its name when the message was forwarded. */
+            name: string;
+        };
+        /** @description Messages to forward as one. */
+        TranscriptCreate: {
+            /**
+             * Format: uuid
+             * @description A UUID generated by the client: a resend with the same one returns the first message.
+             */
+            client_id: string;
+            /** @description 1 to 100 messages in any order: of one channel, or of one thread with or without its root. */
+            sources: components["schemas"]["ForwardedPlace"][];
+        };
+        /** @description One message of a transcript. */
+        TranscriptEntry: {
+            /** @description Who sent it. */
+            author: components["schemas"]["TranscriptAuthor"];
+            /** @description Markdown. */
+            body: string;
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds.
+             */
+            created_ms: number;
+            /**
+             * Format: int32
+             * @description How many forwarded messages it is nested in.
+             */
+            depth: number;
+            /** @description Its files. They are among the files of the message that has the transcript, and are downloaded from there. */
+            files: components["schemas"]["File"][];
+            /** @description Its author forwarded the deeper entries that follow; it has no text or files of its own. */
+            forwarded: boolean;
+        };
+        /** @description What a card needs to show of a transcript. */
+        TranscriptSummary: {
+            /** @description Their first authors: up to 3. */
+            authors: components["schemas"]["TranscriptAuthor"][];
+            /** @description How many messages were forwarded, without nested ones. */
+            count: number;
+            /** @description The first messages: up to 4, each with up to 300 characters of its text. */
+            first: components["schemas"]["TranscriptEntry"][];
         };
         /** @description A mention that reaches nobody. */
         UnreachedMention: {
@@ -13368,6 +13960,39 @@ export interface operations {
             };
         };
     };
+    "post_channels_channel_id_group-members": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["GroupAddition"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChannelEntry"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_channels_channel_id_integrations: {
         parameters: {
             query?: never;
@@ -13784,6 +14409,8 @@ export interface operations {
                 download?: boolean;
                 /** @description Of a picture, a smaller one instead: its longer side has at most so many points. There are 96 (a square), 360 and 1600. */
                 preview?: number;
+                /** @description Of a long image, such as a scrolling screenshot, a preview of its top instead; of another image, its largest preview. */
+                top?: boolean;
             };
             header?: never;
             path: {
@@ -13809,6 +14436,37 @@ export interface operations {
                 };
                 content: {
                     "application/octet-stream": unknown;
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_channels_channel_id_messages_seq_files_file_id_preview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+                file_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DocumentPreview"];
                 };
             };
             "4XX": {
@@ -13908,6 +14566,36 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Reaction"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_channels_channel_id_messages_seq_receipt: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReceiptStatus"];
                 };
             };
             "4XX": {
@@ -14098,6 +14786,36 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ThreadEntry"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_channels_channel_id_messages_seq_transcript: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_TranscriptEntry"];
                 };
             };
             "4XX": {
@@ -14350,6 +15068,68 @@ export interface operations {
             };
         };
     };
+    get_channels_channel_id_replies: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReplySetting"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_channels_channel_id_replies: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ReplySetting"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReplySetting"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     "put_channels_channel_id_slow-mode": {
         parameters: {
             query?: never;
@@ -14461,6 +15241,48 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_channels_channel_id_transcripts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["TranscriptCreate"];
+            };
+        };
+        responses: {
+            /** @description It was there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
             };
             "4XX": {
                 headers: {
@@ -15857,6 +16679,33 @@ export interface operations {
             };
         };
     };
+    get_notifications: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Notifications"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_outgoing: {
         parameters: {
             query?: never;
@@ -16184,6 +17033,154 @@ export interface operations {
             };
         };
     };
+    patch_planned_plan_id: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path: {
+                plan_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PlannedEdit"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Planned"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_planned_plan_id_files_file_id: {
+        parameters: {
+            query?: {
+                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                ticket?: string;
+            };
+            header?: never;
+            path: {
+                plan_id: string;
+                file_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": unknown;
+                };
+            };
+            206: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": unknown;
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_planned_plan_id_send: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                plan_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It was sent already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_planned_plan_id_time: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                plan_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PlannedTime"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Planned"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_presence: {
         parameters: {
             query?: never;
@@ -16380,6 +17377,8 @@ export interface operations {
                 before?: string;
                 /** @description The IANA time zone of the days in `q`; the organisation's if absent. */
                 time_zone?: string;
+                /** @description `true`: also searches the public and announcement channels that one has not joined but could. It adds nothing for guests. */
+                include_unjoined?: boolean;
             };
             header?: never;
             path?: never;
@@ -17414,6 +18413,8 @@ export interface operations {
                 disabled?: boolean;
                 /** @description Only people who are not in this channel. */
                 not_in?: string;
+                /** @description Only these people: up to 200 ids, separated by commas. */
+                ids?: string;
             };
             header?: never;
             path?: never;

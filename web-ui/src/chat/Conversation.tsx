@@ -14,7 +14,7 @@ import { useMarks } from "../marks/load";
 import { usePlanned } from "../planned/load";
 import { ShownHit } from "../search/ShownHit";
 import { useLive, useStore } from "../store/live";
-import {directPeer, isEditable, may, isAmongPeople} from "../store/state";
+import { directPeer, isAmongPeople, isEditable, may } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";

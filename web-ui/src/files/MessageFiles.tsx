@@ -55,8 +55,14 @@ export function MessageFiles({ message, only }: { message: Message; only?: reado
       {files.map((file, at) =>
         // One file may be there twice.
         isPicture(file) ? null : (
-          // biome-ignore lint/suspicious/noArrayIndexKey: a message keeps its files in their order
-          <Row key={at} message={message} file={file} index={(message.files ?? []).indexOf(file)} addressOf={addressOf} />
+          <Row
+            // biome-ignore lint/suspicious/noArrayIndexKey: a message keeps its files in their order
+            key={at}
+            message={message}
+            file={file}
+            index={(message.files ?? []).indexOf(file)}
+            addressOf={addressOf}
+          />
         ),
       )}
     </div>

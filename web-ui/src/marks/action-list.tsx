@@ -93,7 +93,8 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
       inToolbar: true,
       run: marking.pin,
     },
-    isEditable(message, meId) && !archived && { label: t("chat.edit"), icon: icon("edit"), key: "edit", inToolbar: true, run: onEdit },
+    isEditable(message, meId) &&
+      !archived && { label: t("chat.edit"), icon: icon("edit"), key: "edit", inToolbar: true, run: onEdit },
     dialog("forward", t("marks.forward"), "send"),
     { label: t("marks.select"), icon: icon("check"), run: () => startSelection(message) },
     planned && dialog("remind", t("planned.remind"), "bell"),

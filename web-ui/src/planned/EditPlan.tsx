@@ -50,7 +50,12 @@ export function EditPlan({ plan, onClose }: { plan: Plan; onClose: () => void })
     const add_files = added > 0 ? await (await store.uploads()).finished(store.attached(tray).files) : [];
     const { quote, receipt, also } = options;
     const change = { body: trimmed(text), add_files, remove_files: [...removed], remove_quote: !quote };
-    await edit(base.current, { ...change, receipt, also_to_channel: also, mentions: store.attached(tray).beside.mentions ?? [] });
+    await edit(base.current, {
+      ...change,
+      receipt,
+      also_to_channel: also,
+      mentions: store.attached(tray).beside.mentions ?? [],
+    });
   };
   const save = (sure = false) => {
     if (invalid || busy) return;
@@ -92,7 +97,9 @@ export function EditPlan({ plan, onClose }: { plan: Plan; onClose: () => void })
             onCompositionStart={ime.onCompositionStart}
             onCompositionEnd={ime.onCompositionEnd}
           />
-          {writing ? <writing.Offers area={area} ime={ime} channelId={plan.channel_id} place={tray} mentions={plan.mentions} /> : null}
+          {writing ? (
+            <writing.Offers area={area} ime={ime} channelId={plan.channel_id} place={tray} mentions={plan.mentions} />
+          ) : null}
           {writing ? <writing.Paste area={area} value={text} /> : null}
           <div className="ch-tools" data-error={bytes > max || undefined}>
             <div className="ch-attach">{files ? <files.Choose channelId={tray} area={area} /> : null}</div>

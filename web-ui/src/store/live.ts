@@ -20,9 +20,9 @@ import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
 import { loadBeside, saveBeside } from "./beside";
 import { loadOutbox } from "./keep";
+import { forgetLabels } from "./namesakes";
 import { NotificationFeed } from "./notification-feed";
 import { endsByReading } from "./notifications";
-import { forgetLabels } from "./namesakes";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
 import {

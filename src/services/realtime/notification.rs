@@ -1,0 +1,56 @@
+//! A notification as clients get it.
+
+use holdfast_core::event::Root;
+use holdfast_core::ids::{ChannelId, UserId};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+/// Why a user is notified. If several apply, it is the first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = NotificationReason)]
+pub enum Reason {
+    /// The message requests a confirmation that the user has not given.
+    Confirm,
+    /// It mentions the user, a group of the user, or everyone.
+    Mention,
+    /// It quotes the user, or is in a thread that the user follows.
+    Reply,
+    /// It is in a direct or group conversation.
+    Direct,
+    /// It is in a channel that the user has set to all messages.
+    Channel,
+    /// A reminder is due.
+    Reminder,
+    /// A scheduled message could not be sent.
+    Unsent,
+}
+
+/// Something that waits for a user.
+#[derive(Clone, Serialize, ToSchema)]
+pub struct Notification {
+    /// The id of the message, or of the reminder or scheduled message.
+    pub(crate) id: String,
+    /// Why the user is notified.
+    pub(crate) reason: Reason,
+    /// The channel or thread.
+    #[schema(value_type = String)]
+    pub(crate) channel_id: ChannelId,
+    /// The message there; 0 for a scheduled message.
+    pub(crate) seq: u64,
+    /// In a thread: the message that it replies to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub(crate) root: Option<Root>,
+    /// The author.
+    #[schema(value_type = String)]
+    pub(crate) sender_id: UserId,
+    /// The first 300 characters of the text. Empty for a reminder of a message that the user can no longer read.
+    pub(crate) body: String,
+    /// The name of the first file, if there is no text.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub(crate) file: Option<String>,
+    /// When it arrived or became due, in Unix milliseconds.
+    pub(crate) at_ms: u64,
+}
