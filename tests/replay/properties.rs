@@ -193,7 +193,7 @@ fn shares_a_channel(view: &holdfast::projection::memory_view::MemoryView, one: u
     !channels(one).is_disjoint(&channels(other))
 }
 
-fn is_hidden(view: &impl View, channel: u64, actor: u64, guest: bool) -> bool {
+fn is_hidden(view: &holdfast::projection::memory_view::MemoryView, channel: u64, actor: u64, guest: bool) -> bool {
     let row = view.row::<rows::Channel>(Key::Channel(ChannelId(channel))).unwrap();
     let secret = row.is_some_and(|row| guest || matches!(row.kind(), ChannelKind::Direct | ChannelKind::Private));
     let inside = view.get(&Key::Member(ChannelId(channel), UserId(actor))).unwrap().is_some();
