@@ -208,6 +208,7 @@ verify: ui ## Check formatting, lints, rustdoc, dependencies and TypeScript type
 	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
 	cargo test --locked --workspace --quiet --test tidy dependencies::
 	cd web-ui && npm run check
+	cd tests/web && ../../web-ui/node_modules/.bin/biome lint --error-on-warnings .
 
 RUFF := $(TARGET_DIR)/ruff/bin/ruff
 
