@@ -214,7 +214,13 @@ impl App {
     /// What phones and mail work with. `asked` is the address by which a phone came here.
     pub fn notifier(&self, asked: Option<&WebAddress>) -> Notifier {
         let site = asked.cloned().unwrap_or_else(|| self.reach.for_people(None)).to_string().into();
-        Notifier { node: self.node.clone(), hub: self.hub.clone(), phones: self.phones.clone(), site }
+        Notifier {
+            node: self.node.clone(),
+            hub: self.hub.clone(),
+            phones: self.phones.clone(),
+            names: self.names.clone(),
+            site,
+        }
     }
 
     /// What a WebSocket session works with.

@@ -141,6 +141,10 @@ impl<V: View> Places<'_, V> {
         let Some(message) = row.filter(|row| !asked.by_others || row.sender != self.asker.user.id) else {
             return Ok(None);
         };
+        // A reply that was also sent to the channel is found once, in its thread.
+        if holdfast_core::chat::copies::original(self.asker.view, (proposed.stream, proposed.seq))?.is_some() {
+            return Ok(None);
+        }
         let files = self.attachments.of(self.asker.view, (proposed.stream, proposed.seq))?;
         let contents = contents(&message, &files);
         self.searched_bytes +=

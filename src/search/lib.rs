@@ -63,7 +63,7 @@ use tokio_util::sync::CancellationToken;
 pub use asked::{Asker, Scope};
 pub use error::SearchError;
 pub use hits::{FileMatch, Hit};
-pub use names::{NameSearch, name_order};
+pub use names::{NameSearch, name_order, person_order};
 pub use passage::Passage;
 pub use query::check_limits;
 pub use staff::{StaffIndex, StaffQuery};

@@ -30,6 +30,11 @@ pub fn name_order(name: &str) -> String {
     pinyin::spelled(&form(name))
 }
 
+/// The same for people, whose surnames may have readings of their own.
+pub fn person_order(name: &str) -> String {
+    pinyin::person_spelled(&form(name))
+}
+
 impl NameSearch {
     /// A search for what somebody typed. Nothing typed finds everything.
     pub fn new(typed: Option<&str>) -> Self {

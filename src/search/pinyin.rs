@@ -46,12 +46,36 @@ pub(super) fn finds(letters: &str, name: &str) -> bool {
 pub(super) fn spelled(name: &str) -> String {
     let mut spelled = String::with_capacity(name.len());
     for c in name.chars() {
-        if !c.is_ascii() {
-            spelled.push_str(&syllables(c).next().unwrap_or_default());
+        // The space puts li before liu.
+        if let Some(syllable) = syllables(c).next() {
+            spelled.extend([&syllable, " "]);
         }
         spelled.push(c);
     }
     spelled
+}
+
+/// Surnames whose reading is not the character's first one.
+const SURNAMES: [(char, &str); 12] = [
+    ('曾', "zeng"),
+    ('单', "shan"),
+    ('解', "xie"),
+    ('仇', "qiu"),
+    ('区', "ou"),
+    ('查', "zha"),
+    ('朴', "piao"),
+    ('乐', "yue"),
+    ('翟', "zhai"),
+    ('盖', "ge"),
+    ('缪', "miao"),
+    ('覃', "qin"),
+];
+
+/// The same for a person's name.
+#[must_use]
+pub(super) fn person_spelled(name: &str) -> String {
+    let surname = SURNAMES.iter().find_map(|(c, reading)| Some((c, reading, name.strip_prefix(*c)?)));
+    surname.map_or_else(|| spelled(name), |(c, reading, rest)| format!("{reading} {c}{}", spelled(rest)))
 }
 
 /// The readings of a character, as they are typed: ü is `v`, or `u`.
@@ -79,6 +103,9 @@ mod tests {
         let mut names = ["zoe", "张伟", "anna", "李雷", "张三", "ben"];
         names.sort_by_key(|name| spelled(name));
         assert_eq!(names, ["anna", "ben", "李雷", "张三", "张伟", "zoe"]);
+        let mut people = ["曾小贤", "刘洋", "单雄信", "李娜", "黄磊", "胡军"];
+        people.sort_by_key(|name| person_spelled(name));
+        assert_eq!(people, ["胡军", "黄磊", "李娜", "刘洋", "单雄信", "曾小贤"]);
     }
 
     #[test]

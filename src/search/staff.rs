@@ -11,7 +11,7 @@ use holdfast_core::view::{View, ViewError};
 use holdfast_store::node::Published;
 use parking_lot::RwLock;
 
-use super::names::{NameSearch, form, name_order};
+use super::names::{NameSearch, form, person_order};
 use crate::limits::{STAFF_PHONE_DIGITS_MIN, STAFF_PHONE_WHOLE_DIGITS_MIN};
 
 /// The people of the staff directory.
@@ -49,7 +49,7 @@ impl People {
         }
         entry.names = [form(&user.username), form(&user.display_name)];
         if !user.disabled && user.role != Role::Bot {
-            let key = name_order(if user.display_name.is_empty() { &user.username } else { &user.display_name });
+            let key = person_order(if user.display_name.is_empty() { &user.username } else { &user.display_name });
             self.order.insert((key.clone(), user.id));
             entry.sort_key = Some(key);
         }

@@ -131,3 +131,29 @@ async fn the_writer_learns_who_is_not_in_the_channel_unless_that_is_a_secret() {
     assert_eq!(unreached(&owner, &channel, "@ben").await, json!([]));
     server.stop().await;
 }
+
+#[tokio::test]
+async fn a_scheduled_message_keeps_the_chosen_namesake_through_an_edit() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (first, second) = (hire(&owner, "张伟", json!({})).await, hire(&owner, "张伟", json!({})).await);
+    let channel = owner.channel("private", &[&first, &second]).await;
+    let (at_ms, choice) = (holdfast::node::now_ms() + 600_000, json!([{"user_id": second.id, "name": "张伟"}]));
+    let plan = json!({"at_ms": at_ms, "body": "@张伟请签字", "mentions": choice});
+    let plan = owner.api.post(&format!("/channels/{channel}/planned"), plan).await.expect(201);
+    let path = format!("/planned/{}", plan["id"].as_str().unwrap());
+    owner.api.patch(&path, &plan["version"], json!({"body": "@张伟请今天签字"})).await.expect(200);
+    let sent = owner.api.post(&format!("{path}/send"), json!({})).await.expect(201);
+    assert_eq!(mentioned(&sent), [second.id.clone()]);
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_member_learns_that_only_managers_mention_everybody() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let member = owner.invite("member", &[]).await;
+    let channel = owner.channel("private", &[&member]).await;
+    owner.api.patch("/settings/chat", 1, json!({"everybody_by_managers": true})).await.expect(200);
+    assert_eq!(unreached(&member, &channel, "@all drill").await, json!([["all", "managers_only", []]]));
+    assert_eq!(unreached(&owner, &channel, "@all drill").await, json!([]));
+    server.stop().await;
+}

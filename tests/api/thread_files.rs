@@ -1,9 +1,10 @@
 //! A channel's file list has the files of its threads.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::support::files::send_file;
-use crate::support::{Options, Person, Server};
+use crate::support::files::{send_file, upload};
+use crate::support::people::client_id;
+use crate::support::{Options, Person, Server, until};
 
 /// All messages of a list, fetched in pages of this size.
 async fn listed(person: &Person, channel: &str, limit: usize) -> Vec<Value> {
@@ -51,5 +52,23 @@ async fn files_of_replies_are_listed_in_time_order_before_and_after_a_restart() 
     send_file(&owner, &second, "i", b"content").await;
     owner.api.delete_version(&format!("/channels/{first}/messages/1"), 1).await.expect(200);
     assert_eq!(names(&listed(&owner, &channel, 2).await), "ihgfba");
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_reply_that_is_also_sent_to_the_channel_is_listed_and_found_once() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    owner.say(&channel, "a root").await;
+    let (thread, file) = (owner.thread(&channel, 1).await, upload(&owner.api, "a", b"content").await);
+    let reply = json!({"client_id": client_id(), "body": "prices", "files": [file], "also_to_channel": true});
+    owner.api.post(&format!("/channels/{thread}/messages"), reply).await.expect(201);
+    owner.say(&channel, "more prices").await;
+    assert_eq!(names(&listed(&owner, &channel, 50).await), "a");
+    let hits = until("the last message is found", async || {
+        Some(owner.api.get("/search?q=prices").await.expect(200)["items"].take())
+            .filter(|hits| hits[0]["message"]["body"] == "more prices")
+    });
+    assert_eq!(hits.await.as_array().unwrap().len(), 2);
     server.stop().await;
 }

@@ -58,6 +58,7 @@ impl Model {
         let (before, sender) = (self.streams[stream].messages.len(), message.sender);
         if self.is_thread(stream) {
             let mut followers: Vec<usize> = message.mentioned.iter().copied().chain([sender]).collect();
+            followers.extend(message.quoted.filter(|author| self.is_member(*author, stream)));
             if before == 0 {
                 followers.extend(&self.streams[self.streams[stream].channel].participants);
             }

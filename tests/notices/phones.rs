@@ -240,3 +240,42 @@ async fn a_poll_has_no_clear_that_would_hide_a_new_message() {
     let events = events.await;
     assert_eq!((events.len(), &events[0]["message"]), (1, &json!("Olga Owner: second")), "{events:?}");
 }
+
+#[tokio::test]
+async fn a_connected_phone_rings_for_quotes_departments_and_reminders() {
+    let (server, [owner, anna], topic, _) = office(Options::default()).await;
+    let channel = owner.channel("private", &[&anna]).await;
+    let card = format!("/users/{}/card", anna.id);
+    let version = anna.api.get(&card).await.expect(200)["version"].take();
+    owner.api.patch(&card, version, json!({"department": "销售部"})).await.expect(200);
+    anna.say(&channel, "the offer").await;
+    let mut phone = Phone::curl(&server, &topic, "none").await;
+    let quoting = json!({"client_id": client_id(), "body": "agreed", "quote_seq": 1});
+    owner.api.post(&format!("/channels/{channel}/messages"), quoting).await.expect(201);
+    phone.rings("agreed").await;
+    owner.say(&channel, "@销售部 look").await;
+    phone.rings("@销售部 look").await;
+    let reminder = json!({"at_ms": holdfast::node::now_ms() + 2_000, "seq": 2});
+    let reminder = anna.api.post(&format!("/channels/{channel}/planned"), reminder).await.expect(201);
+    let id = reminder["id"].as_str().unwrap();
+    assert_eq!(phone.rings("agreed").await["title"], "Reminder");
+    anna.api.delete(&format!("/planned/{id}")).await.expect(204);
+    let event = phone.next().await;
+    assert_eq!(json!([event["event"], event["sequence_id"]]), json!(["message_delete", format!("p{id}")]));
+}
+
+#[tokio::test]
+async fn namesakes_are_told_apart_and_a_deletion_brings_the_earlier_message_back() {
+    let (server, [owner, anna], topic, talk) = office(Options::default()).await;
+    let mut phone = Phone::curl(&server, &topic, "none").await;
+    for text in ["first", "second"] {
+        owner.say(&talk, text).await;
+        phone.rings(text).await;
+    }
+    owner.api.delete_version(&format!("/channels/{talk}/messages/2"), 1).await.expect(200);
+    assert_eq!(phone.rings("first").await["priority"], 2);
+    let namesake = owner.invite("member", &[]).await;
+    namesake.api.patch("/me", 1, json!({"display_name": "Olga Owner"})).await.expect(200);
+    namesake.say(&direct(&namesake, &anna).await, "hello").await;
+    assert_eq!(phone.next().await["title"], format!("Olga Owner ({})", namesake.username));
+}

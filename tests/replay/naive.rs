@@ -121,6 +121,12 @@ impl Naive {
         self.said.entry(stream).or_default().push(Said { id, sender, text, confirmed, ..Said::default() });
         let seq = self.last(stream);
         self.call((sender, (stream, seq)), &beside.calls.unwrap_or_default(), view);
+        if let Some(author) = self.at((stream, beside.quote)).map(|quoted| quoted.sender)
+            && self.roots.get(&stream).is_some_and(|root| self.read.contains_key(&(root.0, author)))
+            && holdfast::core::machine::rules_in_force(view).unwrap() >= 3
+        {
+            self.read.entry((stream, author)).or_insert(seq - 1);
+        }
         if let Some((channel, _)) = self.roots.get(&stream).filter(|_| seq == 1)
             && holdfast::core::machine::rules_in_force(view).unwrap() >= 3
         {

@@ -142,6 +142,19 @@ for (const kind of PLACES) {
     await page.waitForURL(`**/*panel=thread-1-${message.seq}*`);
   });
 
+  step(`${kind}: what was typed stays when the message goes out during an edit`, async () => {
+    const plan = await ask(olivia.token, "POST", `/channels/${place.id}/planned`, { at_ms: Date.now() + 600_000, body: "at noon" });
+    await pane.getByRole("button", { name: "at noon" }).press("Enter");
+    await button(pane, en.planned.edit).press("Enter");
+    const editor = dialog(en.planned.edit_title);
+    await editor.getByRole("textbox").fill("at one");
+    await call(olivia.token, "POST", `/planned/${plan.id}/send`);
+    await editor.getByText(en.planned.gone_while_editing).waitFor();
+    assert.equal(await editor.getByRole("textbox").inputValue(), "at one");
+    await button(editor, en.common.cancel).click();
+    await pane.locator(".pl-scheduled").waitFor({ state: "detached" });
+  });
+
   step(`${kind}: a slash command and a dropped file leave nothing for another message`, async () => {
     await place.open(page);
     await page.route("**/api/v1/**commands", (route) =>

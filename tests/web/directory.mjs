@@ -161,6 +161,9 @@ for (const kind of PLACES) {
 
   step(`${kind}: the writer is told of a mention of somebody outside, and adds them`, async () => {
     const name = "Ben Carter";
+    await place.field(page).fill("@cart");
+    await page.getByRole("option").filter({ hasText: fill(words.writing.outside_hint, { username: "ben" }) }).waitFor();
+    await place.field(page).fill("");
     await send("@ben printer");
     await stored("printer");
     const told = note(fill(words.unreached.not_in_channel, { name }));

@@ -112,6 +112,8 @@ for (const kind of PLACES) {
     await dialog.getByRole("combobox").fill("zhangwei");
     await until("both namesakes", async () => (await dialog.getByRole("option").count()) === 2);
     await dialog.getByRole("option").filter({ hasText: "u2" }).click();
+    await dialog.getByRole("textbox", { name: t.forward.comment }).fill("@ben look");
+    await dialog.getByRole("status").filter({ hasText: "@ben" }).waitFor();
     await dialog.getByRole("textbox", { name: t.forward.comment }).fill(`My own words ${kind}`);
     await picture(desk, "dialog");
     if (kind === "channel") await audit(desk, "forwarding-dialog", until);

@@ -122,7 +122,7 @@ step("quiet hours silence the page too, and the inbox still counts", async () =>
   await titled(/@2\)/);
   await call(xiaoyu.token, "PUT", "/me/notices", {});
   await places.thread.say(olivia.token, "Please read the new travel policy", { receipt: true });
-  await popsUp("Please read the new travel policy");
+  await popsUp("[Please confirm] Please read the new travel policy");
 });
 
 step("the inbox fits a desk and a phone in both languages, and marks all as read", async () => {

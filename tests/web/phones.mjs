@@ -129,7 +129,7 @@ step("a notification leads to its message, also in a thread", async () => {
   await xiaoyu.goto(first.click);
   await xiaoyu.locator("article[data-seq]").getByText("请到 3 号门").waitFor();
   await xiaoyu.goto(reply.click);
-  await xiaoyu.getByLabel(zh.chat.thread, { exact: true }).locator("article[data-seq]").getByText("记得带钥匙").waitFor();
+  await xiaoyu.locator(".th-page").locator("article[data-seq]").getByText("记得带钥匙").waitFor();
 });
 
 step("at a desk there is a code, and the console tells whose phone is silent", async () => {

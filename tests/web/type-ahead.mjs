@@ -141,10 +141,10 @@ test("the emoji picker gets what was typed, also after a failed load", async () 
     const again = dialog(page).getByRole("button", { name: en.common.retry });
     await again.waitFor();
     await page.keyboard.type("red heart");
-    await page.context().setOffline(false);
     await page.keyboard.press("Tab");
     assert.ok(await hasFocus(again));
-    await page.keyboard.press("Enter");
+    // It tries again by itself.
+    await page.context().setOffline(false);
     await hasValue(dialog(page).getByRole("combobox"), "red heart");
   });
 });

@@ -8,6 +8,7 @@ use std::collections::HashSet;
 use holdfast_base::input::calls::{behind_signs, ends, without_code, without_quotes};
 use holdfast_core::access::{self, Seat};
 use holdfast_core::chat::extras::departments::need_manager;
+use holdfast_core::chat::{announcements, habits};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::limits::{DEPARTMENT_MENTION_PEOPLE_MAX, DEPARTMENT_MENTIONS_MAX};
@@ -109,7 +110,7 @@ pub fn resolve(names: &SignInNames, node: &Node, text: Text<'_>) -> Result<Resol
             continue;
         }
         match target {
-            Target::Everybody(which) => resolver.add_everybody(which),
+            Target::Everybody(which) => resolver.add_everybody(name, which)?,
             Target::Chosen(users) => users.into_iter().try_for_each(|user| resolver.add_one_of(name, &[user]))?,
             Target::OneOf(users) => resolver.add_one_of(name, &users)?,
             Target::Department(Some(department)) => resolver.add_department(name, &department)?,
@@ -174,11 +175,19 @@ impl Resolver<'_> {
         self.found.unreached.push(Unreached { name: name.to_owned(), reason, users });
     }
 
-    fn add_everybody(&mut self, which: Everybody) {
+    fn add_everybody(&mut self, name: &str, which: Everybody) -> Result<(), ViewError> {
+        let view = self.node.projection();
+        let is_restricted =
+            habits::rules(view)?.everybody_by_managers || announcements::allows_replies(view, self.channel)?;
+        // The rule leaves it out when the message is applied.
+        if is_restricted && !self.may_mention_everybody()? {
+            self.skip(name, UnreachedReason::ManagersOnly, Vec::new());
+        }
         // All are more than those who are online.
         if self.found.calls.everybody() != Everybody::All {
             self.found.calls.set_everybody(which);
         }
+        Ok(())
     }
 
     /// Mentions the one of these users who is meant.

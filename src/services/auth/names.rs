@@ -12,6 +12,7 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 use holdfast_base::input::calls::{ALL, ONLINE, ends};
+use holdfast_core::access::Circle;
 use holdfast_core::event::Event;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::{Key, name_hash};
@@ -152,6 +153,21 @@ impl SignInNames {
         let shown = self.shown.read();
         let all = shown.names.get(&user).and_then(|name| shown.people.get(name)).into_iter().flatten();
         all.copied().filter(|other| *other != user).take(limits::NAMESAKES_COMPARED_MAX).collect()
+    }
+
+    /// What tells a user from namesakes whom the reader knows: the department, or else the username. `None`: there are none.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn label(&self, view: &dyn View, reader: &Circle, user: UserId) -> Result<Option<String>, ViewError> {
+        let mut others = Vec::new();
+        for other in self.namesakes(user).into_iter().filter(|other| reader.has(*other)) {
+            others.extend(view.row::<rows::User>(Key::User(other))?.filter(|row| !row.disabled).map(|_| other));
+        }
+        let row = if others.is_empty() { None } else { view.row::<rows::User>(Key::User(user))? };
+        let department = |user: UserId| self.departments.main_of(user);
+        let own = department(user).filter(|own| others.iter().all(|other| department(*other).as_ref() != Some(own)));
+        Ok(row.map(|row| own.unwrap_or_else(|| row.username.clone())))
     }
 
     /// The longest name of a person, or for everybody, that a text begins with, and whose it is.

@@ -152,11 +152,22 @@ impl Feed {
         }
         look.again_ms = look.again_ms.into_iter().chain(self.held_until_ms.checked_sub(now_ms)).min();
         let mut events = Vec::new();
+        let by = self.by.clone();
+        let words = || Words::new(&by, user, rules.shows());
+        // Reading a channel also ends the notifications of replies that were sent there too.
+        if !touched.is_empty() {
+            touched.extend(self.shown.keys().take(limits::PHONE_NOTICES_MAX));
+        }
         for talk in touched {
-            events.extend(self.settle(view, talk)?);
+            let ended = self.settle(view, talk)?;
+            let was_deleted = ended.first().is_some_and(|event| event["event"] == "message_delete");
+            events.extend(ended);
+            if was_deleted && let Some(earlier) = self.earlier(view, talk, now_ms)? {
+                events.push(self.show_again(&words()?, &earlier)?);
+            }
         }
         if !notes.is_empty() {
-            events.extend(self.tell(&Words::new(view, user, rules.shows())?, notes)?);
+            events.extend(self.tell(&words()?, notes)?);
         }
         let_last_event_win(&mut events);
         look.events.extend(events);
@@ -212,6 +223,31 @@ impl Feed {
         Ok([talk.to_string()].into_iter().chain(summary).map(over).collect())
     }
 
+    /// The newest message of a stream that was told and still waits.
+    fn earlier(&self, view: &dyn View, source: Source, now_ms: u64) -> Result<Option<Note>, ViewError> {
+        let Source::Stream(id) = source else { return Ok(None) };
+        let waiting =
+            Sources::of_stream(view, &self.by.hub, (self.ear.user, id), now_ms)?.waiting(view, self.ear.session.0)?;
+        Ok(waiting.into_iter().find(|note| note.source == source && note.mark() <= self.mark))
+    }
+
+    /// Puts a notification back without a sound. The app shows no id twice, so it gets a new one.
+    fn show_again(&mut self, words: &Words<'_>, note: &Note) -> Result<Value, ViewError> {
+        self.shown.insert(note.source, note.number);
+        let mut event = self.notification(words, note)?;
+        event["id"] = format!("{}-{}-{}", self.mark, now_ms(), note.source).into();
+        (event["time"], event["priority"]) = ((now_ms() / 1_000).into(), 2.into());
+        Ok(event)
+    }
+
+    fn notification(&self, words: &Words<'_>, note: &Note) -> Result<Value, ViewError> {
+        Ok(json!({
+            "id": note.mark().to_string(), "time": note.arrived_ms() / 1_000, "event": "message", "topic": self.topic,
+            "sequence_id": note.source.to_string(), "title": words.title(note)?, "message": words.line(note)?,
+            "priority": priority(note), "click": link(&self.by.site, note),
+        }))
+    }
+
     fn is_at_page(&self, now_ms: u64) -> bool {
         let is_lately = |at_ms: u64| now_ms.abs_diff(at_ms) < limits::PHONE_ACTIVE_MS;
         self.by.phones.active_ms(self.ear.user).is_some_and(is_lately) && self.by.hub.is_online(self.ear.user)
@@ -230,14 +266,7 @@ impl Feed {
         self.mark = notes.iter().map(Note::mark).fold(self.mark, u64::max);
         let (topic, site) = (&self.topic, &*self.by.site);
         if notes.len() <= limits::PHONE_NOTICES_MAX {
-            let one = |note: &Note| {
-                Ok(json!({
-                    "id": note.mark().to_string(), "time": note.arrived_ms() / 1_000, "event": "message", "topic": topic,
-                    "sequence_id": note.source.to_string(), "title": words.title(note)?, "message": words.line(note)?,
-                    "priority": priority(note), "click": link(site, note),
-                }))
-            };
-            return notes.iter().map(one).collect();
+            return notes.iter().map(|note| self.notification(words, note)).collect();
         }
         self.summed.extend(notes.iter().map(|note| note.source));
         let mut lines = vec![words.count(notes.len())];

@@ -137,7 +137,7 @@ impl Notifier {
         (user, to): (UserId, Address),
     ) -> Result<Option<MailTrouble>, ApiError> {
         apart(move || {
-            let words = Words::new(self.node.projection(), user, rules.settings.shows())?;
+            let words = Words::new(&self, user, rules.settings.shows())?;
             let works = words.say("Mail from the chat works", "聊天系统的邮件发送正常");
             let (subject, text) = (format!("[{}] {works}", words.organisation), format!("{works}\r\n{}", self.site));
             let mut letter = Some(Letter { id: format!("test.{}", now_ms()), subject, text });
@@ -166,7 +166,7 @@ impl Notifier {
             return Ok(None);
         }
         let (mark, words) =
-            (notes.iter().map(Note::mark).fold(since, u64::max), Words::new(view, user, rules.settings.shows())?);
+            (notes.iter().map(Note::mark).fold(since, u64::max), Words::new(self, user, rules.settings.shows())?);
         Ok(Some((to, mark, Letter::summary(format!("{user}.{mark}"), &words, &self.site, &mut notes)?)))
     }
 

@@ -29,6 +29,8 @@ pub struct Notifier {
     pub hub: crate::realtime::Hub,
     /// The connected phones.
     pub phones: Phones,
+    /// Tells people with the same name apart.
+    pub names: crate::auth::names::SignInNames,
     /// What links begin with.
     pub site: std::sync::Arc<str>,
 }

@@ -24,6 +24,7 @@ fn shown(view: &dyn View, note: &Note) -> Result<Notification, ViewError> {
         channel_id: note.stream.id,
         seq: note.seq,
         root: note.stream.root.map(|seq| Root { channel_id: note.stream.channel_id(), seq }),
+        copy_seq: note.copy_seq,
         sender_id: UserId(note.row.sender),
         body: note.row.body.chars().take(NOTIFICATION_CHARS_MAX).collect(),
         file: files.files.first().map(|file| file.name.clone()),

@@ -38,6 +38,8 @@ impl Stream {
 pub(super) struct Facts {
     pub(super) seq: u64,
     pub(super) row: Arc<rows::Message>,
+    /// Of a reply: the `seq` of its copy in the channel.
+    pub(super) copy_seq: Option<u64>,
     extras: Arc<rows::Extras>,
     /// The author of the message that it quotes.
     quoted: Option<u64>,
@@ -64,7 +66,8 @@ impl Facts {
                 quoted = view.row::<rows::Message>(Key::Message(id, extras.quote))?.map(|row| row.sender);
             }
         }
-        Ok(Some(Self { seq, row, extras, quoted, request, online, original }))
+        let copy_seq = copies::copy(view, (id, seq))?.map(|(_, seq)| seq);
+        Ok(Some(Self { seq, row, copy_seq, extras, quoted, request, online, original }))
     }
 }
 
@@ -77,6 +80,7 @@ pub(super) struct Subscription {
     pub(super) every: Option<Reason>,
     /// `u64::MAX` in a thread that the user does not follow: nothing is unread there.
     pub(super) read_seq: u64,
+    channel_read_seq: u64,
 }
 
 impl Subscription {
@@ -93,7 +97,11 @@ impl Subscription {
             let reason = if stream.channel.is_group() { Reason::Direct } else { Reason::Channel };
             ((own.notify() == NotifyLevel::All).then_some(reason), own.read_seq)
         };
-        Ok(Some(Self { stream: stream.clone(), user, every, read_seq }))
+        Ok(Some(Self { stream: stream.clone(), user, every, read_seq, channel_read_seq: own.read_seq }))
+    }
+
+    pub(super) fn has_not_read(&self, message: &Facts) -> bool {
+        message.seq > self.read_seq && message.copy_seq.is_none_or(|seq| seq > self.channel_read_seq)
     }
 
     /// Why a message notifies the user, whether it is read or not.

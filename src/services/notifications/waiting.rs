@@ -46,6 +46,8 @@ pub(super) struct Note {
     pub(super) seq: u64,
     /// Of a plan: the scheduled text, or the message of the reminder, without its text if the user cannot read it any more.
     pub(super) row: Arc<rows::Message>,
+    /// Of a reply: the `seq` of its copy in the channel. Reading either is enough.
+    pub(super) copy_seq: Option<u64>,
     /// The user has yet to read, confirm or dismiss it.
     pub(super) waits: bool,
 }
@@ -80,7 +82,8 @@ impl Note {
             stream: own.stream.clone(),
             seq: message.seq,
             row: Arc::clone(&message.row),
-            waits: message.row.deleted_ms == 0 && (reason == Reason::Confirm || message.seq > own.read_seq),
+            copy_seq: message.copy_seq,
+            waits: message.row.deleted_ms == 0 && (reason == Reason::Confirm || own.has_not_read(message)),
         }))
     }
 
@@ -98,6 +101,7 @@ impl Note {
             stream,
             seq: plan.seq,
             row: message.unwrap_or_else(own),
+            copy_seq: None,
             waits: true,
         }))
     }
@@ -163,6 +167,17 @@ impl Sources {
             }
         }
         Ok(Self { hub: hub.clone(), user, now_ms, subscriptions, requests })
+    }
+
+    /// Only one stream, without confirmation requests that were read.
+    pub(super) fn of_stream(
+        view: &dyn View,
+        hub: &Hub,
+        (user, id): (UserId, ChannelId),
+        now_ms: u64,
+    ) -> Result<Self, ViewError> {
+        let subscriptions = subscription(view, user, id)?.into_iter().collect();
+        Ok(Self { hub: hub.clone(), user, now_ms, subscriptions, requests: BTreeMap::new() })
     }
 
     /// What waits behind the mark `since`.

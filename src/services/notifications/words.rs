@@ -1,12 +1,15 @@
 //! What a notification says: in the reader's language, and no more than the organisation lets out of the chat.
 
+use holdfast_core::access::Circle;
 use holdfast_core::chat::groups;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Shows};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
+use super::Notifier;
 use super::waiting::Note;
+use crate::auth::names::SignInNames;
 use crate::limits::{NOTICE_CHARS_MAX, PHONE_NOTICES_MAX};
 use crate::outgoing_webhooks::sender_name;
 use crate::realtime::Reason;
@@ -17,14 +20,26 @@ pub(super) struct Words<'a> {
     pub(super) shows: Shows,
     pub(super) organisation: String,
     is_chinese: bool,
+    names: &'a SignInNames,
+    /// Whom the reader knows.
+    circle: Circle,
 }
 
 impl<'a> Words<'a> {
-    pub(super) fn new(view: &'a dyn View, user: UserId, shows: Shows) -> Result<Self, ViewError> {
+    pub(super) fn new(by: &'a Notifier, user: UserId, shows: Shows) -> Result<Self, ViewError> {
+        let view: &dyn View = by.node.projection();
         let settings = view.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
         let user = view.row::<rows::User>(Key::User(user))?.unwrap_or_default();
         let locale = if user.locale.is_empty() { &settings.default_locale } else { &user.locale };
-        Ok(Self { view, shows, organisation: settings.organisation.clone(), is_chinese: locale == "zh-CN" })
+        let (organisation, circle) = (settings.organisation.clone(), Circle::of(view, &user)?);
+        Ok(Self { view, shows, organisation, is_chinese: locale == "zh-CN", names: &by.names, circle })
+    }
+
+    fn sender(&self, note: &Note) -> Result<String, ViewError> {
+        let sender = UserId(note.row.sender);
+        let (name, label) = (sender_name(self.view, sender)?, self.names.label(self.view, &self.circle, sender)?);
+        let Some(label) = label else { return Ok(name) };
+        Ok(format!("{name}{}{label}{}", self.say(" (", "（"), self.say(")", "）")))
     }
 
     pub(super) const fn say(&self, english: &'static str, chinese: &'static str) -> &'static str {
@@ -44,7 +59,7 @@ impl<'a> Words<'a> {
         let name = match (self.shows, note.stream.channel.kind()) {
             (Shows::Nothing, _) => return Ok(self.organisation.clone()),
             _ if matches!(note.reason, Reason::Reminder | Reason::Unsent) => return Ok(self.kind(note).to_owned()),
-            (_, ChannelKind::Direct) => sender_name(self.view, UserId(note.row.sender))?,
+            (_, ChannelKind::Direct) => self.sender(note)?,
             _ => groups::title(self.view, &note.stream.channel)?,
         };
         Ok(if note.stream.root.is_some() { name + self.say(" (thread)", "（话题）") } else { name })
@@ -63,7 +78,7 @@ impl<'a> Words<'a> {
             Shows::Text => shortened(&note.row.body),
         };
         let asks = if note.reason == Reason::Confirm { self.say("[Please confirm] ", "[请确认] ") } else { "" };
-        Ok(format!("{asks}{}{}{text}", sender_name(self.view, UserId(note.row.sender))?, self.say(": ", "：")))
+        Ok(format!("{asks}{}{}{text}", self.sender(note)?, self.say(": ", "：")))
     }
 
     /// A conversation in a summary, with how many of its messages wait: at least one.

@@ -42,6 +42,10 @@ pub struct Notification {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(required = false)]
     pub(crate) root: Option<Root>,
+    /// Of a reply that was also sent to the channel: the `seq` of that copy. Reading either ends the notification.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(required = false)]
+    pub(crate) copy_seq: Option<u64>,
     /// The author.
     #[schema(value_type = String)]
     pub(crate) sender_id: UserId,

@@ -7527,6 +7527,11 @@ export interface components {
             body: string;
             /** @description The channel or thread. */
             channel_id: string;
+            /**
+             * Format: int64
+             * @description Of a reply that was also sent to the channel: the `seq` of that copy. Reading either ends the notification.
+             */
+            copy_seq?: number | null;
             /** @description The name of the first file, if there is no text. */
             file?: string | null;
             /** @description The id of the message, or of the reminder or scheduled message. */

@@ -13,7 +13,7 @@ import { isSlashed, loadSlash, useSlash } from "../slash/load";
 import { loadDraft, saveDraft } from "../store/keep";
 import { useLive, useStore } from "../store/live";
 import { callsEverybody } from "../store/mention";
-import type { Attached, Attachment } from "../store/state";
+import { type Attached, type Attachment, may } from "../store/state";
 import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
 import { useWriting } from "../writing/load";
@@ -86,13 +86,16 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
     if ((area.current?.value ?? text) === text) change("");
     area.current?.focus();
   };
-  const callsMany = useEntry(channelId)?.channel.member_count ?? 0;
+  const entry = useEntry(channelId);
+  const callsMany = entry?.channel.member_count ?? 0;
+  // Somebody who may only reply to announcements cannot mention everybody, and is told so above the field.
+  const mayPost = entry !== undefined && may(entry, "write");
   const followersOnly = useLive((state) => channelId in state.threads && !state.beside[channelId]?.also);
   const [asking, setAsking] = useState<"now" | "later" | null>(null);
   const [scheduling, setScheduling] = useState(false);
   const send = (when: "now" | "later" = "now", sure = false) => {
     if (when === "now" ? closed : invalid) return;
-    if (!sure && (followersOnly || callsMany > CALLS_MANY) && callsEverybody(text)) return setAsking(when);
+    if (!sure && (followersOnly ? mayPost : callsMany > CALLS_MANY) && callsEverybody(text)) return setAsking(when);
     if (when === "later") return setScheduling(true);
     const [typed, withIt] = [trimmed(text), store.attached(channelId)];
     const say = () => onSend(typed, withIt);

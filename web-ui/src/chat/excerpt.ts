@@ -7,7 +7,11 @@ const CHARS_MAX = 200;
 const WORD_OR_EMPHASIS = /[\p{L}\p{N}]+[*_]?|([*_])(\S(?:.*?\S)??)\1(?![\p{L}\p{N}])/gu;
 
 /** What was said, or that something was sent without a word. */
-export function lineOf({ body, files }: Pick<Message, "body" | "files">, t: TFunction): string {
+export function lineOf(message: Pick<Message, "body" | "files" | "transcript" | "added">, t: TFunction): string {
+  const { body, files } = message;
+  // Their bodies are in the sender's language, for programs.
+  if (message.transcript) return t("chat.sent_transcript");
+  if (message.added) return t("chat.added_people");
   if (body || !files) return excerpt(body);
   const pictures = files.every((file) => file.media_type.startsWith("image/"));
   return t(pictures ? "chat.sent_pictures" : "chat.sent_files", { count: files.length });

@@ -11,6 +11,7 @@ import { useStore } from "../store/live";
 import { putEntry, putUsers } from "../store/reduce";
 import { useErrorText } from "../ui/error-text";
 import { Icon } from "../ui/icons";
+import { CommentMentions } from "./CommentMentions";
 import { send } from "./calls";
 import { type Delivery, deliver, planDelivery } from "./delivery";
 import { COMMENT_CHARS_MAX, RECIPIENTS_MAX } from "./limits";
@@ -85,6 +86,7 @@ export function ForwardDialog({ messages, combined = false, onClose, onSent }: P
               onChange={(event) => setComment(event.currentTarget.value)}
               onKeyDown={(event) => ready && keyIn("writing", event) === "send_always" && submit()}
             />
+            <CommentMentions comment={comment} recipients={chosen} />
             <div className="hf-row fw-buttons" data-end>
               <Button variant="default" disabled={busy} onClick={onClose}>
                 {t("common.cancel")}

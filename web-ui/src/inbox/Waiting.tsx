@@ -19,6 +19,9 @@ import { Icon } from "../ui/icons";
 /** Rows that are drawn at first, and with each "Show more". */
 const PAGE_ROWS = 30;
 
+/** The button that was pressed goes with its row. */
+const keepFocus = () => document.querySelector<HTMLElement>('.ib-tabs [aria-selected="true"]')?.focus();
+
 export function Waiting() {
   const { t } = useTranslation();
   const store = useStore();
@@ -27,11 +30,13 @@ export function Waiting() {
   const [rows, setRows] = useState(PAGE_ROWS);
   const [error, setError] = useState<unknown>(null);
   const markRead = ({ channel_id, seq }: Notification) => {
+    keepFocus();
     store.opened(undefined);
     store.markRead(channel_id, seq);
   };
   const dismiss = (item: Notification) => {
     setError(null);
+    keepFocus();
     if (item.reason === "reminder") plans.end(item.id).catch(setError);
     else markRead(item);
   };

@@ -17,6 +17,7 @@ import { Confirm } from "../ui/Confirm";
 import { ErrorNote } from "../ui/feedback";
 import { useWriting } from "../writing/load";
 import { edit, type Plan } from "./calls";
+import { useEditing } from "./held";
 
 export function EditPlan({ plan, onClose }: { plan: Plan; onClose: () => void }) {
   const { t } = useTranslation();
@@ -43,9 +44,10 @@ export function EditPlan({ plan, onClose }: { plan: Plan; onClose: () => void })
   const added = useLive((state) => state.trays[tray]?.length ?? 0);
   useEffect(() => () => store.clearAttached(tray), [store, tray]);
 
+  const isScheduled = useEditing(plan);
   const bytes = byteLength(text);
   const keepsFile = plan.files?.some((file) => !removed.includes(file.id)) ?? false;
-  const invalid = bytes > max || (text.trim() === "" && !keepsFile && added === 0);
+  const invalid = !isScheduled || bytes > max || (text.trim() === "" && !keepsFile && added === 0);
   const request = async () => {
     const add_files = added > 0 ? await (await store.uploads()).finished(store.attached(tray).files) : [];
     const { quote, receipt, also } = options;
@@ -124,6 +126,11 @@ export function EditPlan({ plan, onClose }: { plan: Plan; onClose: () => void })
           {option("receipt", t("planned.receipt"))}
           {plan.root ? option("also", t("planned.also")) : null}
         </div>
+        {isScheduled ? null : (
+          <div className="hf-note" data-tone="warn" role="alert">
+            {t("planned.gone_while_editing")}
+          </div>
+        )}
         <ErrorNote error={error} />
         <div className="hf-row pl-buttons" data-end>
           <Button variant="default" onClick={onClose}>

@@ -8,6 +8,18 @@ type Told = Extract<LiveEvent, { event: "planned.updated" }>;
 
 const held = shared<readonly Plan[] | null>(null);
 
+/** The plan whose editor is open. It stays listed when it is sent or deleted meanwhile, so that what was typed is not lost. */
+const edited = shared<Plan | null>(null);
+
+/** Keeps a plan listed while its editor is open, and says whether it is still scheduled. */
+export function useEditing(plan: Plan): boolean {
+  useEffect(() => {
+    edited.put(plan);
+    return () => edited.put(null);
+  }, [plan]);
+  return held.use()?.some(({ id }) => id === plan.id) ?? true;
+}
+
 export function heardOf({ planned, ended }: Told): void {
   const before = held.get();
   if (!before) return;
@@ -39,5 +51,6 @@ export function usePlans(): { plans: readonly Plan[] | null; error: unknown } {
   useEffect(() => {
     if (!held.get()) refresh().catch(setError);
   }, []);
-  return { plans: held.use(), error };
+  const [list, kept] = [held.use(), edited.use()];
+  return { plans: list && kept && !list.some(({ id }) => id === kept.id) ? [...list, kept] : list, error };
 }

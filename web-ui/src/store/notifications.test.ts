@@ -84,3 +84,9 @@ test("a fetch that overtakes the event does not silence it, and an edit of an ol
   feed.hear(told(note(3)));
   expect(heard).toEqual(["m4"]);
 });
+
+test("reading the copy in the channel ends the notification of its reply", () => {
+  for (const item of [{ ...reply(1), copy_seq: 9 }, reply(2)]) feed.hear(told(item));
+  state = readTo(state, "7", 9);
+  expect(ids()).toEqual(["r2"]);
+});

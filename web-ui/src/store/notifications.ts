@@ -16,11 +16,17 @@ export const isPersonal = ({ reason }: Notification): boolean => reason !== "dir
 /** Whether it ends when the read mark passes it. */
 export const endsByReading = (item: Notification): boolean => !isPlan(item) && item.reason !== "confirm";
 
+/** Whether a read mark in a channel or thread ends it. Of a reply and its copy in the channel, reading either is enough. */
+function isReadAt(item: Notification, id: string, readSeq: number): boolean {
+  const seq = id === item.channel_id ? item.seq : id === channelOf(item) ? item.copy_seq : null;
+  return seq != null && seq <= readSeq && endsByReading(item);
+}
+
 function waits({ channels, threads }: LiveState, item: Notification): boolean {
   if (isPlan(item)) return true;
   const entry = channels[channelOf(item)];
-  const read = item.root ? threads[item.channel_id]?.read_seq : entry?.member.read_seq;
-  return entry !== undefined && !(endsByReading(item) && item.seq <= (read ?? 0));
+  if (!entry || isReadAt(item, entry.channel.id, entry.member.read_seq)) return false;
+  return !isReadAt(item, item.channel_id, threads[item.channel_id]?.read_seq ?? 0);
 }
 
 /** The same state if nothing goes. */
@@ -31,7 +37,7 @@ function without(state: LiveState, goes: (item: Notification) => boolean): LiveS
 
 /** Drops what a read mark has passed. The thread need not be known. */
 export const notificationsRead = (state: LiveState, id: string, seq: number): LiveState =>
-  without(state, (item) => item.channel_id === id && item.seq <= seq && endsByReading(item));
+  without(state, (item) => isReadAt(item, id, seq));
 
 /** The list as fetched. */
 export const setNotifications = (state: LiveState, items: readonly Notification[]): LiveState => ({

@@ -1,7 +1,7 @@
 // What is offered for what somebody types: emoji for ":smi", people and departments of the conversation for "@zw", commands for "/de".
 import { type ReactNode, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { members } from "../api/calls";
+import { members, users } from "../api/calls";
 import type { User } from "../api/types";
 import { currentLocale } from "../i18n";
 import type { SlashCommand } from "../slash/calls";
@@ -88,6 +88,8 @@ interface Found {
   word: string;
   people: readonly User[];
   departments: readonly Department[];
+  /** No member has such a name: the people are colleagues who are not in the conversation. */
+  outside?: boolean;
 }
 
 /** Members and their departments with such a name, also by pinyin and its initials: the server knows them all. */
@@ -104,11 +106,17 @@ function usePeople(word: string | null, channelId: string): readonly Offer[] {
       const query = { query: word, channel_id: id, limit: DEPARTMENTS_MAX };
       // The other node of a pair may have an older version, without departments.
       const groups = word === "" || direct ? null : departments(query).catch(() => null);
-      Promise.all([members(id, undefined, word), groups]).then(
-        ([{ items }, page]) =>
-          wanted && setFound({ word, people: items.map((item) => item.person), departments: page?.items ?? [] }),
-        () => undefined,
-      );
+      Promise.all([members(id, undefined, word), groups])
+        .then(async ([{ items }, page]) => {
+          const inside = { word, people: items.map((item) => item.person), departments: page?.items ?? [] };
+          const isEverybody = [...ALL, ...ONLINE].some((name) => name.startsWith(word.toLowerCase()));
+          if (direct || isEverybody || items.length + inside.departments.length > 0) return inside;
+          return { ...inside, people: (await users(word, undefined, OFFERED_MAX, id)).items, outside: true };
+        })
+        .then(
+          (next) => wanted && setFound(next),
+          () => undefined,
+        );
     };
     const timer = setTimeout(ask, ASK_PAUSE_MS);
     return () => {
@@ -124,7 +132,7 @@ function usePeople(word: string | null, channelId: string): readonly Offer[] {
       key: user.id,
       face: <Avatar id={user.id} name={name} size={22} picture={user.picture} />,
       name,
-      hint: user.username,
+      hint: found.outside ? t("writing.outside_hint", { username: user.username }) : user.username,
       text: `@${name} `,
       person: user,
     };

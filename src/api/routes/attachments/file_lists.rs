@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use holdfast_core::access::{self, Readable};
+use holdfast_core::chat::copies;
 use holdfast_core::chat::{files, pictures};
 use holdfast_core::event::{Channel, Message, User};
 use holdfast_core::ids::{ChannelId, UserId};
@@ -123,7 +124,9 @@ pub(crate) async fn of_channel(
         let mut found = page::Collector::new(page::limit(params.limit)?);
         let mut all = ChannelFiles::new(view, &app.thread_files, id, Cursor::parse(params.cursor.as_deref())?);
         while let Some(place) = all.next_place()? {
-            if !found.offer(params.wanted(view, place)?) {
+            // A reply that was also sent to the channel is listed once.
+            let message = if copies::original(view, place)?.is_some() { None } else { params.wanted(view, place)? };
+            if !found.offer(message) {
                 return Ok(Page { next_cursor: Some(all.cursor.to_string()), ..found.page(None) });
             }
         }

@@ -6,7 +6,7 @@ use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, MemberRole};
 use holdfast_core::view::{Direction, ViewExt as _};
-use holdfast_search::{NameSearch, name_order};
+use holdfast_search::{NameSearch, person_order};
 
 use super::members::ListedMember;
 use crate::limits::PAGE_CHUNK_ROWS;
@@ -35,7 +35,7 @@ fn read_cursor(app: &App, text: &str) -> Result<Place, ApiError> {
     let rank = *rank.parse().ok().and_then(|rank: usize| Rank::ALL.get(rank)).ok_or_else(unknown)?;
     let id = UserId(id.parse().map_err(|_| unknown())?);
     let user = app.node.projection().row::<rows::User>(Key::User(id))?.ok_or_else(unknown)?;
-    Ok((rank, name_order(shown(&user)), id))
+    Ok((rank, person_order(shown(&user)), id))
 }
 
 fn shown(user: &rows::User) -> &str {
@@ -71,7 +71,7 @@ pub(crate) fn page(
                 continue;
             }
             let Some(user) = view.row::<rows::User>(Key::User(id))? else { continue };
-            let place = (rank, name_order(shown(&user)), id);
+            let place = (rank, person_order(shown(&user)), id);
             let is_wanted = after.as_ref().is_none_or(|after| place > *after);
             if is_wanted && search.finds(&[&user.username, &user.display_name]) {
                 first.push(place);

@@ -142,18 +142,7 @@ pub(crate) struct Namesake {
 }
 
 fn namesake(app: &App, circle: &Circle, user_id: UserId) -> Result<Option<Namesake>, ViewError> {
-    let view = app.node.projection();
-    let mut others = Vec::new();
-    for other in app.names.namesakes(user_id).into_iter().filter(|other| circle.has(*other)) {
-        others.extend(view.row::<rows::User>(Key::User(other))?.filter(|row| !row.disabled).map(|_| other));
-    }
-    if others.is_empty() {
-        return Ok(None);
-    }
-    let Some(user) = view.row::<rows::User>(Key::User(user_id))? else { return Ok(None) };
-    let department = |user: UserId| app.names.departments().main_of(user);
-    let own = department(user_id).filter(|own| others.iter().all(|other| department(*other).as_ref() != Some(own)));
-    Ok(Some(Namesake { user_id, label: own.unwrap_or_else(|| user.username.clone()) }))
+    Ok(app.names.label(app.node.projection(), circle, user_id)?.map(|label| Namesake { user_id, label }))
 }
 
 /// Those of some users who share their display name with another enabled account, and what tells them apart.

@@ -82,6 +82,16 @@ pub(crate) fn attach(
         return Ok(extras);
     }
     keep(ctx, place, false, extras.clone())?;
+    if extras.quote > 0 && stream.thread.is_some() && ctx.has_third_rules()? {
+        // Like a mention, a quote brings its author back to the thread.
+        let author =
+            ctx.changes.row::<rows::Message>(Key::Message(place.0, extras.quote))?.map(|row| UserId(row.sender));
+        if let Some(author) = author.filter(|author| author.0 != ctx.actor.user)
+            && ctx.changes.get(&Key::Member(ChannelId(stream.channel.id), author))?.is_some()
+        {
+            threads::call(ctx, (place.0, author), place.1)?;
+        }
+    }
     if extras.receipt {
         receipt_requests::add(ctx, place, ctx.id)?;
     }

@@ -131,13 +131,27 @@ pub(crate) fn end(ctx: &mut Context<'_>, command: &EndPlan) -> Ruled<Reply> {
     if !command.due {
         return remove(ctx, user, command.plan, &row).map(|()| Reply::Done);
     }
+    make_due(ctx, (user, command.plan), &row, &command.refused).map(|()| Reply::Done)
+}
+
+/// Leaves a plan to its author: a reminder, or a message with the reason why it was not sent.
+fn make_due(ctx: &mut Context<'_>, (user, plan): (UserId, u64), row: &rows::Planned, refused: &str) -> Ruled<()> {
     if !row.due {
-        ctx.changes.delete(Key::DueAt(row.at_ms, command.plan))?;
+        ctx.changes.delete(Key::DueAt(row.at_ms, plan))?;
     }
-    let row = rows::Planned { due: true, refused: command.refused.clone(), ..(*row).clone() };
-    announce(ctx, user, command.plan, &row)?;
-    ctx.changes.put(key, row)?;
-    Ok(Reply::Done)
+    let row = rows::Planned { due: true, refused: refused.to_owned(), ..row.clone() };
+    announce(ctx, user, plan, &row)?;
+    Ok(ctx.changes.put(Key::Planned(user, plan), row)?)
+}
+
+/// After a restore, holds the scheduled messages that are overdue: they may have been sent or cancelled after the backup.
+pub(super) fn hold_overdue(ctx: &mut Context<'_>) -> Ruled<()> {
+    for (user, plan, row) in due(&ctx.changes, ctx.now_ms, usize::MAX)? {
+        if row.seq == 0 {
+            make_due(ctx, (user, plan), &row, "overdue_at_restore")?;
+        }
+    }
+    Ok(())
 }
 
 /// Removes a plan with its content.

@@ -64,6 +64,7 @@ pub(crate) fn note(ctx: &mut Context<'_>, command: &NoteRestore) -> Ruled<Reply>
     }
     if ctx.has_third_rules()? {
         checklist::begin(ctx, command.new_ca)?;
+        super::planned::hold_overdue(ctx)?;
     }
     let ended = sessions::end_everybodys(ctx)?;
     let pair = ctx.changes.row::<rows::Pair>(Key::Pair)?;

@@ -4,7 +4,7 @@ import { useParams } from "@tanstack/react-router";
 import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import type { Notification as Waiting } from "../../api/types";
-import { useLive, useStore } from "../../store/live";
+import { type LiveStore, useLive, useStore } from "../../store/live";
 import { isPlan } from "../../store/notifications";
 import { channelOf } from "../../store/place";
 import mark from "../../ui/mark.svg";
@@ -17,6 +17,7 @@ import { noticeSettings } from "./settings";
 
 /** Several messages at once make one sound. */
 const TONE_PAUSE_MS = 1_500;
+const NAME_WAIT_MS = 2_000;
 
 /** Holds a lock until the signal ends it. A page without locks, as it has no HTTPS, speaks for itself. */
 function hold(name: string, signal: AbortSignal, got: () => void): void {
@@ -43,6 +44,16 @@ async function isRead(meId: string, stream: string): Promise<boolean> {
   if (readHere.has(lock) || !("locks" in navigator)) return readHere.has(lock);
   const { held = [] } = await navigator.locks.query();
   return held.some(({ name }) => name === lock);
+}
+
+/** Waits a moment for an author who is being fetched, and for the render that has the name. */
+async function untilKnown(store: LiveStore, userId: string): Promise<void> {
+  const deadline = Date.now() + NAME_WAIT_MS;
+  let known = userId in store.get().users;
+  while (!known && Date.now() < deadline) {
+    known = userId in store.get().users;
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
 }
 
 export function useNotices(): void {
@@ -72,11 +83,14 @@ export function useNotices(): void {
       const settings = noticeSettings();
       if (!speaking || isQuiet(settings, new Date())) return;
       if (!isPlan(item) && (await isRead(meId, streamName(channelOf(item), item.root?.seq)))) return;
+      if (item.copy_seq && (await isRead(meId, channelOf(item)))) return;
       if (settings.sound && Date.now() - lastToneMs > TONE_PAUSE_MS) {
         lastToneMs = Date.now();
         playTone().catch(() => undefined);
       }
       if (!settings.popups || popupState() !== "allowed") return;
+      await untilKnown(store, item.sender_id);
+      if (!store.get().notifications.some(({ id }) => id === item.id)) return;
       const { titles, names, t } = latest.current;
       const entry = store.get().channels[channelOf(item)];
       const name = names(item.sender_id);
@@ -84,7 +98,7 @@ export function useNotices(): void {
         !entry || entry.channel.kind === "direct" ? name : t("notices.title", { name, channel: titles(entry) });
       const tag = `holdfast.${isPlan(item) ? item.id : item.channel_id}`;
       const notice = new Notification(isPlan(item) ? t(`inbox.reasons.${item.reason}`) : from, {
-        body: notificationText(item),
+        body: `${item.reason === "confirm" ? `[${t("inbox.reasons.confirm")}] ` : ""}${notificationText(item)}`,
         icon: mark,
         tag,
         silent: true,

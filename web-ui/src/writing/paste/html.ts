@@ -135,6 +135,7 @@ class Reader {
     const level = /\blevel(\d+)/.exec(property(ownStyle(element), "mso-list") ?? "")?.[1];
     if (name === "br") this.runs.push({ text: "\n" });
     else if (name === "img") this.emoji(element);
+    else if (/^su[pb]$/.test(name) && !element.querySelector("a")) this.script(element, style);
     else if (name === "ul" || name === "ol") this.list(element, style);
     else if (name === "pre") this.add({ kind: "code", text: codeOf(element) });
     else if (name === "blockquote") this.add({ kind: "quote", blocks: this.inside(element, style) });
@@ -160,6 +161,13 @@ class Reader {
     const href = name === "a" ? element.getAttribute("href")?.trim() : undefined;
     if (href && /^(?:https?|mailto|tel):./i.test(href)) style.href = href;
     return style;
+  }
+
+  /** 10³ must not become 103. */
+  private script(element: Element, style: Style): void {
+    const digits = nameOf(element) === "sup" ? "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻" : "₀₁₂₃₄₅₆₇₈₉₊₋";
+    const text = (element.textContent ?? "").replace(/\s+/g, " ");
+    this.runs.push({ ...style, text: text.replace(/[\d+-]/g, (sign) => digits["0123456789+-".indexOf(sign)] ?? sign) });
   }
 
   /** Many pages draw emoji as images. Other images are left out. */

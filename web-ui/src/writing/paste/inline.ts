@@ -52,6 +52,8 @@ const ESCAPES: readonly Escape[] = [
   (text) => text.replace(/[!-~]+/g, (word) => (/[*_~`[\]\\<]/.test(word) ? codeSpan(word) : word)),
 ];
 
+const SPACE: Run = { text: " " };
+
 const MARKS = [
   ["href", ""],
   ["bold", "**"],
@@ -112,7 +114,10 @@ function shown(markdown: string): string {
 /** `atLineStart`: the first character will begin a line. */
 export function inlineMarkdown(runs: readonly Run[], atLineStart = true): string {
   const wanted = plain(runs).replace(/\s/g, "");
-  const unmarked = runs.map((run) => ({ ...run, bold: false, italic: false, strike: false }));
+  // Struck text that turned into plain text would say something else. Between words the chat needs spaces around its marks.
+  const spaced = groups(runs, "strike").flatMap((group) => (group[0]?.strike ? [SPACE, ...group, SPACE] : group));
+  const struck = spaced.map((run) => ({ ...run, bold: false, italic: false }));
+  const unmarked = spaced.map((run) => ({ ...run, bold: false, italic: false, strike: false }));
   // The server pairs backticks whatever stands before them: a stray one would uncover a mention.
   if (wanted.includes("`") && /[@＠]/.test(wanted)) {
     return inlineMarkdown(
@@ -121,7 +126,7 @@ export function inlineMarkdown(runs: readonly Run[], atLineStart = true): string
     );
   }
   let markdown = "";
-  for (const candidate of [runs, unmarked]) {
+  for (const candidate of [runs, spaced, struck, unmarked]) {
     for (const escapeText of ESCAPES) {
       markdown = escapeLineStarts(withoutMentions(written(candidate, escapeText)), atLineStart);
       if (shown(markdown) === wanted) return markdown;

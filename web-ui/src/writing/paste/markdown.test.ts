@@ -130,3 +130,9 @@ describe("pasted text mentions nobody", () => {
     }
   });
 });
+
+test.each([
+  ["<b>注意</b>原价<s>100</s>80元", "<p><strong>注意</strong>原价 <s>100</s> 80元</p>"],
+  ["会议改到<s>周一</s>周二", "<p>会议改到 <s>周一</s> 周二</p>"],
+  ["10<sup>3</sup> m<sup>-2</sup> CO<sub>2</sub>", "<p>10³ m⁻² CO₂</p>"],
+])("%s keeps its meaning", (html, shown) => expect(rendered(paste(html))).toBe(shown));
