@@ -207,6 +207,15 @@ for (const kind of PLACES) {
     await gone(sheet);
     await row("Thank").locator(".mk-chip").waitFor();
 
+    if (kind === "channel") {
+      // Back closes the sheet and stays in the conversation.
+      await button(phone, t.nav.back).tap();
+      await phone.locator(`a[data-row="${place.channel}"]`).tap();
+      await longPress(row("Thank", phone));
+      await phone.evaluate(() => history.back());
+      await gone(sheet);
+      await phone.waitForURL((url) => url.pathname === `/c/${place.channel}`);
+    }
     await button(row("Thank", phone), t.marks.more).tap();
     await item(sheet, t.marks.quote).tap();
     await hasFocus(place.field(phone));

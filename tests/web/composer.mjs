@@ -142,6 +142,14 @@ for (const kind of PLACES) {
     await page.waitForURL(`**/*panel=thread-1-${message.seq}*`);
   });
 
+  step(`${kind}: all tools fit into the message box`, async () => {
+    await place.field(page).fill("text");
+    await button(pane, en.planned.later).waitFor();
+    const [box, send] = await Promise.all([".ch-composer", ".ch-send"].map((part) => pane.locator(part).boundingBox()));
+    assert.ok(send.x + send.width <= box.x + box.width, JSON.stringify([box, send]));
+    await place.field(page).fill("");
+  });
+
   step(`${kind}: what was typed stays when the message goes out during an edit`, async () => {
     const plan = await ask(olivia.token, "POST", `/channels/${place.id}/planned`, { at_ms: Date.now() + 600_000, body: "at noon" });
     await pane.getByRole("button", { name: "at noon" }).press("Enter");

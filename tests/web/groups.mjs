@@ -99,7 +99,7 @@ step("whoever is in it names it; whoever leaves is gone for good", async () => {
   await olivia.getByRole("button", { name: en.chat.details }).click();
   await olivia.getByRole("button", { name: en.details.edit }).click();
   await olivia.getByRole("textbox", { name: en.details.name }).fill("Dinner 晚餐");
-  await olivia.getByRole("button", { name: en.common.save }).click();
+  await olivia.getByRole("button", { name: en.common.save, exact: true }).click();
   await xiaoyu.getByRole("heading", { name: "Dinner 晚餐" }).first().waitFor();
   await audit(olivia, "groups-details", until);
   await olivia.getByRole("button", { name: en.details.leave_group }).click();

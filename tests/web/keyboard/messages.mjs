@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fill } from "../browser.mjs";
 import {
-  act, afterOwnMenu, as, audited, button, choose, closed, counted, enter, escape, field, focused, holds, list, main,
+  act, inbox, inboxRow, afterOwnMenu, as, audited, button, choose, closed, counted, enter, escape, field, focused, holds, list, main,
   message, more, named, opened, ownMenu, page, panel, picture, piece, pieceInPlaces, press, reach, room, say, search,
   shows, t, tab, type, until, use, visit,
 } from "./tour.mjs";
@@ -116,7 +116,7 @@ piece("mentions: by initials, and the list of one's own", async () => {
   await enter("谢谢");
   await message("谢谢").waitFor();
   assert.equal((await as("wei", "GET", "/mentions")).items[0].body, "@张伟 谢谢");
-  const mentions = await ownMenu(t.nav.mentions);
+  const mentions = await inbox(t.inbox.tabs.mentions);
   await picture("mentions");
   await use(mentions.getByRole("button", { name: "样张" }));
   await closed(mentions, message("样张"));
@@ -186,14 +186,14 @@ piece("later: a draft, a scheduled message and a reminder", async () => {
   const remind = await opened(t.planned.remind);
   await use(remind.getByLabel(t.planned.other));
   await closed(remind, message("发票"));
-  const planned = await ownMenu(t.nav.planned);
+  const planned = await inbox(t.inbox.tabs.planned);
   await shows(planned, fill(t.planned.reminder_of, { text: "别忘了发票" }));
   await audited("planned");
   const scheduled = planned.locator("li", { hasText: "早上好" });
   await use(button(t.planned.delete, scheduled));
   await use(button(t.planned.delete, await opened(t.planned.delete_title)));
   await closed(scheduled, planned);
-  await escape(planned, afterOwnMenu);
+  await escape(planned, inboxRow);
 });
 
 piece("writing: emoji, code, the preview, long messages, and the sheet of keys", async () => {

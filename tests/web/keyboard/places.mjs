@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fill } from "../browser.mjs";
 import { URL_BASE } from "../people.mjs";
 import {
-  DESK, DOWN, PHONE, act, afterOwnMenu, as, audited, button, choose, closed, counted, details, enter, escape, field,
+  DESK, DOWN, PHONE, act, inbox, inboxRow, afterOwnMenu, as, audited, button, choose, closed, counted, details, enter, escape, field,
   focused, list, main, message, more, named, opened, ownMenu, page, panel, people, picture, piece, pieceInPlaces, press,
   reach, room, say, search, shows, t, toMessage, type, until, use, visit, write,
 } from "./tour.mjs";
@@ -30,12 +30,12 @@ pieceInPlaces("keeping: pinned and saved messages lead back to their place", asy
   await shows(found.getByRole("option"), "door code");
   await picture("search");
   await escape(found, row);
-  const saved = await ownMenu(t.nav.saved);
+  const saved = await inbox(t.inbox.tabs.saved);
   await picture("saved");
   await use(button(t.marks.unsave, saved));
   await shows(saved, t.marks.no_saved);
   await focused(saved);
-  await escape(saved, afterOwnMenu);
+  await escape(saved, inboxRow);
 });
 
 piece("passing on: forwarding, a link to a message, and a day of the calendar", async () => {

@@ -143,6 +143,21 @@ export async function tab(name, within) {
   await reach(named("tab", name, within), ACROSS);
 }
 
+export const inboxRow = page.locator(".ib-top .ch-row").first();
+
+/** Opens the inbox and goes to one of its tabs. */
+export async function inbox(name) {
+  await use(inboxRow);
+  const box = await opened(t.nav.inbox);
+  await focused(box.getByRole("tab", { selected: true }));
+  for (const next of Object.values(t.inbox.tabs).slice(1)) {
+    await press("ArrowRight");
+    await focused(box.getByRole("tab", { name: next, selected: true }));
+    if (next === name) break;
+  }
+  return box;
+}
+
 /** Tab leads into the messages, and the arrow keys to one of them. */
 export async function toMessage(row) {
   if (await row.evaluate((one) => one.contains(document.activeElement))) return;

@@ -85,7 +85,7 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
           </span>
         ) : null}
         {unread > 0 && !muted ? (
-          <>
+          <span className="ch-badges">
             {mentions > 0 ? (
               <span className="ch-badge" data-calls aria-hidden="true">
                 @{badge(mentions)}
@@ -100,7 +100,7 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
               {t("nav.unread", { count: unread })}
               {mentions > 0 ? ` ${t("nav.calls", { count: mentions })}` : null}
             </VisuallyHidden>
-          </>
+          </span>
         ) : null}
       </span>
     </Link>

@@ -59,15 +59,6 @@ export function OwnMenu() {
               {t("nav.keys")}
             </Menu.Item>
           )}
-          <Menu.Item leftSection={<Icon name="check" size={16} />} onClick={() => go.dialog("saved")}>
-            {t("nav.saved")}
-          </Menu.Item>
-          <Menu.Item leftSection={<Icon name="bell" size={16} />} onClick={() => go.dialog("mentions")}>
-            {t("nav.mentions")}
-          </Menu.Item>
-          <Menu.Item leftSection={<Icon name="clock" size={16} />} onClick={() => go.dialog("planned")}>
-            {t("nav.planned")}
-          </Menu.Item>
           {CONSOLE_ROLES.has(me.role) ? (
             <Menu.Item component="a" href="/admin" leftSection={<Icon name="shield" size={16} />}>
               {t("nav.console")}

@@ -399,7 +399,7 @@ function Start({ entry, title }: { entry: ChannelEntry; title: string }) {
     <div className="ch-start">
       <h2>{direct ? t("chat.start_direct", { name: title }) : t("chat.start", { name: title })}</h2>
       <p className="hf-dim">{entry.channel.topic || (entry.channel.last_seq === 0 ? t("chat.start_hint") : "")}</p>
-      {direct ? null : (
+      {direct || entry.channel.archived ? null : (
         <UnstyledButton className="ch-link" onClick={() => go.panel("details")}>
           {t("details.add")}
         </UnstyledButton>

@@ -23,7 +23,7 @@ interface Props {
 
 export function ViewerBar({ message, file, detail, takesFocus, children, onClose }: Props) {
   const { t } = useTranslation();
-  const names = useNames();
+  const name = useNames()(message.sender_id);
   const [failed, setFailed] = useState<{ id: string; error: unknown } | null>(null);
   return (
     <>
@@ -34,7 +34,7 @@ export function ViewerBar({ message, file, detail, takesFocus, children, onClose
           </span>
           <span className="fi-state">
             {detail ? `${detail} · ` : null}
-            {names(message.sender_id)} · {shortDate(message.created_ms)}
+            {message.forwarded ? t("files.forwarded_by", { name }) : name} · {shortDate(message.created_ms)}
           </span>
         </div>
         {children}

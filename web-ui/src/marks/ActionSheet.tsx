@@ -1,5 +1,6 @@
 // The actions of a message on a touch screen: a sheet at the bottom, with quick reactions above labelled actions.
 import { Drawer } from "@mantine/core";
+import { useBlocker } from "@tanstack/react-router";
 import { type KeyboardEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
@@ -26,6 +27,14 @@ export function ActionSheet({ message, actions, onReact, onClose }: Props) {
   const { t } = useTranslation();
   const name = useNames()(message.sender_id);
   const [choosing, setChoosing] = useState(false);
+  // A phone's back gesture closes the sheet, not the conversation.
+  useBlocker({
+    enableBeforeUnload: false,
+    shouldBlockFn: ({ action }) => {
+      if (action === "BACK") onClose();
+      return action === "BACK";
+    },
+  });
   const choose = (run: () => void) => {
     onClose();
     run();
