@@ -143,7 +143,7 @@ async fn a_scheduled_message_keeps_the_chosen_namesake_through_an_edit() {
     let path = format!("/planned/{}", plan["id"].as_str().unwrap());
     owner.api.patch(&path, &plan["version"], json!({"body": "@张伟请今天签字"})).await.expect(200);
     let sent = owner.api.post(&format!("{path}/send"), json!({})).await.expect(201);
-    assert_eq!(mentioned(&sent), [second.id.clone()]);
+    assert_eq!(mentioned(&sent), [second.id]);
     server.stop().await;
 }
 
