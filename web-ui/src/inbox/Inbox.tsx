@@ -12,7 +12,7 @@ const TABS = { inbox: Waiting, mentions: Mentions, saved: Saved, planned: Planne
 type Tab = keyof typeof TABS;
 const isTab = (name: string | null | undefined): name is Tab => name != null && name in TABS;
 
-export default function Inbox() {
+export function Inbox() {
   const { t } = useTranslation();
   const go = useGo();
   const { dialog } = useView();

@@ -1,4 +1,4 @@
-// The staff directory's row in the sidebar and the frame of its page. The rest loads when it is first opened.
+// The staff directory's row in the sidebar and the frame of its page. The rest loads right after the first page.
 import { UnstyledButton } from "@mantine/core";
 import { useNavigate, useRouterState } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -14,6 +14,7 @@ export const [, useStaff] = later(load);
 export function DirectoryRow() {
   const { t } = useTranslation();
   const navigate = useNavigate();
+  useStaff();
   const path = useRouterState({ select: (state) => state.location.pathname });
   return (
     <UnstyledButton

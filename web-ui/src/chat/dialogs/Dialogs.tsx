@@ -4,6 +4,7 @@ import { Modal } from "@mantine/core";
 import { type ComponentType, lazy, Suspense, useLayoutEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { OwnFiles } from "../../files/lists/load";
+import { Inbox } from "../../inbox/Inbox";
 import { Moderation } from "../../moderation/dialog";
 import { useModeration } from "../../moderation/load";
 import { OwnStatus } from "../../people/dialog";
@@ -16,8 +17,6 @@ import { Shortcuts } from "../../writing/dialog";
 import { useNav } from "../nav";
 import { arrival, type DialogName, useGo, useView } from "../router";
 import { focusedElement, keepKeysForDialog } from "../type-ahead";
-
-const Inbox = lazy(() => import("../../inbox/Inbox"));
 
 const CONTENT: Record<DialogName, ComponentType<{ onClose: () => void }>> = {
   create: lazy(() => import("./CreateChannel")),
