@@ -139,6 +139,11 @@ impl FileSender {
                 let end = (at + self.random.between(1, 200_000) as usize).min(content.len());
                 match self.nodes[0].try_send(part(id, (at, &content[at..end]))).await {
                     Ok(answer) if answer.status == 204 => at = end,
+                    // After a switchover the standby still reports the upload's offset, but takes no more of it.
+                    Ok(answer) if answer.status == 503 => {
+                        self.nodes.rotate_left(1);
+                        break;
+                    }
                     _ => break,
                 }
             }
