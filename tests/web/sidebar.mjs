@@ -85,13 +85,14 @@ step("a section is made by keyboard, and takes the conversation", async () => {
   await desk.locator('[role="menu"]:focus-within').waitFor();
   const name = desk.getByRole("textbox", { name: en.sidebar.name });
   // A menu that has just opened takes the focus a second time, which can undo the first key.
-  await until("the dialog", async () => {
-    if (await desk.getByRole("menu").isVisible()) {
-      await desk.keyboard.press("End");
-      await desk.keyboard.press("Enter");
-    }
-    return name.isVisible();
+  await until("the focus to stay on the last item", async () => {
+    await desk.keyboard.press("End");
+    return desk.getByRole("menuitem").last().evaluate(async (item) => {
+      for (const _ of [1, 2]) await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+      return item === document.activeElement;
+    });
   });
+  await desk.keyboard.press("Enter");
   await name.fill("Ships 船");
   await desk.keyboard.press("Enter");
   await both("the section", ["canteen", "Ships 船", "潮汐", en.nav.direct]);
