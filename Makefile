@@ -72,6 +72,10 @@ dev: ui ## Build the debug binary (fast build, unoptimised)
 run: dev ## Run a development server on https://127.0.0.1:8443 with data in ./data
 	$(DEV_BINARY) serve --data $(DATA) --listen $(LISTEN)
 
+.PHONY: demo-cluster
+demo-cluster: dev ## Run a cluster of three nodes on 127.0.0.1 (ports 8451 to 8456, or from DEMO_PORT) with temporary data
+	@packaging/demo-cluster.sh $(DEV_BINARY) $(DEMO_PORT)
+
 nextest:
 	@cargo nextest --version >/dev/null 2>&1 || { echo "cargo-nextest is missing: trying cargo install"; cargo install --locked cargo-nextest; }
 
@@ -163,6 +167,20 @@ backup-servers: $(SERVERS_STAMP) $(RADICALS_FONT)
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends $(DEBIAN_SERVERS) \
 	  || { echo "install them: apt-get install $(DEBIAN_SERVERS)"; exit 1; }; }
 
+# etcd and NATS, which `holdfast bench --cluster` starts itself. Their services are neither started nor left enabled.
+.PHONY: bench-servers
+bench-servers:
+	@for service in etcd nats-server; do \
+	  ! PATH=$$PATH:/usr/sbin command -v $$service >/dev/null || continue; \
+	  package=$${service%-server}-server; \
+	  echo "$$service is missing: trying apt-get"; \
+	  [ ! -d /run/systemd/system ] || systemctl --quiet mask --runtime $$service; \
+	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends $$package || failed=yes; \
+	  [ ! -d /run/systemd/system ] || systemctl --quiet unmask --runtime $$service; \
+	  [ -z "$${failed:-}" ] || { echo "install it: apt-get install $$package"; exit 1; }; \
+	  ! command -v systemctl >/dev/null || systemctl --quiet disable $$service; \
+	  [ ! -e /etc/init.d/$$service ] || update-rc.d $$service disable; done
+
 # Machines to install into: systemd-nspawn starts them from roots of Debian 12 and 13, which are made once.
 INSTALL_ROOTS := $(TARGET_DIR)/install-roots
 IN_EACH_ROOT := systemd,systemd-sysv,dbus,dbus-user-session,libpam-systemd,procps,iproute2,iputils-arping
@@ -183,6 +201,11 @@ install-roots:
 NEXTEST := cargo nextest run --locked --workspace --no-fail-fast
 # These need the binary of a released version: see `test-release`.
 ROLLING := test(/^upgrade::rolling::/)
+# These take minutes: see `test-cluster`.
+CLUSTER_FAULTS := test(/^(netns::raft_|raft::(balancers|interrupted)::|web::cluster_console::)/)
+# The part of `test-follower` that `test-full` runs.
+FOLLOWER_SAMPLE := test(/^api::(smoke|threads|addresses)::/) or test(the_server_is_set_up_once) or test(a_removal_takes_a_file_off)
+FOLLOWER := HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) --profile follower
 # These are part of `verify`.
 LINTS := (binary(tidy) and test(/^dependencies::/))
 
@@ -194,10 +217,25 @@ test: ui nextest ## Run the quick tests (no root or system packages needed)
 
 test-full: root test test-packages ## Run all tests, including browser, network and installer tests (needs root; installs Debian packages)
 	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
-	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING) and not $(LINTS)'
+	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING) and not $(LINTS) and not $(CLUSTER_FAULTS)'
+	$(FOLLOWER) -E '$(FOLLOWER_SAMPLE)'
+
+.PHONY: test-follower test-cluster
+test-follower: root ui nextest ## Run the API tests against a follower in a cluster of three (needs root; slow)
+	$(FOLLOWER)
+
+test-cluster: root ui nextest network chromium balancers ## Test clusters under partitions and disk faults, and behind load balancers (needs root; slow)
+	$(NEXTEST) --test system -E 'test(/^netns::raft::/) or $(CLUSTER_FAULTS)'
+
+.PHONY: balancers
+balancers:
+	@[ -x /usr/sbin/haproxy ] && [ -x /usr/sbin/nginx ] || { \
+	  echo "haproxy or nginx is missing: trying apt-get"; \
+	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends haproxy nginx-light \
+	  || { echo "install them: apt-get install haproxy nginx-light"; exit 1; }; }
 
 .PHONY: test-packages root
-test-packages: root chromium other-browsers network archivers backup-servers packers install-roots
+test-packages: root chromium other-browsers network archivers backup-servers bench-servers packers install-roots
 
 root:
 	@[ "$$(id -u)" = 0 ] || { echo "this needs root: it mounts disks, makes network namespaces and installs packages"; exit 1; }
@@ -253,6 +291,8 @@ bench: build ## Run all benchmarks of docs/PERFORMANCE.md at full size (takes ho
 	$(BINARY) bench failover --rounds 20
 	$(BINARY) bench failover --rounds 20 --witness no
 	$(BINARY) bench failover --rounds 20 --fault switchover
+	$(BINARY) bench send --cluster 3
+	$(BINARY) bench failover --cluster 3 --rounds 100
 	$(BINARY) bench backup --seconds $(SECONDS_EACH) --messages 10000000 --file-bytes 10000000000
 
 fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo-fuzz)
@@ -260,6 +300,10 @@ fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo
 
 crash: ## Run ROUNDS crash-recovery rounds under load (slow)
 	HOLDFAST_CRASH_ROUNDS=$(ROUNDS) HOLDFAST_CRASH_SEED=$(SEED) $(NEXTEST) --test server -E 'test(/^crash::/)' --no-capture
+
+.PHONY: sim-cluster
+sim-cluster: ## Run FAULTS random faults (default 1000) on simulated clusters of three and five nodes (slow)
+	HOLDFAST_SIM_FAULTS=$(or $(FAULTS),1000) HOLDFAST_SIM_SEED=$(SEED) $(NEXTEST) --test server -E 'test(under_random_faults)' --success-output final
 
 sim: ## Run SEEDS failover simulations; SEED=n replays one with a trace (slow)
 	HOLDFAST_SIM_SEEDS=$(SEEDS) HOLDFAST_SIM_SEED=$(SEED) $(NEXTEST) --cargo-profile test-release --test server -E 'test(/^sim::/)' --no-capture

@@ -23,7 +23,7 @@ help() {
 
 用法：sh install.sh [选项]                以 root 身份执行；没有 root 权限时加 --user
 
-  --join LINE        作为备节点加入双机；LINE 是 `holdfast pair invite` 打印的邀请码
+  --join LINE        加入双机（作为备节点）或集群；LINE 来自 `holdfast pair invite` 或 `holdfast cluster invite`
   --witness LINE     作为见证节点加入；LINE 来自 `holdfast pair invite --witness`
   --restore PLACE    从备份恢复；PLACE 是备份所在的文件夹，或描述备份目标的文件
   --key FILE         加密备份的私钥文件，与 --restore 一起使用
@@ -49,7 +49,7 @@ Installs Holdfast on this machine, without any network, from the folder in which
 
 Usage: sh install.sh [OPTIONS]            as root; without root add --user
 
-  --join LINE        become the standby of a pair; LINE is what `holdfast pair invite` printed
+  --join LINE        join a pair as the standby, or a cluster; LINE from `holdfast pair invite` or `holdfast cluster invite`
   --witness LINE     become the witness of a pair; LINE from `holdfast pair invite --witness`
   --restore PLACE    begin with a backup: the folder it is in, or a file that describes the backup target
   --key FILE         with --restore: the file with the private key of an encrypted backup
@@ -260,7 +260,7 @@ check_port() { # check_port NUMBER
   grep -qi ":$(printf %04X "$1") [0-9A-F]*:0000 0A" /proc/net/tcp /proc/net/tcp6 2>/dev/null || return 0
   who=$(ss -Hltnp "sport = :$1" 2>/dev/null | sed -n 's/.*users:(("\([^"]*\)",pid=\([0-9]*\).*/ (\1, \2)/p' | head -n 1)
   if [ "$1" = 8444 ]; then
-    fail "port 8444, for the pair, is in use$who: stop that program first" "双机使用的端口 8444 已被占用$who：请先停止那个程序"
+    fail "port 8444, for the pair or cluster, is in use$who: stop that program first" "双机或集群使用的端口 8444 已被占用$who：请先停止那个程序"
   fi
   fail "port $1 is in use$who: stop that program, or choose another port with --port" "端口 $1 已被占用$who：请停止那个程序，或用 --port 换一个端口"
 }
@@ -317,7 +317,7 @@ tell_plan() {
   else plan "the server in $data was never set up: its data is moved aside" "$data 里的服务器从未完成设置：其数据会被移到一旁"; fi
   if [ "$data" != "$known_data" ] && has_data "$known_data"; then plan "no longer used: $known_data" "不再使用：$known_data"; fi
   case $role in
-  join) plan "it joins the pair as the standby, and takes over all messages" "作为备节点加入双机，并取得全部消息" ;;
+  join) plan "it joins the pair or cluster of the invitation, and copies all messages" "加入邀请码所属的双机或集群，并复制全部消息" ;;
   witness) plan "it joins the pair as the witness" "作为见证节点加入双机" ;;
   restore) plan "the data come from the backup in $place" "从 $place 的备份恢复数据" ;;
   esac
@@ -327,8 +327,13 @@ tell_plan() {
   elif [ -z "$start" ]; then plan "the service holdfast: stopped until you start it" "系统服务 holdfast：保持停止，由您启动"
   else plan "the service holdfast: starts now, and whenever the machine does" "系统服务 holdfast：立即启动，以后开机自动启动"; fi
   if [ -n "$before" ] && is_paired && [ -z "$was_witness" ] && [ "$before" != "$version" ]; then
-    say "This machine is one of a pair. Upgrade the standby first; the active one hands over when it stops." \
-      "本机是双机中的一台。请先升级备节点；主节点停止时会自动切换。"
+    if is_clustered; then
+      say "This machine is a cluster node. Upgrade one node at a time, the leader last, and only while the cluster is protected." \
+        "本机是集群节点。请逐个升级，领导者放在最后，且只在集群处于受保护状态时升级。"
+    else
+      say "This machine is one of a pair. Upgrade the standby first; the active one hands over when it stops." \
+        "本机是双机中的一台。请先升级备节点；主节点停止时会自动切换。"
+    fi
   fi
 }
 

@@ -5,6 +5,7 @@ pub use holdfast_api::limits::*;
 pub use holdfast_backup::limits::*;
 pub use holdfast_base::limits::*;
 pub use holdfast_bench::limits::*;
+pub use holdfast_cluster::limits::*;
 pub use holdfast_core::limits::*;
 pub use holdfast_media::limits::*;
 pub use holdfast_replication::limits::*;

@@ -11,6 +11,7 @@ mod directory;
 mod install;
 mod netns;
 mod notices;
+mod raft;
 mod scanner;
 mod support;
 mod targets;

@@ -21,6 +21,7 @@ find_data() {
 }
 
 is_paired() { [ -e "${1:-$data}/pair/pair.toml" ]; }
+is_clustered() { [ -e "$data/pair/vote" ]; }
 # shellcheck disable=SC2120  # install.sh passes a directory
 has_data() { [ -e "${1:-$data}/node.toml" ] || is_paired "$@"; }
 # The setup link exists from the first start until the first owner does.

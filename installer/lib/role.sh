@@ -5,8 +5,8 @@
 check_role() {
   [ "$role" != new ] || return 0
   if [ "$role" != restore ] && is_paired; then
-    say "This machine belongs to a pair already: the invitation is not used. To join with empty data, run --uninstall --purge first." \
-      "本机已经加入双机：不再使用这个邀请码。如需清空数据后加入，请先执行 --uninstall --purge。"
+    say "This machine belongs to a pair or cluster already: the invitation is not used. To join with empty data, run --uninstall --purge first." \
+      "本机已经加入双机或集群：不再使用这个邀请码。如需清空数据后加入，请先执行 --uninstall --purge。"
     role=new
     return 0
   fi
@@ -50,7 +50,8 @@ take_role() {
 
 join_as_standby() {
   cp -p "$data/holdfast.toml" "$staged/"
-  $as_server "$program" pair join --data "$staged" $agreed "$line" >/dev/null || fail "this machine did not join the pair" "本机没有加入双机"
+  $as_server "$program" pair join --data "$staged" $agreed "$line" >/dev/null ||
+    fail "this machine did not join the pair or cluster" "本机没有加入双机或集群"
   rm "$staged/holdfast.toml"
 }
 
@@ -122,10 +123,10 @@ tell_pair() {
   waited=0
   while [ "$waited" -lt 60 ]; do
     summary=$("$program" status --data "$data" 2>/dev/null | head -n 1)
-    case $summary in '' | 'no node is active'* | 'this node is alone'*) ;; *) echo "$summary"; return 0 ;; esac
+    case $summary in '' | 'no node is active'* | 'this node is alone'* | 'Read only'*) ;; *) echo "$summary"; return 0 ;; esac
     waited=$((waited + 1))
     sleep 0.5
   done
-  say "This machine is a member, but has not heard from the active node yet. Check that port 8444 is open in both directions, then run: holdfast status" \
-    "本机已是双机成员，但还没有联系上主节点。请确认 8444 端口双向可达，然后执行：holdfast status"
+  say "This machine is a member, but has not heard from the other nodes yet. Check that port 8444 is open in both directions, then run: holdfast status" \
+    "本机已加入，但还没有联系上其他节点。请确认 8444 端口双向可达，然后执行：holdfast status"
 }

@@ -97,7 +97,7 @@ fn node() -> Parameter {
         .name("node")
         .parameter_in(ParameterIn::Query)
         .required(Required::False)
-        .description(Some("The data node of the pair that is to answer; absent: the one that is asked"))
+        .description(Some("The data node of the pair or cluster that is to answer; absent: the one that is asked"))
         .schema(Some(Schema::Object(number)))
         .build()
 }

@@ -65,6 +65,8 @@ pub const FIGURE_MINUTES_KEPT: usize = 24 * 60;
 pub const FIGURE_HOURS_KEPT: usize = 366 * 24;
 /// Members whose figures are kept: both of a pair, and two whose place others have taken.
 pub const FIGURE_MEMBERS_MAX: usize = 4;
+/// The same in a cluster: its seven nodes at most, and three that were replaced.
+pub(crate) const FIGURE_CLUSTER_MEMBERS_MAX: usize = 10;
 /// Days by the hour that are asked of the other node at once after a cut: half a megabyte for each of two members.
 pub const FIGURE_DAYS_ASKED: u64 = 90;
 /// A message that was written longer ago than this when it reaches a standby says nothing of the present minute: the standby catches

@@ -7,8 +7,10 @@ use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
 use bytes::Bytes;
 use holdfast_api::layers::{self, RouteRules};
+use holdfast_api::peer_forwarding::IMPORT_PEER_PATH;
 use holdfast_api::{ApiError, App, audit_notes};
 
+use crate::people_import::cluster::summary_for_peer;
 use crate::routes::monitoring::health;
 use crate::routes::system::released;
 use crate::update::limits::{UPLOAD_PATH, UPLOAD_SECONDS_MAX};
@@ -31,7 +33,7 @@ pub struct Routers {
     pub public: Router,
     /// Through the admin socket: the same without the web client, and the paths that the socket had before.
     pub socket: Router,
-    /// For the other node of the pair: the public routes, and the one that takes its audit records.
+    /// For the other data nodes: the public routes, and those for audit records and import jobs.
     pub peer: Router,
 }
 
@@ -52,7 +54,12 @@ pub fn routers(state: &AdminState, web: &WebClient) -> Routers {
     Routers {
         public: finish(shared.clone().fallback(client.clone())),
         socket: finish(shared.clone().merge(released::released()).fallback(async || ApiError::not_found())),
-        peer: finish(shared.route(audit_notes::PEER_PATH, from_peer).fallback(client)),
+        peer: finish(
+            shared
+                .route(audit_notes::PEER_PATH, from_peer)
+                .route(IMPORT_PEER_PATH, post(summary_for_peer))
+                .fallback(client),
+        ),
     }
 }
 

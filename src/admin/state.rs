@@ -13,7 +13,7 @@ use holdfast_backup::service::BackupService;
 use holdfast_base::ops::disk::DiskWatch;
 use holdfast_base::ops::metrics::Metrics;
 use holdfast_core::command::Command;
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_services::actions::Caller;
 use holdfast_services::notifications::mail::Mailer;
 use holdfast_store::node::Node;
@@ -116,4 +116,4 @@ impl AsRef<App> for AdminState {
     }
 }
 
-state_parts!(AdminState: app: App, node: Node, pair: PairHandle, backups: BackupService, updates: Updates);
+state_parts!(AdminState: app: App, node: Node, group: Group, backups: BackupService, updates: Updates);

@@ -12,7 +12,7 @@ use holdfast_base::clock::now_ms;
 use holdfast_core::command::{Actor, AuditEvent, Command, Envelope, FailedSignIns, NoteAudit};
 use holdfast_core::refusal::RefusalCode;
 use holdfast_services::actions::Caller;
-use holdfast_store::node::{ProposeError, Role};
+use holdfast_store::node::ProposeError;
 use parking_lot::Mutex;
 use prost::Message as _;
 
@@ -102,7 +102,7 @@ pub async fn record(app: &App, caller: Caller, event: AuditEvent, detail: &str) 
     let detail = detail[..detail.floor_char_boundary(limits::AUDIT_DETAIL_BYTES_MAX)].to_owned();
     let note = NoteAudit {
         event: event.into(),
-        node: app.pair.member().into(),
+        node: app.group.member().into(),
         at_ms: now_ms(),
         detail,
         ..NoteAudit::default()
@@ -116,7 +116,7 @@ pub async fn record(app: &App, caller: Caller, event: AuditEvent, detail: &str) 
 /// Logs a command here or through the active node. Returns false if it has to be tried again.
 async fn write(app: &App, envelope: &Envelope) -> bool {
     let writing = async {
-        if app.node.role() == Role::Active {
+        if app.node.serves() {
             return propose(app, envelope).await;
         }
         let post = Post {
@@ -149,7 +149,7 @@ pub async fn take_from_peer(State(app): State<App>, body: Bytes) -> Result<Statu
 }
 
 async fn flush(app: &App, is_last: bool) {
-    app.audit_notes.close_sums(app.pair.member(), is_last);
+    app.audit_notes.close_sums(app.group.member(), is_last);
     let waiting = std::mem::take(&mut *app.audit_notes.waiting.lock());
     let mut is_taken = true;
     for envelope in waiting {

@@ -14,6 +14,7 @@ use holdfast_services::actions::Caller;
 use holdfast_services::auth::{Identity, authenticate};
 use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, Visitor};
 
+use super::consistency::check_current;
 use super::{ApiError, App};
 use crate::limits;
 
@@ -192,7 +193,8 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for AnyUser {
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
         let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
         let token = bearer(&parts.headers).ok_or_else(ApiError::unauthenticated)?;
-        let identity = authenticate(state.as_ref().node.projection(), token, now_ms())?;
+        let node = &state.as_ref().node;
+        let identity = check_current(node, || authenticate(node.projection(), token, now_ms())).await?;
         let user = Self { identity, address };
         if user.identity.session.expires_ms == NEVER_MS {
             state.as_ref().note_bot(user.caller());

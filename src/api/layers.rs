@@ -12,9 +12,11 @@ use axum::response::{IntoResponse, Response};
 use futures_util::FutureExt as _;
 use holdfast_base::address::WebAddress;
 use holdfast_base::ops::{metrics, request_id};
-use holdfast_store::node::{ProposeError, Role};
+use holdfast_replication::Cluster;
+use holdfast_store::node::ProposeError;
 use tracing::Instrument as _;
 
+use super::consistency::{self, Consistency};
 use super::{ApiError, App, AtMachine, peer_forwarding, routes};
 use crate::limits;
 
@@ -80,6 +82,7 @@ async fn observed(app: &App, rules: RouteRules, id: String, request: Request, ne
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
     tell_nodes(app, headers);
+    consistency::add_position(&app.node, headers);
     if let Some(origin) = allowed {
         allow_origin(origin, headers);
     }
@@ -92,8 +95,14 @@ async fn answer(app: &App, rules: RouteRules, request: Request, next: Next) -> R
         let title = "The request URL is too long.";
         return ApiError::new(axum::http::StatusCode::URI_TOO_LONG, "uri_too_long", title).into_response();
     }
-    if let Some(early) = before_routing(app, rules, &request) {
-        return early;
+    if request.uri().path().starts_with("/api/") {
+        let takes_writes = match wait_for_state(app, request.method(), request.headers()).await {
+            Ok(takes_writes) => takes_writes,
+            Err(error) => return error.into_response(),
+        };
+        if let Some(early) = before_routing(app, rules, &request, takes_writes) {
+            return early;
+        }
     }
     // What a request shares is behind locks that do not poison, and a command is either logged whole or not at all, so
     // the others may go on.
@@ -119,18 +128,31 @@ fn seconds_for(rules: RouteRules, request: &Request) -> u64 {
     }
 }
 
+fn is_read(method: &Method) -> bool {
+    matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS)
+}
+
+/// Waits until the state is as current as a request needs it. Returns whether the request is a write that this node takes.
+///
+/// A write always waits for a read barrier: its handler checks tokens, passwords and invitations, and builds its command, from the local
+/// state, which in a cluster may be behind.
+async fn wait_for_state(app: &App, method: &Method, headers: &HeaderMap) -> Result<bool, ApiError> {
+    Consistency::of(headers)?.wait(&app.node).await?;
+    Ok(!is_read(method) && app.node.barrier().await.is_ok() && app.node.serves())
+}
+
 /// What is answered without asking a route: a browser's question whether the page of the other node may talk to this
 /// one, and writes while this node is not the active one.
-fn before_routing(app: &App, rules: RouteRules, request: &Request) -> Option<Response> {
-    if !request.uri().path().starts_with("/api/") {
-        return None;
-    }
+fn before_routing(app: &App, rules: RouteRules, request: &Request, takes_writes: bool) -> Option<Response> {
     let headers = request.headers();
     if request.method() == Method::OPTIONS && headers.contains_key(header::ACCESS_CONTROL_REQUEST_METHOD) {
         return origin_allowed(app, headers).map(|_| StatusCode::NO_CONTENT.into_response());
     }
-    let reads = matches!(*request.method(), Method::GET | Method::HEAD | Method::OPTIONS);
-    if reads || app.node.role() == Role::Active {
+    // A refused node no longer learns of disabled users and deleted messages.
+    if app.group.cluster().is_some_and(Cluster::is_refused) && request.extensions().get::<AtMachine>().is_none() {
+        return Some(ApiError::from(&ProposeError::NotActive).into_response());
+    }
+    if takes_writes || is_read(request.method()) {
         return None;
     }
     let route = request.extensions().get::<MatchedPath>();
@@ -162,11 +184,13 @@ fn allow_origin(origin: HeaderValue, headers: &mut HeaderMap) {
         (header::ACCESS_CONTROL_ALLOW_METHODS, "GET, POST, PUT, PATCH, DELETE"),
         (
             header::ACCESS_CONTROL_ALLOW_HEADERS,
-            "authorization, content-type, if-match, range, tus-resumable, upload-length, upload-metadata, upload-offset",
+            "authorization, content-type, holdfast-after, holdfast-consistency, if-match, range, tus-resumable, upload-length, \
+             upload-metadata, upload-offset",
         ),
         (
             header::ACCESS_CONTROL_EXPOSE_HEADERS,
-            "holdfast-nodes, x-request-id, retry-after, etag, content-disposition, location, tus-resumable, upload-length, upload-offset",
+            "holdfast-nodes, holdfast-pos, x-request-id, retry-after, etag, content-disposition, location, tus-resumable, \
+             upload-length, upload-offset",
         ),
         (header::ACCESS_CONTROL_MAX_AGE, "600"),
     ];

@@ -1,6 +1,7 @@
 //! The chat and account API, and the extractors and layers that the admin API shares. Thin: the rules are in `holdfast-core`.
 
 pub mod audit_notes;
+mod consistency;
 pub mod extract;
 pub mod layers;
 pub mod limits;
@@ -16,15 +17,15 @@ use std::sync::Arc;
 use holdfast_base::address::{Reach, WebAddress};
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::request_id::{self, RequestIds};
-use holdfast_base::rate_limit::LoginLimiter;
 use holdfast_base::tls::ServerTls;
 use holdfast_core::chat::Reply;
 use holdfast_core::command::{Command, NoteBotUse, Plan};
+use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
-use holdfast_replication::{Face, PairHandle};
+use holdfast_replication::{Face, Group};
 use holdfast_search::SearchIndex;
 use holdfast_services::actions::Caller;
 use holdfast_services::auth::codes::Codes;
@@ -32,8 +33,10 @@ use holdfast_services::auth::names::SignInNames;
 use holdfast_services::auth::passwords::{PasswordPolicy, Passwords};
 use holdfast_services::auth::send_limit::SendLimiter;
 use holdfast_services::auth::setup_link::SetupLink;
+use holdfast_services::auth::sign_in_limit::SignInLimiter;
 use holdfast_services::directory::Directories;
 use holdfast_services::files::{Files, ThreadFiles};
+use holdfast_services::gossip::{self, Gossip};
 use holdfast_services::notifications::{Notifier, Phones};
 use holdfast_services::realtime::{Hub, ReadMarks, SessionContext};
 use holdfast_store::node::{Answer, Node};
@@ -60,7 +63,7 @@ pub struct AppParts {
     /// What a new password must be like.
     pub password_policy: PasswordPolicy,
     /// The login rate limits.
-    pub limiter: LoginLimiter,
+    pub limiter: SignInLimiter,
     /// What each user and each address may take of the server.
     pub shares: holdfast_services::auth::shares::Shares,
     /// Audit records that are not in the log yet.
@@ -83,8 +86,10 @@ pub struct AppParts {
     pub reach: Reach,
     /// What clients are told of the pair.
     pub face: Face,
-    /// The pair.
-    pub pair: PairHandle,
+    /// The servers that hold the same log: this one alone, a pair or a cluster.
+    pub group: Group,
+    /// Reaches the other nodes of a cluster outside the log.
+    pub gossip: Gossip,
     /// People's files.
     pub files: Files,
     /// The replies that have files.
@@ -104,7 +109,7 @@ impl std::ops::Deref for App {
     }
 }
 
-state_parts!(App: node: Node, pair: PairHandle, files: Files);
+state_parts!(App: node: Node, group: Group, files: Files);
 
 impl AsRef<Self> for App {
     fn as_ref(&self) -> &Self {
@@ -158,7 +163,7 @@ impl App {
 
     /// Notes that a bot's token is in use, once an hour: nobody waits for it.
     pub(crate) fn note_bot(&self, caller: Caller) {
-        if self.node.role() != holdfast_store::node::Role::Active || !self.sends.takes_note(caller.user(), now_ms()) {
+        if !self.node.serves() || !self.sends.takes_note(caller.user(), now_ms()) {
             return;
         }
         let app = self.clone();
@@ -223,6 +228,12 @@ impl App {
         }
     }
 
+    /// Has the phones of one user, or all, look again on every node after their settings have changed.
+    pub(crate) fn wake_phones(&self, user: Option<UserId>) {
+        self.phones.wake(user);
+        self.gossip.tell(|| gossip::Message::WakePhones { user, position: self.node.position() });
+    }
+
     /// What a WebSocket session works with.
     #[must_use]
     pub(crate) fn session_context(&self) -> SessionContext {
@@ -234,6 +245,7 @@ impl App {
             names: self.names.clone(),
             sends: Arc::clone(&self.sends),
             shares: self.shares.clone(),
+            gossip: self.gossip.clone(),
         }
     }
 }

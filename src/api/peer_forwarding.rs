@@ -5,11 +5,13 @@
 //! before, so that strangers can neither load the link nor learn which nodes there are. What stops a job goes there too, when this node
 //! has judged and can write it down. A witness has nothing to answer with.
 
+use std::convert::Infallible;
 use std::net::{IpAddr, Ipv4Addr};
 
 use axum::Router;
 use axum::body::{Body, to_bytes};
-use axum::extract::{FromRequestParts as _, MatchedPath, Request};
+use axum::extract::{FromRequestParts, MatchedPath, Request};
+use axum::http::request::Parts;
 use axum::http::uri::PathAndQuery;
 use axum::http::{HeaderName, HeaderValue, Method, StatusCode, Uri, header};
 use axum::middleware::Next;
@@ -17,6 +19,7 @@ use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use holdfast_core::failover::Member;
 use holdfast_replication::{Answer, Asked, NoAnswer, Question};
+use holdfast_store::node::ProposeError;
 use tokio::sync::mpsc;
 use tower::ServiceExt as _;
 
@@ -35,6 +38,9 @@ pub(crate) const OLDER: &str = "peer_older";
 const HEADERS: [HeaderName; 5] =
     [header::CONTENT_TYPE, header::CONTENT_DISPOSITION, header::RETRY_AFTER, header::WWW_AUTHENTICATE, REQUEST_ID];
 
+/// Where a node of a cluster tells another about its import jobs. Only the peer links lead there.
+pub const IMPORT_PEER_PATH: &str = "/cluster/imports";
+
 /// Where these requests are.
 const PLACE: &str = "/api/v1/admin/";
 /// The parameter.
@@ -50,7 +56,7 @@ pub(crate) async fn answer(app: &App, mut request: Request, next: Next) -> Respo
         Ok(Some((member, uri))) => {
             // The routes need not know the parameter.
             *request.uri_mut() = uri;
-            if member == app.pair.member() {
+            if member == app.group.member() {
                 return next.run(request).await;
             }
             Box::pin(ask(app, member, request)).await.unwrap_or_else(ApiError::into_response)
@@ -83,21 +89,69 @@ async fn ask(app: &App, member: Member, request: Request) -> Result<Response, Ap
     let (mut parts, _) = request.into_parts();
     Auditor::from_request_parts(&mut parts, app).await?;
     is_there(app, member)?;
-    let authorization = parts.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
-    let question = Question {
-        target: parts.uri.path_and_query().map_or_else(String::new, ToString::to_string),
-        authorization: authorization.unwrap_or_default().to_owned(),
-        operator: parts.extensions.get::<AtMachine>().is_some(),
-        address: parts.extensions.get::<ClientAddress>().map_or_else(String::new, |address| address.0.to_string()),
-        stop: false,
-        post: Default::default(),
-    };
-    let answer = app.pair.ask(member, question).await.map_err(|error| no_answer(member, error))?;
+    let answer = app.group.ask(member, question_of(&parts)).await.map_err(|error| no_answer(member, error))?;
     let fixed = parts.extensions.get::<MatchedPath>().is_some_and(|path| !path.as_str().contains('{'));
     if fixed && is_unknown(&answer) {
         return Err(no_answer(member, NoAnswer::Older));
     }
     response_of(answer)
+}
+
+/// A request without its body, as a question for another node.
+fn question_of(parts: &Parts) -> Question {
+    let authorization = parts.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
+    Question {
+        target: parts.uri.path_and_query().map_or_else(String::new, ToString::to_string),
+        authorization: authorization.unwrap_or_default().to_owned(),
+        operator: parts.extensions.get::<AtMachine>().is_some(),
+        address: parts.extensions.get::<ClientAddress>().map_or_else(String::new, |address| address.0.to_string()),
+        stop: parts.method == Method::DELETE,
+        post: Default::default(),
+    }
+}
+
+/// The leader of a cluster, if it is known and another node.
+fn other_leader(app: &App) -> Option<Member> {
+    app.group.cluster()?.leader().filter(|leader| *leader != app.group.member())
+}
+
+/// Lets an admin route hand its request to the node of a cluster that has the state for it. That node checks the caller again.
+pub struct Forward {
+    question: Question,
+    is_passed_on: bool,
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for Forward {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, Infallible> {
+        let mut question = question_of(parts);
+        // A handler sees the path below the prefix at which its router is nested.
+        question.target.insert_str(0, "/api/v1");
+        Ok(Self { question, is_passed_on: parts.extensions.get::<PassedOn>().is_some() })
+    }
+}
+
+impl Forward {
+    /// Whether another node has forwarded this request already. It must then be answered here.
+    #[must_use]
+    pub const fn is_passed_on(&self) -> bool {
+        self.is_passed_on
+    }
+
+    /// Forwards a `GET` or `DELETE`, and returns that node's response.
+    pub async fn to(self, app: &App, member: Member) -> Result<Response, ApiError> {
+        response_of(Box::pin(app.group.ask(member, self.question)).await.map_err(|error| no_answer(member, error))?)
+    }
+
+    /// Forwards a `POST` to the leader. Returns its response once this node has what the leader wrote for it.
+    pub async fn post_to_leader(mut self, app: &App, body: &serde_json::Value) -> Result<Response, ApiError> {
+        let leader = other_leader(app).filter(|_| !self.is_passed_on).ok_or(ProposeError::NotActive)?;
+        self.question.post = ("application/json".to_owned(), body.to_string().into());
+        let response = self.to(app, leader).await?;
+        app.node.barrier().await?;
+        Ok(response)
+    }
 }
 
 /// Something that a program posts.
@@ -112,7 +166,7 @@ pub(crate) struct Post<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PassedOn;
 
-/// Gives a post to the other data node, and what that says to it. `None`: it cannot be reached.
+/// Gives a post to the other data node of a pair or the leader of a cluster, and returns its response. `None`: it cannot be reached.
 pub(crate) async fn pass_on(app: &App, post: Post<'_>) -> Option<Response> {
     let question = Question {
         operator: false,
@@ -120,21 +174,21 @@ pub(crate) async fn pass_on(app: &App, post: Post<'_>) -> Option<Response> {
         post: (post.content_type.to_owned(), post.body),
         ..Question::of_node(post.target.to_owned())
     };
-    let answer = app.pair.ask(app.pair.other_data()?, question).await.ok()?;
+    let answer = app.group.ask(app.group.other_data().or_else(|| other_leader(app))?, question).await.ok()?;
     response_of(answer).ok()
 }
 
 fn is_there(app: &App, member: Member) -> Result<(), ApiError> {
     let title = "Data node not found.";
     let unknown = || ApiError::new(StatusCode::NOT_FOUND, "pair_member_not_found", title);
-    (app.pair.other_data() == Some(member)).then_some(()).ok_or_else(unknown)
+    app.group.peers().contains(&member).then_some(()).ok_or_else(unknown)
 }
 
 /// Stops what the path names at the other data node, for whom this one has judged and whose act it writes down.
 pub async fn stop(app: &App, member: Member, path: &str) -> Result<Answer, ApiError> {
     is_there(app, member)?;
     let question = Question { stop: true, ..Question::of_node(format!("{PLACE}{path}")) };
-    app.pair.ask(member, question).await.map_err(|error| no_answer(member, error))
+    app.group.ask(member, question).await.map_err(|error| no_answer(member, error))
 }
 
 fn response_of(answer: Answer) -> Result<Response, ApiError> {
@@ -209,9 +263,12 @@ fn request_of(question: &Question) -> Option<Request> {
     let uri: Uri = question.target.parse().ok()?;
     let (media_type, posted) = &question.post;
     let method = match uri.path() {
-        path if path.starts_with(HOOKS) || path == super::audit_notes::PEER_PATH => Method::POST,
+        path if path.starts_with(HOOKS) || [super::audit_notes::PEER_PATH, IMPORT_PEER_PATH].contains(&path) => {
+            Method::POST
+        }
         path if !path.starts_with(PLACE) => return None,
         _ if question.stop => Method::DELETE,
+        _ if !media_type.is_empty() => Method::POST,
         _ => Method::GET,
     };
     let mut request = Request::builder().method(method).uri(uri).header(header::CONTENT_TYPE, media_type);

@@ -11,6 +11,19 @@ pub fn step_back(nice: i32) {
     let _ = rustix::process::setpriority_process(None, nice);
 }
 
+/// Runs what waits for the disk where it does not hold up other tasks; with `is_inline`, as in a simulation, in place.
+pub async fn blocking<T: Send + 'static>(is_inline: bool, work: impl FnOnce() -> T + Send + 'static) -> T {
+    if is_inline {
+        return work();
+    }
+    match tokio::task::spawn_blocking(work).await {
+        Ok(done) => done,
+        Err(error) if error.is_panic() => std::panic::resume_unwind(error.into_panic()),
+        // The runtime is shutting down.
+        Err(_) => std::future::pending().await,
+    }
+}
+
 /// Does `work` on every item with at most `workers` threads; the results are in the order of the items.
 ///
 /// # Errors

@@ -105,7 +105,7 @@ impl FailoverFigures {
 }
 
 /// The smallest value that at least the share `q` of `sorted` stays at or below (nearest rank).
-fn quantile(sorted: &[f64], q: f64) -> Option<f64> {
+pub(crate) fn quantile(sorted: &[f64], q: f64) -> Option<f64> {
     let rank = (sorted.len() as f64 * q).ceil() as usize;
     sorted.get(rank.saturating_sub(1)).copied()
 }

@@ -10,6 +10,8 @@ pub(crate) mod archive;
 pub(crate) mod audit;
 pub(crate) mod check;
 pub mod client;
+pub(crate) mod cluster;
+pub(crate) mod comparison;
 pub(crate) mod crew;
 pub mod error;
 pub(crate) mod finding;
@@ -24,6 +26,7 @@ pub mod pair;
 pub mod people;
 pub(crate) mod process;
 pub(crate) mod progress;
+pub(crate) mod reference;
 pub(crate) mod report;
 pub(crate) mod scan;
 mod scenarios;
@@ -45,7 +48,7 @@ use serde_json::json;
 pub use error::BenchError;
 pub use report::BenchReport;
 
-use crate::limits::{BENCH_BODY_BYTES_MAX, BENCH_SECONDS};
+use crate::limits::{BENCH_BODY_BYTES_MAX, BENCH_COMPARISON_SECONDS, BENCH_SECONDS};
 
 /// What is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,6 +105,18 @@ impl Fault {
             Self::Switchover => "switchover",
         }
     }
+}
+
+/// A system that a cluster benchmark measures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum System {
+    /// This program.
+    Holdfast,
+    /// etcd, with three members.
+    Etcd,
+    /// NATS JetStream, with three replicas.
+    JetStream,
 }
 
 impl Scenario {
@@ -191,7 +206,7 @@ pub struct BenchOptions {
     pub channels: Option<usize>,
     /// People to import (`import`, `directory`).
     pub people: Option<u64>,
-    /// Times that the active fails (`failover`).
+    /// Times that the active or the leader fails (`failover`), or that each case is measured (`send` in a comparison).
     pub rounds: Option<u64>,
     /// How it fails (`failover`).
     pub fault: Fault,
@@ -199,6 +214,12 @@ pub struct BenchOptions {
     pub witness: bool,
     /// Start a pair instead of a server (`send`); `failover` always does.
     pub pair: bool,
+    /// Compare a cluster of 3 or 5 nodes with a single server, etcd and JetStream (`send`, `failover`).
+    pub cluster: Option<usize>,
+    /// The systems of that comparison; empty: all.
+    pub systems: Vec<System>,
+    /// An older program to compare a single server and a pair with (`send`).
+    pub baseline: Option<PathBuf>,
     /// The program to start; otherwise this one.
     pub program: Option<PathBuf>,
 }
@@ -228,6 +249,9 @@ impl BenchOptions {
             fault: Fault::Kill,
             witness: true,
             pair: false,
+            cluster: None,
+            systems: Vec::new(),
+            baseline: None,
             program: None,
         }
     }
@@ -287,6 +311,7 @@ impl BenchOptions {
         if self.scenario == Scenario::Failover && self.url.is_some() {
             return wrong("failover breaks the nodes of a pair that it starts itself: leave out --url");
         }
+        self.check_comparison()?;
         self.check_pair()?;
         self.check_import()?;
         if self.url.is_some() && self.no_tls {
@@ -315,8 +340,10 @@ impl BenchOptions {
     fn check_pair(&self) -> Result<(), BenchError> {
         let wrong = |detail: &str| Err(BenchError::options(detail));
         let failover = self.scenario == Scenario::Failover;
-        if !failover && (self.rounds.is_some() || self.fault != Fault::Kill) {
-            return wrong("--rounds and --fault are for the scenario failover");
+        if !failover && (self.rounds.is_some() && !self.is_comparison() || self.fault != Fault::Kill) {
+            return wrong(
+                "--rounds and --fault are for the scenario failover; --rounds also for --cluster and --baseline",
+            );
         }
         if self.rounds == Some(0) {
             return wrong("--rounds must be at least 1");
@@ -333,10 +360,53 @@ impl BenchOptions {
         Ok(())
     }
 
+    fn check_comparison(&self) -> Result<(), BenchError> {
+        let wrong = |detail: &str| Err(BenchError::options(detail));
+        if !self.systems.is_empty() && self.cluster.is_none() {
+            return wrong("--systems needs --cluster");
+        }
+        if !self.is_comparison() {
+            return Ok(());
+        }
+        if self.cluster.is_some_and(|nodes| nodes != 3 && nodes != 5) {
+            return wrong("--cluster must be 3 or 5");
+        }
+        if let Some(baseline) = &self.baseline {
+            if self.scenario != Scenario::Send {
+                return wrong("--baseline is for the scenario send");
+            }
+            if !baseline.is_file() {
+                return wrong(&format!("--baseline {}: no such file", baseline.display()));
+            }
+        }
+        if !matches!(self.scenario, Scenario::Send | Scenario::Failover) {
+            return wrong("--cluster is for the scenarios send and failover");
+        }
+        if self.url.is_some() || self.pair || !self.witness || self.phones.is_some() {
+            return wrong("--cluster and --baseline cannot be combined with --url, --pair, --witness or --phones");
+        }
+        match self.fault {
+            Fault::Kill => Ok(()),
+            Fault::Switchover if self.measures(System::Holdfast) => Ok(()),
+            Fault::Switchover => wrong("--fault switchover measures only Holdfast: add it to --systems"),
+            _ => wrong("with --cluster, --fault is kill or switchover"),
+        }
+    }
+
+    /// Whether several cases are measured in turn.
+    const fn is_comparison(&self) -> bool {
+        self.cluster.is_some() || self.baseline.is_some()
+    }
+
+    /// Whether a cluster of `system` is measured.
+    fn measures(&self, system: System) -> bool {
+        self.cluster.is_some() && (self.systems.is_empty() || self.systems.contains(&system))
+    }
+
     /// A pair is started for it.
     #[must_use]
     pub fn needs_pair(&self) -> bool {
-        self.pair || self.scenario == Scenario::Failover
+        self.pair || self.scenario == Scenario::Failover && self.cluster.is_none()
     }
 
     /// The program to start.
@@ -348,7 +418,7 @@ impl BenchOptions {
     }
 
     fn seconds(&self) -> u64 {
-        self.seconds.unwrap_or(BENCH_SECONDS)
+        self.seconds.unwrap_or(if self.is_comparison() { BENCH_COMPARISON_SECONDS } else { BENCH_SECONDS })
     }
 
     /// The options as the report shows them: without the token.
@@ -358,6 +428,7 @@ impl BenchOptions {
             "body_bytes": self.body_bytes, "rate": self.rate, "url": self.url, "no_tls": self.no_tls,
             "messages": self.messages, "file_bytes": self.file_bytes, "connections": self.connections, "pair": self.needs_pair(),
             "channels": self.channels, "people": self.people, "rounds": self.rounds, "fault": self.fault.name(), "witness": self.needs_pair() && self.witness,
+            "cluster": self.cluster, "systems": self.systems, "baseline": self.baseline.as_ref().map(|path| path.to_string_lossy()),
         })
     }
 }
@@ -444,6 +515,27 @@ mod tests {
             })
             .contains("--token")
         );
+    }
+
+    #[test]
+    fn impossible_comparisons_are_refused() {
+        let refused = |scenario, change: fn(&mut BenchOptions)| {
+            let mut options = BenchOptions { cluster: Some(3), ..BenchOptions::new(scenario) };
+            assert!(options.check().is_ok() || scenario == Scenario::Idle);
+            change(&mut options);
+            options.check().unwrap_err().to_string()
+        };
+        assert!(refused(Scenario::Send, |options| options.cluster = Some(4)).contains("3 or 5"));
+        assert!(refused(Scenario::Idle, |_| ()).contains("send and failover"));
+        assert!(refused(Scenario::Send, |options| options.pair = true).contains("--pair"));
+        assert!(refused(Scenario::Send, |options| options.baseline = Some("/".into())).contains("no such file"));
+        assert!(refused(Scenario::Failover, |options| options.baseline = Some("/bin/sh".into())).contains("send"));
+        assert!(refused(Scenario::Failover, |options| options.fault = Fault::Pause).contains("kill or switchover"));
+        let only_etcd =
+            |options: &mut BenchOptions| (options.fault, options.systems) = (Fault::Switchover, vec![System::Etcd]);
+        assert!(refused(Scenario::Failover, only_etcd).contains("only Holdfast"));
+        let no_cluster = |options: &mut BenchOptions| (options.cluster, options.systems) = (None, vec![System::Etcd]);
+        assert!(refused(Scenario::Send, no_cluster).contains("needs --cluster"));
     }
 
     #[test]

@@ -146,6 +146,31 @@ pub const BENCH_PROGRESS_TERMINAL_MS: u64 = 500;
 /// The time between two lines of progress in a file.
 pub const BENCH_PROGRESS_LOG_MS: u64 = 5_000;
 
+// ---- comparing a cluster ----
+
+/// How long each case of a comparison is measured in a round: three rounds of all take about five minutes.
+pub const BENCH_COMPARISON_SECONDS: u64 = 5;
+/// Rounds of `send` in a comparison: the fewest whose median drops an outlier.
+pub const BENCH_COMPARISON_ROUNDS: u64 = 3;
+/// How often the memory of the servers is read during a measurement.
+pub const BENCH_MEMORY_SAMPLE_MS: u64 = 100;
+/// Writes a second while a cluster fails over: the gap has a resolution of 1 ms, and the processors are mostly idle.
+pub const BENCH_CLUSTER_FAILOVER_RATE: u64 = 1_000;
+/// The least load before a leader fails; a random time up to as much is added, which spans two heartbeats.
+pub const BENCH_CLUSTER_FAULT_AFTER_MS: u64 = 200;
+/// How long the gap is still watched after writes have resumed.
+pub const BENCH_CLUSTER_SETTLED_MS: u64 = 100;
+/// Leadership transfers that follow the kills, at most.
+pub const BENCH_TRANSFERS_MAX: u64 = 20;
+/// Nodes of etcd and of NATS.
+pub const BENCH_REFERENCE_NODES: usize = 3;
+/// Connections that share the writes to etcd or NATS: few, so that many writes share a system call.
+pub const BENCH_REFERENCE_CONNECTIONS: usize = 4;
+/// JetStream clusters that fail over at the same time: a round takes about 9 s, nearly all of it waiting for timers.
+pub const BENCH_JETSTREAM_CLUSTERS: u64 = 3;
+/// The HTTP/2 receive window towards etcd: flow control never holds back a response.
+pub const BENCH_GRPC_WINDOW_BYTES: u32 = 16 * 1024 * 1024;
+
 // ---- measuring it ----
 
 /// Messages in the `search` scenario: enough for a first idea within a minute.

@@ -99,6 +99,11 @@ impl Nodes {
         self.current.get()
     }
 
+    /// New connections go to this node. The index must be one that this list gave.
+    pub(crate) fn prefer(&self, node: NodeIndex) {
+        self.current.set(node);
+    }
+
     /// How to reach the node where the last connection succeeded.
     #[must_use]
     pub(crate) fn endpoint(&self) -> Rc<Endpoint> {

@@ -27,18 +27,29 @@ const WITNESS: usize = 2;
 
 /// Where a member listens.
 #[derive(Clone, Copy, Debug)]
-struct Place {
+pub(crate) struct Place {
     /// For clients.
-    client: SocketAddr,
+    pub client: SocketAddr,
     /// For the other members.
-    peer: SocketAddr,
+    pub peer: SocketAddr,
     /// What it tells the other members: `peer`, or its forwarder.
     told: SocketAddr,
 }
 
 impl Place {
+    /// Free ports on loopback for `count` members that reach each other directly.
+    pub(crate) fn free(count: usize) -> Result<Vec<Self>, BenchError> {
+        let taken = Cell::new(0);
+        (0..count).map(|_| Self::next(&taken)).collect()
+    }
+
+    fn next(taken: &Cell<u16>) -> Result<Self, BenchError> {
+        let (client, peer) = (free_address(taken)?, free_address(taken)?);
+        Ok(Self { client, peer, told: peer })
+    }
+
     /// The address that clients are told.
-    fn url(self, no_tls: bool) -> String {
+    pub(crate) fn url(self, no_tls: bool) -> String {
         format!("{}://{}", if no_tls { "http" } else { "https" }, self.client)
     }
 }
@@ -335,7 +346,7 @@ impl Pair {
 }
 
 /// What a data node is told of its place, beside its arguments.
-fn environment(place: Place, no_tls: bool) -> Vec<(String, String)> {
+pub(crate) fn environment(place: Place, no_tls: bool) -> Vec<(String, String)> {
     vec![
         ("HOLDFAST_PAIR_LISTEN".to_owned(), place.peer.to_string()),
         ("HOLDFAST_PAIR_ADDRESSES".to_owned(), place.told.to_string()),
@@ -343,19 +354,21 @@ fn environment(place: Place, no_tls: bool) -> Vec<(String, String)> {
     ]
 }
 
+fn free_address(taken: &Cell<u16>) -> Result<SocketAddr, BenchError> {
+    Ok(SocketAddr::from((Ipv4Addr::LOCALHOST, free_port(taken)?)))
+}
+
 /// Ports for all members, and forwarders before their peer ports if `forwarded`.
 async fn places(members: usize, forwarded: bool, cut: &Rc<Cut>) -> Result<(Vec<Place>, Vec<Forwarder>), BenchError> {
     let taken = Cell::new(0);
-    let next = || Ok(SocketAddr::from((Ipv4Addr::LOCALHOST, free_port(&taken)?)));
     let (mut places, mut forwarders) = (Vec::new(), Vec::new());
     for member in 0..members {
-        let (client, peer) = (next()?, next()?);
-        let mut told = peer;
+        let mut place = Place::next(&taken)?;
         if forwarded {
-            told = next()?;
-            forwarders.push(Forwarder::start(told, peer, member, cut.clone()).await?);
+            place.told = free_address(&taken)?;
+            forwarders.push(Forwarder::start(place.told, place.peer, member, cut.clone()).await?);
         }
-        places.push(Place { client, peer, told });
+        places.push(place);
     }
     Ok((places, forwarders))
 }

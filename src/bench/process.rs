@@ -1,4 +1,4 @@
-//! One process of the program that a benchmark starts: a server, a standby, a witness, or a command that ends by itself.
+//! One process that a benchmark starts: a server, a standby, a witness, or a command that ends by itself.
 //!
 //! Must never leave a process behind: each is killed by its id when it is dropped, also one that is paused.
 
@@ -108,6 +108,27 @@ impl Process {
         self.child.kill().map_err(failed)?;
         self.child.wait().map_err(failed)?;
         Ok(())
+    }
+
+    /// The same without blocking the thread, so that the load goes on while the system removes the process.
+    ///
+    /// # Errors
+    /// The system refused.
+    pub(crate) async fn kill_under_load(&mut self) -> Result<(), BenchError> {
+        let failed = |error| BenchError::io("kill the server", &error);
+        self.child.kill().map_err(failed)?;
+        while self.child.try_wait().map_err(failed)?.is_none() {
+            tokio::time::sleep(Duration::from_millis(BENCH_POLL_MS)).await;
+        }
+        Ok(())
+    }
+
+    /// Checks that it has not ended. `name` is what the error calls it.
+    ///
+    /// # Errors
+    /// It has ended.
+    pub(crate) fn check_running(&mut self, name: &str) -> Result<(), BenchError> {
+        self.ended().map_or(Ok(()), |status| Err(self.failed(format!("{name} ended ({status})"))))
     }
 
     /// Starts it again, after it ended. Gives the moment of the start.

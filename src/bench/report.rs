@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::abuse::{self, AbusePhase};
 use super::archive::BackupFigures;
+use super::comparison::Comparison;
 use super::crew::Usage;
 use super::finding::SearchFigures;
 use super::gaps::FailoverFigures;
@@ -83,6 +84,8 @@ pub struct BenchReport {
     /// What only `search` finds.
     #[serde(flatten)]
     pub search: SearchFigures,
+    /// What only `--cluster` and `--baseline` find.
+    pub comparison: Option<Comparison>,
     /// What only `import` finds.
     pub import: Option<ImportFigures>,
     /// What only `directory` finds.
@@ -143,6 +146,7 @@ impl BenchReport {
             failover: FailoverFigures::default(),
             backup: BackupFigures::default(),
             search: SearchFigures::default(),
+            comparison: None,
             import: None,
             screens: None,
             phases: None,
@@ -193,6 +197,24 @@ impl BenchReport {
         self.busy = Some(stats.busy.get());
         self.reconnects = Some(stats.reconnects.get());
         self.refetches = Some(stats.refetches.get());
+    }
+
+    /// Something went wrong.
+    pub(crate) fn add_error(&mut self, detail: String) {
+        self.errors += 1;
+        self.error_details.push(detail);
+    }
+
+    /// Adds the counts and errors of one part of a comparison; `name` is put before each error.
+    pub(crate) fn add_part(&mut self, name: &str, part: Self) {
+        let add = |total: &mut Option<u64>, count: Option<u64>| {
+            *total = count.map(|count| count + total.unwrap_or(0)).or(*total);
+        };
+        add(&mut self.acknowledged, part.acknowledged);
+        add(&mut self.lost, part.lost);
+        add(&mut self.duplicated, part.duplicated);
+        self.errors += part.errors;
+        self.error_details.extend(part.error_details.iter().map(|detail| format!("{name}: {detail}")));
     }
 
     /// Takes over what the sides used.
@@ -268,6 +290,7 @@ impl fmt::Display for BenchReport {
         if let Some(phases) = &self.phases {
             abuse::write_table(f, phases)?;
         }
+        self.comparison.iter().try_for_each(|comparison| comparison.fmt(f))?;
         for detail in &self.error_details {
             writeln!(f, "error: {detail}")?;
         }
@@ -312,6 +335,17 @@ mod tests {
         report.count(&stats);
         assert!(!report.passed());
         assert!(report.to_string().contains("error: the server closed it"));
+    }
+
+    #[test]
+    fn a_loss_or_an_error_in_one_part_fails_the_comparison() {
+        let (mut whole, mut lossy, mut broken) = (report(), report(), report());
+        lossy.judge(Verdict { lost: 2, ..Verdict::default() });
+        broken.add_error("it ended".to_owned());
+        whole.add_part("at the leader", lossy);
+        assert!(!whole.passed());
+        whole.add_part("pair", broken);
+        assert_eq!((whole.lost, whole.errors, whole.error_details), (Some(2), 1, vec!["pair: it ended".to_owned()]));
     }
 
     #[test]

@@ -13,6 +13,7 @@ use holdfast_base::tokens::TokenKind;
 use serde_json::{Value, json};
 
 use super::client::{Call, Endpoint, Http, Trust, text};
+use super::cluster::Cluster;
 use super::error::BenchError;
 use super::nodes::Nodes;
 use super::pair::Pair;
@@ -224,6 +225,8 @@ pub(crate) enum Started {
     Server(Box<Server>),
     /// A pair.
     Pair(Box<Pair>),
+    /// A cluster.
+    Cluster(Box<Cluster>),
 }
 
 /// The server under test, with an administrator's session.
@@ -253,6 +256,12 @@ impl Target {
             let trust = options.ca_file.clone().map_or(Trust::AnyCertificate, Trust::CaFile);
             let nodes = Nodes::new(url, trust)?;
             return Ok(Self { nodes, admin: token.into(), started: Started::Nothing, run, joined });
+        }
+        if let Some(count) = options.cluster {
+            let (cluster, admin) = Cluster::start(options, count, progress).await?;
+            let nodes = Nodes::new(cluster.url(0), Trust::AnyCertificate)?;
+            nodes.learn((1..count).map(|node| cluster.url(node)));
+            return Ok(Self { nodes, admin, started: Started::Cluster(Box::new(cluster)), run, joined });
         }
         if options.needs_pair() {
             let (pair, admin) = Pair::start(options, progress).await?;
@@ -291,13 +300,22 @@ impl Target {
         }
     }
 
-    /// The data directory of what the benchmark started; of a pair, of the node that was set up first.
+    /// The cluster, if the benchmark started one. Its nodes have the same indexes as in `nodes`.
+    pub(crate) fn cluster(&mut self) -> Option<&mut Cluster> {
+        match &mut self.started {
+            Started::Cluster(cluster) => Some(cluster),
+            _ => None,
+        }
+    }
+
+    /// The data directory of what the benchmark started; of several nodes, of the node that was set up first.
     #[must_use]
     pub(crate) fn data(&self) -> Option<&Path> {
         match &self.started {
             Started::Nothing => None,
             Started::Server(server) => Some(server.data()),
             Started::Pair(pair) => Some(pair.data(0)),
+            Started::Cluster(cluster) => Some(cluster.data(0)),
         }
     }
 
@@ -310,16 +328,25 @@ impl Target {
             Started::Nothing => Ok(()),
             Started::Server(server) => server.end().await,
             Started::Pair(pair) => pair.end().await,
+            Started::Cluster(cluster) => cluster.end().await,
         }
     }
 
-    /// The process id of the server, if the benchmark started it; of a pair, of the node that takes the connections.
+    /// The process id of the server, if the benchmark started it; of several, of the node that takes the connections.
     #[must_use]
     pub(crate) fn pid(&self) -> Option<u32> {
+        let pids = self.pids();
+        pids.get(self.nodes.current()).or(pids.last()).copied()
+    }
+
+    /// The process ids of all data nodes that the benchmark started.
+    #[must_use]
+    pub(crate) fn pids(&self) -> Vec<u32> {
         match &self.started {
-            Started::Nothing => None,
-            Started::Server(server) => Some(server.pid()),
-            Started::Pair(pair) => Some(pair.pid(self.nodes.current().min(1))),
+            Started::Nothing => Vec::new(),
+            Started::Server(server) => vec![server.pid()],
+            Started::Pair(pair) => vec![pair.pid(0), pair.pid(1)],
+            Started::Cluster(cluster) => cluster.pids(),
         }
     }
 

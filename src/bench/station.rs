@@ -454,6 +454,7 @@ impl Desk {
                     add(&self.stats.busy, 1);
                     self.again.push((Instant::now() + BUSY_PAUSE, pending));
                 } else if NOT_NOW.contains(&code.as_str()) {
+                    add(&self.stats.repeated_sends, 1);
                     self.again.push((Instant::now() + REFUSED_PAUSE, pending));
                 } else {
                     self.stats.unanswered.set(self.stats.unanswered.get() - 1);

@@ -63,6 +63,10 @@ pub struct Stats {
     pub late_answers: Cell<u64>,
     /// Sends that were refused for good.
     pub failed_sends: Cell<u64>,
+    /// Times that a node refused a send because it could not take it now, and the send was repeated.
+    pub repeated_sends: Cell<u64>,
+    /// When the newest send that was acknowledged was due.
+    pub newest_due_ns: Cell<u64>,
     /// Two histories may be merged: a message may then be acknowledged with two numbers.
     pub may_merge: Cell<bool>,
     /// When the latest acknowledgement arrived, and the longest time between two since [`Stats::watch_silence`].
@@ -100,6 +104,8 @@ impl Stats {
             refetches: Cell::default(),
             late_answers: Cell::default(),
             failed_sends: Cell::default(),
+            repeated_sends: Cell::default(),
+            newest_due_ns: Cell::default(),
             may_merge: Cell::default(),
             last_ack_ns: Cell::default(),
             silence_ns: Cell::default(),
@@ -154,6 +160,7 @@ impl Stats {
     /// A send that was due at `due_ns` was acknowledged.
     pub fn acknowledge(&self, due_ns: u64) {
         add(&self.acknowledged, 1);
+        self.newest_due_ns.set(self.newest_due_ns.get().max(due_ns));
         if self.phase.get() == Phase::Measure {
             add(&self.acknowledged_measured, 1);
         }

@@ -1,5 +1,7 @@
 //! `holdfast bench`: the arguments of the load generator, and its report.
 
+use std::path::PathBuf;
+
 use clap::{Args, ValueEnum};
 use holdfast_bench::BenchOptions;
 
@@ -20,7 +22,7 @@ pub enum Scenario {
     History,
     /// Time from kill -9 to ready with many messages stored
     Restart,
-    /// Failover time when the active node of a pair fails under load
+    /// Failover time when the active node of a pair, or the leader of a cluster, fails under load
     Failover,
     /// A full backup under load, verified and restored: its speed and its effect on senders
     Backup,
@@ -45,8 +47,19 @@ pub enum Fault {
     Partition,
     /// Full disk for 8 s (uses a RAM disk; needs root)
     DiskFull,
-    /// A planned switchover
+    /// A planned switchover; in a cluster, a leadership transfer
     Switchover,
+}
+
+/// A system that a cluster benchmark measures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum System {
+    /// This program
+    Holdfast,
+    /// etcd with three members (Debian package etcd-server)
+    Etcd,
+    /// NATS JetStream with three replicas (Debian package nats-server)
+    Jetstream,
 }
 
 /// Yes or no.
@@ -76,6 +89,9 @@ Examples:
   holdfast bench send --pair yes                against a pair with a witness
   holdfast bench failover --rounds 100 --json
   holdfast bench failover --fault partition --witness no
+  holdfast bench send --cluster 3               beside etcd and JetStream
+  holdfast bench send --baseline ./holdfast-old
+  holdfast bench failover --cluster 3 --systems holdfast,etcd
   holdfast bench backup --messages 10000000 --file-bytes 10000000000
   holdfast bench search --messages 10000000
   holdfast bench abuse --seconds 5
@@ -85,7 +101,7 @@ pub struct BenchArgs {
     /// What to measure
     #[arg(value_enum)]
     pub scenario: Scenario,
-    /// Seconds to measure, after a warm-up [default: 10]
+    /// Seconds to measure, after a warm-up [default: 10; with --cluster or --baseline: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
     /// Clients: senders (send, default 200; failover, backup and import, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
@@ -94,7 +110,7 @@ pub struct BenchArgs {
     /// Size of each message body in bytes [default: 200; restart, backup and search: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: total sends (send, failover, backup, search, import), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search and import: 2000; abuse: 200]
+    /// Open loop: total sends (send, failover, backup, search, import), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search and import: 2000; abuse: 200; failover --cluster: 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
     /// A running server to benchmark [default: start one]
@@ -127,7 +143,7 @@ pub struct BenchArgs {
     /// People to import (import, directory) [default: 10000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub people: Option<u64>,
-    /// Number of times the active node fails (failover) [default: 10]
+    /// Number of times the active node or leader fails (failover), or each case is measured (send with --cluster or --baseline) [default: 10; send: 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
     /// How the active node fails (failover) [default: kill]
@@ -139,6 +155,15 @@ pub struct BenchArgs {
     /// Start a pair instead of a single server (send) [default: no]
     #[arg(long, value_enum, conflicts_with = "url")]
     pub pair: Option<Choice>,
+    /// Compare a cluster of 3 or 5 nodes with a single server, etcd and NATS JetStream (send, failover)
+    #[arg(long, value_name = "N")]
+    pub cluster: Option<usize>,
+    /// The systems to measure with --cluster, separated by commas [default: all]
+    #[arg(long, value_enum, value_name = "LIST", value_delimiter = ',')]
+    pub systems: Vec<System>,
+    /// Compare a single server and a pair with those of an older holdfast binary (send)
+    #[arg(long, value_name = "PROGRAM")]
+    pub baseline: Option<PathBuf>,
     /// Print one JSON object instead of text
     #[arg(long)]
     pub json: bool,
@@ -175,6 +200,16 @@ impl Fault {
     }
 }
 
+impl System {
+    const fn measured(self) -> holdfast_bench::System {
+        match self {
+            Self::Holdfast => holdfast_bench::System::Holdfast,
+            Self::Etcd => holdfast_bench::System::Etcd,
+            Self::Jetstream => holdfast_bench::System::JetStream,
+        }
+    }
+}
+
 /// Runs it. Exit code 1 when an acknowledged message is missing or came twice, or something failed.
 pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
     let options = BenchOptions {
@@ -196,6 +231,10 @@ pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
         fault: args.fault.map_or(holdfast_bench::Fault::Kill, Fault::done),
         witness: args.witness != Some(Choice::No),
         pair: args.pair == Some(Choice::Yes),
+        cluster: args.cluster,
+        systems: args.systems.iter().map(|system| system.measured()).collect(),
+        // A bare file name would be looked up in PATH.
+        baseline: args.baseline.as_ref().map(std::path::absolute).transpose().map_err(CliError::failed)?,
         ..BenchOptions::new(args.scenario.measured())
     };
     if args.scenario == Scenario::People {
@@ -245,6 +284,9 @@ mod tests {
             fault: None,
             witness: None,
             pair: None,
+            cluster: None,
+            systems: Vec::new(),
+            baseline: None,
             json: false,
         };
         assert_eq!(parse("bench send").unwrap(), expected);
@@ -277,6 +319,8 @@ mod tests {
         assert_eq!((args.connections, args.rate, args.json), (Some(5000), Some(100), true));
         let args = parse("bench failover --rounds 3 --fault disk-full --witness no --clients 10").unwrap();
         assert_eq!((args.rounds, args.fault, args.witness), (Some(3), Some(Fault::DiskFull), Some(Choice::No)));
+        let args = parse("bench send --cluster 5 --systems holdfast,jetstream").unwrap();
+        assert_eq!((args.cluster, args.systems), (Some(5), vec![System::Holdfast, System::Jetstream]));
         let args = parse("bench backup --messages 10000000 --file-bytes 0 --rate 500").unwrap();
         assert_eq!((args.scenario.measured(), args.file_bytes), (holdfast_bench::Scenario::Backup, Some(0)));
         for (name, fault) in [

@@ -1,21 +1,44 @@
-//! What `holdfast pair join` and `holdfast witness --join` share: joining with a data directory that was never set up, whether or not
-//! its server is running.
+//! What `holdfast pair`, `holdfast cluster` and `holdfast witness --join` share: showing an invitation, and joining with one, whether
+//! or not the server is running.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use clap::Args;
 use holdfast_admin::joining::{self, Finished, JoinFailure, MemberOptions};
+use holdfast_base::address::WebAddress;
 use holdfast_base::config::Config;
+use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::durable_file::write_private;
 use holdfast_base::ops::lockfile::{self, DataLock};
 use holdfast_core::rows::PairMemberKind;
-use holdfast_replication::invite::Invitation;
+use holdfast_replication::invite::{Applicant, Invitation, join};
+use holdfast_replication::net::TcpNet;
+use holdfast_replication::pki::PairPki;
+use holdfast_replication::{begin_membership, is_cluster_node};
 use hyper::Method;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::CliError;
 use super::admin_client::{AdminClient, AdminError};
+use super::pair::{Applying, accepted};
+use super::serve::{load_config, no_flags};
+use super::status::STATUS_PATH;
+use super::{CliError, Global, Output, as_owner};
 use crate::limits::{JOIN_POLL_MS, JOIN_START_SECONDS_MAX};
+use crate::server::joined_file;
+
+#[derive(Clone, Debug, Args)]
+pub(super) struct JoinArgs {
+    /// The invitation that the `invite` command printed on the other machine
+    #[arg(value_name = "INVITATION")]
+    invitation: String,
+    #[command(flatten)]
+    applying: Applying,
+    /// The public URL of this node [default: server.public_url, else https with this machine's address and port]
+    #[arg(long, value_name = "URL")]
+    public_url: Option<String>,
+}
 
 /// The member that this machine has become.
 #[derive(Debug, Deserialize)]
@@ -23,6 +46,72 @@ pub(super) struct NewMember {
     pub(super) member: u16,
     /// Empty for a witness.
     pub(super) client_url: String,
+}
+
+/// Prints an invitation with the command that uses it.
+pub(super) fn show_invitation(made: &Value, command: &str, output: &Output) -> Result<(), CliError> {
+    let text = |key: &str| made.get(key).and_then(Value::as_str).unwrap_or_default();
+    let shown = format!(
+        "Within 15 minutes, paste the invitation on the other machine's setup page, or run this there as root:\n\n  {command} {}\n\nCheck that it shows this fingerprint:\n\n  {}\n",
+        text("invitation"),
+        text("ca_fingerprint")
+    );
+    output.show(made, &shown)
+}
+
+/// Joins a pair or a cluster as a data node; the inviter decides which.
+pub(super) fn join_data_node(global: &Global, args: &JoinArgs, output: &Output) -> Result<(), CliError> {
+    let parse = |url: &str| url.parse::<WebAddress>().map_err(|error| CliError::usage(format!("{url:?}: {error}")));
+    let public_url = args.public_url.as_deref().map(parse).transpose()?;
+    let options = MemberOptions { name: args.applying.name.clone(), public_url };
+    let invitation = accepted(&args.invitation, PairMemberKind::Data, args.applying.yes)?;
+    let data = &global.data;
+    as_owner(data)?;
+    let running = is_server_running(data);
+    let NewMember { member, client_url } = if running {
+        through_server(data, &invitation, &options)?
+    } else {
+        join_stopped(data, &load_config(data, None, no_flags())?.config, &invitation, &options)?
+    };
+    let (joined, role) = match is_cluster_node(data) {
+        true => (format!("node {member} of the cluster"), ""),
+        false => (format!("member {member} of the pair"), " as the standby"),
+    };
+    let text = if running {
+        format!("This machine is {joined}. It is running{role} and syncs automatically.")
+    } else {
+        let data = data.display();
+        format!("This machine is {joined}. Start it; it then syncs automatically:\n\n  holdfast serve --data {data}\n")
+    };
+    output.show(&json!({ "member": member, "data": data, "client_url": client_url, "server_running": running }), &text)
+}
+
+/// Joins with a data directory that is empty, was never set up, or belonged to this pair or cluster before.
+fn join_stopped(
+    data: &Path,
+    config: &Config,
+    invitation: &Invitation,
+    options: &MemberOptions,
+) -> Result<NewMember, CliError> {
+    joining::finish(data)?;
+    let (dir, lock) = DataDir::open_locked(data).map_err(CliError::failed)?;
+    let pair_dir = dir.path("pair");
+    let before = PairPki::load(&pair_dir).map_err(CliError::failed)?.map(|pki| pki.membership());
+    let retired_member = before.filter(|before| before.cluster == invitation.cluster).map(|before| before.member);
+    if retired_member.is_none() && !dir.is_unused().map_err(CliError::failed)? {
+        drop(lock);
+        return while_stopped(data, config, invitation, options);
+    }
+    let applicant = Applicant { retired_member, ..joining::applicant(config, invitation, options)? };
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
+    let joined = runtime.block_on(Box::pin(join(&TcpNet, invitation, &applicant, &pair_dir)));
+    let membership = joined.map_err(CliError::failed)?.membership();
+    begin_membership(&pair_dir).map_err(CliError::failed)?;
+    dir.adopt(&membership.cluster, membership.member).map_err(CliError::failed)?;
+    if options.public_url.is_some() {
+        write_private(&joined_file(dir.root()), applicant.client_url.as_bytes()).map_err(CliError::failed)?;
+    }
+    Ok(NewMember { member: membership.member, client_url: applicant.client_url })
 }
 
 /// Whether a process is running on the data directory of a data node.
@@ -39,7 +128,7 @@ pub(super) fn through_server(
     let client = AdminClient::new(data);
     let stop_first = || CliError::failed(format!("a server is running on {}: stop it first", data.display()));
     // A service that was just installed may still be starting. A standby would forward the request to its active node.
-    if wait_for_status(&client, || true)?["role"] != "active" {
+    if wait_for_answer(&client, STATUS_PATH, |_| true)?["role"] != "active" {
         return Err(stop_first());
     }
     let body = json!({
@@ -54,19 +143,25 @@ pub(super) fn through_server(
         answer => answer?,
     };
     let joined: NewMember = serde_json::from_value(joined).map_err(CliError::failed)?;
-    wait_for_status(&client, || !joining::is_pending(data)).map_err(|error| {
+    // The second request cannot reach the old process, which has ended before the join is finished.
+    let restarted = wait_for_answer(&client, STATUS_PATH, |_| !joining::is_pending(data));
+    restarted.and_then(|_| wait_for_answer(&client, STATUS_PATH, |_| true)).map_err(|error| {
         CliError::failed(format!("this machine joined as member {}, but did not restart: {error}", joined.member))
     })?;
     Ok(joined)
 }
 
-/// Waits until `is_due` holds and the server then answers; returns its status.
-fn wait_for_status(client: &AdminClient, is_due: impl Fn() -> bool) -> Result<Value, CliError> {
+/// Waits until a server that is starting gives an answer at `path` that `is_wanted`, and returns it.
+pub(super) fn wait_for_answer(
+    client: &AdminClient,
+    path: &str,
+    is_wanted: impl Fn(&Value) -> bool,
+) -> Result<Value, CliError> {
     let deadline = Instant::now() + Duration::from_secs(JOIN_START_SECONDS_MAX);
     loop {
-        match is_due().then(|| client.request_blocking(Method::GET, "/admin/v1/status", None)) {
-            Some(Ok(status)) => return Ok(status),
-            Some(Err(error @ AdminError::Forbidden { .. })) => return Err(error.into()),
+        match client.request_blocking(Method::GET, path, None) {
+            Ok(answer) if is_wanted(&answer) => return Ok(answer),
+            Err(error @ AdminError::Forbidden { .. }) => return Err(error.into()),
             _ if Instant::now() < deadline => std::thread::park_timeout(Duration::from_millis(JOIN_POLL_MS)),
             _ => {
                 let text = format!("the server did not answer within {JOIN_START_SECONDS_MAX} s; see its log");

@@ -96,16 +96,21 @@ pub(crate) fn run(global: &Global, args: &LogArgs, output: &Output) -> Result<()
     }
 }
 
-fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliError> {
-    as_owner(&global.data)?;
-    let (dir, _lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
+/// The place of a stopped node.
+pub(super) fn place_of(dir: &DataDir) -> Result<Place, CliError> {
     let identity = dir.identity();
-    let place = Place {
+    Ok(Place {
         data: dir.root().to_owned(),
         cluster: identity.cluster_id_bytes().map_err(CliError::failed)?,
         origin: Origin { site: identity.site, node: identity.node },
         execution: Execution::Threads,
-    };
+    })
+}
+
+fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliError> {
+    as_owner(&global.data)?;
+    let (dir, _lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
+    let place = place_of(&dir)?;
     let Some(loss) = Loss::of(&place).map_err(CliError::failed)? else {
         let text = "No repair is needed: the state already includes every damaged record. Start the server.";
         return output.show(&json!({ "lost": [], "kept": 0 }), text);
@@ -115,7 +120,7 @@ fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliErro
     text.push_str(&format!("\n{} later records are kept and will be reapplied at the next start.", loss.kept));
     if loss.has_other {
         text.push_str(
-            "\n\nTHIS NODE BELONGS TO A PAIR. The other node probably has everything: start that one instead, and continue here only if it is permanently lost.",
+            "\n\nTHIS NODE BELONGS TO A PAIR OR CLUSTER. Another node probably has everything: start that one instead, and continue here only if it is permanently lost.",
         );
     }
     if !args.yes && !confirmed(&format!("{text}\n\nDiscard the lost records?"))? {
@@ -163,7 +168,7 @@ fn verify(dir: &std::path::Path, output: &Output) -> Result<(), CliError> {
     ));
     if !report.is_clean() {
         text.push_str(
-            "\n`holdfast log dump` prints all records that can still be read. In a pair, the damaged node resyncs from the active node automatically once it is the standby. A single node keeps running as long as its state includes the missing records: \
+            "\n`holdfast log dump` prints all records that can still be read. In a pair, the damaged node resyncs from the active node automatically once it is the standby; in a cluster, from the other nodes. A single node keeps running as long as its state includes the missing records: \
              make a full backup now (`holdfast backup now --full`), or restore one (`holdfast restore`).",
         );
     }

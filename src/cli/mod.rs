@@ -8,6 +8,8 @@ pub(crate) mod audit;
 pub mod backup;
 pub mod bench;
 pub(crate) mod certificate;
+pub(crate) mod cluster;
+mod cluster_status;
 pub(crate) mod config;
 pub(crate) mod directory;
 pub(crate) mod doctor;
@@ -93,6 +95,8 @@ pub enum Command {
     Figures(figures::FiguresArgs),
     /// Manage the pair: invite a standby or a witness, join, leave
     Pair(pair::PairArgs),
+    /// Manage a cluster of three or five nodes: create, invite, join, replace, recover
+    Cluster(cluster::ClusterArgs),
     /// Make the standby active, for example before maintenance
     Switchover(promote::SwitchoverArgs),
     /// Force this node to become active without an election
@@ -158,6 +162,7 @@ pub fn run() -> ExitCode {
         Command::Status(args) => status::run(&cli.global, &args, &output),
         Command::Figures(args) => figures::run(&cli.global, &args, &output),
         Command::Pair(args) => pair::run(&cli.global, &args, &output),
+        Command::Cluster(args) => cluster::run(&cli.global, &args, &output),
         Command::Switchover(args) => promote::switchover(&cli.global, &args, &output),
         Command::Promote(args) => promote::promote(&cli.global, &args, &output),
         Command::Witness(args) => witness::run(&cli.global, &args, &output),
@@ -279,6 +284,8 @@ mod tests {
             include_str!("../../docs/BACKUPS.zh-CN.md"),
             include_str!("../../docs/PAIR.md"),
             include_str!("../../docs/PAIR.zh-CN.md"),
+            include_str!("../../docs/CLUSTER.md"),
+            include_str!("../../docs/CLUSTER.zh-CN.md"),
             include_str!("../../docs/UPDATES.md"),
             include_str!("../../docs/UPDATES.zh-CN.md"),
             include_str!("../../docs/CONSOLE.md"),

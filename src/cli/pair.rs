@@ -1,28 +1,17 @@
 //! `holdfast pair`: invite a standby or a witness, join, leave, and what the members agree on.
 
 use std::io::{self, IsTerminal, Write as _};
-use std::path::Path;
 
 use clap::{Args, Subcommand};
-use holdfast_admin::joining::{self, MemberOptions};
-use holdfast_base::address::WebAddress;
 use holdfast_base::clock::now_ms;
-use holdfast_base::config::Config;
-use holdfast_base::ops::datadir::DataDir;
-use holdfast_base::ops::durable_file::write_private;
 use holdfast_core::rows::PairMemberKind;
-use holdfast_replication::begin_membership;
-use holdfast_replication::invite::{Applicant, Invitation, join};
-use holdfast_replication::net::TcpNet;
-use holdfast_replication::pki::PairPki;
+use holdfast_replication::invite::Invitation;
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
-use super::join::{NewMember, is_server_running, through_server, while_stopped};
-use super::serve::{load_config, no_flags};
-use super::{CliError, Global, Output, as_owner};
-use crate::server::joined_file;
+use super::join::{JoinArgs, join_data_node, show_invitation};
+use super::{CliError, Global, Output};
 
 /// `holdfast pair`
 #[derive(Clone, Debug, Args)]
@@ -78,18 +67,6 @@ pub(super) struct Applying {
 }
 
 #[derive(Clone, Debug, Args)]
-struct JoinArgs {
-    /// The invitation that `holdfast pair invite` printed on the other machine
-    #[arg(value_name = "INVITATION")]
-    invitation: String,
-    #[command(flatten)]
-    applying: Applying,
-    /// The public URL of this node [default: server.public_url, else https with this machine's address and port]
-    #[arg(long, value_name = "URL")]
-    public_url: Option<String>,
-}
-
-#[derive(Clone, Debug, Args)]
 struct LeaveArgs {
     /// The member number, as shown by `holdfast status` [default: the other data node]
     member: Option<u16>,
@@ -133,7 +110,7 @@ struct SetArgs {
 pub fn run(global: &Global, args: &PairArgs, output: &Output) -> Result<(), CliError> {
     match &args.command {
         PairCommand::Invite(invite) => make_invitation(global, invite, output),
-        PairCommand::Join(join) => join_pair(global, join, output),
+        PairCommand::Join(join) => join_data_node(global, join, output),
         PairCommand::Leave(leave) => remove(global, leave, output),
         PairCommand::Set(set) => change(global, set, output),
         PairCommand::Renew => renew(global, output),
@@ -145,14 +122,8 @@ fn make_invitation(global: &Global, args: &InviteArgs, output: &Output) -> Resul
     let body = json!({ "kind": kind });
     let client = AdminClient::new(&global.data);
     let made = client.request_blocking(Method::POST, "/admin/v1/pair/invitations", Some(&body))?;
-    let text = |key: &str| made.get(key).and_then(Value::as_str).unwrap_or_default().to_owned();
     let command = if args.witness { "holdfast witness --join" } else { "holdfast pair join" };
-    let shown = format!(
-        "Within 15 minutes, paste the invitation on the other machine's setup page, or run this there as root:\n\n  {command} {}\n\nCheck that it shows this fingerprint:\n\n  {}\n",
-        text("invitation"),
-        text("ca_fingerprint")
-    );
-    output.show(&made, &shown)
+    show_invitation(&made, command, output)
 }
 
 /// Reads the invitation, and lets a person compare the fingerprint.
@@ -162,7 +133,7 @@ pub(super) fn accepted(text: &str, kind: PairMemberKind, yes: bool) -> Result<In
         return Ok(invitation);
     }
     let question = format!(
-        "The pair's fingerprint:\n\n  {}\n\nDoes it match the one on the other machine?",
+        "The invitation's fingerprint:\n\n  {}\n\nDoes it match the one on the other machine?",
         invitation.ca_fingerprint_text()
     );
     if confirmed(&question)? { Ok(invitation) } else { Err(CliError::failed("nothing was done")) }
@@ -182,58 +153,6 @@ pub(super) fn confirmed(question: &str) -> Result<bool, CliError> {
     let mut answer = String::new();
     io::stdin().read_line(&mut answer).map_err(CliError::failed)?;
     Ok(answer.trim().eq_ignore_ascii_case("yes"))
-}
-
-fn join_pair(global: &Global, args: &JoinArgs, output: &Output) -> Result<(), CliError> {
-    let parse = |url: &str| url.parse::<WebAddress>().map_err(|error| CliError::usage(format!("{url:?}: {error}")));
-    let public_url = args.public_url.as_deref().map(parse).transpose()?;
-    let options = MemberOptions { name: args.applying.name.clone(), public_url };
-    let invitation = accepted(&args.invitation, PairMemberKind::Data, args.applying.yes)?;
-    let data = &global.data;
-    as_owner(data)?;
-    let running = is_server_running(data);
-    let NewMember { member, client_url } = if running {
-        through_server(data, &invitation, &options)?
-    } else {
-        join_stopped(data, &load_config(data, None, no_flags())?.config, &invitation, &options)?
-    };
-    let text = if running {
-        format!("This machine is member {member} of the pair. It is running as the standby and syncs automatically.")
-    } else {
-        let data = data.display();
-        format!(
-            "This machine is member {member} of the pair. Start it; it then syncs automatically:\n\n  holdfast serve --data {data}\n"
-        )
-    };
-    output.show(&json!({ "member": member, "data": data, "client_url": client_url, "server_running": running }), &text)
-}
-
-/// Joins with a data directory that is empty, was never set up, or belonged to this pair before.
-fn join_stopped(
-    data: &Path,
-    config: &Config,
-    invitation: &Invitation,
-    options: &MemberOptions,
-) -> Result<NewMember, CliError> {
-    joining::finish(data)?;
-    let (dir, lock) = DataDir::open_locked(data).map_err(CliError::failed)?;
-    let pair_dir = dir.path("pair");
-    let before = PairPki::load(&pair_dir).map_err(CliError::failed)?.map(|pki| pki.membership());
-    let retired_member = before.filter(|before| before.cluster == invitation.cluster).map(|before| before.member);
-    if retired_member.is_none() && !dir.is_unused().map_err(CliError::failed)? {
-        drop(lock);
-        return while_stopped(data, config, invitation, options);
-    }
-    let applicant = Applicant { retired_member, ..joining::applicant(config, invitation, options)? };
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
-    let joined = runtime.block_on(Box::pin(join(&TcpNet, invitation, &applicant, &pair_dir)));
-    let membership = joined.map_err(CliError::failed)?.membership();
-    begin_membership(&pair_dir).map_err(CliError::failed)?;
-    dir.adopt(&membership.cluster, membership.member).map_err(CliError::failed)?;
-    if options.public_url.is_some() {
-        write_private(&joined_file(dir.root()), applicant.client_url.as_bytes()).map_err(CliError::failed)?;
-    }
-    Ok(NewMember { member: membership.member, client_url: applicant.client_url })
 }
 
 fn remove(global: &Global, args: &LeaveArgs, output: &Output) -> Result<(), CliError> {

@@ -134,7 +134,7 @@ fn start_logging(data: &Path, loaded: &Loaded, ring: Option<LogRing>, joined: &F
     match joined {
         Finished::Nothing => {}
         Finished::Joined(new) => {
-            tracing::info!(member = new.member, kind = ?new.kind, "this machine has joined the pair")
+            tracing::info!(member = new.member, kind = ?new.kind, "this machine has joined the pair or cluster")
         }
         Finished::Abandoned(reason) => {
             tracing::warn!(%reason, "a join was abandoned; remove this machine from that pair")

@@ -5,7 +5,7 @@ use hyper::Method;
 use serde_json::Value;
 
 use super::admin_client::AdminClient;
-use super::{CliError, Global, Output, output};
+use super::{CliError, Global, Output, cluster_status, output};
 
 /// Where the server answers on its admin socket. The answer is one JSON object; what it holds is shown as it is.
 pub(crate) const STATUS_PATH: &str = "/admin/v1/status";
@@ -30,7 +30,24 @@ pub(crate) fn run(global: &Global, _args: &StatusArgs, output: &Output) -> Resul
     if let (Some(all), Some(first)) = (status.as_object_mut(), overview.pointer("/findings/0")) {
         all.insert("first_finding".to_owned(), first.clone());
     }
-    output.show(&status, &format!("{}{}", headline(&status), text(&status)))
+    let details = match status.get("cluster") {
+        Some(cluster) => format!("{}\n{}", cluster_status::node_table(cluster), text(&of_cluster_node(&status))),
+        None => text(&status),
+    };
+    output.show(&status, &format!("{}{details}", headline(&status)))
+}
+
+/// The status without the roles of a pair, and without what the sentence and the table of nodes have shown.
+fn of_cluster_node(status: &Value) -> Value {
+    let mut shown = status.as_object().cloned().unwrap_or_default();
+    shown.retain(|name, _| !matches!(name.as_str(), "pair" | "role" | "epoch"));
+    if let Some(cluster) = shown.get_mut("cluster").and_then(Value::as_object_mut) {
+        cluster.retain(|name, _| !matches!(name.as_str(), "nodes" | "summary"));
+        for name in ["notices", "quarantine", "certificate_days_left"] {
+            cluster.insert(name.to_owned(), status["pair"][name].clone());
+        }
+    }
+    shown.into()
 }
 
 /// What an operator wants to know first, in sentences; the figures follow.

@@ -366,11 +366,20 @@ pub struct Stream {
 /// # Errors
 /// `channel_not_found`, or a failing state.
 pub fn stream(view: &(impl View + ?Sized), id: ChannelId) -> Result<Stream, RuleError> {
+    Ok(find_stream(view, id)?.ok_or(RefusalCode::ChannelNotFound)?)
+}
+
+/// Like [`stream`], with `None` for an id that is neither.
+///
+/// # Errors
+/// A failing state.
+pub fn find_stream(view: &(impl View + ?Sized), id: ChannelId) -> Result<Option<Stream>, ViewError> {
     if let Some(channel) = view.row::<rows::Channel>(Key::Channel(id))? {
-        return Ok(Stream { channel, thread: None });
+        return Ok(Some(Stream { channel, thread: None }));
     }
-    let thread = view.row::<rows::Thread>(Key::Thread(id))?.ok_or(RefusalCode::ChannelNotFound)?;
-    Ok(Stream { channel: channel(view, ChannelId(thread.channel))?, thread: Some(thread) })
+    let Some(thread) = view.row::<rows::Thread>(Key::Thread(id))? else { return Ok(None) };
+    let channel = view.row::<rows::Channel>(Key::Channel(ChannelId(thread.channel)))?;
+    Ok(channel.map(|channel| Stream { channel, thread: Some(thread) }))
 }
 
 /// Where somebody may read, each conversation looked at once.

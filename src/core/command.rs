@@ -45,7 +45,7 @@ pub use crate::chat::users::commands::{CreateSession, NewUser, RevokeSession, Se
 pub use crate::chat::webhooks::commands::{CreateWebhook, UpdateWebhook};
 pub use crate::chat::welcome::commands::UpdateWelcome;
 pub use crate::updates::commands::{NoteUpdate, UpdateAct};
-pub use dated::Dated;
+pub use dated::{Dated, Via};
 pub use facts::{Facts, Late};
 
 use super::ids::UserId;
@@ -706,6 +706,8 @@ pub enum PairEvent {
     StateMismatch = 13,
     /// An upgrade was held back, or released.
     LevelHeld = 14,
+    /// A cluster was created or dissolved, or the zone or the draining of a node was changed.
+    ClusterChanged = 15,
 }
 
 impl PairEvent {
@@ -727,6 +729,7 @@ impl PairEvent {
             Self::Bootstrapped => "pair.bootstrapped",
             Self::StateMismatch => "pair.state_mismatch",
             Self::LevelHeld => "pair.level_held",
+            Self::ClusterChanged => "pair.cluster_changed",
         }
     }
 }

@@ -17,6 +17,10 @@ pub enum EntryKind {
     EpochStarted = 2,
     /// The state hash at an earlier index, for every later reader to compare with its own.
     StateHash = 3,
+    /// Changes nothing: the first record of a Raft leader. The payload is empty. Level 5.
+    Elected = 4,
+    /// A protobuf [`Cluster`](super::cluster::Cluster): the Raft membership from here on. Level 5.
+    Members = 5,
 }
 
 impl EntryKind {
@@ -27,6 +31,8 @@ impl EntryKind {
             1 => Some(Self::Command),
             2 => Some(Self::EpochStarted),
             3 => Some(Self::StateHash),
+            4 => Some(Self::Elected),
+            5 => Some(Self::Members),
             _ => None,
         }
     }

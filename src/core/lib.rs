@@ -8,6 +8,7 @@ pub mod access;
 pub(crate) mod audit;
 pub mod backups;
 pub mod chat;
+pub mod cluster;
 pub mod command;
 pub mod entry;
 pub mod event;

@@ -21,7 +21,7 @@ use super::keys::Key;
 use super::records::FORMAT_SAME_BYTES;
 use super::refusal::{Refusal, RefusalCode, RuleError};
 use super::view::{Changes, View, ViewError, ViewExt as _, Write};
-use super::{backups, merge, pair, rows, updates};
+use super::{backups, cluster, merge, pair, rows, updates};
 
 /// What one entry did.
 #[derive(Debug)]
@@ -74,6 +74,8 @@ impl Machine {
         match entry.kind {
             EntryKind::EpochStarted => epoch_started(entry, view),
             EntryKind::StateHash => Ok(Applied { recorded_hash: state_hash(entry)?, ..Applied::nothing() }),
+            EntryKind::Elected => Ok(Applied::nothing()),
+            EntryKind::Members => Ok(Applied { writes: cluster::apply(entry, view)?, ..Applied::nothing() }),
             EntryKind::Command if entry.erased => Ok(Applied::nothing()),
             EntryKind::Command => {
                 let undecodable =

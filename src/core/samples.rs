@@ -287,6 +287,7 @@ fn samples_of_format_3() -> Vec<Sample> {
         rows::FileRules { version: 2, file_bytes_max: 1, person_bytes_max: 2, all_bytes_max: 3, strip_originals: true };
     vec![
         ("rules", Key::Rules, rows::Rules { level: 2 }.into()),
+        ("cluster", Key::Cluster, cluster().into()),
         ("welcome", Key::Welcome, welcome.into()),
         ("files", Key::Files(ChannelId(8), 300), rows::Files { files: vec![file] }.into()),
         ("blob", Key::Blob([7; 16]), rows::Blob { hash: vec![7; 32].into(), bytes: 300, uses: 2 }.into()),
@@ -484,6 +485,12 @@ fn plan_content() -> rows::PlanContent {
 
 fn card_text() -> rows::CardText {
     rows::CardText { field: 2, text: "港务部".to_owned(), changed_ms: 4 }
+}
+
+fn cluster() -> rows::Cluster {
+    use crate::cluster::{ClusterSeat, VoterSet};
+    let seats = vec![ClusterSeat { number: 2, leaving: 1, backups: true, ..ClusterSeat::default() }];
+    rows::Cluster { voters: vec![VoterSet { numbers: vec![1, 2, 3] }], seats, index: 7, epoch: 0x3_0001 }
 }
 
 fn card_rules() -> rows::CardRules {

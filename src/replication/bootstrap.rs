@@ -78,21 +78,26 @@ async fn fetch_all(
 ) -> Result<(), Failed> {
     let dir = context.place.bootstrap().join("snapshots");
     create_private_dir(&dir).map_err(here)?;
-    let held = held(context, node);
     let (_, mut link) = context.dial(active, Class::Snapshot).await?;
     // Making the snapshot may take a while; the system's keepalive notices a peer that is gone.
     link.receiver().set_silence_max(Some(Duration::from_secs(limits::SNAPSHOT_WAIT_SECONDS_MAX)));
-    let offered = ask(&mut link, Some(begun(&dir)).filter(|index| *index >= held).unwrap_or(0)).await?;
+    let mut offered = ask(&mut link, begun(&dir)).await?;
+    if !reaches_far_enough(context, node, &offered) {
+        offered = ask(&mut link, 0).await?;
+    }
     if offered.epoch < epoch {
         return Err(here("the snapshot offered is older than the active's epoch"));
     }
-    if offered.index < held {
+    if !reaches_far_enough(context, node, &offered) {
         return Err(here(ENDS_EARLIER));
     }
     let place = dir.join(format!("{:020}", offered.index));
     let manifest = keep_manifest(&dir, &place, &offered)?;
     fetch_chunks(context, active, (&place, &manifest, at_work)).await?;
-    files::fetch_missing(context, active, at_work).await?;
+    // A node of a cluster takes no records meanwhile, so it fetches the files afterwards.
+    if !node.is_clustered() {
+        files::fetch_missing(context, active, at_work).await?;
+    }
     let verified = place.clone();
     blocking(context, move || snapshot::verify_snapshot(&verified)).await.map_err(here)?;
     finish(context, node, &offered).map_err(here)
@@ -101,10 +106,13 @@ async fn fetch_all(
 /// Why a snapshot cannot take the place of a log that is damaged, but equals the active's.
 const ENDS_EARLIER: &str = "the snapshot ends before what this node holds already; another one is asked for";
 
-/// Up to where this node has said, or may have said, that it holds the active's records: less must never take the place of its log. 0 when the
-/// log is no part of the active's.
-fn held(context: &Context, node: &Node) -> u64 {
-    if context.archive_from.lock().is_some() { 0 } else { node.log().last_durable_index() }
+/// Whether a snapshot has all that this node has said, or may have said, that it holds: less must never take the place of its log. Any will
+/// do when the log is no part of the active's.
+fn reaches_far_enough(context: &Context, node: &Node, offered: &Offered) -> bool {
+    match context.cluster.get() {
+        Some(cluster) => cluster.accepts_snapshot(offered.epoch.0, offered.index),
+        None => context.archive_from.lock().is_some() || offered.index >= node.log().last_durable_index(),
+    }
 }
 
 /// Whether the disk has room for a copy of the state beside the present one.
@@ -233,7 +241,7 @@ where
 
 /// Makes the empty log that goes on behind the snapshot, and the mark that everything is there.
 fn finish(context: &Context, node: &Node, offered: &Offered) -> std::io::Result<()> {
-    if offered.index < held(context, node) {
+    if !reaches_far_enough(context, node, offered) {
         return Err(std::io::Error::other(ENDS_EARLIER));
     }
     let mut options = LogOptions::new(context.place.bootstrap().join("log"), context.place.cluster);
@@ -252,13 +260,7 @@ fn finish(context: &Context, node: &Node, offered: &Offered) -> std::io::Result<
 
 /// Runs what waits for the disk where it does not hold up heartbeats.
 pub(super) async fn blocking<T: Send + 'static>(context: &Context, work: impl FnOnce() -> T + Send + 'static) -> T {
-    if context.place.segment_bytes().is_some() {
-        return work(); // a simulation: everything happens in one order
-    }
-    match tokio::task::spawn_blocking(work).await {
-        Ok(done) => done,
-        Err(error) => std::panic::resume_unwind(error.into_panic()),
-    }
+    holdfast_base::workers::blocking(context.place.segment_bytes().is_some(), work).await
 }
 
 /// The active's side: offers a snapshot of its epoch, makes one if there is none, hands out its files.
@@ -274,7 +276,8 @@ pub(super) async fn serve_snapshots(context: &Arc<Context>, node: &Node, mut lin
 }
 
 async fn offer(context: &Arc<Context>, node: &Node, have_index: u64) -> SnapshotMessage {
-    let Some(epoch) = context.active_epoch.get() else { return SnapshotMessage::Gone };
+    let applied = node.is_clustered().then(|| Epoch(node.projection().applied().epoch));
+    let Some(epoch) = applied.or(context.active_epoch.get()) else { return SnapshotMessage::Gone };
     if node.role() != Role::Active {
         return SnapshotMessage::Gone; // its first record is not committed yet
     }

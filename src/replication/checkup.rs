@@ -1,4 +1,4 @@
-//! What `holdfast doctor` looks at when there is a pair: hooks, certificates, the other members. Must never change anything,
+//! What `holdfast doctor` looks at in a pair or a cluster: hooks, certificates, the other members. Must never change anything,
 //! here or there: a member that is asked learns nothing that it does not know.
 
 use std::ffi::OsStr;
@@ -8,9 +8,11 @@ use std::time::{Duration, Instant};
 
 use holdfast_base::clock::{now_ms, now_seconds};
 use holdfast_base::ops::check::Check;
+use holdfast_cluster::VoteFile;
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::rows::{PairMember, PairMemberKind};
 
+use super::cluster::founding::is_cluster_node;
 use super::context::{Identity, allowed};
 use super::link::{self, LinkError, Target};
 use super::net::{Net as _, TcpNet};
@@ -75,9 +77,24 @@ impl Checkup {
             Ok(tls) => tls,
             Err(error) => return vec![Check::fail("pair_files", error.to_string(), "Join the pair again.")],
         };
-        let mut checks = Vec::new();
+        let is_cluster = is_cluster_node(&self.data);
+        let (mut checks, mut responding) = (Vec::new(), 1);
         for member in settings.0.members.iter().filter(|member| member.number != own) {
-            checks.push(self.check_member(pki, &tls, member).await);
+            let name = match member.kind() {
+                PairMemberKind::Data if is_cluster => "cluster_node",
+                PairMemberKind::Data => "pair_peer",
+                PairMemberKind::Witness => "pair_witness",
+            };
+            let mut asked = Vec::new();
+            for address in &member.addresses {
+                asked.push((address.as_str(), self.ask(pki, (&tls, member.number), address).await));
+            }
+            responding += usize::from(asked.iter().any(|(_, answer)| answer.is_ok()));
+            checks.push(judge(name, (member, &asked)));
+        }
+        if is_cluster {
+            checks.push(check_cluster(&self.data.join("pair"), responding, settings.0.members.len()));
+            return checks;
         }
         let witness = settings.0.members.iter().any(|member| member.kind() == PairMemberKind::Witness);
         if !witness {
@@ -85,18 +102,6 @@ impl Checkup {
             checks.push(Check::ok("pair_witness", found));
         }
         checks
-    }
-
-    async fn check_member(&self, pki: &PairPki, tls: &PeerTls, member: &PairMember) -> Check {
-        let name = match member.kind() {
-            PairMemberKind::Data => "pair_peer",
-            PairMemberKind::Witness => "pair_witness",
-        };
-        let mut asked = Vec::new();
-        for address in &member.addresses {
-            asked.push((address.as_str(), self.ask(pki, (tls, member.number), address).await));
-        }
-        judge(name, (member, &asked))
     }
 
     /// Says hello to a member at one address, and hangs up.
@@ -160,16 +165,40 @@ fn judge(name: &'static str, (member, asked): (&PairMember, &[Asked<'_>])) -> Ch
         if first.ahead_ms < 0 { "behind" } else { "ahead" }
     );
     if answers.len() < asked.len() {
-        return Check::warn(name, found, "Mend the network that does not work: the pair has no second way without it.");
+        return Check::warn(
+            name,
+            found,
+            "Mend the network that does not work: the nodes have no second way without it.",
+        );
     }
     if apart > limits::DOCTOR_PEER_CLOCK_WARN_MS + unsure {
         return Check::warn(name, found, "Keep the clocks of all members with NTP or chrony.");
     }
     if answers.iter().all(|it| it.rtt.as_millis() as u64 > limits::DOCTOR_PEER_RTT_WARN_MS) {
-        let advice = "Every send takes at least that long; above 500 ms raise the timings with holdfast pair set.";
+        let advice =
+            "Every send takes at least that long; in a pair, above 500 ms raise the timings with holdfast pair set.";
         return Check::warn(name, found, advice);
     }
     Check::ok(name, found)
+}
+
+/// Whether this node can take part in its cluster, and enough of its `nodes` are `responding`, this one included.
+fn check_cluster(pair_dir: &Path, responding: usize, nodes: usize) -> Check {
+    const NAME: &str = "cluster_state";
+    let found = format!("{responding} of {nodes} nodes can take part, counting this one");
+    match VoteFile::open(pair_dir).map(|vote| vote.map(|vote| vote.ballot().refused).unwrap_or_default()) {
+        Err(error) => Check::fail(NAME, error.to_string(), "The server does not start until then."),
+        Ok(reason) if !reason.is_empty() => {
+            Check::fail(NAME, format!("this node is refused because {reason}"), "Join it again, or shut it down.")
+        }
+        Ok(_) if nodes < limits::CLUSTER_NODES_PROTECTED_MIN => {
+            Check::warn(NAME, found, "Three nodes are needed to survive a failure: holdfast cluster invite")
+        }
+        Ok(_) if responding * 2 <= nodes => {
+            Check::warn(NAME, found, "Writing needs a majority of the voters: start the others or repair the network.")
+        }
+        Ok(_) => Check::ok(NAME, found),
+    }
 }
 
 /// Whether a hook can run, and is only what its owner wants.
@@ -263,6 +292,21 @@ mod tests {
         assert_eq!(check_hook("on_standby", "  ").verdict, Verdict::Fail);
         assert_eq!(check_hook("on_standby", "no-such-program-anywhere x").verdict, Verdict::Fail);
         assert_eq!(check_hook("on_standby", "sh -c true").verdict, Verdict::Ok, "found on the path");
+    }
+
+    #[test]
+    fn a_cluster_is_judged_by_its_size_its_majority_and_the_vote() {
+        let dir = tempfile::tempdir().unwrap();
+        let mut ballot = holdfast_cluster::Ballot::default();
+        VoteFile::create(dir.path(), ballot.clone()).unwrap();
+        let verdict = |(responding, nodes)| check_cluster(dir.path(), responding, nodes).verdict;
+        assert_eq!([(2, 3), (3, 5)].map(verdict), [Verdict::Ok; 2]);
+        assert_eq!([(2, 2), (1, 3), (2, 5)].map(verdict), [Verdict::Warn; 3]);
+        ballot.refused = "it was removed".to_owned();
+        VoteFile::create(dir.path(), ballot).unwrap();
+        assert_eq!(verdict((3, 3)), Verdict::Fail);
+        std::fs::write(dir.path().join("vote"), "damaged").unwrap();
+        assert_eq!(verdict((3, 3)), Verdict::Fail);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! What the parts of a running data node share. Holds no protocol state: that is the driver's alone.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -47,6 +47,8 @@ pub enum Restart {
     },
     /// A bootstrap is complete and takes the place of the log.
     Bootstrapped,
+    /// This node enters or leaves a cluster, or becomes its only voter.
+    Founded,
 }
 
 /// Who this member is and what it can do.
@@ -95,6 +97,8 @@ pub(super) struct Said {
     pub(super) next: Option<Fingerprint>,
     /// How far its clock was ahead of this node's, in milliseconds; a little less, as the hello travelled.
     pub(super) ahead_ms: i64,
+    /// Its program version.
+    pub(super) version: String,
 }
 
 /// See the module.
@@ -137,12 +141,16 @@ pub(super) struct Context {
     pub(super) blobs: BlobStore,
     /// Who follows this node's log and is asked to take files.
     pub(super) followers: Followers,
-    /// How often an upload was taken as the active has it.
-    pub(super) uploads_taken: AtomicU64,
-    /// Keeps the records of uploads in order on their way to the standby.
-    pub(super) upload_order: tokio::sync::RwLock<()>,
+    /// The names of the uploads that other nodes have changed since the last look.
+    pub(super) uploads_changed: Mutex<BTreeSet<String>>,
+    /// Keeps the records of uploads in order on their way to each other node. One that hangs must not hold up the rest.
+    pub(super) upload_order: Mutex<BTreeMap<Member, Arc<tokio::sync::RwLock<()>>>>,
     /// Which files are on both data nodes.
     pub(super) copies: super::copies::Copies,
+    /// Set on a node of a cluster, whose driver does not run.
+    pub(super) cluster: OnceLock<holdfast_cluster::Cluster>,
+    /// In a cluster: the files that this node lacks.
+    pub(super) cluster_files: Arc<super::cluster::files::ClusterFiles>,
     /// One snapshot is made at a time.
     pub(super) snapshots: tokio::sync::Mutex<()>,
     pub(super) restarts: watch::Sender<Option<Restart>>,
@@ -185,8 +193,24 @@ impl Context {
 
     /// Whether heartbeats pass to a member at one of its addresses.
     pub(super) fn is_reached(&self, member: Member) -> bool {
+        if let Some(cluster) = self.cluster.get() {
+            return cluster.is_reached(member);
+        }
         let addresses = self.contacts.addresses(member, &self.settings.latest());
         addresses.iter().any(|address| self.contacts.is_up(member, address))
+    }
+
+    /// All other data nodes.
+    pub(super) fn peers(&self) -> Vec<Member> {
+        self.settings.latest().peers(self.member)
+    }
+
+    /// The active node or the leader, as far as this node knows.
+    pub(super) async fn leader(&self) -> Option<Member> {
+        match self.cluster.get() {
+            Some(cluster) => cluster.leader(),
+            None => self.driver.status().await?.active,
+        }
     }
 
     /// Connects to a member at one address.
@@ -215,7 +239,8 @@ impl Context {
         self.contacts.says(hello);
         let (level, client_url) = (hello.level, hello.client_url.clone());
         let ahead_ms = hello.now_ms as i64 - self.now_ms() as i64;
-        self.hellos.lock().insert(hello.member, Said { level, client_url, next: hello.next_certificate, ahead_ms });
+        let (next, version) = (hello.next_certificate, hello.version.clone());
+        self.hellos.lock().insert(hello.member, Said { level, client_url, next, ahead_ms, version });
     }
 
     /// What a member said of itself. `None`: it was not heard since the start.

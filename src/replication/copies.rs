@@ -26,7 +26,7 @@ use super::bootstrap::{Failed, blocking, here};
 use super::context::Context;
 use super::files;
 use super::link::Link;
-use super::service::PairHandle;
+use super::service::Group;
 use super::wire::{BlobMessage, Class, ListedBlob};
 use crate::limits;
 
@@ -35,7 +35,7 @@ const TICK: Duration = Duration::from_millis(200);
 /// After a round that failed, and on a node without a pair.
 const PAUSE: Duration = Duration::from_secs(1);
 /// How often contents that neither node has are looked for.
-const LOST_AGAIN: Duration = Duration::from_secs(10);
+pub(super) const LOST_AGAIN: Duration = Duration::from_secs(10);
 /// How long a completed copy vouches for a content that is referenced afterwards, in milliseconds.
 const SHARED_MS: u64 = 600_000;
 /// Up to this many contents are asked for one by one instead of by listing all.
@@ -149,7 +149,7 @@ impl Copies {
     }
 }
 
-impl PairHandle {
+impl Group {
     /// How far the files are, and since when they have been incomplete.
     pub(super) fn files_of(&self, status: &Status) -> (PairFiles, Option<u64>) {
         let (context, copies) = (&self.context, &self.context.copies);
@@ -184,6 +184,9 @@ impl PairHandle {
     /// Has contents compared again, because they were found missing here or were repaired. Returns those that the other node cannot supply
     /// now: it lacks them too, does not answer, or does not exist.
     pub fn fetch_from_peer(&self, missing: &[Content]) -> Vec<Content> {
+        if self.cluster().is_some() {
+            return self.context.cluster_files.request(missing);
+        }
         let mut state = self.context.copies.refresh(&self.context, &self.node);
         if state.peer.is_none() {
             return missing.to_vec();
@@ -335,7 +338,7 @@ impl Round<'_> {
     }
 }
 
-const fn listed(content: &Content) -> ListedBlob {
+pub(super) const fn listed(content: &Content) -> ListedBlob {
     ListedBlob { hash: BlobHash(content.hash), size: content.bytes }
 }
 

@@ -15,12 +15,13 @@ use holdfast_core::rows::{PairMember, PairMemberKind};
 use holdfast_store::node::{Node, ProposeError};
 use prost::Message as _;
 
+use super::cluster::founding::JoinMark;
 use super::context::{Context, Said};
 use super::invite::{Admitted, Invitation, Inviter, Invites, JoinDesk, NewMember};
 use super::net::BoxFuture;
 use super::notices::troubled;
 use super::pki::{self, PairPki};
-use super::service::PairHandle;
+use super::service::Group;
 use super::settings::PairSettings;
 use super::wire::{JoinRequest, Refused};
 use crate::limits;
@@ -110,7 +111,7 @@ impl Desk {
     }
 
     /// Makes this node the first member of its pair, if it is in none.
-    async fn become_member(&self, pki: &PairPki, actor: Actor) -> Result<(), DeskError> {
+    pub(super) async fn become_member(&self, pki: &PairPki, actor: Actor) -> Result<(), DeskError> {
         let settings = self.context.settings.refresh(&self.node).map_err(DeskError::failed)?;
         let own = self.context.member;
         let me = PairMember {
@@ -140,7 +141,7 @@ impl Desk {
         loop {
             look.tick().await;
             let settings = self.context.settings.latest();
-            if self.node.role() != holdfast_store::node::Role::Active || settings.version() == 0 {
+            if !self.node.leads() || settings.version() == 0 {
                 continue;
             }
             let Some(update) = self.true_settings(&settings) else { continue };
@@ -157,12 +158,14 @@ impl Desk {
     /// The change that makes the settings say what the members say; `None` when they do.
     fn true_settings(&self, settings: &PairSettings) -> Option<UpdatePair> {
         let mut update = settings.to_update();
+        // A pair that has become a cluster has no use for its witness.
+        update.members.retain(|member| member.kind() == PairMemberKind::Data || !self.node.is_clustered());
         for member in &mut update.members {
             let number = Member::try_from(member.number).ok()?;
             let own = number == self.context.member;
             let said = if own {
                 let (level, client_url) = (self.context.identity.level, self.context.client_url());
-                Some(Said { level, client_url, next: self.context.renewal.next(), ahead_ms: 0 })
+                Some(Said { level, client_url, next: self.context.renewal.next(), ahead_ms: 0, version: String::new() })
             } else {
                 self.context.hello_of(number)
             };
@@ -186,7 +189,7 @@ impl Desk {
         (update.members != settings.0.members).then_some(update)
     }
 
-    fn note(&self, what: PairEvent, (member, text): (Member, String)) {
+    pub(super) fn note(&self, what: PairEvent, (member, text): (Member, String)) {
         let note = NotePair { what: what.into(), member: member.into(), text, ..NotePair::default() };
         self.context.notices.write_later(note);
     }
@@ -204,11 +207,18 @@ impl Desk {
         }
     }
 
+    /// The member that a joining machine has been. In a cluster, a copy of a node that still responds must not remove the original.
+    fn retired_by(&self, claimed: Option<Member>) -> Option<u32> {
+        let is_alive = |member: &Member| *member == self.context.member || self.context.is_reached(*member);
+        claimed.filter(|member| !(self.node.is_clustered() && is_alive(member))).map(u32::from)
+    }
+
     /// Lets a machine in that held a valid token.
     async fn let_in(&self, new: NewMember) -> Result<Admitted, DeskError> {
         let settings = self.context.settings.refresh(&self.node).map_err(DeskError::failed)?;
         let mut update = settings.to_update();
-        update.members.retain(|member| Some(member.number) != new.retired_member.map(u32::from));
+        let retired = self.retired_by(new.retired_member);
+        update.members.retain(|member| Some(member.number) != retired);
         if new.kind == PairMemberKind::Witness {
             // A new witness takes the place of the old one.
             update.members.retain(|member| member.kind() != PairMemberKind::Witness);
@@ -223,14 +233,24 @@ impl Desk {
             level: new.level,
         });
         let settings = self.update(Actor::system(), update).await?;
-        let kind = if new.kind == PairMemberKind::Witness { "witness" } else { "standby" };
+        let kind = self.name_of(new.kind);
         self.note(PairEvent::Joined, (new.member, format!("{} as {kind}, version {}", new.name, new.version)));
         let tls_dir = self.context.place.data.join("tls");
         let web_ca = match new.kind {
             PairMemberKind::Data => Some(web_ca(&tls_dir)?),
             PairMemberKind::Witness => None,
         };
-        Ok(Admitted { settings: settings.0.encode_to_vec().into(), web_ca })
+        let mark = JoinMark { cluster: self.node.is_clustered() };
+        Ok(Admitted { settings: [settings.0.encode_to_vec(), mark.encode_to_vec()].concat().into(), web_ca })
+    }
+
+    /// What a new member of this kind becomes, for the audit trail.
+    fn name_of(&self, kind: PairMemberKind) -> &'static str {
+        match kind {
+            PairMemberKind::Witness => "witness",
+            PairMemberKind::Data if self.node.is_clustered() => "node",
+            PairMemberKind::Data => "standby",
+        }
     }
 }
 
@@ -246,11 +266,17 @@ impl JoinDesk for Desk {
     fn next_number<'a>(&'a self, request: &'a JoinRequest) -> BoxFuture<'a, Result<Member, Refused>> {
         Box::pin(async move {
             let settings = self.context.settings.refresh(&self.node).map_err(|e| told(&DeskError::failed(e)))?;
+            let retired = self.retired_by(request.retired_member);
+            let others = settings.0.members.iter().filter(|one| Some(one.number) != retired);
+            if others.count() >= holdfast_core::limits::CLUSTER_NODES_MAX {
+                return Err(told(&DeskError::cluster_full()));
+            }
             let full = request.kind == PairMemberKind::Data
+                && !self.node.is_clustered()
                 && settings.0.members.iter().any(|member| {
                     member.kind() == PairMemberKind::Data
                         && member.number != u32::from(self.context.member)
-                        && Some(member.number) != request.retired_member.map(u32::from)
+                        && Some(member.number) != retired
                 });
             if full {
                 let text = "there is a standby already: remove it with `holdfast pair leave` on the active node first";
@@ -313,13 +339,14 @@ pub struct ForceReport {
     pub text: String,
 }
 
-impl PairHandle {
+impl Group {
     /// Makes an invitation for a standby or a witness, and opens the peer port if it is not open yet.
     ///
     /// # Errors
     /// [`DeskError`] with what to do.
     pub async fn invite(&self, kind: PairMemberKind, actor: Actor) -> Result<Invitation, DeskError> {
         let desk = &self.desk;
+        self.check_invitation(kind)?;
         if self.node.role() != holdfast_store::node::Role::Active {
             return Err(ProposeError::NotActive.into());
         }
@@ -340,10 +367,7 @@ impl PairHandle {
         }
         let invitation =
             desk.invites.invite(&pki, desk.own_addresses()?, (kind, now_ms())).map_err(DeskError::failed)?;
-        desk.note(
-            PairEvent::Invited,
-            (0, if kind == PairMemberKind::Witness { "witness" } else { "standby" }.to_owned()),
-        );
+        desk.note(PairEvent::Invited, (0, desk.name_of(kind).to_owned()));
         Ok(invitation)
     }
 
@@ -381,7 +405,7 @@ impl PairHandle {
     }
 
     /// Waits a moment for the files to be on both nodes, and refuses if they are not.
-    async fn require_files_on_both(&self) -> Result<(), DeskError> {
+    pub(super) async fn require_files_on_both(&self) -> Result<(), DeskError> {
         let until = tokio::time::Instant::now() + Duration::from_millis(limits::FILE_COMPARE_WAIT_MS);
         loop {
             let status = self.driver().status().await.ok_or_else(stopping)?;
@@ -405,6 +429,7 @@ impl PairHandle {
     /// # Errors
     /// [`DeskError`] with what to do.
     pub async fn remove_by_force(&self, member: Option<Member>, actor: Actor) -> Result<Member, DeskError> {
+        self.require_pair()?;
         let settings = self.context.settings.refresh(&self.node).map_err(DeskError::failed)?;
         let own = self.context.member;
         let Some(member) = member.or(settings.others(own).0) else {
@@ -430,6 +455,7 @@ impl PairHandle {
     /// # Errors
     /// [`DeskError`] with why not.
     pub async fn switchover(&self, reason: SwitchoverReason) -> Result<Member, DeskError> {
+        self.require_pair()?;
         let before = self.driver().status().await.ok_or_else(stopping)?;
         let refuse = |code, text: &str| Err(DeskError::new(code, text));
         let Some(peer) = before.peer else { return refuse("pair_no_peer", "there is no other data node") };
@@ -469,6 +495,7 @@ impl PairHandle {
     /// # Errors
     /// [`DeskError`] when the node stops.
     pub async fn force_report(&self) -> Result<ForceReport, DeskError> {
+        self.require_pair()?;
         let status = self.driver().status().await.ok_or_else(stopping)?;
         let known = status.peer_commit.max(self.context.lag.latest().last);
         let records_lost = known.saturating_sub(status.log.index);
@@ -505,6 +532,7 @@ impl PairHandle {
     /// # Errors
     /// [`DeskError`] when it does not become active in time.
     pub async fn promote_by_force(&self) -> Result<(), DeskError> {
+        self.require_pair()?;
         self.driver().order(Order::ForcePromote).await;
         let mut role = self.node.watch_role();
         let active = role.wait_for(|role| *role == holdfast_store::node::Role::Active);

@@ -29,6 +29,11 @@ impl DurableFile {
         Self::at(pair_dir)?.save(&Durable::default())
     }
 
+    /// Removes the state of a node that belongs to a cluster from now on.
+    pub(super) fn remove(pair_dir: &Path) -> std::io::Result<()> {
+        holdfast_base::ops::durable_file::remove_durably(&Self::at(pair_dir)?.path)
+    }
+
     /// The data node's state; `None` when it never had one.
     pub(super) fn load(&self) -> std::io::Result<Option<Durable>> {
         self.read()?.map(|bytes| Durable::from_bytes(&bytes).map_err(|e| self.unreadable(e))).transpose()

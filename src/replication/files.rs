@@ -17,10 +17,11 @@ use holdfast_core::view::View as _;
 use holdfast_store::node::{Node, Role};
 
 use super::bootstrap::{Failed, blocking, here, in_parallel};
+use super::cluster::files::on_majority;
 use super::context::Context;
 use super::link::{Link, LinkError};
 use super::quarantine;
-use super::service::PairHandle;
+use super::service::Group;
 use super::uploads;
 use super::wire::{BlobMessage, Class, ListedBlob};
 use crate::limits;
@@ -59,9 +60,9 @@ impl Drop for Follows<'_> {
     }
 }
 
-impl PairHandle {
+impl Group {
     /// Waits until the other data node has these contents, too, as long as it follows this one. A node that nobody follows
-    /// acknowledges alone, files as well as texts.
+    /// acknowledges alone, files as well as texts. In a cluster it waits for a majority.
     ///
     /// # Errors
     /// Why, for people, when it follows and does not take them.
@@ -69,11 +70,30 @@ impl PairHandle {
         if blobs.is_empty() {
             return Ok(());
         }
+        if let Some(cluster) = self.cluster() {
+            for blob in blobs {
+                self.fetch_file(*blob).await.then_some(()).ok_or("no node that responds has it")?;
+            }
+            let blobs: Arc<[ListedBlob]> = blobs.into();
+            let ask = move |context: Arc<Context>, member| {
+                let blobs = blobs.clone();
+                async move { ask_to_take(&context, member, &blobs).await }
+            };
+            return on_majority(&self.context, cluster, ask).await;
+        }
         self.while_followed(|member| ask_to_take(&self.context, member, blobs)).await.map(drop)
     }
 
     /// Waits until the other data node has a finished upload, record and content, as long as it follows this one.
     pub async fn share_upload(&self, name: &str) -> Result<(), String> {
+        if let Some(cluster) = self.cluster() {
+            let name: Arc<str> = name.into();
+            let ask = move |context: Arc<Context>, member| {
+                let name = name.clone();
+                async move { uploads::share_finished(&context, member, &name).await }
+            };
+            return on_majority(&self.context, cluster, ask).await;
+        }
         if !self.while_followed(|member| uploads::share_finished(&self.context, member, name)).await? {
             self.context.copies.uploads_alone.fetch_add(1, Ordering::AcqRel);
         }
@@ -114,16 +134,16 @@ impl PairHandle {
         }
     }
 
-    /// Grows whenever the folder of uploads has changed by what the active told.
-    pub fn uploads_taken(&self) -> u64 {
-        self.context.uploads_taken.load(Ordering::Acquire)
+    /// The names of the uploads that other nodes have changed since the last call.
+    pub fn take_changed_uploads(&self) -> std::collections::BTreeSet<String> {
+        std::mem::take(&mut self.context.uploads_changed.lock())
     }
 
     /// Whether the state here refers to every content that is needed: a standby that is behind has messages still to come.
     pub fn knows_what_is_needed(&self) -> bool {
         let (lag, have) = (&self.context.lag, self.node.applied_index());
         let is_behind = || lag.latest().last == 0 || lag.seconds_behind(have, self.context.now_ms()) > 0;
-        self.other_data().is_none() || self.node.role() == Role::Active || !is_behind()
+        self.node.serves() || (!self.node.is_clustered() && (self.other_data().is_none() || !is_behind()))
     }
 
     /// Whether a diverged tail waits to be proposed again: what it refers to is in no row yet.
@@ -135,7 +155,7 @@ impl PairHandle {
 }
 
 /// How long the standby may take for the files of one message.
-const TAKE_PATIENCE: Duration = Duration::from_secs(limits::FILE_TAKE_SECONDS_MAX);
+pub(super) const TAKE_PATIENCE: Duration = Duration::from_secs(limits::FILE_TAKE_SECONDS_MAX);
 /// Before it is asked again.
 const TAKE_AGAIN: Duration = Duration::from_millis(200);
 
@@ -154,9 +174,16 @@ pub(super) async fn hand_over(context: &Context, link: &mut Link, blob: ListedBl
     link.sender().send(&BlobMessage::Take(blob)).await?;
     let is_taken = matches!(link.receiver().receive().await?, BlobMessage::Taken { hash } if hash == blob.hash);
     if is_taken {
-        context.copies.note_shared(blob.hash, context.now_ms());
+        note_shared(context, blob);
     }
     Ok(is_taken)
+}
+
+/// Only a pair keeps track of which contents both nodes have.
+fn note_shared(context: &Context, blob: ListedBlob) {
+    if context.cluster.get().is_none() {
+        context.copies.note_shared(blob.hash, context.now_ms());
+    }
 }
 
 /// Has a content of the node that asks for it, if it is not here yet.
@@ -220,29 +247,37 @@ pub(super) async fn fetch_all(
     .await
 }
 
-async fn fetch_blob(context: &Context, link: &mut Link, blob: ListedBlob) -> Result<(), Failed> {
+/// `false`: the other node does not have it.
+pub(super) async fn fetch_blob(context: &Context, link: &mut Link, blob: ListedBlob) -> Result<bool, Failed> {
     link.sender().send(&BlobMessage::Get { hash: blob.hash, offset: 0 }).await?;
-    let mut writer = context.blobs.writer(blob.size).map_err(here)?;
+    // Heartbeats and the health check share this thread, so every write, and removing an unfinished file, happens elsewhere.
+    let blobs = context.blobs.clone();
+    let mut writer = blocking(context, move || blobs.writer(blob.size)).await.map_err(here)?;
     let mut expected = 0;
     loop {
-        match link.receiver().receive().await? {
-            BlobMessage::Part { offset, bytes, last } if offset == expected => {
-                expected += bytes.len() as u64;
-                writer.write(&bytes).map_err(here)?;
-                if last {
-                    break;
-                }
+        let (bytes, last) = match link.receiver().receive().await {
+            Ok(BlobMessage::Part { offset, bytes, last }) if offset == expected => (bytes, last),
+            other => {
+                blocking(context, move || drop(writer)).await;
+                return match other? {
+                    // It was removed there meanwhile: nothing refers to it any more.
+                    BlobMessage::Unknown { .. } => Ok(false),
+                    _ => Err(here("a blob did not arrive in order")),
+                };
             }
-            // It was removed there meanwhile: nothing refers to it any more.
-            BlobMessage::Unknown { .. } => return Ok(()),
-            _ => return Err(here("a blob did not arrive in order")),
+        };
+        expected += bytes.len() as u64;
+        writer = blocking(context, move || writer.write(&bytes).map(|()| writer)).await.map_err(here)?;
+        if last {
+            break;
         }
     }
     let stored = blocking(context, move || writer.finish()).await.map_err(here)?;
     if stored.hash == blob.hash {
-        return Ok(());
+        return Ok(true);
     }
-    context.blobs.remove(&stored.hash).map_err(here)?;
+    let blobs = context.blobs.clone();
+    blocking(context, move || blobs.remove(&stored.hash)).await.map_err(here)?;
     Err(here(format!("blob {} arrived with another content", blob.hash)))
 }
 
@@ -267,7 +302,7 @@ pub(super) async fn serve(
             BlobMessage::Take(blob) => {
                 let answer = match take(context, peer, blob).await {
                     Ok(()) => {
-                        context.copies.note_shared(blob.hash, context.now_ms());
+                        note_shared(context, blob);
                         BlobMessage::Taken { hash: blob.hash }
                     }
                     Err(error) => {

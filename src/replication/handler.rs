@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use holdfast_core::failover::Member;
+use holdfast_core::pair;
 use holdfast_core::rows::PairMemberKind;
 use holdfast_store::node::Node;
 
@@ -14,7 +16,7 @@ use super::link::{Link, LinkError, LinkHandler, PeerHello};
 use super::net::BoxFuture;
 use super::questions;
 use super::salvage;
-use super::service::PairHandle;
+use super::service::Group;
 use super::shipper;
 use super::wire::{Class, Hello, Welcome};
 
@@ -23,7 +25,14 @@ pub(super) struct Handler {
     pub(super) context: Arc<Context>,
     pub(super) node: Node,
     /// Lets machines in that want to join.
-    pub(super) pair: PairHandle,
+    pub(super) group: Group,
+}
+
+impl Handler {
+    /// While a cluster node responds at its own address, a hello under its number may be a clone's.
+    fn may_be_clone(&self, member: Member) -> bool {
+        self.context.cluster.get().is_some_and(|cluster| cluster.is_reached(member))
+    }
 }
 
 impl LinkHandler for Handler {
@@ -36,15 +45,19 @@ impl LinkHandler for Handler {
         Welcome { hello, first: if last == 0 { 0 } else { log.first_index() }, last, settings }
     }
 
+    fn admits_unknown(&self, member: Member) -> bool {
+        self.node.is_clustered() && u32::from(member) >= pair::next_number(&self.context.settings.latest().0)
+    }
+
     fn serve(&self, peer: PeerHello, link: Link) -> BoxFuture<'static, ()> {
         let (context, node) = (self.context.clone(), self.node.clone());
         let member = peer.hello.member;
         let class = link.class();
-        if class != Class::Join {
+        if class != Class::Join && !self.may_be_clone(member) {
             context.note_hello(&peer.hello);
         }
         if class == Class::Join {
-            let inviter = self.pair.inviter();
+            let inviter = self.group.inviter();
             return Box::pin(async move {
                 if let Some(inviter) = inviter
                     && let Err(error) = inviter.serve(peer, link).await
@@ -69,6 +82,10 @@ impl LinkHandler for Handler {
                     Class::Salvage => salvage::serve(&context, &node, link).await,
                     Class::Jobs => jobs::serve(&context, link).await,
                     Class::Question => questions::serve(&context, link).await,
+                    Class::Cluster => match context.cluster.get() {
+                        Some(cluster) => Box::pin(cluster.serve(member, link)).await,
+                        None => Box::pin(super::cluster::conversion::serve(&context, member, link)).await,
+                    },
                     Class::Join => Ok(()),
                 }
             };
@@ -76,11 +93,15 @@ impl LinkHandler for Handler {
                 // A member that was removed keeps no link.
                 // A witness learns new settings when it dials anew.
                 let opened = context.settings.latest().version();
+                let is_gone = |settings: &super::PairSettings| match context.cluster.get() {
+                    Some(_) => settings.is_retired(member),
+                    None => settings.member(member).is_none(),
+                };
                 let witness = peer.kind == Some(PairMemberKind::Witness);
                 let mut look = tokio::time::interval(std::time::Duration::from_millis(crate::limits::MEMBERS_LOOK_MS));
                 loop {
                     let settings = context.settings.latest();
-                    if settings.member(member).is_none() || (witness && settings.version() != opened) {
+                    if is_gone(&settings) || (witness && settings.version() != opened) {
                         return;
                     }
                     look.tick().await;

@@ -10,7 +10,7 @@ use holdfast_core::failover::Member;
 
 use super::context::Context;
 use super::link::{Link, LinkError};
-use super::service::PairHandle;
+use super::service::Group;
 use super::wire::{Class, Jobs};
 use crate::limits;
 
@@ -48,7 +48,7 @@ fn fitting(mut jobs: Vec<Bytes>) -> Vec<Bytes> {
     jobs
 }
 
-impl PairHandle {
+impl Group {
     /// What the other data node is told when it asks for this one's jobs. Counts once.
     pub fn tell_jobs(&self, tell: TellJobs) {
         drop(self.context.tell_jobs.set(tell));
@@ -56,7 +56,9 @@ impl PairHandle {
 
     /// Asks the other data node for its jobs; `None` when there is no other.
     pub async fn other_jobs(&self) -> Option<OtherJobs> {
-        let member = self.other_data()?;
+        let backup_node =
+            self.cluster().and_then(|cluster| cluster.backup_node()).filter(|node| *node != self.member());
+        let member = backup_node.or(self.other_data())?;
         if !self.context.is_reached(member) {
             return Some(OtherJobs { member, jobs: Err("it is not reached at the moment".to_owned()) });
         }

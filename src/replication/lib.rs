@@ -1,13 +1,9 @@
-//! The pair at work: drives `core::failover`, keeps the links to the other members, ships the log, fills a new standby,
-//! takes care of what a returning node has too much.
+//! A [`Group`] is the servers that hold one log: a single server, a pair or a cluster. This crate drives the pair's protocol
+//! (`core::failover`), and has what all three share: membership, snapshots, files and diverged tails.
 //!
 //! | module | |
 //! |---|---|
-//! | [`net`] | where connections come from: TCP, or a simulation |
-//! | [`pki`] | the pair's own CA, this member's certificate, who is allowed |
-//! | [`wire`] | every message, its limits and its bytes |
-//! | [`link`] | dialling and accepting: TLS, hello, framed messages |
-//! | [`invite`] | `pair invite` and `pair join` |
+//! | `cluster` | runs `holdfast_cluster` in place of the driver |
 //! | `driver` | the only executor of the protocol's effects |
 //! | `control`, `shipper`, `follower`, `compare` | heartbeats and votes; records, from both sides |
 //! | `contacts`, `peer_port`, `pulse` | where everybody is; whether this node still moves |
@@ -18,15 +14,11 @@
 //! bounded before it is allocated, and is never trusted to be well-formed.
 
 mod copies;
-pub mod invite;
 pub mod limits;
-pub mod link;
-pub mod net;
-pub mod pki;
-pub mod wire;
 
 mod bootstrap;
 mod checkup;
+mod cluster;
 mod compare;
 mod contacts;
 mod context;
@@ -62,11 +54,14 @@ mod watcher;
 mod witness;
 
 pub use checkup::Checkup;
+pub use cluster::founding::{RecoveryReport, is_cluster_node, order_recovery, recovery_report};
 pub use contacts::LinkState;
 pub use context::{Identity, Restart};
 pub use copies::PairFiles;
 pub use desk::{DeskError, ForceReport, SwitchoverReason, host_name, level_held};
 pub use driver::DriverHandle;
+pub use holdfast_cluster::{Cluster, ClusterCondition, ClusterNode, ClusterStatus, NodeTrouble};
+pub use holdfast_peer::{invite, link, net, pki, wire};
 pub use pulse::DISK_HANGS;
 
 /// Gives a data node that has just joined, with its files in `pair_dir`, an empty memory of votes.
@@ -74,7 +69,7 @@ pub use pulse::DISK_HANGS;
 /// # Errors
 /// When it cannot be written.
 pub fn begin_membership(pair_dir: &std::path::Path) -> std::io::Result<()> {
-    durable::DurableFile::begin(pair_dir)
+    cluster::founding::begin_membership(pair_dir)
 }
 
 pub use face::Face;
@@ -85,7 +80,9 @@ pub use questions::{Asked, NoAnswer};
 pub use rejoin::{Place, RejoinError, settle};
 pub use report::{MemberReport, PairingReport};
 pub use report::{PairCondition, PairStatus};
-pub use service::{PairError, PairHandle, PairOptions, PairService};
+/// The earlier name of [`Group`].
+pub type PairHandle = Group;
+pub use service::{Group, PairError, PairOptions, PairService};
 pub use settings::{PairSettings, SettingsCache};
 pub use wire::one_line;
 pub use wire::{Answer, Question};

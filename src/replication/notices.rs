@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use holdfast_core::command::{Actor, Command, Envelope, NotePair, PairEvent};
 use holdfast_core::failover::{Member, Notice, Refused, Trouble, WaitingFor};
-use holdfast_store::node::{Node, ReplyTo, Role};
+use holdfast_store::node::{Node, ProposeError, ReplyTo, Role};
 use parking_lot::Mutex;
 
 use crate::limits;
@@ -25,7 +25,7 @@ pub struct Told {
 pub(super) struct Notices {
     me: Member,
     latest: Mutex<VecDeque<Told>>,
-    unwritten: Mutex<VecDeque<NotePair>>,
+    unwritten: Mutex<VecDeque<(Actor, NotePair)>>,
 }
 
 impl Notices {
@@ -60,11 +60,16 @@ impl Notices {
 
     /// Puts something into the audit trail as soon as that is possible here.
     pub(super) fn write_later(&self, note: NotePair) {
+        self.write_later_as(Actor::system(), note);
+    }
+
+    /// The same in someone's name.
+    pub(super) fn write_later_as(&self, actor: Actor, note: NotePair) {
         let mut unwritten = self.unwritten.lock();
         if unwritten.len() == limits::PAIR_NOTICES_MAX {
             unwritten.pop_front();
         }
-        unwritten.push_back(note);
+        unwritten.push_back((actor, note));
     }
 
     /// The latest happenings, the oldest first.
@@ -78,10 +83,13 @@ impl Notices {
             return;
         }
         let mut unwritten = self.unwritten.lock();
-        while let Some(note) = unwritten.front() {
+        while let Some((actor, note)) = unwritten.front() {
             let command = Command::NotePair(note.clone());
-            let envelope = Envelope { actor: Some(Actor::system()), command: Some(command) };
-            if let Err(error) = node.propose_into(&envelope, ReplyTo::Nobody) {
+            let envelope = Envelope { actor: Some(actor.clone()), command: Some(command) };
+            // A note that is refused, because its author is no admin any more, must not hold up the others.
+            if let Err(error) = node.propose_into(&envelope, ReplyTo::Nobody)
+                && !matches!(error, ProposeError::Refused(_))
+            {
                 tracing::debug!(?error, "a note on the pair waits");
                 return;
             }

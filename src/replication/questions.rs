@@ -12,7 +12,7 @@ use tokio::sync::{Semaphore, mpsc, oneshot};
 use super::context::Context;
 use super::jobs::OLDER;
 use super::link::{Link, LinkError};
-use super::service::PairHandle;
+use super::service::Group;
 use super::wire::{Answer, Class, Question, QuestionMessage};
 use crate::limits;
 
@@ -71,7 +71,7 @@ pub(super) async fn serve(context: &Context, link: Link) -> Result<(), LinkError
     receiver.receive::<QuestionMessage>().await.map(drop)
 }
 
-impl PairHandle {
+impl Group {
     /// The questions of the other data node from now on. Counts once.
     #[must_use]
     pub fn questions(&self) -> mpsc::Receiver<Asked> {
@@ -83,7 +83,7 @@ impl PairHandle {
     /// The other data node; `None` when there is none.
     #[must_use]
     pub fn other_data(&self) -> Option<Member> {
-        self.context.settings.latest().others(self.context.member).0
+        self.context.settings.latest().others(self.context.member).0.filter(|_| self.cluster().is_none())
     }
 
     /// Asks a data node, and gives what it answers.

@@ -63,7 +63,7 @@ pub struct Place {
 }
 
 impl Place {
-    fn log_options(&self) -> LogOptions {
+    pub(super) fn log_options(&self) -> LogOptions {
         let mut options = LogOptions::new(self.data.join("log"), self.cluster);
         if let Some(bytes) = self.segment_bytes() {
             options.segment_bytes = bytes;
@@ -107,7 +107,7 @@ pub(super) fn write_json(path: &Path, value: &impl Serialize) -> std::io::Result
     write_private(path, &bytes)
 }
 
-fn read_json<T: for<'a> Deserialize<'a>>(path: &Path) -> Result<Option<T>, RejoinError> {
+pub(super) fn read_json<T: for<'a> Deserialize<'a>>(path: &Path) -> Result<Option<T>, RejoinError> {
     match std::fs::read(path) {
         Ok(bytes) => {
             serde_json::from_slice(&bytes).map(Some).map_err(|e| RejoinError(format!("{}: {e}", path.display())))
@@ -129,6 +129,7 @@ pub fn settle(place: &Place) -> Result<Vec<String>, RejoinError> {
     if let Some(order) = read_json::<RewindOrder>(&place.rewind_order())? {
         told.extend(rewind(place, order)?);
     }
+    told.extend(super::cluster::founding::settle(place)?);
     Ok(told)
 }
 

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 
 use super::context::Context;
 use super::pki::{Fingerprint, PairPki, PeerTls, PkiError, Validity};
-use super::service::PairHandle;
+use super::service::Group;
 use super::wire::Class;
 use super::{DeskError, PairSettings};
 use crate::limits;
@@ -151,7 +151,7 @@ async fn look(context: &Context, node: &Node) -> Result<(), PkiError> {
         return Ok(());
     }
     // The active itself takes it into the settings; on another node the hello of any link says it.
-    let active = context.driver.status().await.and_then(|status| status.active);
+    let active = context.leader().await;
     if let Some(active) = active.filter(|active| *active != context.member)
         && let Err(error) = context.dial(active, Class::Control).await
     {
@@ -165,7 +165,7 @@ fn named(settings: &PairSettings, context: &Context) -> Option<Fingerprint> {
     settings.member(context.member)?.fingerprint.as_ref().try_into().ok()
 }
 
-impl PairHandle {
+impl Group {
     /// Gives this node a new certificate for the pair, and waits until it is shown.
     ///
     /// # Errors

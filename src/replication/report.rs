@@ -2,7 +2,9 @@
 
 use holdfast_base::clock::now_ms;
 use holdfast_core::failover::{Contact, Member, NotAutomatic, PairingState, Role, Status, Trouble};
+use holdfast_core::keys::Key;
 use holdfast_core::rows::PairMemberKind;
+use holdfast_core::view::View as _;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -11,7 +13,7 @@ use super::copies::PairFiles;
 use super::notices::{Told, troubled};
 use super::pulse::DISK_HANGS;
 use super::quarantine;
-use super::service::PairHandle;
+use super::service::Group;
 use super::settings::PairSettings;
 use crate::limits;
 
@@ -42,6 +44,8 @@ pub enum PairCondition {
     Exposed(Option<NotAutomatic>),
     /// Both nodes have all records, and some files are not on both yet.
     CopyingFiles,
+    /// This node belongs to a cluster.
+    Cluster(holdfast_cluster::ClusterCondition),
 }
 
 /// The pair, as this node sees it.
@@ -172,9 +176,16 @@ pub struct QuarantineReport {
     pub to_propose: Option<u64>,
 }
 
-impl PairHandle {
+impl Group {
     /// How the pair stands; `None` while the node ends.
     pub async fn status(&self) -> Option<PairStatus> {
+        match self.cluster_status() {
+            Some(cluster) => Some(self.as_pair(cluster)),
+            None => self.pair_status().await,
+        }
+    }
+
+    async fn pair_status(&self) -> Option<PairStatus> {
         let status = self.driver().status().await?;
         let context = &self.context;
         let settings = context.settings.latest();
@@ -256,7 +267,9 @@ impl PairHandle {
         } else if status.active.is_none() && context.contacts.meets_strangers() {
             PairCondition::MadeAnew
         } else {
-            condition(status, paired)
+            // The last node of a dissolved cluster has lost no standby.
+            let was_cluster = || matches!(self.node.projection().get(&Key::Cluster), Ok(Some(_)));
+            condition(status, paired && !(settings.others(status.me) == (None, None) && was_cluster()))
         }
     }
 
@@ -275,12 +288,15 @@ impl PairHandle {
     /// Whether this node's disk answers.
     #[must_use]
     pub fn disk_answers(&self) -> bool {
-        !self.context.pulse.disk_hangs()
+        !self.context.pulse.disk_hangs() && !self.cluster().is_some_and(holdfast_cluster::Cluster::disk_hangs)
     }
 
     /// Why this node is not active to its clients, when it is neither a standby nor about to be active: a stable code.
     #[must_use]
     pub fn hindrance(&self) -> Option<&'static str> {
+        if self.cluster().is_some() {
+            return (!self.disk_answers()).then_some(DISK_HANGS);
+        }
         let status = self.driver().latest()?;
         if status.stands_aside || self.context.pulse.is_stuck() {
             return Some(DISK_HANGS);
@@ -324,7 +340,7 @@ impl PairHandle {
         settings.0.members.iter().map(report).collect()
     }
 
-    fn quarantine(&self) -> Vec<QuarantineReport> {
+    pub(super) fn quarantine(&self) -> Vec<QuarantineReport> {
         let tails = quarantine::tails(&self.context.place.data).unwrap_or_default();
         let report = |tail: quarantine::Tail| {
             let salvaged = tail.is_salvaged();
@@ -452,9 +468,11 @@ fn summary(condition: PairCondition, status: &Status, settings: &PairSettings) -
             format!("exposed: {active} is active, and both nodes have all messages but not yet all files")
         }
         // They have sentences of their own.
-        PairCondition::Stuck | PairCondition::StateDiffers | PairCondition::Removed | PairCondition::MadeAnew => {
-            String::new()
-        }
+        PairCondition::Stuck
+        | PairCondition::StateDiffers
+        | PairCondition::Removed
+        | PairCondition::MadeAnew
+        | PairCondition::Cluster(_) => String::new(),
     }
 }
 

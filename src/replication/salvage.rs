@@ -62,8 +62,9 @@ pub(super) async fn keep_sending(context: Arc<Context>, node: Node) {
         if tails.is_empty() {
             continue;
         }
-        let Some(status) = context.driver.status().await else { return };
-        let Some(active) = status.active else { continue };
+        // A node of a cluster proposes by itself, once it has joined.
+        let active = if node.is_clustered() { node.serves().then_some(context.member) } else { context.leader().await };
+        let Some(active) = active else { continue };
         for tail in tails {
             let sent = if active == context.member {
                 propose_all(&context, &node, &tail).await

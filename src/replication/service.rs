@@ -2,7 +2,6 @@
 //! wait behind ten thousand clients.
 
 use std::path::PathBuf;
-use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use std::time::Duration;
@@ -10,11 +9,15 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use holdfast_base::blobs::BlobStore;
 use holdfast_base::ops::work::WorkBoard;
+use holdfast_cluster::ClusterSeed;
 use holdfast_core::failover::{DataMember, Durable, Epoch, LogEnd, Member};
-use holdfast_store::node::{Node, NodeEvents};
+use holdfast_core::keys::Key;
+use holdfast_core::view::View as _;
+use holdfast_store::node::{Node, NodeEvents, Role};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
+use super::cluster::{self, host::ClusterHost};
 use super::contacts::Contacts;
 use super::context::{Context, Identity, LagCell, Restart};
 use super::copies::{self, Copies};
@@ -87,10 +90,12 @@ pub struct PairService {
     state: Option<Durable>,
     tls: Arc<OnceLock<PeerTls>>,
     blobs: BlobStore,
+    /// Set on a node of a cluster.
+    seed: Option<ClusterSeed>,
 }
 
 impl PairService {
-    /// Reads what is known of the pair. Changes nothing.
+    /// Reads what is known of the pair or the cluster. A node of a cluster counts its start.
     ///
     /// # Errors
     /// [`PairError`]: a file of the pair is damaged; the node must not start as if it were alone.
@@ -100,7 +105,9 @@ impl PairService {
         let state = durable.load().map_err(failed)?;
         let settings = Arc::new(SettingsCache::open(&dir).map_err(failed)?);
         let (driver, events) = DriverHandle::new();
-        let watcher = Arc::new(Watcher::new(driver.clone(), settings.clone(), options.on_fatal.clone()));
+        let seed = ClusterSeed::open(&dir, options.place.origin).map_err(failed)?;
+        let consensus = seed.as_ref().map(ClusterSeed::consensus);
+        let watcher = Arc::new(Watcher::new(driver.clone(), settings.clone(), options.on_fatal.clone(), consensus));
         let tls = Arc::new(OnceLock::new());
         let allowed = super::context::allowed(&settings.latest());
         if let Some(simulated) = &options.tls {
@@ -110,7 +117,7 @@ impl PairService {
             drop(tls.set(pki.tls(Arc::new(ArcSwap::from_pointee(allowed))).map_err(failed)?));
         }
         let blobs = BlobStore::open(&options.place.data.join("blobs")).map_err(failed)?;
-        Ok(Self { options, events, driver, settings, watcher, durable, state, tls, blobs })
+        Ok(Self { options, events, driver, settings, watcher, durable, state, tls, blobs, seed })
     }
 
     /// The node's files.
@@ -118,10 +125,10 @@ impl PairService {
         &self.blobs
     }
 
-    /// Whether there is no other data node.
+    /// Whether everything in the log is committed: there is no other data node, and no cluster.
     #[must_use]
     pub fn is_alone(&self) -> bool {
-        self.settings.latest().others(self.options.identity.member).0.is_none()
+        self.seed.is_none() && self.settings.latest().others(self.options.identity.member).0.is_none()
     }
 
     /// Whether there is no other member at all, so that this one is active without asking anybody.
@@ -136,24 +143,31 @@ impl PairService {
         self.watcher.clone()
     }
 
+    /// Refuses a node that its state knows as a member, but that has no memory of votes.
+    fn check_memory(&self, node: &Node) -> Result<(), PairError> {
+        let has_others =
+            self.settings.refresh(node).map_err(failed)?.others(self.options.identity.member) != (None, None);
+        let is_member = has_others || node.projection().get(&Key::Cluster).map_err(failed)?.is_some();
+        if is_member && self.state.is_none() && self.seed.is_none() {
+            return Err(PairError(MEMORY_LOST.to_owned()));
+        }
+        Ok(())
+    }
+
     /// Joins the started node with the protocol. The returned part has to be run.
     ///
     /// # Errors
     /// [`PairError`]: the log knows this node as the member of a pair, but its memory of votes is gone.
-    pub fn with_node(self, node: Node) -> Result<(PairRuntime, PairHandle), PairError> {
-        let known = self.settings.refresh(&node).map_err(failed)?;
-        let (peer, witness) = known.others(self.options.identity.member);
-        if self.state.is_none() && (peer.is_some() || witness.is_some()) {
-            return Err(PairError(MEMORY_LOST.to_owned()));
-        }
+    pub fn with_node(self, node: Node) -> Result<(PairRuntime, Group), PairError> {
+        self.settings.ignore_state(self.seed.as_ref().is_some_and(ClusterSeed::is_joining));
+        self.check_memory(&node)?;
         let end = node.log().last_position();
         self.watcher.opened(end);
-        let identity = self.options.identity.clone();
         let listen = self.options.listen.parse().unwrap_or_else(|_| std::net::SocketAddr::from(([0, 0, 0, 0], 0)));
         let context = Arc::new(Context {
-            member: identity.member,
-            client_url: ArcSwap::from_pointee(identity.client_url.clone()),
-            identity,
+            member: self.options.identity.member,
+            client_url: ArcSwap::from_pointee(self.options.identity.client_url.clone()),
+            identity: self.options.identity.clone(),
             place: self.options.place.clone(),
             net: self.options.net.clone(),
             tls: self.tls,
@@ -177,20 +191,23 @@ impl PairService {
             archive_from: parking_lot::Mutex::new(None),
             blobs: self.blobs,
             followers: Followers::default(),
-            uploads_taken: AtomicU64::new(0),
-            upload_order: tokio::sync::RwLock::new(()),
+            uploads_changed: Default::default(),
+            upload_order: Default::default(),
             copies: Copies::default(),
+            cluster: OnceLock::new(),
+            cluster_files: Arc::default(),
             snapshots: tokio::sync::Mutex::new(()),
             restarts: watch::Sender::new(None),
             ending: CancellationToken::new(),
             close: self.options.close_sessions,
         });
+        ClusterHost::attach(&context, &node, self.seed);
         // A node from before there were pairs: its log says in which epochs it was active.
         let durable = self.state.unwrap_or(Durable { epoch: Epoch(end.epoch), was_active: true, ..Durable::default() });
         let (log, (enable, enabled)) = (LogEnd { epoch: Epoch(end.epoch), index: end.index }, mpsc::channel(1));
         let core = DataMember::new(context.member, durable, log, context.settings.latest().protocol());
         let desk = Desk { context: context.clone(), node: node.clone(), invites: Arc::new(Invites::default()) };
-        let handle = PairHandle { context: context.clone(), node: node.clone(), desk, enable };
+        let handle = Group { context: context.clone(), node: node.clone(), desk, enable };
         let parts = DriverParts {
             core,
             context: context.clone(),
@@ -200,8 +217,8 @@ impl PairService {
             log: context.watcher.log(),
         };
         let runtime = PairRuntime {
-            driver: Driver::new(parts),
-            handler: Arc::new(Handler { context: context.clone(), node, pair: handle.clone() }),
+            driver: context.cluster.get().is_none().then(|| Driver::new(parts)),
+            handler: Arc::new(Handler { context: context.clone(), node, group: handle.clone() }),
             context,
             hooks: self.options.hooks,
             listen: self.options.listen,
@@ -213,7 +230,7 @@ impl PairService {
 }
 
 /// What to do with a member that does not know any more for whom it has voted.
-const MEMORY_LOST: &str = "this node belongs to a pair, but the files in pair/ of its data directory are gone, and with them \
+const MEMORY_LOST: &str = "this node belongs to a pair or a cluster, but the files in pair/ of its data directory are gone, and with them \
                            its memory of votes: empty the data directory and let it join again with a new invitation";
 
 impl PairOptions {
@@ -227,7 +244,8 @@ type Enabled = oneshot::Sender<std::io::Result<()>>;
 
 /// The pair's part of a started node.
 pub struct PairRuntime {
-    driver: Driver,
+    /// `None` in a cluster.
+    driver: Option<Driver>,
     handler: Arc<Handler>,
     context: Arc<Context>,
     hooks: Hooks,
@@ -243,10 +261,12 @@ impl PairRuntime {
     /// When the system gives no thread.
     pub fn spawn(self) -> std::io::Result<JoinHandle<()>> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let pulse = pulse::watch(self.context.clone(), self.handler.node.clone())?;
+        let pulse =
+            self.driver.as_ref().map(|_| pulse::watch(self.context.clone(), self.handler.node.clone())).transpose()?;
         let run = move || {
             runtime.block_on(self.run());
             runtime.shutdown_background();
+            let Some(pulse) = pulse else { return };
             pulse.thread().unpark();
             if pulse.join().is_err() {
                 tracing::error!("the thread that looks after the pair's part panicked");
@@ -262,29 +282,40 @@ impl PairRuntime {
             let node = node.clone();
             move || node.epoch()
         };
-        let hooks = tokio::spawn(self.hooks.run(node.watch_role(), epoch));
-        let salvage = tokio::spawn(salvage::keep_sending(context.clone(), node.clone()));
-        let renewal = tokio::spawn(renewal::keep_valid(context.clone(), node.clone()));
-        let truth = tokio::spawn(self.handler.pair.desk.clone().keep_settings_true());
-        let room = tokio::spawn(room::watch(self.handler.pair.clone()));
-        let files = tokio::spawn(copies::keep_complete(context.clone(), node.clone()));
-        let uploads = tokio::spawn(uploads::share(context.clone()));
-        let pulse = node.is_inline().then(|| tokio::spawn(pulse::look_along(context.clone(), node.clone())));
+        let mut tasks = tokio::task::JoinSet::new();
+        let (leads, roles) = watch::channel(Role::Standby);
+        tasks.spawn(self.hooks.run(if node.is_clustered() { roles } else { node.watch_role() }, epoch));
+        tasks.spawn(salvage::keep_sending(context.clone(), node.clone()));
+        tasks.spawn(renewal::keep_valid(context.clone(), node.clone()));
+        tasks.spawn(self.handler.group.desk.clone().keep_settings_true());
+        if let Some(cluster) = context.cluster.get() {
+            tasks.spawn(cluster::follow_settings(context.clone(), node.clone(), cluster.clone(), leads));
+            tasks.spawn(cluster::files::keep_complete(context.clone(), node.clone(), cluster.clone()));
+            tasks.spawn(cluster::conversion::complete(context.clone(), cluster.clone()));
+        } else {
+            tasks.spawn(room::watch(self.handler.group.clone()));
+            tasks.spawn(copies::keep_complete(context.clone(), node.clone()));
+            tasks.spawn(uploads::share(context.clone()));
+            if node.is_inline() {
+                tasks.spawn(pulse::look_along(context.clone(), node.clone()));
+            }
+        }
         let listening = tokio::spawn(listen(context.clone(), self.handler, (self.listen, self.enabled)));
-        if let Err(error) = self.driver.run().await {
+        if let Some(cluster) = context.cluster.get() {
+            tokio::select! {
+                biased;
+                () = context.ending.cancelled() => node.set_standing(false, false, node.epoch() << 16),
+                failure = cluster::run(&context, &node, cluster) => {
+                    (self.on_fatal)(&format!("this node cannot take part in the cluster: {failure}"));
+                }
+            }
+        } else if let Some(driver) = self.driver
+            && let Err(error) = driver.run().await
+        {
             (self.on_fatal)(&format!("the state of the pair cannot be written: {error}"));
         }
         context.ending.cancel();
-        hooks.abort();
-        salvage.abort();
-        renewal.abort();
-        truth.abort();
-        room.abort();
-        files.abort();
-        uploads.abort();
-        if let Some(pulse) = pulse {
-            pulse.abort();
-        }
+        tasks.abort_all();
         drop(listening.await);
     }
 }
@@ -343,16 +374,16 @@ async fn open(context: &Context, handler: &Arc<Handler>, address: &str) -> std::
     LinkServer::bind(&*context.net, address, options).await
 }
 
-/// How the rest of the program works with the pair. Clones share it.
+/// How the rest of the program works with the servers that hold its log: this one alone, a pair or a cluster. Clones share it.
 #[derive(Clone)]
-pub struct PairHandle {
+pub struct Group {
     pub(super) context: Arc<Context>,
     pub(super) node: Node,
     pub(super) desk: Desk,
     enable: mpsc::Sender<Enabled>,
 }
 
-impl PairHandle {
+impl Group {
     /// Says where clients reach this node from now on. The active takes it into the settings, a standby says it on its next
     /// link.
     pub fn set_client_url(&self, url: String) {
@@ -412,6 +443,14 @@ impl PairHandle {
         // A driver that hangs must not keep the process from stopping: then the others wait as for any silent node.
         let patience = Duration::from_millis(limits::LEAVE_MS_MAX * 2);
         drop(tokio::time::timeout(patience, self.driver().leave()).await);
+    }
+
+    /// In a cluster: waits a moment for this node's last commands and ends its part, so that the log can be closed.
+    pub async fn drain(&self) {
+        if let Some(cluster) = self.cluster() {
+            cluster.drain().await;
+            self.end();
+        }
     }
 
     /// Ends the pair's part: no heartbeats, no links.

@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
@@ -57,6 +58,19 @@ impl PairSettings {
             found.and_then(|one| Member::try_from(one.number).ok())
         };
         (of(PairMemberKind::Data), of(PairMemberKind::Witness))
+    }
+
+    /// All data nodes but `me`.
+    #[must_use]
+    pub fn peers(&self, me: Member) -> Vec<Member> {
+        let data = self.0.members.iter().filter(|one| one.kind() == PairMemberKind::Data);
+        data.filter_map(|one| Member::try_from(one.number).ok()).filter(|number| *number != me).collect()
+    }
+
+    /// Whether this number was a member's and is used no more.
+    #[must_use]
+    pub fn is_retired(&self, number: Member) -> bool {
+        self.0.retired.contains(&number.into())
     }
 
     /// Where the member can be reached, the main address first.
@@ -139,6 +153,8 @@ pub struct SettingsCache {
     latest: ArcSwap<PairSettings>,
     /// Held while the file and `latest` change: the log thread, the driver and requests come to it at the same moment.
     writing: Mutex<()>,
+    /// The node joins with a state that may be of another history, whose version numbers mean nothing here.
+    ignores_state: AtomicBool,
 }
 
 impl SettingsCache {
@@ -153,7 +169,7 @@ impl SettingsCache {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => PairSettings::default(),
             Err(error) => return Err(error),
         };
-        Ok(Self { path, latest: ArcSwap::from_pointee(latest), writing: Mutex::new(()) })
+        Ok(Self { path, latest: ArcSwap::from_pointee(latest), writing: Mutex::new(()), ignores_state: false.into() })
     }
 
     /// The newest settings known.
@@ -162,19 +178,30 @@ impl SettingsCache {
         self.latest.load_full()
     }
 
+    /// Suspends or resumes [`Self::refresh`].
+    pub(super) fn ignore_state(&self, ignores: bool) {
+        self.ignores_state.store(ignores, Ordering::Relaxed);
+    }
+
     /// Takes over what the state says when that is newer.
     ///
     /// # Errors
     /// When the state or the file fails.
     pub(super) fn refresh(&self, node: &Node) -> std::io::Result<Arc<PairSettings>> {
+        if self.ignores_state.load(Ordering::Relaxed) {
+            return Ok(self.latest());
+        }
         let row = node.projection().row::<holdfast_core::rows::Pair>(Key::Pair).map_err(std::io::Error::other)?;
         if let Some(row) = row.filter(|row| row.version > self.latest.load().version()) {
-            let _writing = self.writing.lock();
-            if row.version > self.latest.load().version() {
-                self.keep(PairSettings((*row).clone()))?;
-            }
+            self.advance(PairSettings((*row).clone()))?;
         }
         Ok(self.latest())
+    }
+
+    /// Keeps committed settings, unless newer ones are known.
+    pub(super) fn advance(&self, settings: PairSettings) -> std::io::Result<()> {
+        let _writing = self.writing.lock();
+        if settings.version() > self.latest.load().version() { self.keep(settings) } else { Ok(()) }
     }
 
     /// Takes over a change that is in the own log but not applied yet: who may acknowledge or vote follows the log, not

@@ -2,15 +2,18 @@
 
 use holdfast_store::node::Role;
 
-use super::service::PairHandle;
+use super::service::Group;
 
-impl PairHandle {
+impl Group {
     /// Damage to this node's log and what to do about it, in one sentence; `None` when none is known.
     #[must_use]
     pub fn log_notice(&self) -> Option<String> {
         let found = self.node.log().damage().known()?;
         let has_other = self.settings().others(self.member()).0.is_some();
         let help = match (has_other, self.node.role()) {
+            (true, _) if self.cluster().is_some() => {
+                "check its disk: it is resynced from the other nodes automatically"
+            }
             (true, Role::Standby) => {
                 "it should not become active: it is filled again by itself from the node that is, as soon as the disk has room for a copy"
             }

@@ -118,7 +118,7 @@ async fn tell(context: &Context, (here, there): (&Uploads, &mut Uploads), alone:
         if let (Some(member), false) = (context.settings.latest().others(context.member).0, names.is_empty()) {
             let (_, mut link) = context.dial(member, Class::Blob).await?;
             for name in names {
-                match tell_one(context, &mut link, &name).await? {
+                match tell_one(context, (member, &mut link), &name).await? {
                     Some(upload) => there.insert(name, upload),
                     None => there.remove(&name),
                 };
@@ -130,9 +130,13 @@ async fn tell(context: &Context, (here, there): (&Uploads, &mut Uploads), alone:
 }
 
 /// Sends one upload as it is now, and returns that.
-async fn tell_one(context: &Context, link: &mut Link, name: &str) -> Result<Option<SharedUpload>, LinkError> {
+pub(super) async fn tell_one(
+    context: &Context,
+    (member, link): (Member, &mut Link),
+    name: &str,
+) -> Result<Option<SharedUpload>, LinkError> {
     // An older record must not overtake that of the finished upload.
-    let order = context.upload_order.write().await;
+    let order = order_for(context, member).write_owned().await;
     let upload = read_one(&context.blobs.uploads(), name);
     let part = upload
         .as_ref()
@@ -159,7 +163,7 @@ async fn tell_one(context: &Context, link: &mut Link, name: &str) -> Result<Opti
 /// Sends a finished upload: its record, then its content, which the record keeps from being purged there.
 pub(super) async fn share_finished(context: &Context, member: Member, name: &str) -> Result<(), LinkError> {
     let (_, mut link) = context.dial(member, Class::Blob).await?;
-    let order = context.upload_order.read().await;
+    let order = order_for(context, member).read_owned().await;
     let Some(upload) = read_one(&context.blobs.uploads(), name).filter(|upload| upload.part.is_none()) else {
         return Ok(());
     };
@@ -171,6 +175,10 @@ pub(super) async fn share_finished(context: &Context, member: Member, name: &str
         Some(blob) => hand_over(context, &mut link, blob).await?.then_some(()).ok_or(LinkError::Closed),
         None => Ok(()),
     }
+}
+
+fn order_for(context: &Context, member: Member) -> Arc<tokio::sync::RwLock<()>> {
+    context.upload_order.lock().entry(member).or_default().clone()
 }
 
 /// What the other one has of an upload.
@@ -191,11 +199,12 @@ pub(super) async fn take(context: &Context, link: &mut Link, upload: SharedUploa
     if context.active_epoch.get().is_some() || !context.lag.has_room() || !is_name(&upload.name) {
         return Err(LinkError::Closed);
     }
-    let about = place(context, &upload.name).with_extension(UPLOAD_ABOUT);
+    let name = upload.name;
+    let about = place(context, &name).with_extension(UPLOAD_ABOUT);
     let part = about.with_extension(UPLOAD_PART);
     let open = move || open(&about, &part, (&upload.about, upload.part));
     let opened = blocking(context, open).await.map_err(LinkError::Io)?;
-    context.uploads_taken.fetch_add(1, Ordering::Release);
+    note_change(context, &name);
     let Some((mut file, mut offset)) = opened else {
         return link.sender().send(&BlobMessage::UploadAt { offset: 0 }).await;
     };
@@ -203,8 +212,8 @@ pub(super) async fn take(context: &Context, link: &mut Link, upload: SharedUploa
     loop {
         match link.receiver().receive().await? {
             BlobMessage::Part { offset: at, bytes, last } if at == offset => {
-                file.write_all(&bytes).map_err(LinkError::Io)?;
                 offset += bytes.len() as u64;
+                file = blocking(context, move || file.write_all(&bytes).map(|()| file)).await.map_err(LinkError::Io)?;
                 if last {
                     break;
                 }
@@ -213,8 +222,12 @@ pub(super) async fn take(context: &Context, link: &mut Link, upload: SharedUploa
         }
     }
     blocking(context, move || file.sync_data()).await.map_err(LinkError::Io)?;
-    context.uploads_taken.fetch_add(1, Ordering::Release);
+    note_change(context, &name);
     link.sender().send(&BlobMessage::UploadAt { offset }).await
+}
+
+fn note_change(context: &Context, name: &str) {
+    context.uploads_changed.lock().insert(name.to_owned());
 }
 
 /// Notes what is said of an upload, and opens the part of which so many bytes have come, where it ends here. `None`: there is none.

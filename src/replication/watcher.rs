@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use holdfast_core::entry::Entry;
 use holdfast_core::failover::{Epoch, Input};
-use holdfast_store::node::NodeEvents;
+use holdfast_store::node::{Consensus, NodeEvents};
 use holdfast_store::oplog::{LogError, LogPosition};
 use tokio::sync::watch;
 
@@ -20,6 +20,7 @@ pub(super) struct Watcher {
     driver: DriverHandle,
     settings: Arc<SettingsCache>,
     on_fatal: Arc<dyn Fn(&str) + Send + Sync>,
+    consensus: Option<Arc<dyn Consensus>>,
 }
 
 impl Watcher {
@@ -29,9 +30,10 @@ impl Watcher {
         driver: DriverHandle,
         settings: Arc<SettingsCache>,
         on_fatal: Arc<dyn Fn(&str) + Send + Sync>,
+        consensus: Option<Arc<dyn Consensus>>,
     ) -> Self {
         let (log, refusals) = (Watched::new(LogPosition::default()), watch::Sender::new(0));
-        Self { log, refusals, driver, settings, on_fatal }
+        Self { log, refusals, driver, settings, on_fatal, consensus }
     }
 
     /// Follows the log's durable end.
@@ -51,6 +53,10 @@ impl Watcher {
 }
 
 impl NodeEvents for Watcher {
+    fn consensus(&self) -> Option<Arc<dyn Consensus>> {
+        self.consensus.clone()
+    }
+
     fn received(&self, entries: &[Entry]) {
         for entry in entries {
             match self.settings.note(entry) {

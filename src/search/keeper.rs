@@ -13,6 +13,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
 use tokio_util::sync::CancellationToken;
 
+use super::burst::Burst;
 use super::contents::Mark;
 use super::error::SearchError;
 use super::trouble::Trouble;
@@ -55,7 +56,13 @@ impl Keeper {
     pub(super) async fn run(mut self, shutdown: CancellationToken) {
         self.work.comes_again(WorkName::SearchIndex, None);
         Trouble::write(self.shared.folder.root(), None);
+        let mut burst = Burst::default();
         while !shutdown.is_cancelled() {
+            if self.writing.is_some() && burst.is_waited_for(self.node.applied_index(), Instant::now()) {
+                self.shared.standing.lock().is_whole = false;
+                shutdown.run_until_cancelled(tokio::time::sleep(Duration::from_millis(SEARCH_COMMIT_EVERY_MS))).await;
+                continue;
+            }
             let stop = shutdown.clone();
             let shared = Arc::clone(&self.shared);
             let (node, work) = (self.node.clone(), self.work.clone());

@@ -20,6 +20,7 @@ mod asked;
 mod attached;
 mod beginning;
 mod book;
+mod burst;
 mod columns;
 mod contents;
 mod error;

@@ -47,6 +47,10 @@ pub const SEARCH_PASSAGE_LEAD_CHARS: u32 = 30;
 /// Time between two commits of the index, in milliseconds. Each one costs about 40 ms and 20 small writes to the disk; a new message is found
 /// after this at the latest.
 pub const SEARCH_COMMIT_EVERY_MS: u64 = 1_000;
+/// Records a second from which a load counts as a burst: far more than people write.
+pub const SEARCH_BURST_RECORDS_PER_SECOND: u64 = 10_000;
+/// How long the index waits for a burst to end, in milliseconds. After that it works beside it.
+pub const SEARCH_BURST_MS_MAX: u64 = 15_000;
 /// Changed messages that wait for the index in memory (32 bytes each). Beyond that it reads from the log what has changed.
 pub const SEARCH_WAITING_MAX: usize = 500_000;
 /// Records of the log that are looked through at once for changed messages.

@@ -40,6 +40,8 @@ pub(super) struct Writing {
     is_changed: bool,
     /// Where the log was when it was ahead of the index.
     seen: Option<LogPosition>,
+    /// How often the log had been truncated by then.
+    truncations: u64,
     /// What the latest commit says of the log: an index, and the chain hash there in hex.
     proven: (u64, String),
 }
@@ -77,7 +79,17 @@ impl Writing {
         writer.set_merge_policy(Box::new(merges));
         let proven = (at.log_index, at.log_chain.clone());
         let channels = HashMap::new();
-        Ok(Self { opened, writer, committed: at.clone(), at, channels, is_changed: false, seen: None, proven })
+        Ok(Self {
+            opened,
+            writer,
+            committed: at.clone(),
+            at,
+            channels,
+            is_changed: false,
+            seen: None,
+            truncations: 0,
+            proven,
+        })
     }
 
     /// Whether the log has led to where the index is, and not another history.
@@ -198,6 +210,9 @@ impl Writing {
     /// The newest place of the log up to which the index has everything and whose chain hash is known without reading the log: damage that
     /// nobody has met must not be met for the search, as a node that knows of some does not take over. The next start reads on from there.
     fn proven(&mut self, log: &LogReader) -> (u64, String) {
+        if std::mem::replace(&mut self.truncations, log.truncations()) != self.truncations {
+            self.seen = None;
+        }
         let last = log.last_position();
         for seen in [self.seen.take_if(|seen| seen.index <= self.at.log_index), Some(last)].into_iter().flatten() {
             if seen.index <= self.at.log_index {

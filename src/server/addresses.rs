@@ -64,12 +64,13 @@ pub(super) async fn keep_true(app: AdminState, mut written: Vec<String>) {
 }
 
 async fn refresh(app: &AdminState, said: &str, written: &mut Vec<String>) {
-    let said = match said.parse::<WebAddress>() {
-        Ok(said) if !is_of_other(app, &said).await => Some(said),
-        _ => None,
-    };
-    app.reach.set_said(said);
-    app.pair.set_client_url(app.reach.of_node().to_string());
+    match said.parse::<WebAddress>() {
+        // Every node of a cluster serves, so the address is all of theirs.
+        Ok(said) if app.node.is_clustered() && home_of(&said).await != Home::Here => app.reach.set_shared(said),
+        Ok(said) if !is_of_other(app, &said).await => app.reach.set_said(Some(said)),
+        _ => app.reach.set_said(None),
+    }
+    app.group.set_client_url(app.reach.of_node().to_string());
     if app.reach.urls() != *written {
         *written = write(app);
     }
@@ -84,8 +85,8 @@ async fn refresh(app: &AdminState, said: &str, written: &mut Vec<String>) {
 
 /// Whether an address leads to the other data node of the pair: then this one is where it was.
 async fn is_of_other(app: &App, address: &WebAddress) -> bool {
-    let settings = app.pair.settings();
-    let own = u32::from(app.pair.member());
+    let settings = app.group.settings();
+    let own = u32::from(app.group.member());
     let others = settings.0.members.iter().filter(|member| member.number != own && !member.client_url.is_empty());
     let urls = others.clone().map(|member| member.client_url.as_str());
     let peers = others.flat_map(|member| member.addresses.iter().map(String::as_str));

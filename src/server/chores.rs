@@ -8,9 +8,9 @@ use holdfast_base::clock::{now_ms, now_seconds};
 use holdfast_base::ops::work::WorkName;
 use holdfast_core::command::{Actor, Command, Envelope, RaiseRules, rules_at};
 use holdfast_core::machine::rules_in_force;
-use holdfast_store::node::{Node, Role};
+use holdfast_store::node::Node;
 
-use super::{outgoing, planned};
+use super::{gossip, outgoing, planned};
 use crate::limits;
 
 /// How often histogram samples are folded into their buckets.
@@ -24,13 +24,14 @@ pub(super) async fn chores(app: AdminState) {
         every_second(app.clone()),
         outgoing::keep(app.app.clone()),
         planned::keep(app.app.clone()),
-        app.directories.keep(&app.pair),
+        app.directories.keep(&app.group),
         app.mailer.keep(&app.node, || app.notifier(None)),
         holdfast_services::notifications::pages::dispatch(app.node.clone(), app.hub.clone()),
         wake_phones(&app),
         holdfast_api::audit_notes::keep(&app),
         app.syslog.keep(&app.node),
         demand_factors(&app),
+        gossip::exchange(&app),
         raise_rules(&app.node)
     );
 }
@@ -40,7 +41,7 @@ async fn raise_rules(node: &Node) {
     loop {
         tokio::time::sleep(Duration::from_secs(1)).await;
         let rules = rules_at(node.level());
-        if node.role() == Role::Active && rules_in_force(node.projection()).is_ok_and(|in_force| in_force < rules) {
+        if node.leads() && rules_in_force(node.projection()).is_ok_and(|in_force| in_force < rules) {
             let command = Command::RaiseRules(RaiseRules { rules });
             // Refused below level 5, and while the disk is full: tried again.
             drop(node.propose(&Envelope { actor: Some(Actor::system()), command: Some(command) }).await);
@@ -70,7 +71,7 @@ async fn every_second(app: AdminState) {
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let mut ticks: u64 = 0;
-    app.pair.work().comes_again(WorkName::Certificate, next_certificate_look(&app));
+    app.group.work().comes_again(WorkName::Certificate, next_certificate_look(&app));
     loop {
         second.tick().await;
         ticks += 1;
@@ -117,7 +118,7 @@ pub(super) fn watch_disk(app: &AdminState) {
 /// Renews the own certificate when it is due, and takes over files that were replaced.
 pub(super) fn reload_certificate(app: &App) {
     let Some(tls) = &app.tls else { return };
-    let at_work = app.pair.work().begin(WorkName::Certificate);
+    let at_work = app.group.work().begin(WorkName::Certificate);
     match tls.reload(now_seconds()) {
         Ok(info) => {
             tracing::info!(fingerprint = info.sha256_fingerprint, "certificate files loaded");
@@ -129,7 +130,7 @@ pub(super) fn reload_certificate(app: &App) {
             at_work.failed(error.code(), error.to_string());
         }
     }
-    app.pair.work().comes_again(WorkName::Certificate, next_certificate_look(app));
+    app.group.work().comes_again(WorkName::Certificate, next_certificate_look(app));
 }
 
 /// When the certificate is looked at again; never where somebody else does TLS.

@@ -4,6 +4,7 @@
 mod addresses;
 mod chores;
 mod fatal;
+mod gossip;
 mod listener;
 mod notices;
 mod open;

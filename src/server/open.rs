@@ -22,7 +22,6 @@ use holdfast_base::ops::datadir::DataDir;
 use holdfast_base::ops::disk::DiskWatch;
 use holdfast_base::ops::metrics::Metrics;
 use holdfast_base::ops::request_id::RequestIds;
-use holdfast_base::rate_limit::LoginLimiter;
 use holdfast_base::tls::{ServerTls, TlsOptions};
 use holdfast_core::chat::habits;
 use holdfast_core::entry::Origin;
@@ -31,15 +30,17 @@ use holdfast_core::rows;
 use holdfast_core::view::ViewExt;
 use holdfast_media::derived::Derived;
 use holdfast_replication::pki::install_web_ca;
-use holdfast_replication::{Face, PairHandle, PairService};
+use holdfast_replication::{Face, Group, PairService};
 use holdfast_search::SearchIndex;
 use holdfast_services::auth::codes::Codes;
 use holdfast_services::auth::names::SignInNames;
 use holdfast_services::auth::passwords::Passwords;
 use holdfast_services::auth::send_limit::SendLimiter;
 use holdfast_services::auth::setup_link::SetupLink;
+use holdfast_services::auth::sign_in_limit::SignInLimiter;
 use holdfast_services::directory::Directories;
 use holdfast_services::files::{Files, ThreadFiles};
+use holdfast_services::gossip::Gossip;
 use holdfast_services::notifications::Phones;
 use holdfast_services::notifications::mail::Mailer;
 use holdfast_services::realtime::{Hub, ReadMarks};
@@ -65,41 +66,41 @@ impl Service {
         let listen = listen(&options).await?;
         let (reach, place) = (reach_of(&options, listen.local_addr().map_err(failed)?), place_of(&options.dir)?);
         let (cluster, rejoined) = (place.cluster, settle_log(place.clone()).await?);
-        let tls = open_tls(&options, &reach)?;
         let (client_url, hub) = (reach.of_node().to_string(), Hub::default());
-        let face = Face::alone(client_url.clone());
+        let (tls, face) = (open_tls(&options, &reach)?, Face::alone(client_url.clone()));
         let pair = PairService::open(pair_options(&options, (place, client_url), (&hub, &face))).map_err(failed)?;
         let (blobs, alone, lone) = (pair.blobs().clone(), pair.is_alone(), pair.is_lone());
         let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
         let told = told(&options, hub, (cluster, derived.clone()));
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
-        let (runtime, pair) = pair.with_node(node.clone()).map_err(failed)?;
-        let backups = open_backups(&options, (&node, &pair), blobs.clone())?;
+        let (runtime, group) = pair.with_node(node.clone()).map_err(failed)?;
+        let backups = open_backups(&options, (&node, &group), blobs.clone())?;
         let pair_thread = runtime.spawn().map_err(failed)?;
         wait_until_ready(&node, lone).await?;
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined));
         let (site, admission) = (options.dir.identity().site, admission(&options));
-        let updates = updates(&options, (&node, &pair, &backups));
+        let (updates, gossip) = (updates(&options, (&node, &group, &backups)), Gossip::new(&group));
         let app = App::new(AppParts {
             phones: told.phones,
-            directories: Directories::new(node.clone(), told.names.clone()),
-            codes: Codes::default(),
+            directories: Directories::new(node.clone(), told.names.clone(), gossip.clone()),
+            codes: Codes::new(&gossip),
             shares: holdfast_services::auth::shares::Shares::default(),
             audit_notes: holdfast_api::audit_notes::AuditNotes::default(),
-            files: Files::open((&node, &pair), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
+            files: Files::open((&node, &group), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
             node,
             hub: told.hub,
             thread_files: told.thread_files,
             read_marks: ReadMarks::default(),
             passwords: Passwords::new(options.password_load).map_err(failed)?,
             password_policy: options.password_policy,
-            limiter: LoginLimiter::new(options.login_limits),
+            limiter: SignInLimiter::new(options.login_limits, gossip.clone()),
+            gossip,
             sends: Arc::new(SendLimiter::new(options.sends_per_second)),
             names: told.names,
             setup,
             tls,
             face,
-            pair,
+            group,
             reach,
             request_ids: RequestIds::new(),
             search: told.search,
@@ -140,11 +141,11 @@ async fn wait_until_ready(node: &Node, lone: bool) -> Result<(), ServiceError> {
     Ok(())
 }
 
-fn updates(options: &ServiceOptions, (node, pair, backups): (&Node, &PairHandle, &BackupService)) -> Updates {
+fn updates(options: &ServiceOptions, (node, group, backups): (&Node, &Group, &BackupService)) -> Updates {
     let config = &options.insight.loaded.config;
     Updates::new(UpdateParts {
         node: node.clone(),
-        pair: pair.clone(),
+        group: group.clone(),
         backups: backups.clone(),
         mirror: config.update.mirror.clone(),
         mirror_ca_file: config.update.mirror_ca_file.clone(),
@@ -179,13 +180,13 @@ fn open_tls(options: &ServiceOptions, reach: &Reach) -> Result<Option<ServerTls>
 
 fn open_backups(
     options: &ServiceOptions,
-    (node, pair): (&Node, &PairHandle),
+    (node, group): (&Node, &Group),
     blobs: BlobStore,
 ) -> Result<BackupService, ServiceError> {
     let (dir, identity) = (&options.dir, options.dir.identity());
     BackupService::open(BackupOptions {
         node: node.clone(),
-        pair: pair.clone(),
+        pair: group.clone(),
         blobs,
         data: dir.root().to_owned(),
         cluster: identity.cluster_id_bytes().map_err(failed)?,
@@ -229,6 +230,10 @@ impl EventSink for Told {
     }
 }
 
+/// The other nodes have everything, and a restore or a repair would cut this one off from them.
+const REPLACE_NODE: &str = ". This node belongs to a cluster: while the others have a majority, do not restore or repair it. Run \
+                            `holdfast cluster replace` on one of them, and join with an empty data directory";
+
 async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(Node, StartReport), ServiceError> {
     let (identity, names, search) = (dir.identity(), told.names.clone(), told.search.clone());
     let (hub, thread_files) = (told.hub.clone(), told.thread_files.clone());
@@ -242,8 +247,9 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
         execution: Execution::Threads,
         on_fatal: Arc::new(stop_loudly),
     };
+    let advice = if holdfast_replication::is_cluster_node(dir.root()) { REPLACE_NODE } else { "" };
     let started = tokio::task::spawn_blocking(move || {
-        let (node, report) = Node::start(node_options).map_err(failed)?;
+        let (node, report) = Node::start(node_options).map_err(|error| ServiceError(format!("{error}{advice}")))?;
         names.learn(node.projection()).map_err(failed)?;
         search.learn(node.projection()).map_err(failed)?;
         thread_files.learn(node.projection()).map_err(failed)?;
@@ -273,12 +279,29 @@ fn swept_scratch(data: &Path) -> PathBuf {
 fn setup_link(data: &Path, node: &Node, alone: bool) -> Result<SetupLink, ServiceError> {
     let set_up = node.projection().row::<rows::Settings>(Key::Settings).map_err(failed)?.is_some();
     // A standby gets its owner from the active node.
-    if set_up || !alone {
+    if set_up || !(alone || node.is_clustered()) {
         let link = SetupLink::at(data);
         link.consume().map_err(failed)?;
         return Ok(link);
     }
-    SetupLink::create_or_load(data).map_err(failed)
+    // A node of a cluster knows only once it is current that nobody has done the set-up.
+    if node.serves() || alone { SetupLink::create_or_load(data).map_err(failed) } else { Ok(SetupLink::at(data)) }
+}
+
+/// Until a cluster is set up, each of its nodes has a link; the set-up on one of them ends all.
+pub(super) async fn keep_setup_link(app: AdminState, data: PathBuf) {
+    while app.node.is_clustered() && !app.stopping.is_cancelled() {
+        let set_up = app.node.projection().row::<rows::Settings>(Key::Settings).is_ok_and(|row| row.is_some());
+        if set_up == app.setup.is_open()
+            && let Err(error) = setup_link(&data, &app.node, false)
+        {
+            tracing::warn!(%error, "cannot update the set-up link");
+        }
+        if set_up {
+            return;
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(crate::limits::CLUSTER_HEALTH_MS)).await;
+    }
 }
 
 /// Everything that follows the node's events.

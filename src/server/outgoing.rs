@@ -20,7 +20,6 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, AddressRules};
 use holdfast_core::view::{ViewError, ViewExt as _};
 use holdfast_services::outgoing_webhooks::{Line, Post, Signed, Trouble, event};
-use holdfast_store::node::Role;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -67,7 +66,7 @@ pub(super) async fn keep(app: App) {
     let mut working = HashMap::new();
     for count in 0_u64.. {
         look.tick().await;
-        if app.node.role() != Role::Active {
+        if !app.node.leads() {
             working.clear();
             continue;
         }

@@ -59,7 +59,8 @@ pub(super) fn pair_options(
 
 /// A server that is told to stop hands over first when somebody is ready to take over: nobody notices then.
 pub(super) async fn hand_over(app: &App) {
-    let ready = match app.pair.status().await {
+    let ready = match app.group.status().await {
+        Some(_) if app.node.is_clustered() => app.node.leads() && !app.group.peers().is_empty(),
         Some(status) => status.role == "active" && status.protected && status.automatic_failover,
         None => false,
     };
@@ -67,7 +68,13 @@ pub(super) async fn hand_over(app: &App) {
         return;
     }
     let patience = Duration::from_millis(limits::SHUTDOWN_HAND_OVER_MS);
-    match tokio::time::timeout(patience, app.pair.switchover(SwitchoverReason::Stopping)).await {
+    let handing_over = async {
+        match app.group.cluster() {
+            Some(cluster) => Ok(cluster.transfer(None).await?),
+            None => app.group.switchover(SwitchoverReason::Stopping).await,
+        }
+    };
+    match tokio::time::timeout(patience, handing_over).await {
         Ok(Ok(member)) => tracing::info!(member, "handed over before stopping"),
         Ok(Err(error)) => tracing::warn!(%error, "could not hand over before stopping"),
         Err(_) => tracing::warn!("could not hand over in time before stopping"),

@@ -14,7 +14,7 @@ use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 use holdfast_services::actions::mentions::Text;
 use holdfast_services::actions::messages::{SCHEDULING_LEVEL, calling, calls, send};
-use holdfast_store::node::{ProposeError, Role};
+use holdfast_store::node::ProposeError;
 
 use crate::limits;
 
@@ -24,7 +24,7 @@ pub(super) async fn keep(app: App) {
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         second.tick().await;
-        if app.node.role() == Role::Active {
+        if app.node.leads() {
             do_due(&app).await;
         }
     }

@@ -17,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 use super::addresses;
 use super::chores::chores;
 use super::listener::Listener;
+use super::open::keep_setup_link;
 use super::pair::hand_over;
 use super::{Ended, Service, ServiceError, failed};
 use crate::limits;
@@ -33,7 +34,7 @@ impl Service {
         let urls = addresses::write(&self.app);
         let stop_listening = CancellationToken::new();
         let Routers { public, socket, peer } = routers(&self.app, &crate::web::client());
-        let answering = tokio::spawn(answer_questions(peer, self.app.pair.questions()));
+        let answering = tokio::spawn(answer_questions(peer, self.app.group.questions()));
         let listener = Listener::new(public, stop_listening.clone(), &self.admission).with_tls(self.app.tls.clone());
         let operator = Listener::new(socket, stop_listening.clone(), &self.admission);
         let (tasks, operator_tasks) = (listener.tasks().clone(), operator.tasks().clone());
@@ -47,6 +48,7 @@ impl Service {
         let figures = tokio::spawn(keep_figures(&self.app));
         let search = tokio::spawn(keep_search(&self.app));
         tokio::spawn(self.app.updates.clone().keep_trail(self.app.stopping.clone()));
+        tokio::spawn(keep_setup_link(self.app.clone(), self.data.clone()));
         let ended = end_wanted(&self.app, &shutdown).await;
         if ended == Ended::Stopped {
             audit_notes::flush_before_stop(&self.app).await;
@@ -54,7 +56,7 @@ impl Service {
         }
         if self.app.node.role() != Role::Active {
             // Whoever is active need not wait for this node's acks.
-            self.app.pair.leave().await;
+            self.app.group.leave().await;
         }
 
         self.app.stopping.cancel();
@@ -75,15 +77,14 @@ impl Service {
         backups.await.map_err(failed)?;
         upkeep.await.map_err(failed)?;
         accepting.iter().for_each(tokio::task::JoinHandle::abort);
-        let app = self.app.clone();
-        let stopped = tokio::task::spawn_blocking(move || {
-            app.read_marks.flush(&app.node);
-            app.node.stop(Duration::from_millis(limits::SHUTDOWN_COMMIT_MS));
-        });
+        self.app.read_marks.flush(&self.app.node);
+        self.app.group.drain().await;
+        let node = self.app.node.clone();
+        let stopped = tokio::task::spawn_blocking(move || node.stop(Duration::from_millis(limits::SHUTDOWN_COMMIT_MS)));
         stopped.await.map_err(failed)?;
         // An active that nobody took over from: whoever can, does it now.
-        self.app.pair.leave().await;
-        self.app.pair.end();
+        self.app.group.leave().await;
+        self.app.group.end();
         let pair_thread = self.pair_thread;
         tokio::task::spawn_blocking(move || pair_thread.join().is_ok()).await.map_err(failed)?;
         // Gone already when somebody cleaned up: then there is nothing to remove.
@@ -97,8 +98,8 @@ impl Service {
 async fn end_wanted(app: &AdminState, shutdown: &CancellationToken) -> Ended {
     tokio::select! {
         () = shutdown.cancelled() => Ended::Stopped,
-        restart = app.pair.restart_wanted() => {
-            tracing::info!(?restart, "restarting to resync the log with the active node");
+        restart = app.group.restart_wanted() => {
+            tracing::info!(?restart, "restarting to change the log");
             Ended::StartAgain
         }
         () = app.join_gate.joined() => {
@@ -115,16 +116,16 @@ async fn end_wanted(app: &AdminState, shutdown: &CancellationToken) -> Ended {
 /// Reads the history of figures, and goes on with it until the server stops.
 fn keep_figures(app: &AdminState) -> impl Future<Output = ()> + use<> {
     app.figures.load();
-    let (node, pair, hub) = (app.node.clone(), app.pair.clone(), app.hub.clone());
-    app.figures.clone().keep(Sources { node, pair, hub, disk: app.disk.clone() }, app.stopping.clone())
+    let (node, group, hub) = (app.node.clone(), app.group.clone(), app.hub.clone());
+    app.figures.clone().keep(Sources { node, group, hub, disk: app.disk.clone() }, app.stopping.clone())
 }
 
 /// Starts the file check, which ends when the server stops.
 fn check_files(app: &AdminState) -> std::io::Result<()> {
-    let (node, pair, backups) = (app.node.clone(), app.pair.clone(), app.backups.clone());
+    let (node, group, backups) = (app.node.clone(), app.group.clone(), app.backups.clone());
     app.file_check.clone().spawn(FileCheckParts {
         node,
-        pair,
+        group,
         backups,
         blobs: app.files.blobs().clone(),
         stop: app.stopping.clone(),
@@ -133,19 +134,19 @@ fn check_files(app: &AdminState) -> std::io::Result<()> {
 
 /// Keeps the search index up to date until the server stops.
 fn keep_search(app: &App) -> impl Future<Output = ()> + use<> {
-    app.search.clone().run((app.node.clone(), app.pair.work().clone()), app.stopping.clone())
+    app.search.clone().run((app.node.clone(), app.group.work().clone()), app.stopping.clone())
 }
 
 fn upkeep(app: &AdminState, data: &Path, site: u16) -> Upkeep {
     Upkeep {
         node: app.node.clone(),
-        pair: app.pair.clone(),
+        group: app.group.clone(),
         backups: app.backups.clone(),
         disk: app.disk.clone(),
         snapshots: data.join("snapshots"),
         site,
         verified: Arc::default(),
         ahead_of_backups: Arc::default(),
-        work: app.pair.work().clone(),
+        work: app.group.work().clone(),
     }
 }

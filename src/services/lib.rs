@@ -5,6 +5,7 @@ pub mod auth;
 pub mod departments;
 pub mod directory;
 pub mod files;
+pub mod gossip;
 pub mod incoming_webhooks;
 pub mod limits;
 pub mod notifications;

@@ -98,6 +98,21 @@ pub const SCAN_CAUGHT_MAX: usize = 20;
 pub const FILE_SWEEP_PAGE: usize = 4_096;
 /// Uploads of one user that were not sent yet, complete or not.
 pub const UPLOADS_UNSENT_MAX: usize = 200;
+/// How long a node of a cluster waits for the record of an upload that was finished on another node, in milliseconds. The upload
+/// was acknowledged when a majority had it, and the other nodes get it at the same time.
+pub const UPLOAD_RECORD_WAIT_MS: u64 = 2_000;
+/// How often it looks meanwhile, in milliseconds.
+pub const UPLOAD_RECORD_POLL_MS: u64 = 20;
+
+// ---- gossip ----
+
+/// After how many seconds without a heartbeat a node's users count as offline: enough for them to reconnect to another node.
+pub const GOSSIP_SILENCE_SECONDS: u64 = 5;
+/// Changes of users, and of phones, in one heartbeat: together under 3 MiB, so that they fit one message.
+pub const GOSSIP_CHANGES_MAX: usize = 40_000;
+/// How old a message with `@online` may be when it is applied, in milliseconds, and still mention users on other nodes. A node that
+/// catches up must not take those who are online now for those who were then.
+pub const ONLINE_MENTION_AGE_MS_MAX: u64 = 60_000;
 
 // ---- marks ----
 

@@ -45,7 +45,7 @@ pub(crate) fn client() -> WebClient {
 }
 
 /// Serves an asset, or the page of the client, whose own router knows what to show.
-/// `nodes` are the addresses of the pair's data nodes: the page may talk to them, and to nobody else.
+/// `nodes` are the addresses of the data nodes of a pair or a cluster: the page may talk to them, and to nobody else.
 pub(crate) fn serve(method: &Method, path: &str, (headers, nodes): (&HeaderMap, &[String])) -> Response {
     if !matches!(*method, Method::GET | Method::HEAD) {
         return (StatusCode::METHOD_NOT_ALLOWED, [(header::ALLOW, "GET, HEAD")]).into_response();

@@ -1,5 +1,7 @@
 //! Where links lead, and which pages may call: the addresses that people really use.
 
+use std::collections::BTreeSet;
+
 use std::net::IpAddr;
 
 use holdfast::bench::client::{Endpoint, Trust};
@@ -76,7 +78,13 @@ async fn the_address_that_the_organisation_says_is_in_links_and_in_the_own_certi
     })
     .await;
     assert_eq!(link_of(&owner.invitation(json!({"role": "member"})).await), "https://chat.example.lan");
-    assert_eq!(owner.api.get("/server").await.expect(200)["addresses"], json!(["https://chat.example.lan"]));
+    let addresses = owner.api.get("/server").await.expect(200)["addresses"].take();
+    if server.is_follower() {
+        let own: BTreeSet<&str> = addresses.as_array().unwrap().iter().filter_map(|url| url.as_str()).collect();
+        assert!(own.len() == 3 && !own.contains("https://chat.example.lan"), "each node keeps its own: {addresses}");
+    } else {
+        assert_eq!(addresses, json!(["https://chat.example.lan"]));
+    }
     server.stop().await;
 }
 

@@ -352,6 +352,7 @@ async fn schedules_run_by_themselves_and_catch_up() {
     // It is plugged in; a restart looks at once.
     std::fs::create_dir(&disk).unwrap();
     server.stop().await;
+    server.stop_other_nodes().await;
     server.restart().await;
     let owner = owner_after(&server, &owner);
     let job = until("the first backup is made by itself", async || {
@@ -365,7 +366,8 @@ async fn schedules_run_by_themselves_and_catch_up() {
         (status["targets"][0]["backups"] == 1).then_some(status)
     })
     .await;
-    assert!(status["works_here"] == true && status["alarms"] == json!([]), "{status}");
+    let works_here = std::ptr::eq(server.backup_node().await, &server);
+    assert!(status["works_here"] == works_here && status["alarms"] == json!([]), "{status}");
     server.stop().await;
 }
 

@@ -41,7 +41,9 @@ async fn the_load_goes_on_by_itself_when_the_server_is_killed_and_started_again(
     }
     let report = running.await.unwrap().unwrap();
     assert!(report.passed(), "{report}");
-    assert_eq!((report.reconnects, report.refetches), (Some(40), Some(0)), "{report}");
+    // In a cluster the clients may move to another node, which the second kill does not hit.
+    let reconnects = if server.is_follower() { 20..=40 } else { 40..=40 };
+    assert!(reconnects.contains(&report.reconnects.unwrap()) && report.refetches == Some(0), "{report}");
     assert!(report.acknowledged.unwrap() > 2_000, "{report}");
 }
 

@@ -1,7 +1,5 @@
 //! Conflicts as admins meet them: a server that holds the tail of another one, which was salvaged into its log.
 
-use std::path::Path;
-
 use holdfast::core::command::{
     Actor, Command, EditMessage, Envelope, Salvage, SendMessage, TailId, UpdateChannel, UpdateUser,
 };
@@ -10,14 +8,14 @@ use prost::Message as _;
 use serde_json::{Value, json};
 
 use crate::support::people::Person;
-use crate::support::{Api, Call, Options, Server, append};
+use crate::support::{Api, Call, Options, Server};
 
 fn sixteen(byte: u8) -> bytes::Bytes {
     vec![byte; 16].into()
 }
 
 /// Appends what another node had proposed after a fork to the log of a server that does not run.
-fn salvage(data: &Path, actor: &Person, commands: Vec<(Command, &Value)>) {
+fn salvage(server: &mut Server, actor: &Person, commands: Vec<(Command, &Value)>) {
     let by = Actor { user: actor.id.parse().unwrap(), session: 0, address: "192.0.2.1".to_owned() };
     let salvaged = (1..).zip(commands).map(|(ordinal, (command, other))| {
         let inner = Envelope { actor: Some(by.clone()), command: Some(command) };
@@ -35,7 +33,7 @@ fn salvage(data: &Path, actor: &Person, commands: Vec<(Command, &Value)>) {
         };
         Envelope { actor: Some(Actor::system()), command: Some(Command::Salvage(item)) }
     });
-    append(data, &salvaged.collect::<Vec<_>>());
+    server.append_to_log(&salvaged.collect::<Vec<_>>());
 }
 
 /// A server after a fork: the victim's name, a public and a private channel and a message have conflicts, in this order.
@@ -98,7 +96,7 @@ async fn forked() -> Forked {
         ),
     ];
     server.stop().await;
-    salvage(server.data(), &owner, commands);
+    salvage(&mut server, &owner, commands);
     server.restart().await;
     let (owner, auditor) = (server.api().with_token(owner.token()), server.api().with_token(auditor.token()));
     let history = owner.get(&format!("/channels/{public}/messages")).await.expect(200);

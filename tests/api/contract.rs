@@ -139,7 +139,9 @@ async fn unknown_ids_are_404() {
                 let code = if session { "session_not_found" } else { code };
                 let mut call = places.call(&route);
                 call.path = places.fill(route.path, Some((&name, value)));
-                owner.api.send(call).await.refused(404, code);
+                let is_refused = server.is_follower() && route.path.contains("/pair/") && code != "not_found";
+                let (status, code) = if is_refused { (409, "cluster_not_pair") } else { (404, code) };
+                owner.api.send(call).await.refused(status, code);
             }
         }
     }
@@ -405,7 +407,7 @@ async fn queries_are_read_strictly() {
 async fn every_answer_says_which_request_it_is_for_and_is_not_stored() {
     let (mut server, owner, places) = start().await;
     let mut seen = BTreeSet::new();
-    for route in all() {
+    for route in all().into_iter().filter(|route| !route.restarts()) {
         let answer = owner.api.send(places.call(&route)).await;
         let id = answer.header("x-request-id").to_owned();
         assert!(!id.is_empty() && seen.insert(id), "a request id of its own: {answer}");

@@ -32,11 +32,19 @@ async fn a_full_disk_refuses_writes_keeps_reads_and_recovers_by_itself() {
             acknowledged.push(answer.json());
             return None;
         }
+        // The first node of a cluster that notices gives way, until the others report the same.
+        if server.is_follower() && answer.problem()["code"] == "not_active" {
+            return None;
+        }
         let problem = answer.refused(503, "disk_full");
         assert!(problem["hint"].as_str().is_some_and(|hint| hint.contains("free space")), "{problem}");
         Some(())
     })
     .await;
+    if server.is_follower() {
+        server.serves_on_full_disks().await;
+        ws = Ws::connect(&owner.api).await;
+    }
     let ready = server.api().try_get("/readyz").await.unwrap();
     assert_eq!(ready.expect(503), json!({"ready": false, "reasons": ["disk_full"], "warnings": []}));
     assert_eq!(server.api().try_get("/healthz").await.unwrap().status, 200);
@@ -51,6 +59,7 @@ async fn a_full_disk_refuses_writes_keeps_reads_and_recovers_by_itself() {
     server.kill9();
     server.spawn();
     server.listening().await;
+    server.serves_on_full_disks().await;
     let api = server.api().with_token(owner.token());
     let owner = Person { api, ..owner };
     until("it answers", async || owner.api.try_get("/healthz").await.ok()).await;

@@ -84,8 +84,10 @@ async fn workers_and_jobs_are_in_one_list() {
     let schedule = json!({"schedules": [{"name": "nights", "calendar": "daily 02:00", "kind": "full"}]});
     owner.api.patch("/admin/backups/settings", &settings["version"], schedule).await.expect(200);
     let job = back_up_on(&owner.api, "disk", true).await;
+    let node = server.backup_node().await;
+    let api = node.api().with_token(owner.token());
     let nights = until("the schedule is known to come", async || {
-        let list = owner.api.get("/admin/work").await.expect(200);
+        let list = api.get("/admin/work").await.expect(200);
         find(&list, "backup_schedule").filter(|nights| nights["next_ms"].is_u64())
     })
     .await;
@@ -95,7 +97,7 @@ async fn workers_and_jobs_are_in_one_list() {
     assert_eq!((&made["name"], &made["state"]), (&json!("backup"), &json!("done")), "{made}");
     assert_eq!((&made["about"], &made["ended_ms"]), (&json!("disk"), &job["finished_ms"]), "{made}");
     assert_eq!(made["value"], job["outcome"]["bytes"], "{made}");
-    let shown = server.command(&["jobs"]).run().await;
+    let shown = node.command(&["jobs"]).run().await;
     assert!(shown.expect(0).stdout.contains("backup_schedule"), "{shown:?}");
     server.stop().await;
 }
@@ -179,7 +181,8 @@ async fn the_bundle_has_what_helps_and_no_secret_and_no_message() {
     // The output of a hook is the one place where others write into the log.
     let said = "--password planted-0 token=planted-1 https://lilei:planted-2@dav.lan/x AGE-SECRET-KEY-1PLANTED3 \
                 https://chat.lan/invite#hfi_planted4 Bearer planted-5 $argon2id$planted6";
-    let options = Options::plain().config(&format!("[pair]\non_active = \"/bin/echo {said}\"\n"));
+    let hook = format!("/bin/echo {said}");
+    let options = Options::plain().config(&format!("[pair]\non_active = {hook:?}\non_standby = {hook:?}\n"));
     let (mut server, owner) = Server::start_set_up(options).await;
     let channel = owner.channel("private", &[]).await;
     owner.say(&channel, "between the two of us").await;

@@ -11,7 +11,6 @@ use holdfast::core::rows::{ChannelKind, Role};
 
 use serde_json::json;
 
-use crate::support::append::append;
 use crate::support::{Options, Person, Server};
 
 const PEOPLE: usize = 50_000;
@@ -81,7 +80,7 @@ async fn having_done(server: &mut Server, person: &Person, commands: Vec<Command
             .iter()
             .map(|command| Envelope { actor: Some(by.clone()), command: Some(command.clone()) })
             .collect();
-        append(server.data(), &envelopes);
+        server.append_to_log(&envelopes);
     }
     server.spawn();
     while server.data().join("run/address").metadata().is_err() {

@@ -6,7 +6,7 @@ use holdfast::core::rows::Role;
 use serde_json::{Value, json};
 
 use crate::support::people::log_in;
-use crate::support::{Answer, Options, PASSWORD, Person, Server, append};
+use crate::support::{Answer, Options, PASSWORD, Person, Server};
 
 /// `josé`, `김민수` and `trần` with their accents and letters apart, as some systems write them.
 const APART: [&str; 3] =
@@ -86,7 +86,7 @@ async fn accounts_from_before_sign_in_as_ever_and_doubles_are_named() {
     let apart = "kettle lampe\u{301} ocean";
     let old =
         [old_account("ｚhang", "the wide one's own"), old_account("zhang", PASSWORD), old_account(APART[1], apart)];
-    append(server.data(), &old);
+    server.append_to_log(&old);
     server.restart().await;
     let api = server.api();
     let owner = Person { api: api.with_token(owner.token()), ..owner };

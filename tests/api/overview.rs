@@ -17,10 +17,11 @@ async fn a_new_server_says_what_it_lacks() {
         let steps = overview["steps"].as_array().unwrap().iter();
         steps.map(|step| (step["code"].as_str().unwrap().to_owned(), step["done"].as_bool().unwrap())).collect()
     };
-    let open =
-        ["certificate", "second_owner", "backup_target", "standby", "drill"].map(|code| (code.to_owned(), false));
+    let has_standby = server.is_follower();
+    let steps = ["certificate", "second_owner", "backup_target", "standby", "drill"];
+    let open = steps.map(|code| (code.to_owned(), code == "standby" && has_standby));
     assert_eq!(done(&overview), open);
-    assert_eq!((&overview["people"]["total"], &overview["has_standby"]), (&json!(2), &json!(false)));
+    assert_eq!((&overview["people"]["total"], &overview["has_standby"]), (&json!(2), &json!(has_standby)));
     assert_eq!(overview["findings"][0]["code"], "no_backups", "{overview:#}");
     let shell = server.command(&["status", "--json"]).run().await.json();
     assert_eq!(shell["first_finding"], overview["findings"][0]);
@@ -69,6 +70,11 @@ async fn only_administrators_make_a_node_active_by_name_and_password() {
     };
     rescue(&member, PASSWORD).await.refused(403, "forbidden");
     rescue(&owner, "three llamas over the harbour").await.refused(401, "login_failed");
-    assert_eq!(rescue(&owner, PASSWORD).await.expect(200)["active"], true, "and it goes on as it did");
+    let answer = rescue(&owner, PASSWORD).await;
+    if server.is_follower() {
+        answer.refused(409, "cluster_not_pair");
+    } else {
+        assert_eq!(answer.expect(200)["active"], true, "and it goes on as it did");
+    }
     server.stop().await;
 }

@@ -54,7 +54,9 @@ async fn a_forced_promotion_takes_what_a_sign_in_takes() {
     let app = App::enrol(&admin).await;
     stranger.post("/promotion", rescue(&admin, None)).await.refused(401, "second_factor_required");
     for code in [&app.next_code(), &app.recovery_codes[0]] {
-        stranger.post("/promotion", rescue(&admin, Some(code))).await.expect(200);
+        // A cluster refuses the promotion, but only after the code is used up.
+        let status = if server.is_follower() { 409 } else { 200 };
+        stranger.post("/promotion", rescue(&admin, Some(code))).await.expect(status);
         assert_eq!(
             stranger.post("/promotion", rescue(&admin, Some(code))).await.problem()["code"],
             "second_factor_wrong"

@@ -42,6 +42,11 @@ impl Route {
     pub(crate) fn name(&self) -> String {
         format!("{} /api/v1{}", self.method, self.path)
     }
+
+    /// Whether a single server restarts when an admin calls it.
+    pub(crate) fn restarts(&self) -> bool {
+        (self.method, self.path) == ("POST", "/admin/cluster")
+    }
 }
 
 /// What the placeholders in the paths stand for.
@@ -149,6 +154,7 @@ pub(crate) fn all() -> Vec<Route> {
         insight(),
         looked_after(),
         safety(),
+        cluster(),
         server(),
     ]
     .into_iter()
@@ -615,6 +621,24 @@ fn looked_after() -> Vec<Route> {
         route("GET", "/admin/channels", Auditor),
         with_body("PUT", "/admin/channels/{channel_id}/manager", Admin, json!({"user_id": "1"})),
         route("GET", "/audit/export", Auditor),
+    ]
+}
+
+fn cluster() -> Vec<Route> {
+    use Who::{Admin, Auditor};
+    vec![
+        route("GET", "/admin/cluster", Auditor),
+        route("POST", "/admin/cluster", Admin),
+        route("DELETE", "/admin/cluster", Admin),
+        route("POST", "/admin/cluster/conversion", Admin),
+        with_body("POST", "/admin/cluster/zone", Admin, json!({"nodes": [9], "zone": "east"})),
+        with_body("POST", "/admin/cluster/preferred-zone", Admin, json!({"zone": "east"})),
+        with_body("POST", "/admin/cluster/drain", Admin, json!({"node": 9, "drained": true})),
+        with_body("POST", "/admin/cluster/invitations", Admin, json!({"replace": 9})),
+        with_body("POST", "/admin/cluster/transfer", Admin, json!({"to": 9})),
+        with_body("POST", "/admin/cluster/remove", Admin, json!({"nodes": [9]})),
+        route("GET", "/admin/cluster/recovery", Admin),
+        with_body("POST", "/admin/cluster/recovery", Admin, json!({"force": true})),
     ]
 }
 

@@ -38,7 +38,7 @@ fn call(method: &str, path: &str, body: Value) -> Call {
 async fn the_operator_may_do_what_admins_may_and_is_nobody_else() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let places = Places::make(&owner).await;
-    for route in all() {
+    for route in all().into_iter().filter(|route| !route.restarts()) {
         let answer = ask(&server, places.call(&route)).await;
         match route.who {
             Who::Anyone => {}
@@ -137,7 +137,11 @@ async fn the_paths_that_the_socket_had_answer_as_ever() {
     ];
     for (method, path, body, status) in asked {
         let answer = ask(&server, call(method, path, body)).await;
-        assert_eq!(answer.status, status, "{answer}");
+        let is_refused = server.is_follower()
+            && path.contains("/pair")
+            && status != 400
+            && (method, path) != ("GET", "/admin/v1/pair");
+        assert_eq!(answer.status, if is_refused { 409 } else { status }, "{answer}");
         if status >= 400 {
             answer.problem();
         }

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::support::backup::back_up_on;
-use crate::support::files::{read, send_file, send_uploads, stored_at, upload};
+use crate::support::files::{lose, read, send_file, send_uploads, stored_at, upload};
 use crate::support::people::client_id;
 use crate::support::{Command, Options, Server, SmallDisk, until};
 
@@ -19,7 +19,7 @@ async fn missing_and_damaged_files_come_back_from_a_backup() {
     assert_eq!(owner.api.get("/admin/overview").await.expect(200)["state"], "warning");
 
     // A download notices the one, the check the other.
-    std::fs::remove_file(stored_at(server.data(), &missing)).unwrap();
+    lose(&server, &missing).await;
     assert_ne!(read(&owner.api, &channel, &missing).await.status, 200);
     until("the file is back", async || {
         (read(&owner.api, &channel, &missing).await.text() == "the first").then_some(())
@@ -73,7 +73,7 @@ async fn an_encrypted_backup_repairs_with_its_key() {
         .expect(0);
     let (message, backups) = (send_file(&owner, &channel, "a", b"sealed").await, tempfile::tempdir().unwrap());
     owner.add_backup_target(backups.path()).await;
-    std::fs::remove_file(stored_at(server.data(), &message)).unwrap();
+    lose(&server, &message).await;
     server.command(&["files", "check"]).run().await.expect(1);
     assert!(owner.finding("files_missing").await.unwrap()["detail"].as_str().unwrap().contains("key"));
     server.command(&["files", "check", "--key", &key]).run().await.expect(0);
@@ -87,13 +87,16 @@ async fn a_lost_file_is_named_by_the_overview_the_backup_and_the_drill_until_it_
     let (public, private) = (owner.channel("public", &[]).await, owner.channel("private", &[]).await);
     let lost =
         [send_file(&owner, &public, "合同.pdf", b"one").await, send_file(&owner, &private, "secret.pdf", b"two").await];
-    lost.iter().for_each(|message| std::fs::remove_file(stored_at(server.data(), message)).unwrap());
+    for message in &lost {
+        lose(&server, message).await;
+    }
     let ids = lost.each_ref().map(|message| &message["files"][0]["id"].as_str().unwrap()[..12]);
     let backups = tempfile::tempdir().unwrap();
     owner.add_backup_target(backups.path()).await;
     let drill = async || Command::new(&["drill", "--from", backups.path().to_str().unwrap()]).run().await;
 
-    let alarm = until("the alarm", async || owner.finding("files_missing").await).await;
+    let has_both = |alarm: &serde_json::Value| alarm["names"][1].is_string();
+    let alarm = until("the alarm", async || owner.finding("files_missing").await.filter(has_both)).await;
     assert_eq!(alarm["level"], "critical");
     let of_backup = until("the backup's alarm", async || owner.finding("backup_files_missing").await).await;
     let failed = drill().await;
@@ -164,6 +167,7 @@ async fn signing_in_and_deleting_cure_a_full_disk() {
     let member = owner.invite("member", &[]).await;
     let filler = disk.leave(60);
     writes(503).await;
+    server.serves_on_full_disks().await;
     owner.api.patch(&format!("/users/{}", member.id), 1, json!({"disabled": true})).await.expect(200);
     owner.log_in_again().await.api.delete_version(&format!("{path}/1"), 1).await.expect(200);
     writes(201).await;
@@ -171,6 +175,7 @@ async fn signing_in_and_deleting_cure_a_full_disk() {
     std::fs::remove_file(filler).unwrap();
     disk.leave(60);
     writes(503).await;
+    server.serves_on_full_disks().await;
     let done = server.command(&["files", "remove", "--yes", films[1]["files"][0]["id"].as_str().unwrap()]).run().await;
     assert!(done.expect(0).stdout.contains("21.0 MB"), "{}", done.stdout);
     writes(201).await;

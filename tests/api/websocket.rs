@@ -16,7 +16,12 @@ async fn hello_signs_in_by_frame_or_by_header() {
     let (mut server, owner) = Server::start_set_up(Options::default()).await;
     let (_ws, ok) = Ws::hello(&owner.api, None).await;
     assert_eq!((&ok["user_id"], &ok["session_id"]), (&json!(owner.id), &json!(owner.session)));
-    assert_eq!((ok["resumed"].clone(), ok["addresses"].clone()), (json!(false), json!([server.url()])));
+    assert_eq!(ok["resumed"], false);
+    until("every node's address is announced", async || {
+        let addresses = Ws::hello(&owner.api, None).await.1["addresses"].take();
+        (addresses == json!(server.nodes().map(Server::url).collect::<Vec<_>>())).then_some(())
+    })
+    .await;
     assert!(number(&ok["pos"]) > 0);
     let mut by_header = Ws::open(&server.endpoint(), Some(owner.token())).await.unwrap();
     assert_eq!(by_header.ask(json!({"op": "hello"})).await["session_id"], *owner.session);

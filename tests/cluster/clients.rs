@@ -67,6 +67,10 @@ async fn a_standby_names_the_active_and_lets_its_pages_in() {
     let read = standby.get("/me").await;
     read.expect(200);
     assert_eq!(nodes_told(&read), urls);
+    assert_eq!(read.header("holdfast-pos"), "");
+    let strong = Call::new("GET", "/api/v1/me").header("holdfast-consistency", "strong");
+    standby.send(strong.clone()).await.refused(503, "not_active");
+    pair.owner.api.send(strong).await.expect(200);
     let path = format!("/channels/{}/messages", pair.channel);
     let body = json!({"client_id": crate::support::people::client_id(), "body": "x"});
     let login = json!({"username": pair.owner.username, "password": crate::support::PASSWORD});

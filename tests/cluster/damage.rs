@@ -1,36 +1,11 @@
 //! A log rots: while its node is stopped, and while it runs and nobody reads that place. Nothing acknowledged is lost, and the damaged
 //! node is filled again from the other one.
 
-use std::fs::File;
-use std::os::unix::fs::FileExt;
-use std::path::Path;
-
 use crate::cluster::failover::{load_on, settle};
+use crate::support::damage::{begins, rot, rot_later};
 use crate::support::load::flood;
 use crate::support::pair::admin_status;
 use crate::support::{Pair, PairOptions, until};
-
-/// Changes one bit in the middle of the newest segment's records, while the node may be writing behind them.
-fn rot(data: &Path) {
-    rot_later(data)();
-}
-
-/// The same at the place that is the middle now.
-fn rot_later(data: &Path) -> impl FnOnce() + use<> {
-    let list = std::fs::read_dir(data.join("log")).unwrap().map(|entry| entry.unwrap().path());
-    let newest = list.filter(|path| path.extension().is_some_and(|ending| ending == "seg")).max().expect("a segment");
-    let bytes = std::fs::read(&newest).unwrap();
-    let place = bytes.iter().rposition(|byte| *byte != 0).unwrap() / 2;
-    move || {
-        File::options().write(true).open(&newest).unwrap().write_all_at(&[bytes[place] ^ 0x10], place as u64).unwrap()
-    }
-}
-
-/// The first record that a log has; `None` while another log takes its place.
-fn begins(data: &Path) -> Option<u64> {
-    let names = std::fs::read_dir(data.join("log")).ok()?.flatten().map(|entry| entry.file_name());
-    names.filter_map(|name| name.to_str()?.strip_suffix(".seg")?.parse().ok()).min()
-}
 
 /// Waits until this node was filled again from the other one: its log goes on behind a snapshot, and is whole.
 async fn filled_again(pair: &Pair, index: usize) {

@@ -2,7 +2,7 @@
 //! domain controller of Samba (both need root), a certified OpenID provider; codes are those of `oathtool`.
 
 mod accounts;
-mod company;
+pub(crate) mod company;
 mod domain;
 mod factor;
 mod freeipa;

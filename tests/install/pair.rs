@@ -28,7 +28,7 @@ fn installed_machines_become_a_standby_and_a_witness() {
     let witness = format!("{INSTALLED} --yes --witness '{}'", invitation(&first, "--witness"));
     third.ok(&witness);
     let again = third.ok(&witness);
-    assert!(again.contains("belongs to a pair already"), "{again}");
+    assert!(again.contains("belongs to a pair or cluster already"), "{again}");
     third.ok("systemctl restart holdfast && systemctl is-active holdfast");
     let protected =
         "for _ in $(seq 100); do /usr/local/bin/holdfast status --data /var/lib/holdfast/data | grep ^protected && exit

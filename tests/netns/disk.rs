@@ -13,10 +13,10 @@ use crate::netns::pair::{Pair, Plan};
 use crate::support::SmallDisk;
 use crate::support::people::client_id;
 
-const DISK_MIB: u32 = 300;
-const RESERVE_MIB: u32 = 64;
+pub(crate) const DISK_MIB: u32 = 300;
+pub(crate) const RESERVE_MIB: u32 = 64;
 /// What is left of a disk on which writes are refused.
-const LEFT_MIB: u64 = RESERVE_MIB as u64 - 10;
+pub(crate) const LEFT_MIB: u64 = RESERVE_MIB as u64 - 10;
 
 fn small_disk() -> SmallDisk {
     SmallDisk::mount(DISK_MIB)

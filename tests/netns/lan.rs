@@ -24,20 +24,23 @@ pub(crate) enum Place {
     C,
     /// A host that is always on: a gateway.
     G,
+    /// A node of a cluster, counted from 0.
+    Node(u8),
 }
 
-/// All places.
-pub(crate) const PLACES: [Place; 5] = [Place::A, Place::B, Place::W, Place::C, Place::G];
+/// The places of a pair.
+const PLACES: [Place; 5] = [Place::A, Place::B, Place::W, Place::C, Place::G];
 
 impl Place {
     /// Its name on the network.
-    const fn name(self) -> &'static str {
+    fn name(self) -> String {
         match self {
-            Self::A => "a",
-            Self::B => "b",
-            Self::W => "w",
-            Self::C => "c",
-            Self::G => "g",
+            Self::A => "a".to_owned(),
+            Self::B => "b".to_owned(),
+            Self::W => "w".to_owned(),
+            Self::C => "c".to_owned(),
+            Self::G => "g".to_owned(),
+            Self::Node(index) => format!("n{index}"),
         }
     }
 
@@ -48,6 +51,7 @@ impl Place {
             Self::W => 3,
             Self::C => 9,
             Self::G => 254,
+            Self::Node(index) => 11 + index,
         }
     }
 
@@ -94,14 +98,14 @@ const NOBODY: &str = "02:00:00:00:00:fe";
 /// The network. Everything of it is removed when this is dropped.
 pub(crate) struct Lan {
     tag: String,
+    places: Vec<Place>,
     cuts: RefCell<Vec<(Net, Place, Place)>>,
     shut: RefCell<Vec<Place>>,
 }
 
 impl Drop for Lan {
     fn drop(&mut self) {
-        for name in PLACES.map(Place::name).into_iter().chain(["lan"]) {
-            let name = format!("{}-{name}", self.tag);
+        for name in self.namespaces() {
             let done = Command::new("ip").args(["netns", "del", &name]).stderr(Stdio::null()).status();
             if !done.is_ok_and(|status| status.success()) {
                 eprintln!("the namespace {name} was not removed");
@@ -145,18 +149,18 @@ pub(crate) fn obstacle() -> Option<String> {
 
 impl Lan {
     /// Makes it, with both networks up.
-    pub(crate) fn new() -> Self {
+    fn new(places: Vec<Place>) -> Self {
         let tag = fresh_tag();
-        let lan = Self { tag, cuts: RefCell::default(), shut: RefCell::default() };
+        let lan = Self { tag, places, cuts: RefCell::default(), shut: RefCell::default() };
         let switch = lan.namespace_named("lan");
-        for name in PLACES.map(Place::name).into_iter().chain(["lan"]) {
-            let done = Command::new("ip").args(["netns", "add", &lan.namespace_named(name)]).output().unwrap();
+        for name in lan.namespaces() {
+            let done = Command::new("ip").args(["netns", "add", &name]).output().unwrap();
             assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
         }
         for net in [Net::Main, Net::Second] {
             let bridge = net.bridge();
             ip(&switch, &[format!("link add {bridge} type bridge"), format!("link set {bridge} up")]);
-            for place in PLACES {
+            for &place in &lan.places {
                 let (port, namespace) = (format!("{}{}", place.name(), net.device()), lan.namespace(place));
                 let device = net.device();
                 ip(
@@ -170,10 +174,14 @@ impl Lan {
                 ip(&namespace, &[format!("address add {address}/24 dev {device}"), format!("link set {device} up")]);
             }
         }
-        for place in PLACES {
+        for &place in &lan.places {
             ip(&lan.namespace(place), &["link set lo up".to_owned()]);
         }
         lan
+    }
+
+    fn namespaces(&self) -> impl Iterator<Item = String> {
+        self.places.iter().map(|place| self.namespace(*place)).chain([self.namespace_named("lan")])
     }
 
     fn namespace_named(&self, name: &str) -> String {
@@ -182,7 +190,7 @@ impl Lan {
 
     /// The namespace of a machine.
     pub(crate) fn namespace(&self, place: Place) -> String {
-        self.namespace_named(place.name())
+        self.namespace_named(&place.name())
     }
 
     /// A command that runs on a machine. Its process is the program itself.
@@ -229,6 +237,15 @@ impl Lan {
         self.shut.borrow_mut().push(place);
     }
 
+    /// Limits the rate at which a machine receives on the main network, for the rest of the test.
+    pub(crate) fn throttle(&self, place: Place, kbit_per_second: u32) {
+        let (switch, port) = (self.namespace_named("lan"), format!("{}{}", place.name(), Net::Main.device()));
+        let line =
+            format!("-n {switch} qdisc add dev {port} root tbf rate {kbit_per_second}kbit burst 16k latency 100ms");
+        let done = Command::new("tc").args(line.split(' ')).output().unwrap();
+        assert!(done.status.success(), "tc {line}: {}", String::from_utf8_lossy(&done.stderr));
+    }
+
     /// Ends all cuts, and opens what was shut.
     pub(crate) fn heal(&self) {
         for place in self.shut.borrow_mut().drain(..) {
@@ -250,10 +267,18 @@ pub(crate) fn enter(namespace: &str) {
 
 /// Runs a test on a network of its own, on the machine of the people.
 pub(crate) fn on_a_lan<F: Future<Output = ()>>(test: impl FnOnce(Rc<Lan>) -> F + Send + 'static) {
+    on_a_lan_of(PLACES.to_vec(), test);
+}
+
+/// The same with machines at these places, of which one is [`Place::C`].
+pub(crate) fn on_a_lan_of<F: Future<Output = ()>>(
+    places: Vec<Place>,
+    test: impl FnOnce(Rc<Lan>) -> F + Send + 'static,
+) {
     if let Some(why) = obstacle() {
         panic!("{why}");
     }
-    let lan = Lan::new();
+    let lan = Lan::new(places);
     let run = move || {
         enter(&lan.namespace(Place::C));
         // One thread: whatever it starts is on the people's machine, too.

@@ -1,8 +1,8 @@
 //! Phones and mail, with other people's programs: `curl` and aiontfy listen, Postfix takes the mails (needs root), Python reads them.
 
 mod agreement;
-mod mail;
+pub(crate) mod mail;
 mod model;
 mod pair;
-mod phone;
+pub(crate) mod phone;
 mod phones;

@@ -278,4 +278,8 @@ async fn namesakes_are_told_apart_and_a_deletion_brings_the_earlier_message_back
     namesake.api.patch("/me", 1, json!({"display_name": "Olga Owner"})).await.expect(200);
     namesake.say(&direct(&namesake, &anna).await, "hello").await;
     assert_eq!(phone.next().await["title"], format!("Olga Owner ({})", namesake.username));
+    let group = anna.api.post("/channels/group", json!({"user_ids": [owner.id, namesake.id]})).await.expect(201);
+    owner.say(group["channel"]["id"].as_str().unwrap(), "both").await;
+    let title = format!("Olga Owner ({}), Olga Owner ({})", owner.username, namesake.username);
+    assert_eq!(phone.next().await["title"], title);
 }

@@ -667,7 +667,7 @@ proptest! {
 
     /// Whatever is in a log: the machine takes it or stops with an error, it never panics.
     #[test]
-    fn nonsense_in_the_log_never_panics(payload in prop::collection::vec(any::<u8>(), 0..200), kind in 1..4_u8) {
+    fn nonsense_in_the_log_never_panics(payload in prop::collection::vec(any::<u8>(), 0..200), kind in 1..6_u8) {
         let mut node = Node::default();
         let kind = EntryKind::from_number(kind).unwrap();
         let entry = node.entry(kind, payload.into());

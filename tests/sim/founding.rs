@@ -130,9 +130,9 @@ impl Founder {
     }
 }
 
-/// Fills the directory of node 1, and tells the other members of the pair.
-pub(crate) fn found(dirs: &[std::path::PathBuf; 3], scenario: &Scenario) -> Organisation {
-    let node = start(&dirs[0]);
+/// A single server with its people and their channel.
+fn set_up(data: &Path) -> (Founder, Organisation) {
+    let node = start(data);
     let founder = Founder { node };
     founder.node.activate(Epoch::new(1, 1).0).unwrap();
     let owner = NewUser {
@@ -153,7 +153,23 @@ pub(crate) fn found(dirs: &[std::path::PathBuf; 3], scenario: &Scenario) -> Orga
         Reply::Entry { entry, .. } => entry.channel.id.0,
         other => panic!("{other:?}"),
     };
-    let mut organisation = Organisation { people, channel, sent: Vec::new() };
+    (founder, Organisation { people, channel, sent: Vec::new() })
+}
+
+/// A single server that becomes a cluster when it starts, as after `cluster create`.
+pub(crate) fn found_cluster(data: &Path, me: PairMember) -> Organisation {
+    let (founder, organisation) = set_up(data);
+    let update = UpdatePair { members: vec![me], ..PairSettings::default().to_update() };
+    SettingsCache::open(&data.join("pair")).unwrap().put(PairSettings(row_after(&Pair::default(), &update))).unwrap();
+    founder.propose(Some(Actor::operator()), Command::UpdatePair(update));
+    founder.node.stop(Duration::ZERO);
+    std::fs::write(data.join("pair/found.json"), r#"{"found":{"departed":[]}}"#).unwrap();
+    organisation
+}
+
+/// Fills the directory of node 1, and tells the other members of the pair.
+pub(crate) fn found(dirs: &[std::path::PathBuf; 3], scenario: &Scenario) -> Organisation {
+    let (founder, mut organisation) = set_up(&dirs[0]);
     let members: &[u16] = match (scenario.join, scenario.witness) {
         (true, false) => &[1],
         (true, true) => &[1, 2],

@@ -16,6 +16,7 @@ mod members;
 mod net;
 mod oracle;
 mod people;
+mod raft;
 mod run;
 mod scenario;
 mod scenarios;

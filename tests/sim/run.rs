@@ -94,7 +94,7 @@ pub(crate) fn run(seed: u64, scenario: Scenario) -> Report {
 }
 
 /// A directory in memory where there is one: what is written there counts as durable.
-fn scratch() -> TempDir {
+pub(crate) fn scratch() -> TempDir {
     let memory = Path::new("/dev/shm");
     if memory.is_dir() { TempDir::new_in(memory).unwrap() } else { TempDir::new().unwrap() }
 }

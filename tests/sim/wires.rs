@@ -19,9 +19,13 @@ use crate::sim::net::SimNet;
 /// Everybody on the network.
 pub(crate) const HOSTS: [&str; 4] = ["node1", "node2", "witness", "people"];
 
-/// The number of a host in [`HOSTS`].
+/// Those, and the nodes of a cluster: `raft0` and so on.
+const WIRED_HOSTS: usize = HOSTS.len() + crate::sim::clock::NODES;
+
+/// The number of a host: its place in [`HOSTS`], or one behind them.
 pub(crate) fn host(name: &str) -> usize {
-    HOSTS.iter().position(|host| *host == name).unwrap()
+    let of_cluster = name.strip_prefix("raft").map(|node| HOSTS.len() + node.parse::<usize>().unwrap());
+    of_cluster.or_else(|| HOSTS.iter().position(|host| *host == name)).unwrap()
 }
 
 /// How often the connections between two hosts were broken.
@@ -33,7 +37,7 @@ struct Wire {
 
 /// The connections between all hosts.
 #[derive(Clone, Default)]
-pub(crate) struct Wires(Arc<[[Wire; HOSTS.len()]; HOSTS.len()]>);
+pub(crate) struct Wires(Arc<[[Wire; WIRED_HOSTS]; WIRED_HOSTS]>);
 
 impl Wires {
     fn wire(&self, a: usize, b: usize) -> &Wire {

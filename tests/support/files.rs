@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use super::http::{Answer, Api, Call};
 use super::people::{Person, client_id};
 use super::random::Random;
-use super::wait::within;
+use super::server::Server;
+use super::wait::{until, within};
 
 const PART: &str = "application/offset+octet-stream";
 /// Before the next try after one that failed.
@@ -160,4 +161,11 @@ impl FileSender {
 pub(crate) fn stored_at(data: &std::path::Path, message: &Value) -> std::path::PathBuf {
     let id = message["files"][0]["id"].as_str().unwrap();
     data.join("blobs").join(&id[..2]).join(&id[2..4]).join(id)
+}
+
+/// Deletes the first file of a message from the disks of all of a server's nodes.
+pub(crate) async fn lose(server: &Server, message: &Value) {
+    let paths: Vec<_> = server.nodes().map(|node| stored_at(node.data(), message)).collect();
+    until("every node has the file", async || paths.iter().all(|path| path.exists()).then_some(())).await;
+    paths.iter().for_each(|path| std::fs::remove_file(path).unwrap());
 }

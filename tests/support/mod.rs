@@ -8,13 +8,16 @@
 
 pub(crate) mod append;
 pub(crate) mod backup;
+pub(crate) mod damage;
 pub(crate) mod files;
+pub(crate) mod follower;
 pub(crate) mod http;
 pub(crate) mod load;
 pub(crate) mod long_log;
 pub(crate) mod pair;
 pub(crate) mod people;
 pub(crate) mod pictures;
+pub(crate) mod raft;
 pub(crate) mod random;
 pub(crate) mod receiver;
 pub(crate) mod server;
@@ -23,7 +26,6 @@ pub(crate) mod totp;
 pub(crate) mod wait;
 pub(crate) mod ws;
 
-pub(crate) use append::append;
 pub(crate) use http::{Answer, Api, Call};
 pub(crate) use load::{Book, Load};
 pub(crate) use pair::{Pair, PairOptions, Witness};

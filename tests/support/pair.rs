@@ -309,15 +309,20 @@ pub(crate) async fn pair_status(data: &Path) -> Option<Value> {
 
 /// What the process on `data` answers on its admin socket; `None` when none answers within a second.
 pub(crate) async fn admin_status(data: &Path) -> Option<Value> {
-    tokio::time::timeout(Duration::from_secs(1), ask_socket(data)).await.ok()?
+    admin_get(data, "/admin/v1/status").await
 }
 
-async fn ask_socket(data: &Path) -> Option<Value> {
+/// The same for any path.
+pub(crate) async fn admin_get(data: &Path, path: &str) -> Option<Value> {
+    tokio::time::timeout(Duration::from_secs(1), ask_socket(data, path)).await.ok()?
+}
+
+async fn ask_socket(data: &Path, path: &str) -> Option<Value> {
     let stream = tokio::net::UnixStream::connect(datadir::admin_socket(data)).await.ok()?;
     let io = hyper_util::rt::TokioIo::new(stream);
     let (mut sender, connection) = hyper::client::conn::http1::handshake(io).await.ok()?;
     let driver = tokio::spawn(connection);
-    let request = hyper::Request::builder().uri("/admin/v1/status").header("host", "localhost");
+    let request = hyper::Request::builder().uri(path).header("host", "localhost");
     let request = request.body(Empty::<bytes::Bytes>::new()).ok()?;
     let answer = sender.send_request(request).await.ok()?;
     let body = answer.into_body().collect().await.ok()?.to_bytes();

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use holdfast::bench::client::{Endpoint, Trust};
 use rustix::process::{Pid, Signal, kill_process};
 
+use super::follower::{self, OtherNodes};
 use super::http::Api;
 use super::wait::{PATIENCE, until};
 
@@ -91,6 +92,8 @@ pub(crate) struct Server {
     endpoint: Option<Endpoint>,
     /// Where other members would reach it.
     peer_port: u16,
+    /// The rest of its cluster, if the tests run against a follower.
+    pub(super) others: Option<OtherNodes>,
 }
 
 impl Drop for Server {
@@ -120,9 +123,10 @@ fn tail_start(text: &str, bytes: usize) -> usize {
 }
 
 impl Server {
-    /// Starts one and waits until it is ready.
+    /// Starts one and waits until it is ready. With `HOLDFAST_TEST_FOLLOWER` it is a follower in a cluster of three.
     pub(crate) async fn start(options: Options) -> Self {
-        let mut server = Self::prepare(options);
+        let mut server =
+            if follower::is_requested() { follower::prepare(options).await } else { Self::prepare(options) };
         server.spawn();
         server.ready().await;
         server
@@ -132,12 +136,15 @@ impl Server {
     pub(crate) fn prepare(options: Options) -> Self {
         let outputs = tempfile::Builder::new().prefix("holdfast-test-").tempdir().unwrap();
         let data = options.data.clone().unwrap_or_else(|| outputs.path().join("data"));
-        Self { child: None, options, data, outputs, endpoint: None, peer_port: free_port() }
+        Self { child: None, options, data, outputs, endpoint: None, peer_port: free_port(), others: None }
     }
 
     /// Starts the process and waits for nothing.
     pub(crate) fn spawn(&mut self) {
         assert!(self.child.is_none(), "it runs already");
+        if let Some(others) = &mut self.others {
+            others.spawn();
+        }
         // So that the address that is read next is the new one.
         let _ = std::fs::remove_file(self.data.join("run/address"));
         self.endpoint = None;
@@ -162,6 +169,12 @@ impl Server {
         self.listening().await;
         let api = self.api();
         until("the server is ready", async || (api.try_get("/readyz").await.ok()?.status == 200).then_some(())).await;
+        if let Some(others) = &mut self.others {
+            for node in &mut others.nodes {
+                node.listening().await;
+            }
+            follower::follow(self).await;
+        }
     }
 
     /// Waits until the process says where it listens; it may not be ready for traffic.
@@ -267,7 +280,8 @@ impl Server {
     /// Starts it again on the same directory and waits until it listens: a standby is not ready for traffic.
     pub(crate) async fn start_again(&mut self) {
         self.spawn();
-        self.listening().await;
+        // A single server serves as soon as it listens, and the tests that run against a follower rely on that.
+        if self.is_follower() { self.ready().await } else { self.listening().await }
     }
 
     /// Stops the process in its tracks (SIGSTOP).

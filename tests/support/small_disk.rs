@@ -17,7 +17,7 @@ impl SmallDisk {
             "list tests that need root in .config/nextest.toml"
         );
         let dir = tempfile::Builder::new().prefix("holdfast-disk-").tempdir().unwrap();
-        let size = format!("size={mib}m,mode=755");
+        let size = format!("size={}m,mode=755", mib * super::follower::nodes_per_server());
         let done = Command::new("mount").args(["-t", "tmpfs", "-o", &size, "tmpfs"]).arg(dir.path()).output().unwrap();
         assert!(done.status.success(), "mounting needs root: {}", String::from_utf8_lossy(&done.stderr).trim());
         Self { dir }

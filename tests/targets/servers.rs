@@ -333,7 +333,12 @@ impl Small {
     }
 
     pub(crate) fn make_read_only(&self) {
-        assert!(Command::new("mount").args(["-o", "remount,ro"]).arg(&self.0).status().unwrap().success());
+        // The kernel refuses while any process is writing there, even just an access time.
+        let deadline = Instant::now() + Duration::from_secs(5);
+        while !Command::new("mount").args(["-o", "remount,ro"]).arg(&self.0).status().unwrap().success() {
+            assert!(Instant::now() < deadline, "a file in {} is still open for writing", self.0.display());
+            std::thread::sleep(Duration::from_millis(50));
+        }
     }
 }
 

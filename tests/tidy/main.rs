@@ -67,13 +67,13 @@ const BANNED: &[Banned] = &[
         call: "ClientConfig::builder",
         instead: "tls::trust::tls_config, so that every outgoing connection trusts the same certificates",
         // The members of a pair trust only their own CA; the load generator talks only to Holdfast.
-        allowed: &["src/base/tls/trust.rs", "src/replication/pki/tls.rs", "src/bench/client.rs"],
+        allowed: &["src/base/tls/trust.rs", "src/peer/pki/tls.rs", "src/bench/client.rs"],
     },
     Banned { call: "rustls_native_certs", instead: "tls::trust::tls_config", allowed: &["src/base/tls/trust.rs"] },
     Banned {
         call: "InvalidCertificate(",
         instead: "tls::trust::HandshakeFailure, so that every failed handshake is explained in the same words",
-        allowed: &["src/base/tls/", "src/replication/"],
+        allowed: &["src/base/tls/", "src/peer/"],
     },
     Banned { call: "ureq::", instead: "holdfast_base::http", allowed: &[] },
     Banned { call: "mem::forget(", instead: "own it", allowed: &[] },
@@ -83,7 +83,7 @@ const BANNED: &[Banned] = &[
         call: "PeerTls::Plain(",
         instead: "PairPki::tls(): links without TLS are for simulations",
         // Where the variant is handled, not made.
-        allowed: &["src/replication/link/"],
+        allowed: &["src/peer/link/"],
     },
 ];
 
@@ -562,6 +562,7 @@ const BOTH_LANGUAGES: &[&str] = &[
     "docs/ALARMS",
     "docs/APPLIANCE",
     "docs/BACKUPS",
+    "docs/CLUSTER",
     "docs/CONSOLE",
     "docs/FILES",
     "docs/DIRECTORY",

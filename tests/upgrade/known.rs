@@ -126,6 +126,7 @@ const ACTS: Known = &[
             "files.remove",
             "member.join",
             "member.leave",
+            "pair.cluster_changed",
             "restore.dismiss_task",
             "session.failed",
             "session.locked_out",

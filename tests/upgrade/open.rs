@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::support::backup::{back_up, back_up_on};
 use crate::support::people::log_in;
+use crate::support::raft::{form, with_fixed_port};
 use crate::support::{Command, Options, PASSWORD, Person, Server, Site};
 use crate::upgrade::known;
 use crate::upgrade::stored::{self, contents, expected, folder, versions};
@@ -179,6 +180,17 @@ async fn a_node_of_a_pair() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_with_a_salvaged_tail_and_an_open_conflict() {
     opens("salvaged").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_released_server_becomes_a_cluster_with_the_same_answers_on_all_nodes() {
+    let case = Case::new("trimmed", versions().pop().unwrap());
+    let first = Server::start(with_fixed_port(Options::plain().data(&case.data("first")))).await;
+    let others = form(&first, vec![Options::plain(); 2]).await;
+    for server in std::iter::once(&first).chain(&others) {
+        case.compare(server).await;
+        server.assert_no_mismatch();
+    }
 }
 
 #[tokio::test]

@@ -121,7 +121,7 @@ pub(crate) fn contents(data: &Path) -> Contents {
         found.first = if found.first == 0 { entry.index } else { found.first };
         found.last = entry.index;
         match entry.kind {
-            EntryKind::EpochStarted => {}
+            EntryKind::EpochStarted | EntryKind::Elected | EntryKind::Members => {}
             EntryKind::StateHash => found.state_hashes += 1,
             EntryKind::Command => {
                 let envelope = Envelope::read(&entry.payload).unwrap();

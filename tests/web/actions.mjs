@@ -160,6 +160,7 @@ for (const kind of PLACES) {
     await button(question, t.chat.delete).click();
     await row(t.chat.deleted, phone).waitFor();
     await gone(question);
+    await hasFocus(row(t.chat.deleted));
     assert.equal((await stored(3)).body, "");
   });
 
@@ -173,10 +174,7 @@ for (const kind of PLACES) {
   });
 
   step(`${kind}: a message marked as unread stays so, also after a reload, until it is opened again`, async () => {
-    const unread =
-      kind === "channel"
-        ? desk.locator(`[data-row="${place.channel}"][data-unread]`)
-        : desk.locator("#messages .th-told[data-unread]");
+    const unread = place.unread(desk);
     const marks = async () =>
       kind === "channel"
         ? (await ask(olivia, "GET", "/me/unread")).items.length
@@ -193,6 +191,24 @@ for (const kind of PLACES) {
     await place.pane(desk).getByText(t.chat.new_messages).waitFor();
     await gone(unread);
     await until("the end of the mark", async () => (await marks()) === 0);
+  });
+
+  step(`${kind}: ArrowUp edits one's last message, and its toolbar deletes it`, async () => {
+    await place.field(desk).fill("Welcome abord");
+    await desk.keyboard.press("Enter");
+    await row("Welcome abord").waitFor();
+    await place.field(desk).press("ArrowUp");
+    await desk.getByRole("textbox", { name: t.composer.edit_label }).fill("Welcome aboard");
+    await desk.keyboard.press("Enter");
+    await row("Welcome aboard", phone).getByText(t.chat.edited).waitFor();
+    await row("Welcome aboard").hover();
+    await button(row("Welcome aboard"), t.chat.delete).click();
+    const question = desk.getByRole("dialog", { name: t.chat.delete_title });
+    await question.getByText(t.chat.delete_hint).waitFor();
+    await button(question, t.chat.delete).click();
+    await gone(row("Welcome aboard", phone));
+    await gone(question);
+    await hasFocus(row(t.chat.deleted).last());
   });
 
   step(`${kind}: on a phone a long press or a button opens a sheet of labelled actions`, async () => {

@@ -73,7 +73,8 @@ export function steps(onFailure = async () => undefined) {
       try {
         await act(t);
       } catch (error) {
-        await onFailure(t);
+        // A failure of the diagnostics must not hide the step's own.
+        await Promise.resolve(onFailure(t)).catch((other) => t.diagnostic(String(other)));
         throw error;
       }
       failed = false;

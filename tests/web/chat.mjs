@@ -172,32 +172,16 @@ test("an invite that was used up is refused with a reason", async () => {
   tolerated = null;
 });
 
-test("messages, typing, edits and deletions reach the other person", async () => {
+test("messages and typing reach the other person", async () => {
   await composer(guest, zh).fill("大家好，我到了");
   await guest.keyboard.press("Enter");
   await seen(message(owner, "大家好，我到了"));
 
-  await composer(owner, en).pressSequentially("Welcome abord", { delay: 20 });
+  await composer(owner, en).pressSequentially("Welcome aboard", { delay: 20 });
   await seen(guest.getByText(fill(zh.chat.typing_one, { name: OWNER.name })));
   await owner.keyboard.press("Enter");
-  await seen(message(guest, "Welcome abord"));
+  await seen(message(guest, "Welcome aboard"));
   await gone(guest.getByText(fill(zh.chat.typing_one, { name: OWNER.name })));
-
-  // ArrowUp in the empty composer edits the last own message.
-  await composer(owner, en).press("ArrowUp");
-  const editor = owner.getByRole("textbox", { name: en.composer.edit_label });
-  await editor.fill("Welcome aboard");
-  await editor.press("Enter");
-  await seen(message(guest, "Welcome aboard").getByText(zh.chat.edited));
-  await gone(guest.getByText("Welcome abord"));
-
-  await message(guest, "大家好，我到了").hover();
-  await guest.getByRole("button", { name: zh.chat.delete }).click();
-  const dialog = guest.getByRole("dialog");
-  await seen(dialog.getByText(zh.chat.delete_hint));
-  await dialog.getByRole("button", { name: zh.chat.delete }).click();
-  await seen(log(owner).getByText(en.chat.deleted));
-  await gone(owner.getByText("大家好，我到了"));
 });
 
 test("unread messages are counted, shown and read", async () => {

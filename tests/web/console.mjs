@@ -41,7 +41,9 @@ const MEMBER = { name: "Tom Reed", username: "tom" };
 const ORGANISATION = "Northwind";
 
 const pathOf = (name) => (name === "overview" ? "/admin" : `/admin/${name}`);
-const PAGES = Object.keys(en.console.page).map(pathOf);
+/** `pair_cluster` is no page, but the title that the pair's page has in a cluster. */
+const PAGE_NAMES = Object.keys(en.console.page).filter((name) => name !== "pair_cluster");
+const PAGES = PAGE_NAMES.map(pathOf);
 /** What the pages hold behind their tabs and buttons. */
 const DEEPER = [
   ...Object.keys(en.backups.tab).map((tab) => `/admin/backups?tab=${tab}`),
@@ -353,7 +355,7 @@ test("the active server dies, and the open console goes on at the other one", as
   const host = ({ url }) => new URL(url).host;
   const moved = fill(en.console.moved, { to: host(second), from: host(first), time: "\n" }).split("\n");
   await seen(page.getByRole("status").filter({ hasText: moved[0] }).filter({ hasText: moved[1] }));
-  for (const name of Object.keys(en.console.page)) {
+  for (const name of PAGE_NAMES) {
     await goTo(en.console.page[name]);
     await seen(page.getByRole("heading", { name: en.console.page[name], level: 1 }));
     await settled(page);

@@ -128,7 +128,8 @@ for (const kind of PLACES) {
     await send("sign");
     assert.deepEqual(await mentioned("@张伟 sign"), [id("zhangwei2")]);
 
-    await place.row(page, "sign").waitFor();
+    await place.row(page, "sign").locator('mark[data-label*="研发部"]').waitFor();
+    await screen(page, `mention-sent-${kind}`);
     await place.field(page).press("ArrowUp");
     const edit = page.locator(".ch-edit textarea");
     await edit.pressSequentially(" @zw");

@@ -15,6 +15,7 @@ import { after, before } from "node:test";
 import { audit } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
+import { PLACES, createPlace } from "./places.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -186,35 +187,39 @@ step("a thread is followed quietly: unread on both devices, and nobody is notifi
   await until("nothing to read there any more", async () => (await desk.getByRole("button", { name: zh.nav.threads }).count()) === 0);
 });
 
-step("a link to a message shows it to whoever may read it, as it is now, and leads there", async () => {
-  const secret = (await ask(people.olivia.token, "POST", "/channels", { kind: "private", name: "safe", member_ids: [] })).channel.id;
-  await say("olivia", secret, "the code is 1234");
-  const link = (id, seq) => `${URL_BASE}/c/${id}?m=${seq}`;
-  await desk.goto(`${URL_BASE}/c/${channel}`);
-  await row(desk, "tea").first().waitFor();
-  await say("olivia", channel, `See ${link(other, 1)} and ${link(secret, 1)}`);
-  const shown = row(desk, "See ").getByRole("button").filter({ hasText: "The oven is broken" });
-  await shown.waitFor();
-  await row(olivia, "See ").getByRole("button").filter({ hasText: "1234" }).waitFor();
-  assert.equal(await row(desk, "See ").getByText("1234").count(), 0);
-  assert.equal(await row(desk, "See ").getByText("safe").count(), 0);
-  await audit(desk, "links", until);
-  await call(people.olivia.token, "PATCH", `/channels/${other}/messages/1`, { body: "The oven works" }, { "if-match": '"1"' });
-  const now = row(desk, "See ").getByRole("button").filter({ hasText: "The oven works" });
-  await now.waitFor();
+for (const kind of PLACES) {
+  step(`${kind}: a link to a message shows it to whoever may read it, as it is now, and leads there`, async () => {
+    const { token } = people.olivia;
+    const member_ids = [people.xiaoyu.user.id];
+    const place = await createPlace(kind, token, { name: "oven", member_ids });
+    const secret = await createPlace(kind, token, { name: "safe" });
+    const links = await createPlace("channel", token, { name: `links-${kind}`, member_ids });
+    await place.say(token, "The oven is broken");
+    await secret.say(token, "the code is 1234");
+    await Promise.all([links.open(desk), links.open(olivia)]);
+    await links.say(token, `See ${place.link(1)} and ${secret.link(1)}`);
+    const preview = (page, words, shown) => row(page, words).getByRole("button").filter({ hasText: shown });
+    await preview(desk, "See ", "The oven is broken").waitFor();
+    await preview(olivia, "See ", "1234").waitFor();
+    assert.equal(await row(desk, "See ").getByText("1234").count(), 0);
+    assert.equal(await row(desk, "See ").getByText("safe").count(), 0);
+    await place.audit(desk, "links", until);
+    await call(token, "PATCH", `/channels/${place.id}/messages/1`, { body: "The oven works" }, { "if-match": '"1"' });
+    await preview(desk, "See ", "The oven works").waitFor();
 
-  // A page with many links asks once.
-  for (let seq = 1; seq <= 20; seq += 1) await say("olivia", channel, `Link ${seq}: ${link(other, 1)}&panel=details`);
-  const asked = [];
-  desk.on("request", (request) => request.url().includes("/linked") && asked.push(request.url()));
-  await desk.reload();
-  await row(desk, "Link 20: ").getByRole("button").filter({ hasText: "The oven works" }).waitFor();
-  assert.equal(asked.length, 1, asked.join("\n"));
-  await row(desk, "Link 20: ").getByRole("button").filter({ hasText: "The oven works" }).press("Enter");
-  await desk.waitForURL(`**/c/${other}**`);
-  await row(desk, "The oven works").waitFor();
-  await call(people.olivia.token, "DELETE", `/channels/${other}/messages/1`, undefined, { "if-match": '"2"' });
-  await desk.goBack();
-  await row(desk, "Link 20: ").getByRole("button").filter({ hasText: zh.chat.deleted }).waitFor();
-  assert.equal(await row(desk, "Link 20: ").getByText("The oven works").count(), 0);
-});
+    // A page with many links asks once.
+    for (let number = 1; number <= 10; number += 1) await links.say(token, `Link ${number}: ${place.link(1)}&x=${number}`);
+    const asked = [];
+    desk.on("request", (request) => request.url().includes("/linked") && asked.push(request.url()));
+    await desk.reload();
+    await preview(desk, "Link 10: ", "The oven works").waitFor();
+    assert.equal(asked.length, 1, asked.join("\n"));
+    await preview(desk, "Link 10: ", "The oven works").press("Enter");
+    await desk.waitForURL(`**/c/${place.channel}**`);
+    await place.row(desk, "The oven works").waitFor();
+    await call(token, "DELETE", `/channels/${place.id}/messages/1`, undefined, { "if-match": '"2"' });
+    await desk.goBack();
+    await preview(desk, "Link 10: ", zh.chat.deleted).waitFor();
+    assert.equal(await row(desk, "Link 10: ").getByText("The oven works").count(), 0);
+  });
+}

@@ -1,10 +1,15 @@
 //! Runs the browser scripts of this folder against the program; the head of each says what it tries. Most get a server that is not set
 //! up yet, which is restarted when they ask. `failover.mjs` and `smoke.mjs` get a pair, whose nodes are killed, started and switched over.
-//! `console.mjs` and `data-safety.mjs` start their machines themselves.
+//! `cluster.mjs` gets three nodes. `console.mjs` and `data-safety.mjs` start their machines themselves.
+
+mod cluster_console;
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
+
+use crate::support::raft::Cluster;
+use crate::support::server::Options;
 
 /// How long the whole conversation may take on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(900);
@@ -387,6 +392,38 @@ fn with_a_pair(script: &str, also: &[(&str, &str)]) {
 #[test]
 fn pages_follow_the_active_node() {
     with_a_pair("failover.mjs", &[]);
+}
+
+#[test]
+fn pages_continue_on_another_node_of_a_cluster() {
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let mut cluster = runtime.block_on(Cluster::start_with(vec![Options::default(); 3]));
+    let scratch = tempfile::Builder::new().prefix("holdfast-web-").tempdir().unwrap();
+    let orders = scratch.path().join("order");
+    let urls: Vec<_> = cluster.nodes.iter().map(crate::support::server::Server::url).collect();
+    let token = cluster.owner.token().to_owned();
+    let variables = [
+        ("HOLDFAST_URL", urls[0].as_str()),
+        ("HOLDFAST_URLS", &urls.join(" ")),
+        ("HOLDFAST_TOKEN", &token),
+        ("HOLDFAST_CLUSTER_FILE", orders.to_str().unwrap()),
+    ];
+    run_script("cluster.mjs", &variables, || {
+        let Ok(order) = std::fs::read_to_string(&orders) else { return };
+        let (verb, index) = order.split_once(' ').unwrap();
+        let node = &mut cluster.nodes[index.parse::<usize>().unwrap()];
+        match verb {
+            "kill" => node.kill9(),
+            "pause" => node.pause(),
+            "resume" => node.resume(),
+            "start" => {
+                runtime.block_on(node.start_again());
+                runtime.block_on(cluster.protected());
+            }
+            other => panic!("not an order: {other}"),
+        }
+        std::fs::remove_file(&orders).unwrap();
+    });
 }
 
 /// Runs the smoke test in a browser, unless `HOLDFAST_BROWSER` names another one, as `make test-old-browsers` does.

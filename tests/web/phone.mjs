@@ -12,6 +12,7 @@ import { after, before } from "node:test";
 import { audit, fits } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, gather, http, signedIn } from "./people.mjs";
+import { PLACES, createPlace } from "./places.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -76,23 +77,31 @@ step("the heading of a day leads to any other day", async () => {
   await page.locator('article[data-seq="1"][data-marked]').waitFor();
 });
 
-step("a message can be the first that is unread again, and the list says so", async () => {
-  await page.goto(`${URL_BASE}/c/${channel}?m=89`);
-  await row("第89句").waitFor();
-  await row("第89句").tap();
-  await row("第89句").getByRole("button", { name: zh.marks.more }).tap();
-  await page.getByRole("menuitem", { name: zh.sidebar.unread_from }).waitFor();
-  await fits(page, "the menu", until);
-  await audit(page, "phone-menu", until);
-  await page.getByRole("menuitem", { name: zh.sidebar.unread_from }).tap();
-  await page.getByRole("button", { name: zh.nav.back }).tap();
-  await page.locator(`[data-row="${channel}"] .ch-badge`).getByText("4", { exact: true }).waitFor();
-  await audit(page, "phone-unread", until);
-  await page.locator(`[data-row="${channel}"]`).tap();
-  await row("第89句").waitFor();
-});
+for (const kind of PLACES) {
+  step(`${kind}: a message can be the first that is unread again, and the list says so`, async () => {
+    const place = await createPlace(kind, people.xiaoyu.token, { name: "未读", member_ids: [people.olivia.user.id] });
+    for (const number of [1, 2, 3]) await place.say(people.olivia.token, `第${number}条`);
+    await page.goto(`${URL_BASE}/c/${place.channel}`);
+    if (place.root) await page.locator(".th-told").tap();
+    await place.row(page, "第2条").tap();
+    await place.row(page, "第2条").getByRole("button", { name: zh.marks.more }).tap();
+    await page.getByRole("menuitem", { name: zh.sidebar.unread_from }).waitFor();
+    await fits(page, "the menu", until);
+    await place.audit(page, "phone-menu", until);
+    await page.getByRole("menuitem", { name: zh.sidebar.unread_from }).tap();
+    await page.getByRole("menuitem").first().waitFor({ state: "detached" });
+    await page.getByRole("button", { name: place.root ? zh.common.close : zh.nav.back }).tap();
+    await place.unread(page).waitFor();
+    if (!place.root) await place.unread(page).locator(".ch-badge").getByText("2", { exact: true }).waitFor();
+    await place.audit(page, "phone-unread", until);
+    await place.unread(page).tap();
+    await place.pane(page).getByText(zh.chat.new_messages).waitFor();
+  });
+}
 
 step("details are pages, and the browser's way back leads through them", async () => {
+  await page.goto(URL_BASE);
+  await page.locator(`[data-row="${channel}"]`).tap();
   await page.getByRole("button", { name: zh.chat.details }).tap();
   const details = page.getByRole("dialog", { name: zh.details.title });
   await details.getByRole("tab", { name: zh.files.about }).waitFor();

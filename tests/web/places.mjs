@@ -31,6 +31,10 @@ function place({ area, ...facts }) {
     pane,
     row: (page, text) => pane(page).locator("article[data-seq]").filter({ hasText: text }).last(),
     field: (page) => pane(page).locator(".ch-composer textarea"),
+    /** What says that there is something to read: the channel's row in the list, or the line under the thread's first message. */
+    unread: (page) => page.locator(facts.root ? "#messages .th-told[data-unread]" : `[data-row="${facts.id}"][data-unread]`),
+    /** The address of one of its messages. */
+    link: (seq) => `${URL_BASE}${facts.root ? `${facts.path}-${seq}` : `${facts.path}?m=${seq}`}`,
     say: (token, body, more) => say(token, facts.id, body, more),
     messages: async (token) => (await ask(token, "GET", `/channels/${facts.id}/messages`)).items,
     /** Looks for barriers in the first of the places only: the screens are the same in both. */

@@ -7,11 +7,11 @@
 //
 // run: node --test tests/web/sidebar.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
 import { after, before } from "node:test";
 import { audit } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
+import { PLACES, createPlace } from "./places.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -43,7 +43,6 @@ const both = (what, wanted) =>
     const lists = await Promise.all([shown(desk), shown(laptop)]);
     return lists.every((list) => JSON.stringify(list).includes(JSON.stringify(wanted).slice(1, -1)));
   });
-const readSeq = async () => (await ask(people.olivia.token, "GET", `/channels/${channels.harbour}`)).member.read_seq;
 const choose = (page, name) => page.getByRole("menuitem", { name, exact: true }).click();
 
 const step = steps(async () => {
@@ -57,12 +56,6 @@ before(async () => {
     const made = { kind: "private", name, member_ids: [people.xiaoyu.user.id] };
     channels[name] = (await ask(people.olivia.token, "POST", "/channels", made)).channel.id;
   }
-  for (const body of ["one", "two", "three"]) {
-    const message = { client_id: randomUUID(), body };
-    await ask(people.xiaoyu.token, "POST", `/channels/${channels.harbour}/messages`, message);
-  }
-  await call(people.olivia.token, "POST", `/channels/${channels.harbour}/read`, { seq: 3 });
-  await until("everything read", async () => (await readSeq()) === 3);
   [desk, laptop] = [await open("/"), await open("/")];
   await Promise.all([desk, laptop].map((page) => row(page, "harbour").waitFor()));
 });
@@ -117,24 +110,33 @@ step("a folded section shows its heading, and a removed one gives back what was 
   await both("the channels", [en.nav.channels, "canteen", "harbour", "潮汐", en.nav.direct]);
 });
 
-step("a message marks where one wants to read again, and the read mark stays", async () => {
-  await row(desk, "harbour").click();
-  const second = desk.getByRole("log").locator('article[data-seq="2"]');
-  await second.hover();
-  await second.getByRole("button", { name: en.marks.more }).click();
-  await desk.getByRole("menuitem", { name: en.sidebar.unread_from }).click();
-  const words = fill(en.nav.unread_other, { count: 2 });
-  await row(laptop, "harbour").filter({ hasText: words }).waitFor();
-  // It stays so while the conversation is open here.
-  await desk.getByRole("log").hover();
-  await row(desk, "harbour").filter({ hasText: words }).waitFor();
-  assert.equal(await readSeq(), 3);
-  await row(desk, "canteen").click();
-  await screen(desk, "sidebar-unread");
-  await row(desk, "harbour").click();
-  await desk.getByText(en.chat.new_messages).waitFor();
-  await until("read again", async () => (await row(laptop, "harbour").filter({ hasText: words }).count()) === 0);
-});
+for (const kind of PLACES) {
+  step(`${kind}: a message marks where one wants to read again, on all devices, and the read mark stays`, async () => {
+    const { olivia, xiaoyu } = people;
+    const place = await createPlace(kind, olivia.token, { name: "unread", member_ids: [xiaoyu.user.id] });
+    for (const body of ["one", "two", "three"]) await place.say(xiaoyu.token, body);
+    const readSeq = async () =>
+      (await ask(olivia.token, "GET", `/channels/${place.id}/read-marks`)).items.find(({ user_id }) => user_id === olivia.user.id)
+        ?.read_seq;
+    await place.open(desk);
+    await until("all is read", async () => (await readSeq()) === 3);
+    await laptop.goto(place.root ? `${URL_BASE}/c/${place.channel}` : `${URL_BASE}/c/${channels.canteen}`);
+    await place.row(desk, "two").hover();
+    await place.row(desk, "two").getByRole("button", { name: en.marks.more }).click();
+    await choose(desk, en.sidebar.unread_from);
+    await place.unread(laptop).filter({ hasText: place.root ? "" : fill(en.nav.unread_other, { count: 2 }) }).waitFor();
+    // It stays so while the conversation is open here.
+    await place.pane(desk).getByRole("log").hover();
+    await place.unread(desk).waitFor();
+    assert.equal(await readSeq(), 3);
+    await row(desk, "canteen").click();
+    await screen(desk, `sidebar-unread-${kind}`);
+    await desk.locator(`[data-row="${place.channel}"]`).click();
+    if (place.root) await place.unread(desk).click();
+    await place.pane(desk).getByText(en.chat.new_messages).waitFor();
+    await place.unread(laptop).waitFor({ state: "detached" });
+  });
+}
 
 step("on a phone the section is chosen in the details", async () => {
   const phone = await open(`/c/${channels["潮汐"]}?panel=details`, PHONE);

@@ -45,6 +45,7 @@ const TEXTS = [
   ".console",
   ".overview",
   ".pairing",
+  ".cluster",
   ".backups",
   ".staff",
   ".directories",

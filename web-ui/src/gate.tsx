@@ -3,7 +3,7 @@
 import { type ComponentType, lazy, Suspense, useCallback, useEffect, useState, useSyncExternalStore } from "react";
 import * as calls from "./api/calls";
 import { PATIENCE_MS } from "./api/client";
-import { find } from "./api/nodes";
+import { findReadable } from "./api/nodes";
 import { FACTOR_NEEDED, getToken, setToken, subscribeToken } from "./api/session";
 import type { Me, ServerInfo, SignedIn } from "./api/types";
 import { loadEntry } from "./entry/load";
@@ -42,7 +42,7 @@ export function Gate({ inside, home = "/" }: { inside: Inside; home?: string }) 
       .server()
       .then(async (info) => {
         // A standby shows what it has, but only the active node knows who is signed in at this moment.
-        if (info.node.role !== "active") await find({ forMs: PATIENCE_MS });
+        if (info.node.role !== "active") await findReadable({ forMs: PATIENCE_MS });
         setServer(info);
         followAccount("", info.default_locale);
         document.title = info.organisation || "Holdfast";

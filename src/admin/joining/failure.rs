@@ -48,6 +48,7 @@ impl From<JoinError> for JoinFailure {
             "invite_unknown" => "invite_unknown",
             "invite_rate_limited" => "invite_rate_limited",
             "pair_full" => "pair_full",
+            "cluster_full" => "cluster_full",
             "peer_unreachable" | "peer_connect_timeout" => "join_unreachable",
             "peer_not_tls" | "peer_ca_unknown" | "peer_other_cluster" => "join_wrong_server",
             "peer_certificate_time" => "join_clock",
@@ -63,6 +64,7 @@ impl From<JoinError> for JoinFailure {
 
 impl From<JoinFailure> for ApiError {
     fn from(failure: JoinFailure) -> Self {
-        Self::new(StatusCode::CONFLICT, failure.code, "This machine cannot join the pair.").with_detail(failure.text)
+        Self::new(StatusCode::CONFLICT, failure.code, "This machine cannot join the pair or cluster.")
+            .with_detail(failure.text)
     }
 }

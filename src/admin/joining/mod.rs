@@ -39,7 +39,7 @@ impl JoinGate {
         if self.joined.is_cancelled() {
             return Err(JoinFailure::new(
                 "join_already_member",
-                "this machine has just joined a pair and is restarting",
+                "this machine has just joined a pair or cluster and is restarting",
             ));
         }
         Ok(turn)
@@ -73,7 +73,7 @@ pub fn check_never_set_up(data: &Path) -> Result<(), JoinFailure> {
     let own = read_identity(data).map_err(JoinFailure::local)?.node;
     let settings = SettingsCache::open(&data.join("pair")).map_err(JoinFailure::local)?;
     if settings.latest().others(own) != (None, None) {
-        return Err(JoinFailure::new("join_already_member", "this machine is already in a pair"));
+        return Err(JoinFailure::new("join_already_member", "this machine is already in a pair or cluster"));
     }
     Ok(())
 }

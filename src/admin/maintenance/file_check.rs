@@ -19,7 +19,7 @@ use holdfast_base::ops::work::{WorkName, WorkProgress};
 use holdfast_base::workers::step_back;
 use holdfast_core::chat::contents::{self, Content};
 use holdfast_core::view::ViewError;
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
@@ -58,7 +58,7 @@ pub struct FileCheckParts {
     /// Knows which files are referenced.
     pub node: Node,
     /// The first source of repairs.
-    pub pair: PairHandle,
+    pub group: Group,
     /// The second source of repairs.
     pub backups: BackupService,
     /// The stored files.
@@ -132,7 +132,7 @@ impl Checker {
         let is_in_slice = |content: &Content| {
             Some(u64::from(u16::from_be_bytes([content.hash[0], content.hash[1]])) % limits::FILE_CHECK_SLICES) == slice
         };
-        let board = self.parts.pair.work().clone();
+        let board = self.parts.group.work().clone();
         let at_work = board.begin(WorkName::FileCheck);
         let mut total = 0_u64;
         let to_read = contents::filter(self.parts.node.projection(), |content| {
@@ -202,7 +202,7 @@ impl Checker {
 
     /// Fetches what is lacking, and raises or ends the alarm. With `keys` the backups are asked even if they were just now.
     fn repair(&mut self, keys: Option<Vec<Identity>>) -> Result<(), ViewError> {
-        let FileCheckParts { node, pair, backups, blobs, stop } = &self.parts;
+        let FileCheckParts { node, group, backups, blobs, stop } = &self.parts;
         let state = node.projection();
         for hash in blobs.take_suspects() {
             self.lacking.extend(contents::referenced(state, &hash.0)?);
@@ -216,7 +216,7 @@ impl Checker {
             }
             !is_settled
         });
-        let mut missing = pair.fetch_from_peer(&self.lacking.iter().copied().collect::<Vec<_>>());
+        let mut missing = group.fetch_from_peer(&self.lacking.iter().copied().collect::<Vec<_>>());
         let before = self.check.missing();
         let is_due = self.tried.is_none_or(|at| at.elapsed().as_secs() >= limits::FILE_REPAIR_SECONDS);
         let has_new = missing.iter().any(|content| before.contents.binary_search(content).is_err());

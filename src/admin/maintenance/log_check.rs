@@ -134,7 +134,7 @@ fn told(read: &ReadThrough) -> Option<String> {
     if !read.damaged.is_empty() {
         let found = Found { gaps: read.damaged.clone() };
         sentences.push(format!(
-            "{found}. Check the disk. In a pair, this node resyncs from the other one once it is the standby; on a single node, make a full backup now"
+            "{found}. Check the disk. In a pair, this node resyncs from the other one once it is the standby; in a cluster, from the other nodes; on a single node, make a full backup now"
         ));
     }
     if let Some(first) = read.broken.first() {

@@ -18,7 +18,7 @@ use holdfast_backup::service::BackupService;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
 use holdfast_base::ops::work::{WorkBoard, WorkName};
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_store::node::Node;
 use holdfast_store::projection::ProjectionError;
 use holdfast_store::projection::snapshot::{self, SnapshotInfo};
@@ -36,7 +36,7 @@ pub struct Upkeep {
     /// The node.
     pub node: Node,
     /// The pair, which knows how far the other node is.
-    pub pair: PairHandle,
+    pub group: Group,
     /// The backups, which hold the log until they have it.
     pub backups: BackupService,
     /// The data disk.
@@ -99,7 +99,10 @@ impl Upkeep {
     }
 
     async fn standing(&self) -> Option<Standing> {
-        let status = self.pair.status().await?;
+        if let Some(cluster) = self.group.cluster() {
+            return Some(Standing { standby: cluster.slowest_index(), settled: self.node.applied_index() });
+        }
+        let status = self.group.status().await?;
         let has_other = status.members.iter().any(|member| !member.this && member.kind == "data");
         let applied = self.node.applied_index();
         Some(match (has_other, status.role) {
@@ -129,7 +132,8 @@ impl Upkeep {
         let facts = Facts {
             first: self.node.log().first_index(),
             snapshots: self.verified()?,
-            standby: standing.standby,
+            // A node of a cluster that lacks what was trimmed gets a snapshot.
+            standby: standing.standby.filter(|_| !(pressed && self.node.is_clustered())),
             backups: self.backups.shipped_index(),
             pressed,
             was_ahead: self.ahead_of_backups.load(Ordering::Relaxed),
@@ -139,7 +143,14 @@ impl Upkeep {
         self.backups.set_log_trimmed_ahead(trim.ahead_of_backups);
         if let Some(below) = trim.below {
             let at_work = self.work.begin(WorkName::LogTrim);
-            self.node.trim_log(below);
+            match self.group.cluster() {
+                Some(cluster) if !tokio::runtime::Handle::current().block_on(cluster.trim_log(below)) => {
+                    at_work.done(None);
+                    return Ok(());
+                }
+                Some(_) => {}
+                None => self.node.trim_log(below),
+            }
             at_work.done(Some((below, format!("records before {below} go"))));
         }
         Ok(())

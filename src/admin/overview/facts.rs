@@ -11,12 +11,12 @@ use holdfast_core::ids::{UserId, WebhookId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Role};
 use holdfast_core::view::{Direction, View as _, ViewError, ViewExt as _};
-use holdfast_replication::PairStatus;
+use holdfast_replication::{ClusterStatus, PairStatus};
 use holdfast_services::files::Scans;
 use holdfast_store::projection::Projection;
 
 use super::finding::{Finding, FindingCode, StartNotice, sentence};
-use super::{FirstStep, OverviewBackups, OverviewPeople, StepCode, pair};
+use super::{FirstStep, OverviewBackups, OverviewPeople, StepCode, cluster, pair};
 use crate::AdminState;
 use crate::limits::{
     DISK_FILLING_DAYS, DOCTOR_CA_WARN_DAYS, DOCTOR_CERTIFICATE_WARN_DAYS, OUTGOING_FAILING_TOLD_MS, PAGE_CHUNK_ROWS,
@@ -30,6 +30,7 @@ pub(super) struct Facts {
     pub(super) now_ms: u64,
     pub(super) role: holdfast_store::node::Role,
     pub(super) pair: PairStatus,
+    pub(super) cluster: Option<ClusterStatus>,
     pub(super) disk: DiskState,
     /// When the disk is full.
     pub(super) full_ms: Option<u64>,
@@ -111,7 +112,7 @@ impl Facts {
         let (total, owners) = census(view)?;
         let own = app.figures.latest(pair.member, now_ms).unwrap_or_default();
         // Nobody is connected to a standby: the active node has told how many are there.
-        let at_active = pair.active.filter(|active| *active != pair.member);
+        let at_active = pair.active.filter(|active| *active != pair.member && !app.node.is_clustered());
         let at_active = at_active.and_then(|active| app.figures.latest(active, now_ms)?.online);
         let online = at_active.unwrap_or(app.hub.stats().users_online as u64);
         let disk = app.disk.check().map_err(ApiError::internal)?;
@@ -131,7 +132,7 @@ impl Facts {
             unnamed_hosts: certificate.as_ref().map_or_else(Vec::new, |info| unnamed_hosts(app, info, asked)),
             certificate,
             ca: app.tls.as_ref().and_then(|tls| tls.ca_info().ok()),
-            log_damage: app.pair.log_notice().map(|text| (text, files)),
+            log_damage: app.group.log_notice().map(|text| (text, files)),
             backups: app.backups.status()?,
             last_drill: app.backups.last_drill(),
             conflicts: open.len(),
@@ -151,6 +152,7 @@ impl Facts {
                 || is_running(app.first_run.look().map(|job| job.state)),
             people: OverviewPeople { total, online, messages_per_minute: own.messages.unwrap_or(0) },
             owners,
+            cluster: app.group.cluster_status(),
             pair,
         })
     }
@@ -193,6 +195,7 @@ impl Facts {
     /// All findings, the most urgent first.
     pub(super) fn findings(&self) -> Vec<Finding> {
         let mut found = pair::findings(&self.pair, self.now_ms);
+        found.extend(self.cluster.iter().flat_map(|status| cluster::findings(status, self.now_ms)));
         found.extend(self.of_disk());
         found.extend(self.of_certificate());
         found.extend(self.of_ca());
@@ -322,7 +325,7 @@ impl Facts {
         if self.conflicts > 0 {
             let more = if self.conflicts == PAGE_CHUNK_ROWS { " or more" } else { "" };
             let text = format!(
-                "While the two machines could not reach each other, both changed the same things: {}{more} conflicts need to be resolved. Until then, the active node's version applies.",
+                "While machines could not reach each other, they changed the same things: {}{more} conflicts need to be resolved. Until then, the current version applies.",
                 self.conflicts
             );
             found.push(Finding::new(FindingCode::ConflictsOpen, text));

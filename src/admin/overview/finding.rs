@@ -21,9 +21,12 @@ pub(crate) enum FindingLevel {
 /// most urgent stands first. What `names` holds stands in brackets.
 ///
 /// Critical: `disk_full`, `disk_hangs`, `records_lost`, `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
-/// `removed_from_pair`, `pair_made_anew`, `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
+/// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
+/// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
 /// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
+/// `cluster_node_down`, `cluster_node_disk`, `cluster_node_damaged`, `cluster_node_rolled_back`, `cluster_node_behind` \[the nodes, each\],
+/// `cluster_too_small`, `cluster_zone_majority` \[the zone\],
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
 /// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
 /// `certificate_ends`, `ca_certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
@@ -35,7 +38,7 @@ pub(crate) enum FindingLevel {
 /// `syslog_failing` \[the host\], `integrations_paused` \[bots and webhooks\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
-/// `records_set_aside`, `state_rebuilt`, `write_cut_off`.
+/// `cluster_syncing` \[nodes\], `cluster_changing`, `cluster_node_drained` \[the nodes\], `records_set_aside`, `state_rebuilt`, `write_cut_off`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FindingCode {
@@ -57,6 +60,10 @@ pub enum FindingCode {
     RemovedFromPair,
     /// The pair was made anew without this node.
     PairMadeAnew,
+    /// This node reaches no leader with a majority.
+    ClusterReadOnly,
+    /// The other nodes refuse this one.
+    ClusterRefused,
     /// The disk has damaged the operation log.
     LogDamaged,
     /// Files that messages refer to are missing or damaged, and could not be repaired.
@@ -73,6 +80,20 @@ pub enum FindingCode {
     NoAutomaticFailover,
     /// The witness is not heard, so nobody would take over by itself.
     WitnessSilent,
+    /// Nodes of the cluster do not respond.
+    ClusterNodeDown,
+    /// Their disk is full or does not respond.
+    ClusterNodeDisk,
+    /// Their log is damaged.
+    ClusterNodeDamaged,
+    /// They returned with less than they had acknowledged.
+    ClusterNodeRolledBack,
+    /// They have been catching up for too long.
+    ClusterNodeBehind,
+    /// The cluster has fewer than three nodes.
+    ClusterTooSmall,
+    /// One zone has a majority of the voters.
+    ClusterZoneMajority,
     /// A directory refuses the service account, so none of its people gets in.
     DirectoryAccountRefused,
     /// A directory cannot be used, for another reason.
@@ -161,6 +182,12 @@ pub enum FindingCode {
     CatchingUp,
     /// The nodes of the pair copy files to each other.
     CopyingFiles,
+    /// Nodes of the cluster copy records or files from the others.
+    ClusterSyncing,
+    /// The voters of the cluster are being changed.
+    ClusterChanging,
+    /// A node of the cluster is drained.
+    ClusterNodeDrained,
     /// Something is restored from a backup.
     Restoring,
     /// What only a returned node had is proposed again.
@@ -193,7 +220,12 @@ impl FindingCode {
     pub(crate) const fn is_work(self) -> bool {
         matches!(
             self,
-            Self::SwitchingOver | Self::CatchingUp | Self::CopyingFiles | Self::Restoring | Self::ProposingAgain
+            Self::SwitchingOver
+                | Self::CatchingUp
+                | Self::CopyingFiles
+                | Self::ClusterSyncing
+                | Self::Restoring
+                | Self::ProposingAgain
         )
     }
 

@@ -1,6 +1,7 @@
 //! The overview: whether all is well, and if not, what comes first. Everything is taken from the parts of the server that judge it: the pair,
 //! the backups, the disk, the certificate, the log. Must never judge the same thing a second time.
 
+mod cluster;
 mod data;
 mod facts;
 mod finding;
@@ -60,7 +61,7 @@ pub(crate) struct Overview {
     findings: Vec<Finding>,
     /// What makes a new server a safe one.
     steps: Vec<FirstStep>,
-    /// Whether every acknowledged message and every file is on two machines.
+    /// Whether every acknowledged message and every file is on both nodes of a pair, or on all voters of a cluster.
     protected: bool,
     /// How far the files are on both machines of a pair.
     files: holdfast_replication::PairFiles,
@@ -160,7 +161,7 @@ impl Overview {
     /// # Errors
     /// While the server ends, and when the state cannot be read.
     pub(crate) async fn of(app: &AdminState, asked: Option<WebAddress>) -> Result<Self, ApiError> {
-        let pair = app.pair.status().await.ok_or(ProposeError::Stopping)?;
+        let pair = app.group.status().await.ok_or(ProposeError::Stopping)?;
         // All accounts are gone through.
         app.look(move |app| Ok(Self::from(Facts::gather(app, (pair, asked), now_ms())?))).await
     }

@@ -52,7 +52,8 @@ fn name(pair: &PairStatus, active: bool) -> String {
 /// What the pair says first.
 fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
     let (code, text) = match pair.condition {
-        PairCondition::Alone | PairCondition::Protected(None) => return None,
+        // A cluster has findings of its own.
+        PairCondition::Alone | PairCondition::Protected(None) | PairCondition::Cluster(_) => return None,
         PairCondition::Stuck | PairCondition::StandsAside => return Some(disk_hangs()),
         PairCondition::Protected(Some(why)) => return Some(no_failover(pair, why)),
         PairCondition::Exposed(why) => return Some(exposed(pair, why, now_ms)),

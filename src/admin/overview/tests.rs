@@ -78,6 +78,7 @@ fn well() -> Facts {
         now_ms: NOW,
         role: Role::Active,
         pair: pair(PairCondition::Protected(None)),
+        cluster: None,
         disk: DiskState { free_bytes: 50, total_bytes: 100, reserve_bytes: 2, accepting: true },
         full_ms: None,
         certificate: Some(certificate(300, false)),

@@ -18,7 +18,7 @@ use holdfast_core::rows::Role;
 use holdfast_services::actions::Caller;
 use holdfast_services::actions::import::{Listed, Person};
 use parking_lot::Mutex;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use utoipa::ToSchema;
@@ -69,6 +69,41 @@ impl Job {
     }
 }
 
+/// The jobs of one node, as they concern one admin.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct JobSummary {
+    /// When the admin's latest job started, in Unix milliseconds.
+    pub(super) started_ms: Option<u64>,
+    /// A job of any admin is running.
+    pub(crate) is_running: bool,
+    has_unsaved_passwords: bool,
+}
+
+impl JobSummary {
+    fn of(jobs: &BTreeMap<UserId, Job>, user: UserId, role: Role) -> Self {
+        let own = jobs.get(&user);
+        Self {
+            started_ms: own.map(|job| job.status.started_ms),
+            is_running: jobs.values().any(Job::is_running),
+            has_unsaved_passwords: own
+                .is_some_and(|job| job.role <= role && job.result.iter().any(ImportReport::has_passwords)),
+        }
+    }
+
+    /// Refuses if these jobs stand in the way of a new one.
+    pub(crate) fn admit_new(&self) -> Result<(), ApiError> {
+        if self.is_running {
+            return Err(ApiError::new(StatusCode::CONFLICT, "import_running", "Another import is running."));
+        }
+        if self.has_unsaved_passwords {
+            let title = "The initial passwords of your last import have not been saved.";
+            return Err(ApiError::new(StatusCode::CONFLICT, "import_passwords_unsaved", title)
+                .with_hint("open the import page, or run `holdfast user import --result`"));
+        }
+        Ok(())
+    }
+}
+
 /// The latest import of each admin on this node. One runs at a time. Clones share it.
 #[derive(Clone, Default)]
 pub(crate) struct ImportJobs(Arc<Mutex<BTreeMap<UserId, Job>>>);
@@ -81,14 +116,7 @@ impl ImportJobs {
         let people: Vec<Person> = listed.people.into_iter().filter(|one| !one.exists || one.new_password).collect();
         let passwords = initial_passwords(app, &people)?;
         let mut jobs = self.0.lock();
-        if jobs.values().any(Job::is_running) {
-            return Err(ApiError::new(StatusCode::CONFLICT, "import_running", "Another import is running."));
-        }
-        if jobs.get(&user).is_some_and(|job| job.role <= role && job.result.iter().any(ImportReport::has_passwords)) {
-            let title = "The initial passwords of your last import have not been saved.";
-            return Err(ApiError::new(StatusCode::CONFLICT, "import_passwords_unsaved", title)
-                .with_hint("open the import page, or run `holdfast user import --result`"));
-        }
+        JobSummary::of(&jobs, user, role).admit_new()?;
         let status = ImportJob {
             state: WorkState::Running,
             file: import.file.clone(),
@@ -103,6 +131,11 @@ impl ImportJobs {
         jobs.insert(user, Job { status, role, created: 0, result, cancel: cancel.clone() });
         tokio::spawn(Run { app: app.clone(), jobs: self.clone(), import, people, passwords, cancel }.run());
         Ok(())
+    }
+
+    /// This node's jobs, as they concern an admin with this role.
+    pub(super) fn summary(&self, user: UserId, role: Role) -> JobSummary {
+        JobSummary::of(&self.0.lock(), user, role)
     }
 
     /// The caller's latest import.

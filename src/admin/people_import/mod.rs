@@ -1,5 +1,6 @@
 //! Importing people: what the synchronous route and the background job share.
 
+pub(crate) mod cluster;
 mod job;
 mod report;
 

@@ -49,6 +49,15 @@ mod tests {
         let all = router::<false>().into_openapi().paths.paths.into_keys().map(|path| format!("/api/v1{path}"));
         let answered: Vec<String> = all.filter(|path| is_of_every_node(path)).collect();
         let own = [
+            "cluster",
+            "cluster/conversion",
+            "cluster/drain",
+            "cluster/invitations",
+            "cluster/preferred-zone",
+            "cluster/recovery",
+            "cluster/remove",
+            "cluster/transfer",
+            "cluster/zone",
             "files/check",
             "log/check",
             "pair/invitations",

@@ -1,10 +1,10 @@
-//! What the other data node has measured: asked for once a minute, in the words in which people ask. After a cut, all that is missing.
+//! What the other data nodes have measured: asked for once a minute, in the words in which people ask. After a cut, all that is missing.
 
 use std::time::Duration;
 
 use holdfast_base::clock::now_ms;
 use holdfast_core::failover::Member;
-use holdfast_replication::{PairHandle, Question};
+use holdfast_replication::{Group, Question};
 
 use super::FigureKeeper;
 use super::history::Span;
@@ -13,23 +13,24 @@ use super::ring::{HOUR_MS, MINUTE_MS, Step};
 use super::series::Figures;
 
 impl FigureKeeper {
-    pub(super) async fn fetch(&self, pair: &PairHandle) {
+    pub(super) async fn fetch(&self, group: &Group) {
         let mut minute = tokio::time::interval(Duration::from_millis(MINUTE_MS));
         minute.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             minute.tick().await;
-            let Some(other) = pair.other_data() else { continue };
-            if let Err(why) = self.fetch_from(pair, other).await {
-                // The status tells of a node that is away; what is missing is asked for when it is back.
-                tracing::debug!(other, why, "the figures of the other node are not known");
+            for other in group.peers() {
+                if let Err(why) = self.fetch_from(group, other).await {
+                    // The status tells of a node that is away; what is missing is asked for when it is back.
+                    tracing::debug!(other, why, "the figures of another node are not known");
+                }
             }
         }
     }
 
-    async fn fetch_from(&self, pair: &PairHandle, other: Member) -> Result<(), String> {
+    async fn fetch_from(&self, group: &Group, other: Member) -> Result<(), String> {
         for span in self.missing(other, now_ms()) {
             let path = format!("/api/v1/admin/figures?from_ms={}&to_ms={}", span.start, span.end);
-            let answer = pair.ask(other, Question::of_node(path)).await.map_err(|error| format!("{error:?}"))?;
+            let answer = group.ask(other, Question::of_node(path)).await.map_err(|error| format!("{error:?}"))?;
             if answer.status != 200 {
                 return Err(format!("it answers with status {}", answer.status));
             }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
 use holdfast_base::ops::metrics::process_figures;
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_services::realtime::Hub;
 use holdfast_store::node::Node;
 use holdfast_store::oplog::Syncs;
@@ -23,7 +23,7 @@ pub struct Sources {
     /// The node.
     pub node: Node,
     /// The pair.
-    pub pair: PairHandle,
+    pub group: Group,
     /// Who is there.
     pub hub: Hub,
     /// The data disk.
@@ -51,7 +51,7 @@ impl FigureKeeper {
         tokio::select! {
             () = shutdown.cancelled() => {}
             () = self.measure(&sources) => {}
-            () = self.fetch(&sources.pair) => {}
+            () = self.fetch(&sources.group) => {}
         }
     }
 
@@ -64,9 +64,9 @@ impl FigureKeeper {
             if next.at_ms == begun.at_ms {
                 continue;
             }
-            let lag = match sources.pair.other_data() {
-                Some(_) => sources.pair.status().await.map(|status| status.lag_records),
-                None => None,
+            let lag = match sources.group.peers().is_empty() {
+                false => sources.group.status().await.map(|status| status.lag_records),
+                true => None,
             };
             let messages = self.0.written.swap(0, Ordering::Relaxed);
             let minute = Record::new(begun.at_ms, 1)

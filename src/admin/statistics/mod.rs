@@ -31,13 +31,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use holdfast_base::clock::now_ms;
 use holdfast_core::event::Event;
 use holdfast_core::failover::Member;
+use holdfast_replication::is_cluster_node;
 use holdfast_store::node::Published;
 use parking_lot::Mutex;
 
 pub use measure::Sources;
 pub use series::{FigurePoint, FigureSeries, Figures};
 
-use crate::limits::{FIGURE_MEMBERS_MAX, FIGURE_MESSAGE_LATE_MS_MAX, FORECAST_DAYS};
+use crate::limits::{FIGURE_CLUSTER_MEMBERS_MAX, FIGURE_MEMBERS_MAX, FIGURE_MESSAGE_LATE_MS_MAX, FORECAST_DAYS};
 use files::Files;
 use history::{History, Span};
 use record::Record;
@@ -50,6 +51,8 @@ pub struct FigureKeeper(Arc<Kept>);
 struct Kept {
     /// This node.
     member: Member,
+    /// Of how many members the figures are kept.
+    members_max: usize,
     known: Mutex<BTreeMap<Member, History>>,
     /// Held for as long as the disk takes: never by whoever only looks.
     files: Mutex<Files>,
@@ -61,8 +64,10 @@ impl FigureKeeper {
     /// The history in the data directory `data`, which is not read yet.
     #[must_use]
     pub fn new(data: &Path, member: Member) -> Self {
+        let members_max = if is_cluster_node(data) { FIGURE_CLUSTER_MEMBERS_MAX } else { FIGURE_MEMBERS_MAX };
         Self(Arc::new(Kept {
             member,
+            members_max,
             known: Mutex::new(BTreeMap::from([(member, History::new(&[], &[]))])),
             files: Mutex::new(Files::new(data.join("figures"))),
             written: AtomicU64::new(0),
@@ -137,7 +142,7 @@ impl FigureKeeper {
 
     /// Who makes room for a new member: whoever was heard of longest ago.
     fn one_too_many(&self, known: &BTreeMap<Member, History>, new: Member) -> Option<Member> {
-        if known.contains_key(&new) || known.len() < FIGURE_MEMBERS_MAX {
+        if known.contains_key(&new) || known.len() < self.0.members_max {
             return None;
         }
         let others = known.iter().filter(|(member, _)| **member != self.0.member);

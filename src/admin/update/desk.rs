@@ -10,8 +10,8 @@ use holdfast_base::ops::disk::free_bytes;
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::command::{Actor, Command, Envelope, LEVEL, UpdateAct};
 use holdfast_core::refusal::RefusalCode;
-use holdfast_replication::{PairHandle, level_held};
-use holdfast_store::node::{Node, ProposeError, Role};
+use holdfast_replication::{Group, level_held};
+use holdfast_store::node::{Node, ProposeError};
 use parking_lot::Mutex;
 use tokio::task::spawn_blocking;
 
@@ -31,7 +31,7 @@ pub struct UpdateParts {
     /// The node.
     pub node: Node,
     /// The pair.
-    pub pair: PairHandle,
+    pub group: Group,
     /// The backups.
     pub backups: BackupService,
     /// Where new versions are looked for; empty: nowhere.
@@ -137,6 +137,16 @@ impl Updates {
         Err(Trouble::new("update_not_managed", text))
     }
 
+    /// A cluster is updated node by node with the installer.
+    fn refuse_in_cluster(&self) -> Result<(), Trouble> {
+        if !self.parts.node.is_clustered() {
+            return Ok(());
+        }
+        let text = "a cluster is updated one node at a time, followers first: run `install.sh --upgrade FILE` on a node, and wait \
+                    until `holdfast cluster status` says protected before the next one";
+        Err(Trouble::new("update_in_cluster", text))
+    }
+
     /// How updates stand.
     pub(crate) async fn view(&self) -> UpdateView {
         let pair = self.pair_now().await;
@@ -156,8 +166,8 @@ impl Updates {
         let state = self.state();
         let before = state.as_ref().and_then(|state| self.way_back(state));
         // After a rollback the pair is held at this version's own level, which holds nothing back.
-        let held = self.parts.pair.settings().to_update().level_held;
-        let holds = self.parts.node.role() == Role::Active && held.is_some_and(|held| held < LEVEL);
+        let held = self.parts.group.settings().to_update().level_held;
+        let holds = self.parts.node.serves() && held.is_some_and(|held| held < LEVEL);
         UpdateView {
             version: self.own.version.clone(),
             build: self.own.build.clone(),
@@ -191,6 +201,7 @@ impl Updates {
 
     /// Begins to take a bundle in.
     pub(crate) fn upload(&self) -> Result<Upload, Trouble> {
+        self.refuse_in_cluster()?;
         let places = self.places()?;
         self.is_free()?;
         Upload::begin(places)
@@ -228,9 +239,9 @@ impl Updates {
     }
 
     async fn pair_now(&self) -> PairNow {
-        let status = self.parts.pair.status().await;
+        let status = self.parts.group.status().await;
         PairNow {
-            other: self.parts.pair.other_data(),
+            other: self.parts.group.other_data(),
             protected: status.as_ref().is_some_and(|status| status.protected),
             summary: status.map(|status| status.summary).unwrap_or_default(),
         }
@@ -279,7 +290,7 @@ impl Updates {
     }
 
     fn backup(&self, pair: &PairNow) -> Result<String, Trouble> {
-        if pair.other.is_some() && self.parts.node.role() != Role::Active {
+        if pair.other.is_some() && !self.parts.node.serves() {
             return Ok("not needed: the active node has all data".to_owned());
         }
         match self.targets().as_slice() {
@@ -293,8 +304,9 @@ impl Updates {
 
     /// On a pair the standby comes first.
     fn turn(&self, release: &Release, pair: &PairNow) -> Result<String, Trouble> {
+        self.refuse_in_cluster()?;
         let Some(other) = pair.other else { return Ok("this is a single server".to_owned()) };
-        if self.parts.node.role() != Role::Active {
+        if !self.parts.node.serves() {
             return Ok("this is the standby, which is updated first".to_owned());
         }
         if !pair.protected {
@@ -318,6 +330,7 @@ impl Updates {
 
     /// Begins to install the version that waits. Everything that can be refused is refused here.
     pub(crate) async fn begin(&self, actor: Actor, wish: Wish) -> Result<(), Refused> {
+        self.refuse_in_cluster()?;
         self.places()?;
         self.is_free()?;
         self.ask_peer().await;
@@ -367,7 +380,7 @@ impl Updates {
             by: actor.user,
             level: self.parts.node.level(),
             // The members of a pair agree on what they hold.
-            holds_level: self.parts.pair.settings().version() == 0,
+            holds_level: self.parts.group.settings().version() == 0,
         }
     }
 
@@ -402,7 +415,7 @@ impl Updates {
                 });
                 let failed = updates.run.lock().clone();
                 if let Some(run) = failed
-                    && updates.parts.node.role() == Role::Active
+                    && updates.parts.node.serves()
                     && let Err(error) = updates.note_if_possible(&Actor::system(), UpdateAct::Failed, &run).await
                 {
                     tracing::warn!(?error, "the audit trail does not tell of this");
@@ -415,31 +428,31 @@ impl Updates {
     /// The active writes into the audit trail what begins, and lets the pair hold the level of its rules, so that the way back stays
     /// open.
     async fn write_down(&self, (actor, what): (&Actor, UpdateAct), run: &Run) -> Result<(), ProposeError> {
-        if self.parts.node.role() != Role::Active {
+        if !self.parts.node.serves() {
             tracing::info!(act = what.action(), from = run.from, to = run.to, "an update of this standby begins");
             return Ok(());
         }
-        let (pair, level) = (&self.parts.pair, self.parts.node.level());
+        let (group, level) = (&self.parts.group, self.parts.node.level());
         // The files only know the latest run: the end of the one before must be in the trail by now.
         if let Some(state) = self.state() {
-            self.tell(pair.member(), &state.run).await;
+            self.tell(group.member(), &state.run).await;
         }
-        let settings = pair.settings();
+        let settings = group.settings();
         if what == UpdateAct::Begin && settings.version() > 0 && settings.to_update().level_held.is_none() {
-            self.propose(actor, Command::UpdatePair(pair.change(|update| update.level_held = Some(level)))).await?;
+            self.propose(actor, Command::UpdatePair(group.change(|update| update.level_held = Some(level)))).await?;
         }
         // The standby is back at the old level and keeps the pair there. Version 0.1.0 would report a leftover hold as a problem.
-        let other = pair.other_data().and_then(|other| settings.member(other));
+        let other = group.other_data().and_then(|other| settings.member(other));
         let is_spare = settings.to_update().level_held.zip(other).is_some_and(|(held, other)| other.level <= held);
         if what == UpdateAct::Back && is_spare {
-            self.propose(actor, Command::UpdatePair(pair.change(|update| update.level_held = None))).await?;
+            self.propose(actor, Command::UpdatePair(group.change(|update| update.level_held = None))).await?;
         }
         self.note_if_possible(actor, what, run).await
     }
 
     /// A member of the pair may be too old for the act: then this node's own log tells of it.
     async fn note_if_possible(&self, actor: &Actor, what: UpdateAct, run: &Run) -> Result<(), ProposeError> {
-        match self.note(actor, (what, self.parts.pair.member()), run).await {
+        match self.note(actor, (what, self.parts.group.member()), run).await {
             Err(ProposeError::Refused(refusal)) if refusal.code == RefusalCode::UpgradePending => {
                 tracing::warn!(
                     act = what.action(),
@@ -467,7 +480,7 @@ impl Updates {
     /// Makes the backup, says what is wanted, and waits until the helper has taken it over.
     async fn carry_out(&self, wanted: Wanted, backup: bool) -> Result<(), Trouble> {
         let places = self.places()?;
-        if backup && self.parts.node.role() == Role::Active {
+        if backup && self.parts.node.serves() {
             self.change(|run| run.step = Step::BackingUp);
             self.back_up().await?;
         }
@@ -522,10 +535,10 @@ impl Updates {
         self.is_free()?;
         let state = self.state();
         let back = state.as_ref().and_then(|state| self.way_back(state));
-        let (node, pair) = (&self.parts.node, &self.parts.pair);
-        let (settings, is_active) = (pair.settings(), node.role() == Role::Active);
+        let (node, group) = (&self.parts.node, &self.parts.group);
+        let (settings, is_active) = (group.settings(), node.serves());
         if is_active && settings.to_update().level_held.is_some() {
-            self.propose(&actor, Command::UpdatePair(pair.change(|update| update.level_held = None))).await?;
+            self.propose(&actor, Command::UpdatePair(group.change(|update| update.level_held = None))).await?;
         }
         let (Some(state), Some(back)) = (&state, back) else { return Ok(()) };
         if is_active {

@@ -7,7 +7,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, ViewExt as _};
 use holdfast_replication::{Question, one_line};
-use holdfast_store::node::{ProposeError, Role};
+use holdfast_store::node::ProposeError;
 use parking_lot::Mutex;
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;
@@ -36,9 +36,9 @@ impl Updates {
             return;
         }
         loop {
-            if self.parts.node.role() == Role::Active {
+            if self.parts.node.serves() {
                 if let Some(state) = self.state() {
-                    self.tell(self.parts.pair.member(), &state.run).await;
+                    self.tell(self.parts.group.member(), &state.run).await;
                 }
                 if let Some((member, run)) = self.ask_peer().await {
                     self.tell(member, &run).await;
@@ -53,9 +53,9 @@ impl Updates {
 
     /// Asks the other data node which version it runs; gives its latest update.
     pub(super) async fn ask_peer(&self) -> Option<(u16, Run)> {
-        let member = self.parts.pair.other_data()?;
+        let member = self.parts.group.other_data()?;
         let question = Question::of_node("/api/v1/admin/update".to_owned());
-        let answer = self.parts.pair.ask(member, question).await.ok();
+        let answer = self.parts.group.ask(member, question).await.ok();
         let said: Value = answer.and_then(|answer| serde_json::from_slice(&answer.body).ok()).unwrap_or_default();
         *self.peer.lock() = said["version"].as_str().map(|version| Peer { member, version: version.to_owned() });
         // A later version may have other steps.

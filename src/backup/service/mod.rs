@@ -35,7 +35,7 @@ use holdfast_core::backups::defaults;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, BackupTarget, Backups};
 use holdfast_core::view::{ViewError, ViewExt as _};
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
@@ -70,7 +70,7 @@ pub struct BackupOptions {
     /// The node whose state is backed up.
     pub node: Node,
     /// The pair, which says who does the work.
-    pub pair: PairHandle,
+    pub pair: Group,
     /// The node's files.
     pub blobs: BlobStore,
     /// The data directory.
@@ -427,7 +427,11 @@ impl BackupService {
     async fn tick(&self) -> Result<(), ViewError> {
         let now = now_ms();
         let Some(pair) = self.0.options.pair.status().await else { return Ok(()) };
-        let duty = PairFacts::of(&pair, now).duty();
+        let duty = match self.0.options.pair.cluster() {
+            Some(cluster) if cluster.makes_backups() => Duty::Here("the leader has named this node"),
+            Some(_) => Duty::Elsewhere("another node of the cluster makes the backups"),
+            None => PairFacts::of(&pair, now).duty(),
+        };
         self.take_duty(duty);
         let (settings, organisation) = (self.settings()?, self.organisation()?);
         let (plan, _) = Plan::new(&settings, &organisation.time_zone);

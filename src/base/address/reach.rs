@@ -33,7 +33,14 @@ pub struct Reach(Arc<Known>);
 struct Known {
     options: ReachOptions,
     /// What the organisation says.
-    said: ArcSwapOption<WebAddress>,
+    said: ArcSwapOption<Said>,
+}
+
+#[derive(Debug)]
+struct Said {
+    address: WebAddress,
+    /// Clients that fail over can use it to reach this node.
+    leads_here: bool,
 }
 
 impl Reach {
@@ -45,7 +52,13 @@ impl Reach {
 
     /// Notes the address that the organisation says people use; none when it says none, or another member's.
     pub fn set_said(&self, said: Option<WebAddress>) {
-        self.0.said.store(said.map(Arc::new));
+        self.0.said.store(said.map(|address| Arc::new(Said { address, leads_here: true })));
+    }
+
+    /// Notes an address of the organisation that may lead to other nodes. It is in links and in the certificate, but this node keeps
+    /// its own address.
+    pub fn set_shared(&self, address: WebAddress) {
+        self.0.said.store(Some(Arc::new(Said { address, leads_here: false })));
     }
 
     /// The configured address.
@@ -135,14 +148,15 @@ impl Reach {
     /// What somebody has said: the configuration, else the organisation.
     #[must_use]
     pub fn told(&self) -> Option<WebAddress> {
-        let said = || self.0.said.load().as_deref().cloned();
+        let said = || self.0.said.load().as_deref().map(|said| said.address.clone());
         self.configured().cloned().or_else(said)
     }
 
     /// What the pair tells clients of this node. Without anybody's word it is the host that the other members know.
     #[must_use]
     pub fn of_node(&self) -> WebAddress {
-        self.told().or_else(|| self.of_pair()).unwrap_or_else(|| self.first_own())
+        let said = || self.0.said.load().as_deref().filter(|said| said.leads_here).map(|said| said.address.clone());
+        self.configured().cloned().or_else(said).or_else(|| self.of_pair()).unwrap_or_else(|| self.first_own())
     }
 
     fn of_pair(&self) -> Option<WebAddress> {
@@ -155,7 +169,7 @@ impl Reach {
     #[must_use]
     pub fn hosts(&self) -> Vec<String> {
         let mut hosts: Vec<String> = self.own().iter().map(|own| own.host().to_owned()).collect();
-        hosts.push(self.of_node().host().to_owned());
+        hosts.extend(self.told().into_iter().chain([self.of_node()]).map(|address| address.host().to_owned()));
         hosts.sort_unstable();
         hosts.dedup();
         hosts

@@ -110,7 +110,9 @@ pub(crate) fn parse_filter(filter: &str) -> Result<EnvFilter, LoggingError> {
         let unknown: String = unknown.chars().take(80).collect();
         return Err(error(format!("{unknown:?} is neither a level nor a module")));
     }
-    let directives: Vec<String> = directives.into_iter().flat_map(with_current_targets).collect();
+    // The Raft engine logs every step and every missed heartbeat; what matters of it is logged by `holdfast::cluster`.
+    let engine = (!filter.contains("openraft")).then(|| "openraft=off".to_owned());
+    let directives: Vec<String> = directives.into_iter().flat_map(with_current_targets).chain(engine).collect();
     EnvFilter::try_new(directives.join(",")).map_err(|reason| error(reason.to_string()))
 }
 
@@ -148,11 +150,12 @@ fn is_module(target: &str) -> bool {
 /// Modules below `holdfast::` that are not in [`TARGETS`].
 const ROOT_MODULES: &str = "cli core limits server version web";
 /// The workspace's crates, without `holdfast_`.
-const CRATES: &str = "admin api backup base bench core limits media replication search services store targets";
+const CRATES: &str =
+    "admin api backup base bench cluster core limits media peer replication search services store targets";
 /// Libraries that a filter may name.
 const LIBRARIES: &str = "axum calamine globset h2 hyper hyper_util jiff ldap3 lettre mio opendal opendal_core opendal_layer_retry \
     opendal_service_fs opendal_service_s3 reqsign reqsign_aws_core reqsign_aws_v4 reqsign_core russh russh_sftp rustls self_update sled \
-    tantivy tokio tokio_rustls tokio_tungstenite tokio_util tower tungstenite ureq ureq_proto";
+    openraft tantivy tokio tokio_rustls tokio_tungstenite tokio_util tower tungstenite ureq ureq_proto";
 
 /// Where the log targets below `holdfast::` are in the workspace. Filters name them without their crate.
 const TARGETS: &[(&str, &str)] = &[
@@ -169,6 +172,7 @@ const TARGETS: &[(&str, &str)] = &[
     ("backup::workers", "holdfast_base::workers"),
     ("bench", "holdfast_bench"),
     ("blobs", "holdfast_base::blobs"),
+    ("cluster", "holdfast_cluster"),
     ("config", "holdfast_base::config"),
     ("directory", "holdfast_services::directory"),
     ("figures", "holdfast_admin::statistics"),
@@ -186,6 +190,11 @@ const TARGETS: &[(&str, &str)] = &[
     ("projection", "holdfast_store::projection"),
     ("realtime", "holdfast_services::realtime"),
     ("replication", "holdfast_replication"),
+    ("replication::invite", "holdfast_peer::invite"),
+    ("replication::link", "holdfast_peer::link"),
+    ("replication::net", "holdfast_peer::net"),
+    ("replication::pki", "holdfast_peer::pki"),
+    ("replication::wire", "holdfast_peer::wire"),
     ("search", "holdfast_search"),
     ("syslog", "holdfast_services::syslog"),
     ("tls", "holdfast_base::tls"),

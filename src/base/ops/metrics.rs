@@ -35,7 +35,7 @@ pub const DELIVERIES_TOTAL: &str = "holdfast_deliveries_total";
 pub const SLOW_SESSIONS_TOTAL: &str = "holdfast_slow_sessions_total";
 /// State hashes that differ from the recorded ones (counter); anything but 0 is an alarm.
 pub const STATE_MISMATCHES_TOTAL: &str = "holdfast_state_mismatches_total";
-/// 1 on the active node, 0 on a standby (gauge).
+/// 1 on the active node of a pair, and on every serving node of a cluster (gauge).
 pub const ACTIVE: &str = "holdfast_active";
 /// Number of the highest epoch that the node has seen (gauge).
 pub const EPOCH: &str = "holdfast_epoch";
@@ -45,6 +45,16 @@ pub const PAIR_PROTECTED: &str = "holdfast_pair_protected";
 pub const PAIR_FILES_PENDING: &str = "holdfast_pair_files_pending";
 /// Their bytes (gauge).
 pub const PAIR_FILES_PENDING_BYTES: &str = "holdfast_pair_files_pending_bytes";
+/// 1 while three or five voters are in sync and have every file (gauge). Like the next four, only in a cluster.
+pub const CLUSTER_PROTECTED: &str = "holdfast_cluster_protected";
+/// 1 on the leader (gauge).
+pub const CLUSTER_LEADER: &str = "holdfast_cluster_leader";
+/// Voters of the cluster (gauge).
+pub const CLUSTER_VOTERS: &str = "holdfast_cluster_voters";
+/// Voters that are in sync and have every file, as this node sees them (gauge).
+pub const CLUSTER_VOTERS_IN_SYNC: &str = "holdfast_cluster_voters_in_sync";
+/// How many more voters may fail before writing stops (gauge).
+pub const CLUSTER_TOLERATED_FAILURES: &str = "holdfast_cluster_tolerated_failures";
 /// Referenced files that are missing or damaged on this node and could not be repaired (gauge).
 pub const FILES_MISSING: &str = "holdfast_files_missing";
 /// Records that the standby is behind (gauge).
@@ -110,7 +120,7 @@ const fn metric(name: &'static str, kind: Kind, unit: Unit, help: &'static str) 
 }
 
 /// The table. A metric that is not here does not exist.
-const METRICS: [Metric; 37] = [
+const METRICS: [Metric; 42] = [
     metric(LOG_FSYNC_SECONDS, Kind::Histogram(&LATENCY_BUCKETS_SECONDS), Unit::Seconds, "Time of one log fsync."),
     metric(COMMIT_BATCH_ENTRIES, Kind::Histogram(&BATCH_BUCKETS_ENTRIES), Unit::Count, "Entries in one commit batch."),
     metric(
@@ -131,7 +141,7 @@ const METRICS: [Metric; 37] = [
     metric(DELIVERIES_TOTAL, Kind::Counter, Unit::Count, "Events handed to sessions."),
     metric(SLOW_SESSIONS_TOTAL, Kind::Counter, Unit::Count, "Sessions ended because they read too slowly."),
     metric(STATE_MISMATCHES_TOTAL, Kind::Counter, Unit::Count, "State hashes unlike the recorded ones: an alarm."),
-    metric(ACTIVE, Kind::Gauge, Unit::Count, "1 on the active node, 0 on a standby."),
+    metric(ACTIVE, Kind::Gauge, Unit::Count, "1 on the active node of a pair, and on every serving node of a cluster."),
     metric(EPOCH, Kind::Gauge, Unit::Count, "Number of the highest epoch seen."),
     metric(
         PAIR_PROTECTED,
@@ -152,6 +162,11 @@ const METRICS: [Metric; 37] = [
         Unit::Count,
         "Files that are missing or damaged here and could not be repaired.",
     ),
+    metric(CLUSTER_PROTECTED, Kind::Gauge, Unit::Count, "1 while three or five voters have every record and file."),
+    metric(CLUSTER_LEADER, Kind::Gauge, Unit::Count, "1 on the leader of a cluster."),
+    metric(CLUSTER_VOTERS, Kind::Gauge, Unit::Count, "Voters of the cluster."),
+    metric(CLUSTER_VOTERS_IN_SYNC, Kind::Gauge, Unit::Count, "Voters that are in sync and have every file."),
+    metric(CLUSTER_TOLERATED_FAILURES, Kind::Gauge, Unit::Count, "Voters that may still fail before writing stops."),
     metric(REPLICATION_LAG_RECORDS, Kind::Gauge, Unit::Count, "Records that the standby is behind."),
     metric(HTTP_REQUESTS_TOTAL, Kind::Counter, Unit::Count, "HTTP requests by route, method and status."),
     metric(NOT_ACTIVE_TOTAL, Kind::Counter, Unit::Count, "Requests answered not_active: the other node is active."),

@@ -2,6 +2,8 @@
 
 mod abuse;
 mod backup;
+mod compare_failover;
+mod compare_send;
 mod directory;
 mod failover;
 mod fanout;
@@ -18,10 +20,13 @@ use std::rc::Rc;
 
 use tokio::sync::Notify;
 
+use super::check::{self, Watched};
+use super::comparison::Comparison;
 use super::crew::Crew;
 use super::error::BenchError;
 use super::machine::{self, Machine};
 use super::progress::Progress;
+use super::reference::{Kind, Reference, search_path};
 use super::report::BenchReport;
 use super::server::{NewChannel, Person, Target};
 use super::station::{Body, Plan};
@@ -43,11 +48,10 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
     if options.scenario == Scenario::Backup {
         backup::check_room(options)?;
     }
-    let mut progress = Progress::stderr();
-    let target = Target::new(options, &mut progress).await?;
-    let machine = Machine::here(target.data());
-    let report = BenchReport::new(options.scenario.name().to_owned(), machine, options.to_json());
-    let mut run = Run { options, target, progress, report };
+    if options.is_comparison() {
+        return Box::pin(compare(options)).await;
+    }
+    let mut run = Run::start(options).await?;
     match options.scenario {
         Scenario::Send => Box::pin(send::run(&mut run)).await?,
         Scenario::Fanout => Box::pin(fanout::run(&mut run)).await?,
@@ -61,11 +65,42 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         Scenario::Import => Box::pin(import::run(&mut run)).await?,
         Scenario::Directory => Box::pin(directory::run(&mut run)).await?,
     }
-    let Run { mut target, mut report, .. } = run;
-    if let Err(error) = target.end().await {
-        report.errors += 1;
-        report.error_details.push(error.to_string());
+    Ok(run.finish().await)
+}
+
+/// What a comparison works with. Each of its cases starts its own servers.
+struct Compare<'a> {
+    options: &'a BenchOptions,
+    /// The other systems that were asked for and are installed.
+    references: Vec<Reference>,
+    progress: Progress,
+    report: BenchReport,
+    comparison: Comparison,
+}
+
+/// Measures several cases in turn.
+async fn compare(options: &BenchOptions) -> Result<BenchReport, BenchError> {
+    let machine = Machine::here(Some(&std::env::temp_dir()));
+    let report = BenchReport::new(options.scenario.name().to_owned(), machine, options.to_json());
+    let (mut comparison, mut references) = (Comparison::default(), Vec::new());
+    for kind in Kind::ALL.into_iter().filter(|kind| options.measures(kind.system())) {
+        match Reference::find(kind, &search_path()) {
+            Ok(reference) => {
+                comparison.versions.push(reference.version().await?);
+                references.push(reference);
+            }
+            Err(missing) => comparison.notes.push(missing),
+        }
     }
+    let mut compare = Compare { options, references, progress: Progress::stderr(), report, comparison };
+    if options.scenario == Scenario::Failover {
+        compare_failover::run(&mut compare).await;
+    } else {
+        compare_send::run(&mut compare).await;
+    }
+    let Compare { mut report, mut comparison, .. } = compare;
+    comparison.judge(options);
+    report.comparison = Some(comparison);
     Ok(report)
 }
 
@@ -126,7 +161,42 @@ impl Filler {
     }
 }
 
-impl Run<'_> {
+impl<'a> Run<'a> {
+    /// Finds or starts the server.
+    async fn start(options: &'a BenchOptions) -> Result<Self, BenchError> {
+        let mut progress = Progress::stderr();
+        let target = Box::pin(Target::new(options, &mut progress)).await?;
+        let machine = Machine::here(target.data());
+        let report = BenchReport::new(options.scenario.name().to_owned(), machine, options.to_json());
+        Ok(Self { options, target, progress, report })
+    }
+
+    /// Ends what was started.
+    async fn finish(mut self) -> BenchReport {
+        if let Err(error) = self.target.end().await {
+            self.report.add_error(error.to_string());
+        }
+        self.report
+    }
+
+    /// Reads all channels back, from every node of a cluster, and reports what the crew counted. Nothing may be under way.
+    async fn verify(&mut self, crew: &Crew, watched: &[Watched], body: Body) -> Result<(), BenchError> {
+        self.report.count(&crew.stats);
+        self.report.count_messages(&crew.stats);
+        let nodes = match self.target.cluster() {
+            Some(cluster) => {
+                cluster.in_sync(&mut self.progress).await?;
+                (0..cluster.count()).collect()
+            }
+            None => vec![self.target.nodes.current()],
+        };
+        for node in nodes {
+            self.target.nodes.prefer(node);
+            self.report.judge(check::channels(&self.target, watched, body, (&crew.books, &mut self.progress)).await?);
+        }
+        Ok(())
+    }
+
     /// The text to write, without a time in it.
     fn body(&self, bytes: usize) -> Body {
         Body { bytes: self.options.body_bytes.unwrap_or(bytes), timestamp: false }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use tokio::sync::Notify;
 
 use super::Run;
-use crate::check::{self, Watched};
+use crate::check::Watched;
 use crate::crew::Crew;
 use crate::error::BenchError;
 use crate::limits::{BENCH_BODY_BYTES, BENCH_FILL_WINDOW, BENCH_SEND_CLIENTS, BENCH_SEND_WINDOW};
@@ -80,12 +80,9 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     crew.drain(1, &mut run.progress).await;
     crew.leave().await;
     run.report.used(usage);
-    run.report.count(&crew.stats);
-    run.report.count_messages(&crew.stats);
     run.report.connections = Some(clients as u64);
     run.report.raw_body_bytes = Some(crew.stats.acknowledged.get() * body.bytes as u64);
     run.measure_disk();
     (run.report.rate_per_s, run.report.rate_of) = (Some(crew.stats.rates_per_s().0), "sends");
-    run.report.judge(check::channels(&run.target, &watched, body, (&crew.books, &mut run.progress)).await?);
-    Ok(())
+    run.verify(&crew, &watched, body).await
 }

@@ -19,6 +19,17 @@ impl Dated {
     pub const LEVEL: u32 = 4;
 }
 
+/// The node of a cluster at which a command was asked for. It stands behind the envelope, and tells that node whom to answer. Level 5.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct Via {
+    /// The node's number.
+    #[prost(uint32, tag = "190")]
+    pub node: u32,
+    /// Grows with each command of that node, also over restarts.
+    #[prost(uint64, tag = "191")]
+    pub ticket: u64,
+}
+
 impl Envelope {
     /// The same, with what [`Dated`] says behind it.
     ///
@@ -30,8 +41,8 @@ impl Envelope {
         if envelope.encoded_len() == payload.len() {
             return Ok((envelope, Dated::default()));
         }
-        let dated = Dated::decode(payload.clone())?;
-        let whole = envelope.encoded_len() + dated.encoded_len() == payload.len();
+        let (dated, via) = (Dated::decode(&payload[..])?, Via::decode(&payload[..])?);
+        let whole = envelope.encoded_len() + dated.encoded_len() + via.encoded_len() == payload.len();
         if whole { Ok((envelope, dated)) } else { Err(PayloadError::More) }
     }
 }

@@ -86,7 +86,7 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdatePair) -> Ruled<Reply
     }
     let mut members = command.members.clone();
     members.sort_by_key(|member| member.number);
-    check_members(&members)?;
+    check_members(&members, ctx.changes.row::<rows::Cluster>(Key::Cluster)?.is_some())?;
     if row.is_some() {
         check_numbers(&old, &members)?;
     }
@@ -128,12 +128,15 @@ pub fn row_after(old: &rows::Pair, command: &UpdatePair) -> rows::Pair {
 }
 
 /// What the members, in the order of their numbers, must be.
-fn check_members(members: &[PairMember]) -> Ruled<()> {
+fn check_members(members: &[PairMember], is_cluster: bool) -> Ruled<()> {
     let count = |kind: PairMemberKind| members.iter().filter(|member| member.kind == i32::from(kind)).count();
     let (data, witnesses) = (count(PairMemberKind::Data), count(PairMemberKind::Witness));
-    let counted = (1..=limits::PAIR_DATA_MEMBERS_MAX).contains(&data)
-        && witnesses <= limits::PAIR_WITNESSES_MAX
-        && data + witnesses == members.len();
+    let (data_max, witnesses_max) = if is_cluster {
+        (limits::CLUSTER_NODES_MAX, 0)
+    } else {
+        (limits::PAIR_DATA_MEMBERS_MAX, limits::PAIR_WITNESSES_MAX)
+    };
+    let counted = (1..=data_max).contains(&data) && witnesses <= witnesses_max && data + witnesses == members.len();
     let distinct = members.iter().zip(members.iter().skip(1)).all(|(one, next)| one.number != next.number);
     let mut prints = members.iter().enumerate();
     let own = prints.all(|(at, one)| members.iter().skip(at + 1).all(|other| one.fingerprint != other.fingerprint));

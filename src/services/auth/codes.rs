@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 use ring::hmac;
 
 use super::tries::Tries;
+use crate::gossip::{Gossip, Message, TryCounter};
 use crate::limits::{FACTOR_CLOCK_STEPS, FACTOR_RECOVERY_CODES, FACTOR_TRIES, FACTOR_TRIES_MINUTES};
 
 /// How long a code of the app lasts.
@@ -80,6 +81,7 @@ pub fn enrol(secret: &str, typed: &str, now_ms: u64) -> Option<Factor> {
 #[derive(Default)]
 pub struct Codes {
     tries: Tries,
+    gossip: Gossip,
     /// By user: the step of the last code, if that was right but for the clock.
     far: Mutex<HashMap<u64, u64>>,
     /// The latest codes that were taken without the log, by user.
@@ -92,6 +94,22 @@ fn is_same(one: &UseFactor, other: &UseFactor) -> bool {
 }
 
 impl Codes {
+    /// A judge that shares what it remembers with the other nodes of a cluster.
+    #[must_use]
+    pub fn new(gossip: &Gossip) -> Self {
+        Self { tries: Tries::new(TryCounter::Factor, gossip.clone()), gossip: gossip.clone(), ..Self::default() }
+    }
+
+    /// The wrong codes.
+    pub const fn tries(&self) -> &Tries {
+        &self.tries
+    }
+
+    /// Notes the time step of a code that was right but for the clock.
+    pub fn note_skewed(&self, user: u64, step: u64) {
+        self.far.lock().insert(user, step);
+    }
+
     /// Notes a code that is taken although its use cannot be logged now. Returns false if it was taken before.
     pub fn spend(&self, user: u64, used: &UseFactor) -> bool {
         let mut spent = self.spent.lock();
@@ -125,7 +143,8 @@ impl Codes {
             return Ok(None);
         };
         if near.is_none() && !before.is_some_and(|before| (before + 1..=before + 3).contains(&step)) {
-            self.far.lock().insert(user, step);
+            self.note_skewed(user, step);
+            self.gossip.tell(|| Message::SkewedCode { user, step });
             return Ok(None);
         }
         self.tries.forget(&whose);

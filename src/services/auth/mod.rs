@@ -8,7 +8,8 @@ pub mod send_limit;
 mod sessions;
 pub mod setup_link;
 pub mod shares;
-pub(crate) mod tries;
+pub mod sign_in_limit;
+pub mod tries;
 
 pub(crate) use sessions::AuthError;
 pub use sessions::{Identity, authenticate, by_ticket, ticket};

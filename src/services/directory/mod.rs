@@ -4,6 +4,7 @@
 //! - A directory that is sick disables nobody, and keeps no local account out.
 //! - Nothing is ever written to one.
 
+mod cluster;
 mod dn;
 mod id_token;
 mod ldap;
@@ -23,6 +24,7 @@ mod warning;
 mod watch;
 mod wire;
 
+pub use cluster::DirectoryReport;
 pub use people::{Candidate, Person};
 pub use sync::Directories;
 pub use trouble::{Cause, Trouble};

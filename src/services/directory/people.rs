@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use holdfast_core::chat::forms;
 use holdfast_core::rows::{self, DirectoryKind, DirectorySettings, Role, Told};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::dn;
@@ -35,7 +35,7 @@ pub struct Person {
 }
 
 /// A person of a directory beside an account that may be the same person's.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Candidate {
     /// The sign-in name in the directory; of an OpenID provider the subject.
     pub(crate) person: String,

@@ -12,12 +12,13 @@ use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Directory, Link};
 use holdfast_core::view::ViewExt as _;
-use holdfast_replication::{PairHandle, Question};
-use holdfast_store::node::{Node, Role};
+use holdfast_replication::{Group, Question};
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
+use super::cluster::{DirectoryReport, combine};
 use super::ldap::{self, Purpose, Reading};
 use super::people::comparable;
 use super::plan::{Known, plan};
@@ -27,6 +28,8 @@ use super::wire::Wire;
 use super::{Candidate, DirectoryState, Person, Trouble, provider_check};
 use crate::actions::ApiError;
 use crate::auth::names::SignInNames;
+use crate::auth::tries::Tries;
+use crate::gossip::{Gossip, Message, TryCounter};
 use crate::limits;
 
 /// The level of programs that understand profile fields from a directory.
@@ -42,33 +45,71 @@ pub struct Directories {
     pub(super) names: SignInNames,
     watches: Arc<Mutex<HashMap<u64, Arc<Watch>>>>,
     /// Tries with names that no directory has: they end as those with other names do.
-    pub(super) strangers: Arc<crate::auth::tries::Tries>,
+    pub(super) strangers: Arc<Tries>,
+    gossip: Gossip,
+    /// What the other nodes of a cluster know.
+    other_reports: Arc<Mutex<Vec<DirectoryReport>>>,
 }
 
 impl Directories {
     /// The directories of a node, none of them contacted yet.
-    pub fn new(node: Node, names: SignInNames) -> Self {
-        Self { node, names, watches: Arc::default(), strangers: Arc::default() }
+    pub fn new(node: Node, names: SignInNames, gossip: Gossip) -> Self {
+        let strangers = Arc::new(Tries::new(TryCounter::UnknownName, gossip.clone()));
+        Self { node, names, watches: Arc::default(), strangers, gossip, other_reports: Arc::default() }
     }
 
     pub(super) fn watch(&self, id: u64) -> Arc<Watch> {
-        Arc::clone(self.watches.lock().entry(id).or_default())
+        let new = || Arc::new(Watch::new(Tries::new(TryCounter::Directory(id), self.gossip.clone())));
+        Arc::clone(self.watches.lock().entry(id).or_insert_with(new))
     }
 
     /// How a directory was last.
     pub fn state(&self, id: u64) -> DirectoryState {
-        self.watch(id).state.lock().clone()
+        combine(id, &self.report(), &self.other_reports.lock())
+    }
+
+    /// What this node knows, for the other nodes of a cluster.
+    pub fn report(&self) -> DirectoryReport {
+        let states = self.watches.lock().iter().map(|(id, watch)| (*id, watch.state.lock().clone())).collect();
+        DirectoryReport { leads: self.node.leads(), states }
+    }
+
+    /// Replaces what the other nodes of a cluster have reported.
+    pub fn set_other_reports(&self, reports: Vec<DirectoryReport>) {
+        *self.other_reports.lock() = reports;
+    }
+
+    /// The tries with names that no directory has.
+    pub fn unknown_names(&self) -> &Tries {
+        &self.strangers
+    }
+
+    /// The wrong passwords that were passed to a directory.
+    pub fn tries(&self, id: u64) -> Arc<Tries> {
+        Arc::clone(&self.watch(id).tries)
+    }
+
+    /// Has this node ask a directory before it is due, unless it did a moment ago.
+    pub fn sync_early(&self, id: u64) {
+        self.watch(id).sync_early();
     }
 
     /// These people have accounts now, which are to follow the directory at once.
     pub fn linked(&self, id: u64, people: &[Candidate]) {
+        let people: Vec<String> = people.iter().map(|one| one.person.clone()).collect();
+        self.linked_here(id, &people);
+        self.gossip.tell(|| Message::AccountsLinked { directory: id, people });
+    }
+
+    /// The same on this node only, by their names in the directory.
+    pub fn linked_here(&self, id: u64, people: &[String]) {
         let watch = self.watch(id);
-        watch.state.lock().waiting.retain(|waiting| people.iter().all(|one| one.person != waiting.person));
+        watch.state.lock().waiting.retain(|waiting| !people.contains(&waiting.person));
         *watch.due.lock() = None;
     }
 
     /// Asks each directory when it is due, for ever.
-    pub async fn keep(&self, pair: &PairHandle) {
+    pub async fn keep(&self, group: &Group) {
         let mut at_work = JoinSet::new();
         for second in 1_u64.. {
             tokio::time::sleep(Duration::from_secs(1)).await;
@@ -82,13 +123,13 @@ impl Directories {
                 at_work.spawn(async move { drop(this.sync(&directory, None).await) }.boxed());
             }
             if !all.is_empty() && second.is_multiple_of(limits::DIRECTORY_STANDBY_ASKED_SECONDS) {
-                self.hear_standby(pair).await;
+                self.hear_standby(group).await;
             }
         }
     }
 
     fn is_due(&self, directory: &Directory) -> bool {
-        let (watch, is_active) = (self.watch(directory.id), self.node.role() == Role::Active);
+        let (watch, is_active) = (self.watch(directory.id), self.node.leads());
         let every =
             directory.settings.sync_seconds.min(if is_active { u32::MAX } else { limits::DIRECTORY_STANDBY_SECONDS });
         let is_fresh = watch.due.lock().is_some_and(|(at, version, was_active)| {
@@ -97,10 +138,10 @@ impl Directories {
         !is_fresh && watch.missing.try_lock().is_ok()
     }
 
-    async fn hear_standby(&self, pair: &PairHandle) {
+    async fn hear_standby(&self, group: &Group) {
         let mut told = serde_json::Value::Null;
-        if let Some(standby) = pair.other_data().filter(|_| self.node.role() == Role::Active)
-            && let Ok(answer) = pair.ask(standby, Question::of_node("/api/v1/admin/directories".to_owned())).await
+        if let Some(standby) = group.other_data().filter(|_| self.node.leads())
+            && let Ok(answer) = group.ask(standby, Question::of_node("/api/v1/admin/directories".to_owned())).await
         {
             told = serde_json::from_slice(&answer.body).unwrap_or_default();
         }
@@ -114,7 +155,7 @@ impl Directories {
 
     /// Asks a directory now. `confirmed`: an admin says that so many have left. Its trouble is no error, but part of its state.
     pub async fn sync(&self, directory: &Directory, confirmed: Option<usize>) -> Result<(), ApiError> {
-        let (watch, is_active) = (self.watch(directory.id), self.node.role() == Role::Active);
+        let (watch, is_active) = (self.watch(directory.id), self.node.leads());
         let mut missing = watch.missing.lock().await;
         *watch.due.lock() = Some((Instant::now(), directory.version, is_active));
         let before = std::mem::take(&mut *missing);
@@ -260,7 +301,8 @@ impl Directories {
         let Some(told) = told else {
             if links::account(view, directory.id, &person.id)?.is_some() {
                 // The group may have moved, which only a sync finds out.
-                self.watch(directory.id).sync_early();
+                self.sync_early(directory.id);
+                self.gossip.tell(|| Message::DirectoryChanged(directory.id));
             }
             return Err(Denial::NotAllowed.into());
         };

@@ -1,10 +1,10 @@
 //! What an admin should know about a directory that works: what it does not report, and what a test could not verify.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// What a warning is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum WarningCode {
     StatusUnreadable,
@@ -16,7 +16,7 @@ pub(super) enum WarningCode {
 }
 
 /// A limitation that does not prevent signing in, or that only a sign-in can rule out.
-#[derive(Clone, Debug, Serialize, ToSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = DirectoryWarning)]
 pub struct Warning {
     /// Stable, for programs and translations.

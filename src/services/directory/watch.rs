@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use holdfast_core::ids::UserId;
 use parking_lot::Mutex;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 use utoipa::ToSchema;
@@ -19,7 +19,7 @@ use crate::auth::tries::Tries;
 use crate::limits::{DIRECTORY_EXCHANGES_MAX, DIRECTORY_REST_MS, DIRECTORY_SIGN_IN_SECONDS, DIRECTORY_TIMEOUTS_MAX};
 
 /// How a directory was when this node last asked it.
-#[derive(Clone, Debug, Default, Serialize, ToSchema)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
 pub struct DirectoryState {
     /// When that was, in Unix milliseconds; 0: not yet.
     pub(crate) checked_ms: u64,
@@ -48,21 +48,21 @@ pub(super) struct Watch {
     pub(super) due: Mutex<Option<(Instant, u64, bool)>>,
     pub(super) group_ids: Mutex<GroupIds>,
     /// Wrong passwords that were passed on.
-    pub(super) tries: Tries,
+    pub(super) tries: Arc<Tries>,
     /// One person's passwords are tried one after the other.
     turns: [tokio::sync::Mutex<()>; DIRECTORY_EXCHANGES_MAX],
     places: Arc<Semaphore>,
     timeouts: AtomicU32,
 }
 
-impl Default for Watch {
-    fn default() -> Self {
+impl Watch {
+    pub(super) fn new(tries: Tries) -> Self {
         Self {
             state: Mutex::default(),
             missing: Default::default(),
             due: Mutex::default(),
             group_ids: Mutex::default(),
-            tries: Tries::default(),
+            tries: Arc::new(tries),
             turns: Default::default(),
             places: Arc::new(Semaphore::new(DIRECTORY_EXCHANGES_MAX)),
             timeouts: AtomicU32::new(0),

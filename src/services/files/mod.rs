@@ -13,7 +13,7 @@ mod uploads;
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use axum::body::Body;
 use holdfast_base::blobs::{BlobHash, BlobStore};
@@ -23,7 +23,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 use holdfast_media::derived::{Derived, DocumentError};
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_replication::wire::ListedBlob;
 use holdfast_store::node::Node;
 
@@ -41,7 +41,7 @@ use uploads::{Complete, Uploads};
 #[derive(Clone)]
 pub struct Files {
     node: Node,
-    pair: PairHandle,
+    group: Group,
     blobs: BlobStore,
     uploads: Arc<Uploads>,
     derived: Derived,
@@ -56,14 +56,14 @@ impl Files {
     /// # Errors
     /// The disk's.
     pub fn open(
-        (node, pair): (&Node, &PairHandle),
+        (node, group): (&Node, &Group),
         blobs: BlobStore,
         (derived, scanner): (Derived, Option<PathBuf>),
     ) -> std::io::Result<Self> {
         let uploads = Arc::new(Uploads::open(&blobs.uploads())?);
         Ok(Self {
             node: node.clone(),
-            pair: pair.clone(),
+            group: group.clone(),
             blobs,
             uploads,
             derived,
@@ -96,6 +96,13 @@ impl Files {
         &self.blobs
     }
 
+    /// In a cluster, fetches a content that this node lacks from another node. If none has it, reading it fails as usual.
+    pub async fn fetch_if_missing(&self, hash: BlobHash, bytes: u64) {
+        if self.node.is_clustered() && !self.blobs.has(&hash, bytes) {
+            Box::pin(self.group.fetch_file(ListedBlob { hash, size: bytes })).await;
+        }
+    }
+
     /// Begins an upload. What is too large is told now, not at its end.
     pub async fn begin(&self, owner: UserId, wish: Wish) -> Result<Upload, FileError> {
         let rules = files::rules(self.node.projection()).map_err(FileError::internal)?;
@@ -106,8 +113,9 @@ impl Files {
             return Err(FileError::DiskFull);
         }
         let this = self.clone();
+        sweep::remove_now(self, blocking(move || quota::deleted_above_quota(&this, owner, &rules)).await?).await?;
+        let this = self.clone();
         let upload = blocking(move || {
-            quota::purge_deleted(&this, owner, &rules)?;
             let bytes = wish.bytes;
             this.uploads()?.begin((owner, wish), |unsent| quota::admit(&this, (owner, bytes), &rules, unsent))
         });
@@ -118,13 +126,32 @@ impl Files {
 
     /// The uploads that are here, also those that another node began.
     fn uploads(&self) -> Result<&Arc<Uploads>, FileError> {
-        self.uploads.follow(self.pair.uploads_taken())?;
+        self.uploads.follow(&self.group)?;
         Ok(&self.uploads)
     }
 
     /// An upload of somebody, as far as it is.
     pub fn find(&self, owner: UserId, id: &str) -> Result<Upload, FileError> {
         self.uploads()?.find(owner, id)
+    }
+
+    /// The same of an upload that may just have been finished on another node of a cluster: waits for its record, and fetches its content.
+    async fn find_finished(&self, owner: UserId, id: &str) -> Result<Upload, FileError> {
+        let deadline = Instant::now() + Duration::from_millis(limits::UPLOAD_RECORD_WAIT_MS);
+        let upload = loop {
+            match self.find(owner, id) {
+                Err(FileError::NotFound) if self.node.is_clustered() && Instant::now() < deadline => {}
+                found => break found?,
+            }
+            tokio::time::sleep(Duration::from_millis(limits::UPLOAD_RECORD_POLL_MS)).await;
+        };
+        if let Some(hash) = upload.hash().filter(|hash| self.node.is_clustered() && !self.blobs.has(hash, upload.bytes))
+            // Another node may not have purged a removed file yet.
+            && !(upload.sent && sweep::is_deleted(self, hash).await?)
+        {
+            self.fetch_if_missing(hash, upload.bytes).await;
+        }
+        Ok(upload)
     }
 
     /// Takes the next part of an upload. What came before a break stays.
@@ -140,16 +167,14 @@ impl Files {
     /// Gives an upload up.
     pub async fn remove(&self, owner: UserId, id: String) -> Result<(), FileError> {
         let this = self.clone();
-        blocking(move || {
+        let removed = blocking(move || {
             let upload = this.find(owner, &id)?;
-            this.uploads.remove((owner, &id))?;
-            // Otherwise uploading and giving up would fill the disk beside every quota.
-            match upload.hash().filter(|_| !upload.sent) {
-                Some(hash) if sweep::may_remove(&this)? => sweep::remove(&this, &hash).map(drop),
-                _ => Ok(()),
-            }
-        })
-        .await
+            this.uploads.remove((owner, &id)).map(|()| upload)
+        });
+        let upload = removed.await?;
+        self.group.announce_upload(&upload.id);
+        // Otherwise uploading and giving up would fill the disk beside every quota.
+        sweep::remove_now(self, upload.hash().filter(|_| !upload.sent).into_iter().collect()).await
     }
 
     /// Makes a file of an upload that has all its bytes, on a task that a client cannot interrupt.
@@ -173,7 +198,7 @@ impl Files {
         taken?;
         let uploads = self.uploads.clone();
         let upload = blocking(move || uploads.know(&upload, &known)).await?;
-        self.pair.share_upload(&upload.id).await.map_err(FileError::NotOnBoth)?;
+        self.group.share_upload(&upload.id).await.map_err(FileError::NotOnBoth)?;
         Ok(upload)
     }
 
@@ -199,7 +224,7 @@ impl Files {
         }
         let mut files = Vec::with_capacity(ids.len());
         for id in ids {
-            let mut upload = self.find(owner, id)?;
+            let mut upload = self.find_finished(owner, id).await?;
             // Its last part has come, and the server ended before it was complete.
             let is_whole = upload.file.as_ref().is_some_and(Complete::is_known);
             if !is_whole && upload.received == upload.bytes {
@@ -207,8 +232,11 @@ impl Files {
             }
             let file = upload.file.as_ref().ok_or_else(|| FileError::NotComplete(upload.name.clone()))?;
             files.push(file.row());
-            let this = self.clone();
+            let (this, was_sent) = (self.clone(), upload.sent);
             blocking(move || this.uploads.reserve(&upload, &this.blobs)).await?;
+            if was_sent {
+                self.group.announce_upload(id);
+            }
         }
         self.both_have(&files).await?;
         Ok(files)
@@ -219,8 +247,9 @@ impl Files {
         if ids.is_empty() {
             return;
         }
-        let uploads = self.uploads.clone();
-        if let Err(error) = blocking(move || ids.iter().try_for_each(|id| uploads.mark_sent(owner, id))).await {
+        let this = self.clone();
+        let mark = move |id: &String| this.uploads.mark_sent(owner, id).map(|()| this.group.announce_upload(id));
+        if let Err(error) = blocking(move || ids.iter().try_for_each(mark)).await {
             tracing::debug!(%error, "an upload could not be marked as sent; its content is kept until it expires");
         }
     }
@@ -232,12 +261,11 @@ impl Files {
 
     /// Frees their space now. `None`: not before the open conflicts are resolved and a diverged tail is salvaged.
     pub async fn purge(&self) -> Result<Option<rows::FileUsage>, FileError> {
-        let this = self.clone();
-        blocking(move || sweep::sweep(&this, Duration::ZERO)).await
+        sweep::sweep(self, Duration::ZERO).await
     }
 
     async fn both_have(&self, files: &[rows::File]) -> Result<(), FileError> {
-        self.pair.both_have(&ListedBlob::of_files(files)).await.map_err(FileError::NotOnBoth)
+        self.group.both_have(&ListedBlob::of_files(files)).await.map_err(FileError::NotOnBoth)
     }
 
     /// Removes now and then what nobody needs any more, until it is dropped.

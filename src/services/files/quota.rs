@@ -1,12 +1,13 @@
 //! What uploads count towards the quotas before a message has them. The rules count what was sent.
 
+use holdfast_base::blobs::BlobHash;
 use holdfast_core::chat::contents;
 use holdfast_core::chat::files::{ALL, usage};
 use holdfast_core::ids::UserId;
 use holdfast_core::rows::FileRules;
 
 use super::uploads::Upload;
-use super::{FileError, Files, sweep};
+use super::{FileError, Files};
 use crate::limits;
 
 /// Whether an upload takes space that no message accounts for.
@@ -53,18 +54,14 @@ pub(super) fn admit(
 }
 
 /// Deleted files normally stay for a day. Once a user's exceed a quota they go at once, or sending and deleting would get around it.
-pub(super) fn purge_deleted(files: &Files, owner: UserId, rules: &FileRules) -> Result<(), FileError> {
+/// Returns those that are to go.
+pub(super) fn deleted_above_quota(files: &Files, owner: UserId, rules: &FileRules) -> Result<Vec<BlobHash>, FileError> {
     let Some(most) = [rules.person_bytes_max, rules.all_bytes_max].into_iter().filter(|most| *most > 0).min() else {
-        return Ok(());
+        return Ok(Vec::new());
     };
     let mut deleted = files.uploads()?.sent_by(owner);
     deleted.retain(|upload| {
         is_unaccounted(files, upload) && upload.hash().is_some_and(|hash| files.blobs.has(&hash, upload.bytes))
     });
-    if bytes_of(&deleted) > most && sweep::may_remove(files)? {
-        for hash in deleted.iter().filter_map(Upload::hash) {
-            sweep::remove(files, &hash)?;
-        }
-    }
-    Ok(())
+    Ok(if bytes_of(&deleted) > most { deleted.iter().filter_map(Upload::hash).collect() } else { Vec::new() })
 }

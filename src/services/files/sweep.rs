@@ -11,7 +11,6 @@ use holdfast_core::merge::has_open_conflicts;
 use holdfast_core::rows::{self, FileUsage};
 use holdfast_core::view::ViewExt as _;
 use holdfast_replication::wire::ListedBlob;
-use holdfast_store::node::Role;
 use tokio::time::Instant;
 
 use super::{FileError, Files, blocking};
@@ -34,15 +33,14 @@ pub(super) async fn keep(files: Files) {
         let begun = Instant::now();
         if is_urgent || begun >= next_sweep {
             let age = if is_urgent { Duration::ZERO } else { Duration::from_secs(limits::FILE_KEEP_HOURS * 3_600) };
-            let this = files.clone();
-            match blocking(move || sweep(&this, age)).await {
+            match sweep(&files, age).await {
                 Ok(Some(_)) if is_urgent => (purged, swept_full_at) = (asked, is_full.then_some(applied)),
                 Ok(_) => {}
                 Err(error) => tracing::warn!(%error, "files that nothing refers to could not be removed; trying again"),
             }
             next_sweep = Instant::now() + Duration::from_secs(limits::FILE_SWEEP_SECONDS);
         }
-        if is_full && files.node.role() != Role::Active && begun >= next_ask {
+        if is_full && !files.node.serves() && !files.node.is_clustered() && begun >= next_ask {
             if let Err(error) = follow_deletions(&files).await {
                 tracing::debug!(%error, "the active node could not be asked which files were deleted");
             }
@@ -53,10 +51,34 @@ pub(super) async fn keep(files: Files) {
     }
 }
 
-/// Whether the state says of every content if it is needed.
-pub(super) fn may_remove(files: &Files) -> Result<bool, FileError> {
-    let waits = has_open_conflicts(files.node.projection()).map_err(FileError::internal)?;
-    Ok(!waits && !files.pair.has_unsalvaged() && files.pair.knows_what_is_needed())
+/// Whether the state says of every content if it is needed. A node of a cluster may not have applied the message that refers to one
+/// yet, so it takes a read barrier: also while it does not serve, as with a full disk.
+async fn may_remove(files: &Files) -> Result<bool, FileError> {
+    let is_current = match files.group.cluster() {
+        Some(cluster) => cluster.barrier().await,
+        None => files.group.knows_what_is_needed(),
+    };
+    let this = files.clone();
+    blocking(move || {
+        let waits = has_open_conflicts(this.node.projection()).map_err(FileError::internal)?;
+        Ok(is_current && !waits && !this.group.has_unsalvaged())
+    })
+    .await
+}
+
+/// Whether it is certain that the state no longer refers to this content.
+pub(super) async fn is_deleted(files: &Files, hash: BlobHash) -> Result<bool, FileError> {
+    let (is_known, this) = (may_remove(files).await?, files.clone());
+    blocking(move || Ok(is_known && !is_referenced(&this, &hash)?)).await
+}
+
+/// Removes those of these contents that nothing needs, if that can be told.
+pub(super) async fn remove_now(files: &Files, hashes: Vec<BlobHash>) -> Result<(), FileError> {
+    if hashes.is_empty() || !may_remove(files).await? {
+        return Ok(());
+    }
+    let this = files.clone();
+    blocking(move || hashes.iter().try_for_each(|hash| remove(&this, hash).map(drop))).await
 }
 
 /// Counts the stored contents that `wanted` accepts.
@@ -85,11 +107,16 @@ pub(super) fn deleted(files: &Files) -> Result<FileUsage, FileError> {
 }
 
 /// Removes what nothing needs and was stored at least `age` ago. Returns how much that was; `None`: it cannot be told yet what is needed.
-pub(super) fn sweep(files: &Files, age: Duration) -> Result<Option<FileUsage>, FileError> {
-    files.uploads()?.expire(now_ms())?;
-    if !may_remove(files)? {
-        return Ok(None);
-    }
+pub(super) async fn sweep(files: &Files, age: Duration) -> Result<Option<FileUsage>, FileError> {
+    let (may_remove, this) = (may_remove(files).await?, files.clone());
+    blocking(move || {
+        this.uploads()?.expire(now_ms())?;
+        may_remove.then(|| remove_older(&this, age)).transpose()
+    })
+    .await
+}
+
+fn remove_older(files: &Files, age: Duration) -> Result<FileUsage, FileError> {
     let old = SystemTime::UNIX_EPOCH + Duration::from_millis(now_ms()).saturating_sub(age);
     let is_old = |blob: &BlobEntry| age.is_zero() || blob.stored_at < old;
     let removed =
@@ -101,7 +128,7 @@ pub(super) fn sweep(files: &Files, age: Duration) -> Result<Option<FileUsage>, F
             "files that nothing refers to any more were removed"
         );
     }
-    Ok(Some(removed))
+    Ok(removed)
 }
 
 /// Removes a content, and what was made of it, unless the state or an upload needs it. Returns whether it did.
@@ -112,7 +139,7 @@ pub(super) fn remove(files: &Files, hash: &BlobHash) -> Result<bool, FileError> 
 }
 
 fn erase(files: &Files, hash: &BlobHash) -> Result<(), FileError> {
-    files.pair.forget_copy(hash);
+    files.group.forget_copy(hash);
     files.blobs.remove(hash)?;
     files.blobs.remove_damaged(hash)?;
     Ok(files.derived.forget(hash)?)
@@ -121,13 +148,13 @@ fn erase(files: &Files, hash: &BlobHash) -> Result<(), FileError> {
 /// On a standby whose disk is full: removes the contents that the active has deleted since.
 async fn follow_deletions(files: &Files) -> Result<(), FileError> {
     let mut after = None;
-    while !files.pair.has_unsalvaged() {
+    while !files.group.has_unsalvaged() {
         let blobs = files.blobs.clone();
         let page = blocking(move || Ok(blobs.page(after, limits::BLOB_LIST_MAX as usize)?)).await?;
         let Some(last) = page.last() else { break };
         after = Some(last.hash);
         let listed = page.iter().map(|blob| ListedBlob { hash: blob.hash, size: blob.bytes }).collect();
-        let deleted = files.pair.deleted_at_active(listed).await.map_err(FileError::internal)?;
+        let deleted = files.group.deleted_at_active(listed).await.map_err(FileError::internal)?;
         let this = files.clone();
         blocking(move || deleted.iter().try_for_each(|blob| erase(&this, &blob.hash))).await?;
     }

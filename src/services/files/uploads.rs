@@ -7,7 +7,6 @@ use std::io::{self, Read as _, Seek as _, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::UNIX_EPOCH;
 
 use data_encoding::BASE32_DNSSEC;
@@ -19,6 +18,7 @@ use holdfast_core::ids::UserId;
 use holdfast_core::rows;
 use holdfast_core::text;
 use holdfast_media::derived::Known;
+use holdfast_replication::Group;
 use parking_lot::{Mutex, RwLock};
 use serde::{Deserialize, Serialize};
 
@@ -113,8 +113,6 @@ pub(super) struct Uploads {
     busy: Mutex<HashSet<String>>,
     /// The hashes of what came so far, so that it need not be read again: by upload, with the number of bytes.
     hashers: Mutex<HashMap<String, (u64, blake3::Hasher)>>,
-    /// See [`follow`](Self::follow).
-    taken: AtomicU64,
     /// Shared by all who make an upload depend on a stored content, exclusive while a content is removed.
     contents: RwLock<()>,
 }
@@ -141,20 +139,18 @@ impl Uploads {
             }
         }
         let (known, busy, hashers) = (Mutex::new(read(folder)?), Mutex::default(), Mutex::default());
-        Ok(Self {
-            folder: folder.to_owned(),
-            known,
-            busy,
-            hashers,
-            taken: AtomicU64::new(0),
-            contents: RwLock::default(),
-        })
+        Ok(Self { folder: folder.to_owned(), known, busy, hashers, contents: RwLock::default() })
     }
 
-    /// Reads the folder again when it has changed by what the active told: `taken` has grown.
-    pub(super) fn follow(&self, taken: u64) -> io::Result<()> {
-        if self.taken.swap(taken, Ordering::AcqRel) != taken {
-            *self.known.lock() = read(&self.folder)?;
+    /// Reads the uploads again that other nodes have changed.
+    pub(super) fn follow(&self, group: &Group) -> io::Result<()> {
+        // Under the lock: in a cluster this node changes uploads too.
+        let mut known = self.known.lock();
+        for id in group.take_changed_uploads() {
+            match read_one(&self.path(&id, UPLOAD_ABOUT))? {
+                Some(upload) => known.insert(id, upload),
+                None => known.remove(&id),
+            };
         }
         Ok(())
     }
@@ -353,17 +349,25 @@ fn read(folder: &Path) -> io::Result<HashMap<String, Upload>> {
     let mut known = HashMap::new();
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
-        if path.extension().is_none_or(|end| end != UPLOAD_ABOUT) {
-            continue;
+        if path.extension().is_some_and(|end| end == UPLOAD_ABOUT) {
+            known.extend(read_one(&path)?.map(|upload| (upload.id.clone(), upload)));
         }
-        let Ok(mut upload) = serde_json::from_slice::<Upload>(&fs::read(&path)?) else { continue };
-        let part = fs::metadata(path.with_extension(UPLOAD_PART)).ok();
-        upload.received = if upload.file.is_some() { upload.bytes } else { part.as_ref().map_or(0, |it| it.len()) };
-        let grown = part.and_then(|it| it.modified().ok()).and_then(|at| at.duration_since(UNIX_EPOCH).ok());
-        upload.changed_ms = upload.changed_ms.max(grown.map_or(0, |since| since.as_millis() as u64));
-        known.insert(upload.id.clone(), upload);
     }
     Ok(known)
+}
+
+/// The upload with this record. `None`: it is gone, or is no record.
+fn read_one(path: &Path) -> io::Result<Option<Upload>> {
+    let record = match fs::read(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+        record => record?,
+    };
+    let Ok(mut upload) = serde_json::from_slice::<Upload>(&record) else { return Ok(None) };
+    let part = fs::metadata(path.with_extension(UPLOAD_PART)).ok();
+    upload.received = if upload.file.is_some() { upload.bytes } else { part.as_ref().map_or(0, |it| it.len()) };
+    let grown = part.and_then(|it| it.modified().ok()).and_then(|at| at.duration_since(UNIX_EPOCH).ok());
+    upload.changed_ms = upload.changed_ms.max(grown.map_or(0, |since| since.as_millis() as u64));
+    Ok(Some(upload))
 }
 
 /// Takes out of a picture where and with which camera it was taken. Gives its new length; `None`: it is none, or cannot be read.

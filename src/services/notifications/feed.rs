@@ -12,7 +12,6 @@ use holdfast_core::ids::{SessionId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Shows};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
-use holdfast_store::node::Role;
 use serde_json::{Value, json};
 
 use super::Notifier;
@@ -120,6 +119,8 @@ impl Feed {
         let view: &dyn View = node.projection();
         let (rules, news) = (phone_rules(view)?, std::mem::take(&mut *self.ear.news.lock()));
         look.is_over |= !rules.on || view.get(&Key::Session(self.ear.session))?.is_none();
+        // A phone listens at both nodes of a pair, but at one node of a cluster: it has to reconnect to find another.
+        look.is_over |= node.is_clustered() && !node.serves();
         look.is_flood |= news.is_flood;
         if std::mem::take(&mut self.skips_old) {
             self.mark = self.catch_up(view, now_ms)?.iter().map(Note::mark).fold(self.mark, u64::max);
@@ -129,8 +130,7 @@ impl Feed {
             .row::<rows::User>(Key::User(user))?
             .map(|row| holdfast_core::chat::factors::is_needed(view, &row))
             .transpose()?;
-        if look.is_over || lacks_factor == Some(true) || node.role() != Role::Active || is_resting(view, user, now_ms)?
-        {
+        if look.is_over || lacks_factor == Some(true) || !node.serves() || is_resting(view, user, now_ms)? {
             self.is_behind = true;
             return Ok(());
         }

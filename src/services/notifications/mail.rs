@@ -97,12 +97,24 @@ async fn apart<T: Send + 'static>(work: impl FnOnce() -> Result<T, ApiError> + S
 #[derive(Default)]
 pub struct Mailer {
     trouble: Mutex<Option<MailTrouble>>,
+    /// On a follower of a cluster: what the leader has reported.
+    leader_trouble: Mutex<Option<MailTrouble>>,
 }
 
 impl Mailer {
     /// Why mails that are due were not taken.
     pub fn trouble(&self) -> Option<MailTrouble> {
+        self.own_trouble().or_else(|| self.leader_trouble.lock().clone())
+    }
+
+    /// The same, only if this node sends the mails.
+    pub fn own_trouble(&self) -> Option<MailTrouble> {
         self.trouble.lock().clone()
+    }
+
+    /// Notes what the leader of a cluster reports.
+    pub fn set_leader_trouble(&self, trouble: Option<MailTrouble>) {
+        *self.leader_trouble.lock() = trouble;
     }
 
     /// Sends what is due, for ever. The first round waits too: after a start or a failover phones need a moment to come back.
@@ -112,7 +124,7 @@ impl Mailer {
             tokio::time::sleep(Duration::from_secs(1)).await;
             rested_seconds += 1;
             let rules = notices::mail_rules(node.projection()).unwrap_or_default();
-            if !rules.settings.on || node.role() != node::Role::Active {
+            if !rules.settings.on || !node.leads() {
                 (rested_seconds, *self.trouble.lock()) = (0, None);
             } else if rested_seconds >= rules.settings.after_seconds / 5 {
                 rested_seconds = 0;
@@ -154,7 +166,7 @@ impl Notifier {
         let Some((_, to)) = receiving(view, &rules.settings, user)? else { return Ok(None) };
         let last = view.row::<Mailed>(Key::Mailed(user))?.unwrap_or_default();
         let is_soon = last.address == to.to_string() && now_ms.abs_diff(last.at_ms) < after_ms * MAIL_PAUSE_TIMES;
-        if is_soon || self.phones.active_ms(user).is_some() || is_resting(view, user, now_ms)? {
+        if is_soon || self.phones.is_connected(user) || is_resting(view, user, now_ms)? {
             return Ok(None);
         }
         let since = last.mark.max(rules.since);
@@ -176,10 +188,7 @@ impl Notifier {
         for user in users::all(view)? {
             let Some((to, ..)) = self.due(rules, UserId(user.id))? else { continue };
             // A mail that cannot be noted would be sent in every round.
-            if self.node.role() != node::Role::Active
-                || !self.node.accepting()
-                || notices::mail_rules(view)?.version != rules.version
-            {
+            if !self.node.leads() || !self.node.accepting() || notices::mail_rules(view)?.version != rules.version {
                 break;
             }
             let mut told = None;

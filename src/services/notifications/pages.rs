@@ -60,7 +60,10 @@ pub async fn dispatch(node: Node, hub: Hub) {
     loop {
         let changes = hub.next_changes().await;
         let (node, hub) = (node.clone(), hub.clone());
-        let work = move || changes.into_iter().try_for_each(|change| announce(node.projection(), &hub, change));
+        let work = move || {
+            hub.narrow_online_mentions(node.projection())?;
+            changes.into_iter().try_for_each(|change| announce(node.projection(), &hub, change))
+        };
         // A state that cannot be read stops the node by itself.
         drop(tokio::task::spawn_blocking(work).await);
     }

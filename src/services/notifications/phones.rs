@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::waiting::Source;
+use crate::gossip::PhoneId;
 use crate::limits::{PHONE_CONNECTIONS_MAX, PHONE_NEWS_MAX};
 
 /// What has happened for a phone since it last looked.
@@ -77,6 +78,8 @@ struct State {
     loud: BTreeSet<(ChannelId, UserId)>,
     /// When each phone was last connected.
     left_ms: HashMap<SessionId, u64>,
+    /// The phones that listen at the other nodes of a cluster.
+    elsewhere: BTreeSet<PhoneId>,
 }
 
 impl State {
@@ -192,6 +195,25 @@ impl Phones {
         ears.filter(|ear| whose.is_none_or(|user| user == ear.user)).for_each(|ear| ear.bell.rings.notify_one());
     }
 
+    /// The phones that listen at this node.
+    #[must_use]
+    pub fn connected_here(&self) -> BTreeSet<PhoneId> {
+        self.0.lock().people.values().flat_map(|person| &person.ears).map(|ear| (ear.user, ear.session)).collect()
+    }
+
+    /// Replaces the phones that listen at the other nodes of a cluster.
+    pub fn set_connected_elsewhere(&self, phones: BTreeSet<PhoneId>) {
+        let state = &mut *self.0.lock();
+        state.left_ms.extend(state.elsewhere.difference(&phones).map(|(_, session)| (*session, now_ms())));
+        state.elsewhere = phones;
+    }
+
+    /// Whether a phone of this user listens at any node.
+    pub(super) fn is_connected(&self, user: UserId) -> bool {
+        let (state, own) = (self.0.lock(), (user, SessionId(0))..=(user, SessionId(u64::MAX)));
+        state.people.contains_key(&user) || state.elsewhere.range(own).next().is_some()
+    }
+
     /// When somebody last read or wrote; none: no phone of the person is connected.
     pub(super) fn active_ms(&self, user: UserId) -> Option<u64> {
         self.0.lock().people.get(&user).map(|person| person.active_ms)
@@ -200,8 +222,8 @@ impl Phones {
     /// Whether a phone is connected, and when it last was.
     pub fn heard(&self, user: UserId, session: SessionId) -> (bool, Option<u64>) {
         let state = self.0.lock();
-        let is_there =
-            state.people.get(&user).is_some_and(|person| person.ears.iter().any(|ear| ear.session == session));
+        let is_there = state.elsewhere.contains(&(user, session))
+            || state.people.get(&user).is_some_and(|person| person.ears.iter().any(|ear| ear.session == session));
         (is_there, if is_there { Some(now_ms()) } else { state.left_ms.get(&session).copied() })
     }
 }

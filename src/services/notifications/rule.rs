@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use holdfast_core::access;
 use holdfast_core::chat::{copies, extras, receipts};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
@@ -21,12 +22,8 @@ pub(super) struct Stream {
 
 impl Stream {
     pub(super) fn find(view: &dyn View, id: ChannelId) -> Result<Option<Self>, ViewError> {
-        if let Some(channel) = view.row::<rows::Channel>(Key::Channel(id))? {
-            return Ok(Some(Self { id, channel, root: None }));
-        }
-        let Some(thread) = view.row::<rows::Thread>(Key::Thread(id))? else { return Ok(None) };
-        let channel = view.row::<rows::Channel>(Key::Channel(ChannelId(thread.channel)))?;
-        Ok(channel.map(|channel| Self { id, channel, root: Some(thread.seq) }))
+        let found = access::find_stream(view, id)?;
+        Ok(found.map(|found| Self { id, channel: found.channel, root: found.thread.map(|thread| thread.seq) }))
     }
 
     pub(super) fn channel_id(&self) -> ChannelId {

@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use holdfast_base::clock::now_ms;
 use holdfast_base::input::{half_width, without_marks};
 use holdfast_core::rows::{MailRules, MailSettings, Secret};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::letter::Letter;
@@ -15,7 +15,7 @@ use crate::actions::ApiError;
 use crate::limits::{ADDRESS_CA_BYTES_MAX, MAIL_AFTER_SECONDS, MAIL_STEP_SECONDS};
 
 /// What kind of trouble it is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Cause {
     Unreachable,
@@ -27,7 +27,7 @@ pub(super) enum Cause {
 }
 
 /// Why a mail was not taken.
-#[derive(Clone, Debug, Serialize, ToSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct MailTrouble {
     /// Stable, for programs and translations.
     #[schema(inline)]

@@ -1,7 +1,6 @@
 //! What a notification says: in the reader's language, and no more than the organisation lets out of the chat.
 
 use holdfast_core::access::Circle;
-use holdfast_core::chat::groups;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Shows};
@@ -21,23 +20,27 @@ pub(super) struct Words<'a> {
     pub(super) organisation: String,
     is_chinese: bool,
     names: &'a SignInNames,
+    reader: UserId,
     /// Whom the reader knows.
     circle: Circle,
 }
 
 impl<'a> Words<'a> {
-    pub(super) fn new(by: &'a Notifier, user: UserId, shows: Shows) -> Result<Self, ViewError> {
+    pub(super) fn new(by: &'a Notifier, reader: UserId, shows: Shows) -> Result<Self, ViewError> {
         let view: &dyn View = by.node.projection();
         let settings = view.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
-        let user = view.row::<rows::User>(Key::User(user))?.unwrap_or_default();
+        let user = view.row::<rows::User>(Key::User(reader))?.unwrap_or_default();
         let locale = if user.locale.is_empty() { &settings.default_locale } else { &user.locale };
         let (organisation, circle) = (settings.organisation.clone(), Circle::of(view, &user)?);
-        Ok(Self { view, shows, organisation, is_chinese: locale == "zh-CN", names: &by.names, circle })
+        Ok(Self { view, shows, organisation, is_chinese: locale == "zh-CN", names: &by.names, reader, circle })
     }
 
     fn sender(&self, note: &Note) -> Result<String, ViewError> {
-        let sender = UserId(note.row.sender);
-        let (name, label) = (sender_name(self.view, sender)?, self.names.label(self.view, &self.circle, sender)?);
+        self.person(UserId(note.row.sender))
+    }
+
+    fn person(&self, user: UserId) -> Result<String, ViewError> {
+        let (name, label) = (sender_name(self.view, user)?, self.names.label(self.view, &self.circle, user)?);
         let Some(label) = label else { return Ok(name) };
         Ok(format!("{name}{}{label}{}", self.say(" (", "（"), self.say(")", "）")))
     }
@@ -60,7 +63,11 @@ impl<'a> Words<'a> {
             (Shows::Nothing, _) => return Ok(self.organisation.clone()),
             _ if matches!(note.reason, Reason::Reminder | Reason::Unsent) => return Ok(self.kind(note).to_owned()),
             (_, ChannelKind::Direct) => self.sender(note)?,
-            _ => groups::title(self.view, &note.stream.channel)?,
+            _ if !note.stream.channel.name.is_empty() => note.stream.channel.name.clone(),
+            _ => {
+                let others = note.stream.channel.direct.iter().map(|id| UserId(*id)).filter(|id| *id != self.reader);
+                others.map(|id| self.person(id)).collect::<Result<Vec<_>, _>>()?.join(self.say(", ", "、"))
+            }
         };
         Ok(if note.stream.root.is_some() { name + self.say(" (thread)", "（话题）") } else { name })
     }

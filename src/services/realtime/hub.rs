@@ -4,16 +4,17 @@
 //! - Publishing never waits for a session.
 //! - Subscribing and catching up happen under the same lock as publishing, so nothing falls between them.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::task::Waker;
 use std::time::Instant;
 
 use bytes::{Bytes, BytesMut};
+use holdfast_base::clock::now_ms;
 use holdfast_base::websocket_frame;
 use holdfast_core::chat::factors;
-use holdfast_core::event::{Audience, ChatRules, Event};
+use holdfast_core::event::{Audience, ChatRules, Event, Message};
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
@@ -31,6 +32,7 @@ use super::outbox::CloseReason;
 use super::ring::Subject;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
+use crate::gossip::{self, Gossip, Typing};
 use crate::limits;
 
 /// Numbers for the status page and the metrics.
@@ -38,7 +40,7 @@ use crate::limits;
 pub struct HubStats {
     /// Connected sessions.
     pub sessions: usize,
-    /// Users with at least one connected session.
+    /// Users with at least one connected session, in a cluster on any node.
     pub users_online: usize,
     /// Frames handed to sessions since the start.
     pub deliveries: u64,
@@ -48,6 +50,8 @@ pub struct HubStats {
 struct State {
     channels: HashMap<ChannelId, Vec<Arc<Session>>>,
     users: HashMap<UserId, Vec<Arc<Session>>>,
+    /// The users who are connected to the other nodes of a cluster.
+    elsewhere: BTreeSet<UserId>,
     ring: Ring,
     /// The log position up to which everything was published.
     pos: u64,
@@ -117,11 +121,10 @@ impl Hub {
             state.channels.entry(*channel).or_default().push(session.clone());
         }
         state.notified += usize::from(session.notified);
-        let devices = state.users.entry(session.user).or_default();
-        devices.push(session.clone());
-        if devices.len() == 1 {
+        if !state.is_online(session.user) {
             state.presence_before.entry(session.user).or_insert(false);
         }
+        state.users.entry(session.user).or_default().push(session.clone());
         Ok(())
     }
 
@@ -158,18 +161,26 @@ impl Hub {
     }
 
     /// Tells the other members of a channel that somebody types. Not durable, not kept.
-    pub fn typing(&self, (channel, id): (ChannelId, ChannelId), user: UserId) {
-        let bytes = encode(&PassingEvent::Typing { channel_id: id, user_id: user });
+    pub fn typing(&self, typing: Typing, gossip: &Gossip) {
+        if self.typing_here(typing) {
+            gossip.tell(|| gossip::Message::Typing(typing));
+        }
+    }
+
+    /// The same for the sessions of this node only. Returns false if the user is above the rate limit.
+    pub fn typing_here(&self, Typing { channel, stream, user }: Typing) -> bool {
+        let bytes = encode(&PassingEvent::Typing { channel_id: stream, user_id: user });
         let mut state = self.state.lock();
         let count = state.typed.entry(user).or_default();
         *count += 1;
         if *count > limits::TYPING_PER_SECOND_MAX {
-            return;
+            return false;
         }
         let others = state.channels.get(&channel).into_iter().flatten().filter(|session| session.user != user);
         let wakes: Vec<Waker> = others.filter_map(|session| session.outbox.push(bytes.clone())).collect();
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
+        true
     }
 
     /// Tells somebody, on all devices, what a program answers to a command. Not durable, not kept.
@@ -188,7 +199,7 @@ impl Hub {
         let changes = self.state.lock().changes.take();
         if changes.is_none() {
             let frame = encode(&PassingEvent::Notification { notification: None, quiet: false });
-            self.online().into_iter().for_each(|user| self.send_notification(user, &frame));
+            self.online_here().into_iter().for_each(|user| self.send_notification(user, &frame));
         }
         changes.unwrap_or_default()
     }
@@ -236,13 +247,43 @@ impl Hub {
 
     /// Whether somebody has a page open.
     pub(crate) fn is_online(&self, user: UserId) -> bool {
-        self.state.lock().users.contains_key(&user)
+        self.state.lock().is_online(user)
     }
 
-    /// The users who are online.
+    /// The users who are online, in a cluster on any node.
     #[must_use]
     pub fn online(&self) -> Vec<UserId> {
+        self.state.lock().online().collect()
+    }
+
+    /// The users who are connected to this node.
+    #[must_use]
+    pub fn online_here(&self) -> Vec<UserId> {
         self.state.lock().users.keys().copied().collect()
+    }
+
+    /// Replaces the users who are connected to the other nodes of a cluster. Sessions learn of it at the next tick.
+    pub fn set_online_elsewhere(&self, users: BTreeSet<UserId>) {
+        let state = &mut *self.state.lock();
+        for user in state.elsewhere.symmetric_difference(&users) {
+            let was_online = state.is_online(*user);
+            state.presence_before.entry(*user).or_insert(was_online);
+        }
+        state.elsewhere = users;
+    }
+
+    /// Drops the users of other nodes who are no members from the lists of recent `@online` mentions, to save memory. The hub knows
+    /// the channels of its own sessions only, and the apply thread must not look up the others.
+    pub(crate) fn narrow_online_mentions(&self, view: &impl View) -> Result<(), ViewError> {
+        let too_wide = std::mem::take(&mut self.state.lock().online_mentions.too_wide);
+        for (message, channel) in too_wide {
+            let mut members = Vec::new();
+            for user in self.online_at(message).iter() {
+                members.extend(view.get(&Key::Membership(*user, channel))?.map(|_| *user));
+            }
+            self.state.lock().online_mentions.narrow(message, members);
+        }
+        Ok(())
     }
 
     /// Tells everybody whose presence changed since the last call. Called about once a second: people who come and go
@@ -253,7 +294,7 @@ impl Hub {
         let before = std::mem::take(&mut state.presence_before);
         let (mut online, mut offline) = (Vec::new(), Vec::new());
         for (user, was_online) in before {
-            match (was_online, state.users.contains_key(&user)) {
+            match (was_online, state.is_online(user)) {
                 (false, true) => online.push(user),
                 (true, false) => offline.push(user),
                 _ => {}
@@ -292,7 +333,7 @@ impl Hub {
         if factors::rules(view)?.roles.is_empty() {
             return Ok(());
         }
-        for id in self.online() {
+        for id in self.online_here() {
             if let Some(user) = view.row::<rows::User>(Key::User(id))?
                 && factors::is_needed(view, &user)?
             {
@@ -318,7 +359,7 @@ impl Hub {
         let state = self.state.lock();
         HubStats {
             sessions: state.users.values().map(Vec::len).sum(),
-            users_online: state.users.len(),
+            users_online: state.online().count(),
             deliveries: self.deliveries.load(Ordering::Relaxed),
         }
     }
@@ -341,6 +382,26 @@ fn missed(ring: &mut Ring, pos: u64, who: (&Session, &[ChannelId])) -> Option<Ve
 }
 
 impl State {
+    fn is_online(&self, user: UserId) -> bool {
+        self.users.contains_key(&user) || self.elsewhere.contains(&user)
+    }
+
+    fn online(&self) -> impl Iterator<Item = UserId> {
+        self.users.keys().chain(self.elsewhere.iter().filter(|user| !self.users.contains_key(*user))).copied()
+    }
+
+    /// Notes whom `@online` means in a message that was written at `at_ms`.
+    fn note_online_mention(&mut self, message: &Message, at_ms: u64) {
+        let channel = message.heard_in();
+        let sessions = self.channels.get(&channel).into_iter().flatten();
+        let mut users: Vec<UserId> = sessions.map(|session| session.user).collect();
+        if !self.elsewhere.is_empty() && now_ms().saturating_sub(at_ms) < limits::ONLINE_MENTION_AGE_MS_MAX {
+            users.extend(&self.elsewhere);
+            self.online_mentions.too_wide.push((message.id.0, channel));
+        }
+        self.online_mentions.note(message.id.0, users);
+    }
+
     fn unsubscribe(&mut self, channel: ChannelId, matches: impl Fn(&Arc<Session>) -> bool) {
         if let Some(sessions) = self.channels.get_mut(&channel) {
             sessions.retain(|session| !matches(session));
@@ -390,7 +451,10 @@ impl State {
     fn needs_frame(&self, event: &Event) -> bool {
         match event {
             Event::MessageCreated { message } | Event::MessageUpdated { message } => {
-                self.channels.contains_key(&message.heard_in())
+                // Whom `@online` means is noted only for events that get a frame.
+                let mentions_elsewhere =
+                    message.everybody == Some(rows::Everybody::Online) && !self.elsewhere.is_empty();
+                mentions_elsewhere || self.channels.contains_key(&message.heard_in())
             }
             _ => true,
         }
@@ -416,7 +480,7 @@ impl State {
     }
 
     /// Keeps the subscriptions in step with the memberships, and ends the sockets of ended sessions.
-    fn follow(&mut self, event: &Event) {
+    fn follow(&mut self, Published { event, at_ms, .. }: &Published) {
         match event {
             Event::MemberAdded { channel_id, member } => {
                 self.moves += 1;
@@ -437,8 +501,7 @@ impl State {
             Event::MessageCreated { message } | Event::MessageUpdated { message }
                 if message.everybody == Some(rows::Everybody::Online) =>
             {
-                let sessions = self.channels.get(&message.heard_in()).into_iter().flatten();
-                self.online_mentions.note(message.id.0, sessions.map(|session| session.user).collect());
+                self.note_online_mention(message, *at_ms);
             }
             Event::ChatRulesUpdated { rules } => self.read_marks_hidden = rules.read_marks_hidden,
             Event::SessionEnded { user, session } => self.end_session(*user, *session),
@@ -497,7 +560,8 @@ impl EventSink for Hub {
                 state.changes.push(change);
                 has_changes = true;
             }
-            state.follow(event);
+            state.follow(published);
+            has_changes |= !state.online_mentions.too_wide.is_empty();
             if let Event::ChatRulesUpdated { rules } = event {
                 self.messages_per_minute.store(rules.messages_per_minute, Ordering::Relaxed);
             }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{ChannelId, UserId};
 
 use crate::limits::ONLINE_MENTIONS_KEPT_MAX;
 
@@ -12,6 +12,8 @@ use crate::limits::ONLINE_MENTIONS_KEPT_MAX;
 pub(super) struct OnlineMentions {
     by_message: BTreeMap<u64, Arc<[UserId]>>,
     count: usize,
+    /// Messages whose lists still have all users of the other nodes, with the channel to whose members they are to be narrowed.
+    pub(super) too_wide: Vec<(u64, ChannelId)>,
 }
 
 impl OnlineMentions {
@@ -27,6 +29,14 @@ impl OnlineMentions {
             && let Some((_, oldest)) = self.by_message.pop_first()
         {
             self.count -= oldest.len();
+        }
+    }
+
+    /// Replaces a message's list, if it is still kept, by a part of it.
+    pub(super) fn narrow(&mut self, message: u64, members: Vec<UserId>) {
+        if let Some(all) = self.by_message.remove(&message) {
+            self.count -= all.len();
+            self.note(message, members);
         }
     }
 

@@ -17,7 +17,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Role};
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use holdfast_replication::Face;
-use holdfast_store::node::{Answer, AnswerSink, Node, ProposeError, ReplyTo, Role as NodeRole};
+use holdfast_store::node::{Answer, AnswerSink, Node, ProposeError, ReplyTo};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite};
 
@@ -32,6 +32,7 @@ use crate::auth::names::SignInNames;
 use crate::auth::send_limit::SendLimiter;
 use crate::auth::shares::{Party, Share, Shares};
 use crate::auth::{Identity, authenticate};
+use crate::gossip::{Gossip, Typing};
 
 use crate::limits;
 
@@ -52,6 +53,8 @@ pub struct SessionContext {
     pub names: SignInNames,
     /// How much each user may have written.
     pub sends: Arc<SendLimiter>,
+    /// Reaches the other nodes of a cluster.
+    pub gossip: Gossip,
 }
 
 /// A new connection.
@@ -208,7 +211,8 @@ async fn greet<S: AsyncRead + AsyncWrite + Unpin>(
         let error = ApiError::invalid_body("the first request must be `hello`".to_owned());
         return refuse(socket, Some(&id), &error, CloseReason::Protocol);
     };
-    if context.node.role() != NodeRole::Active {
+    // In a cluster the token and the position may come from a node that is ahead of this one.
+    if context.node.barrier().await.is_err() || !context.node.serves() {
         let error = ApiError::from(&ProposeError::NotActive).with_nodes(&context.face);
         return refuse(socket, Some(&id), &error, CloseReason::NotActive);
     }
@@ -363,7 +367,7 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
             if let Ok(heard_in) = heard_in
                 && session.channels.lock().binary_search(&heard_in).is_ok()
             {
-                context.hub.typing((heard_in, channel), session.user);
+                context.hub.typing(Typing { channel: heard_in, stream: channel, user: session.user }, &context.gossip);
             }
             say(protocol::ok(&id, Empty {}));
         }

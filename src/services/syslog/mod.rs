@@ -18,10 +18,10 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Syslog};
 use holdfast_core::view::{Direction, ViewError, ViewExt as _};
 use holdfast_replication::host_name;
-use holdfast_store::node::{Node, Role};
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use rustls::pki_types::ServerName;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
@@ -36,10 +36,10 @@ const TICK: Duration = Duration::from_secs(1);
 const RESET_WAIT: Duration = Duration::from_millis(100);
 
 /// Why the syslog server does not take messages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SyslogError {
     /// `syslog_unreachable`, `syslog_tls` or `syslog_interrupted`.
-    pub(crate) code: &'static str,
+    pub(crate) code: String,
     /// The cause, in English.
     pub detail: String,
     /// Since when, in Unix milliseconds.
@@ -50,6 +50,8 @@ pub struct SyslogError {
 #[derive(Default)]
 pub struct Sender {
     error: Mutex<Option<SyslogError>>,
+    /// On a follower of a cluster: what the leader has reported.
+    leader_error: Mutex<Option<SyslogError>>,
 }
 
 /// How far this node has come under one version of the settings.
@@ -63,7 +65,17 @@ struct Progress {
 impl Sender {
     /// Why the last attempt failed, if it did.
     pub fn error(&self) -> Option<SyslogError> {
+        self.own_error().or_else(|| self.leader_error.lock().clone())
+    }
+
+    /// The same, only if this node sends the audit log.
+    pub fn own_error(&self) -> Option<SyslogError> {
         self.error.lock().clone()
+    }
+
+    /// Notes what the leader of a cluster reports.
+    pub fn set_leader_error(&self, error: Option<SyslogError>) {
+        *self.leader_error.lock() = error;
     }
 
     /// Sends while this node is active, until it is dropped. A state that cannot be read stops the node by itself.
@@ -79,7 +91,7 @@ impl Sender {
     /// Sends one batch. Returns how long to wait before the next.
     async fn step(&self, node: &Node, progress: &mut Progress) -> Result<Duration, ViewError> {
         let settings = audit_log::syslog(node.projection())?;
-        if node.role() != Role::Active || !settings.on || progress.version != settings.version {
+        if !node.leads() || !settings.on || progress.version != settings.version {
             *self.error.lock() = None;
             *progress = Progress { version: settings.version, ..Progress::default() };
             return Ok(TICK);
@@ -160,7 +172,7 @@ pub async fn test(settings: &Syslog) -> Result<(), SyslogError> {
 }
 
 fn failure<E: std::fmt::Display>(code: &'static str) -> impl Fn(E) -> SyslogError {
-    move |cause| SyslogError { code, detail: cause.to_string(), since_ms: now_ms() }
+    move |cause| SyslogError { code: code.to_owned(), detail: cause.to_string(), since_ms: now_ms() }
 }
 
 /// Sends messages over a connection of their own, and waits until the server has read them all.

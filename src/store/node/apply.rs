@@ -146,7 +146,10 @@ impl ApplyThread {
 
     /// Does what the end of a wait asks for. Returns true when the batch is done with.
     fn settle(&mut self, batch: &mut Batch, waited: Waited) -> Result<bool, String> {
-        let replies = std::mem::take(&mut batch.replies);
+        let replies = match &self.applier.shared.consensus {
+            Some(consensus) => consensus.replies(&batch.entries),
+            None => std::mem::take(&mut batch.replies),
+        };
         match waited {
             Waited::Committed(_) => {
                 let mut replies = replies.into_iter();
@@ -176,7 +179,7 @@ impl ApplyThread {
         for entry in entries {
             let applied = self.applier.apply(entry, &mut events)?;
             pos = entry.index;
-            if let Some(reply) = replies.next() {
+            if let Some(reply) = replies.next().filter(|reply| !matches!(reply, ReplyTo::Nobody)) {
                 answers.push((reply, Answer { outcome: applied.outcome, pos }));
             }
             if entry.index.is_multiple_of(limits::STATE_HASH_EVERY) {
@@ -186,11 +189,12 @@ impl ApplyThread {
                 self.applier.shared.epoch_applied(entry.epoch);
             }
         }
-        if entries.is_empty() {
-            return Ok(());
-        }
+        let Some(last) = entries.last() else { return Ok(()) };
         let mut wakes = Vec::new();
         self.applier.sink.publish(&events, pos, &mut wakes);
+        if let Some(consensus) = &self.applier.shared.consensus {
+            consensus.published(last);
+        }
         for (reply, answer) in answers {
             reply.deliver(Ok(answer), &mut wakes);
         }
@@ -208,6 +212,9 @@ impl ApplyThread {
         let Some(hash) = shared.projection.state_hash_at(index) else { return };
         let same_bytes = (FORMAT_SAME_BYTES > 1).then_some(FORMAT_SAME_BYTES);
         let record = StateHashRecord { index, hash: hash.to_bytes().to_vec().into(), same_bytes };
+        if let Some(consensus) = &shared.consensus {
+            return consensus.record_state_hash(record.encode_to_vec().into());
+        }
         let proposal = Proposal::internal(EntryKind::StateHash, record.encode_to_vec().into(), ReplyTo::Nobody);
         // Refused while the node stops, and on a standby: the active records its own.
         drop(shared.queue.push(proposal, shared.execution.now_ms()));

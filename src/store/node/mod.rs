@@ -3,9 +3,11 @@
 //! queue → log thread (one write, one fdatasync for all that waits) → gate (committed) → apply thread (rules, state,
 //! events, answers). Nothing flows back: the threads are joined by bounded channels in one direction. On the active the
 //! queue holds proposals, on a standby what the active sent. Who is active and what is committed is decided elsewhere
-//! (`core::failover`); a node that is alone commits what is durable.
+//! (`core::failover`); a node that is alone commits what is durable. In a cluster the Raft engine feeds both threads: see
+//! [`Consensus`].
 
 mod apply;
+mod consensus;
 mod contents;
 mod disk;
 mod fence;
@@ -30,7 +32,8 @@ use parking_lot::{Mutex, RwLock};
 use prost::Message as _;
 use tokio::sync::oneshot;
 
-pub use queue::{QueueState, Received};
+pub use consensus::{Consensus, LogTask, TaskDone};
+pub use queue::{QueueState, Received, dated};
 pub use start::{Execution, NodeOptions, StartError, StartReport, applied_on_disk};
 
 use crate::limits;
@@ -102,7 +105,7 @@ pub enum ReplyTo {
 
 impl ReplyTo {
     /// Delivers an answer; wakers to be woken later go to `wakes`.
-    fn deliver(self, result: Result<Answer, ProposeError>, wakes: &mut Vec<Waker>) {
+    pub fn deliver(self, result: Result<Answer, ProposeError>, wakes: &mut Vec<Waker>) {
         match self {
             Self::Nobody => {}
             // The task may have given up waiting (its client is gone): then nobody misses the answer.
@@ -143,6 +146,10 @@ pub trait NodeEvents: Send + Sync {
     fn started(&self, epoch: u64, index: u64);
     /// What came from the active of this epoch does not continue the log; nothing was written.
     fn refused(&self, epoch: u64, error: &LogError);
+    /// In a cluster: who takes the proposals. Nothing else of this trait is called then.
+    fn consensus(&self) -> Option<Arc<dyn Consensus>> {
+        None
+    }
 }
 
 /// Nobody wants to know: a node that is alone.
@@ -181,6 +188,12 @@ struct Shared {
     /// What the log thread waits for from the disk.
     disk: disk::DiskWait,
     on_fatal: Arc<dyn Fn(&str) + Send + Sync>,
+    /// Set in a cluster.
+    consensus: Option<Arc<dyn Consensus>>,
+    /// In a cluster: this node is the leader, and has its majority.
+    leading: AtomicBool,
+    /// In a cluster: the way to the apply thread, until the node stops.
+    committed: Mutex<Option<std::sync::mpsc::SyncSender<writer::Batch>>>,
     /// Tells the time.
     execution: Execution,
 }
@@ -309,7 +322,9 @@ impl Node {
         if self.role() != Role::Active {
             return Err(ProposeError::NotActive);
         }
-        if !self.shared.accepting.load(Ordering::Relaxed) && !fits_the_reserve(envelope) {
+        let consensus = self.shared.consensus.as_deref();
+        let has_room = self.accepting() && consensus.is_none_or(Consensus::has_room);
+        if !has_room && !fits_the_reserve(envelope) {
             return Err(ProposeError::DiskFull);
         }
         if let Some(command) = &envelope.command {
@@ -317,17 +332,28 @@ impl Node {
             pair::allowed(command, level).map_err(ProposeError::Refused)?;
         }
         let now_ms = self.shared.execution.now_ms();
-        match machine::check(&self.shared.projection, envelope, now_ms) {
-            Ok(()) => {}
-            Err(RuleError::Refused(refusal)) => return Err(ProposeError::Refused(refusal)),
-            Err(RuleError::View(error)) => {
-                self.shared.fatal(&error.to_string());
-                return Err(ProposeError::State(error));
-            }
+        match (self.check(envelope, now_ms), consensus) {
+            (Ok(()), Some(consensus)) => return consensus.submit(envelope, reply),
+            (Err(ProposeError::Refused(_)), Some(consensus)) => return consensus.check_again(envelope, reply),
+            (checked, _) => checked?,
         }
         let pushed = self.shared.queue.push(queue::Proposal::command(envelope, self.level(), reply), now_ms);
         self.kick();
         pushed
+    }
+
+    /// Checks a command against the state as it is now. Logs nothing.
+    ///
+    /// # Errors
+    /// [`ProposeError::Refused`], [`ProposeError::State`].
+    pub fn check(&self, envelope: &Envelope, now_ms: u64) -> Result<(), ProposeError> {
+        machine::check(&self.shared.projection, envelope, now_ms).map_err(|error| match error {
+            RuleError::Refused(refusal) => ProposeError::Refused(refusal),
+            RuleError::View(error) => {
+                self.shared.fatal(&error.to_string());
+                ProposeError::State(error)
+            }
+        })
     }
 
     /// Makes this node the active one of `epoch`: logs the record that begins it, then takes writes. Clients are answered
@@ -525,6 +551,7 @@ impl Node {
     pub fn stop(&self, patience: std::time::Duration) {
         let shared = &self.shared;
         shared.queue.close();
+        shared.committed.lock().take();
         shared.fence.hold(false);
         let active = *shared.role.read() == Role::Active;
         let now = std::time::Instant::now();

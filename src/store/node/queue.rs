@@ -9,7 +9,7 @@ use holdfast_core::ids::{Hlc, ID_EPOCH_MS};
 use parking_lot::{Condvar, Mutex};
 use prost::Message as _;
 
-use super::{ProposeError, ReplyTo};
+use super::{LogTask, ProposeError, ReplyTo, TaskDone};
 use crate::limits;
 
 /// One change on its way to the log.
@@ -28,6 +28,12 @@ pub(super) struct Proposal {
 /// differ a little.
 const AHEAD_MS_MAX: u64 = 1_000;
 
+/// What has to stand behind a command that is stamped with `clock` when the wall clock says `now_ms`.
+#[must_use]
+pub fn dated(clock: Hlc, now_ms: u64) -> Option<Dated> {
+    (now_ms >= ID_EPOCH_MS && clock.unix_ms() > now_ms + AHEAD_MS_MAX).then_some(Dated { at_ms: Some(now_ms) })
+}
+
 impl Proposal {
     /// Encodes on the caller's thread: the log thread has better things to do. `level` is what every member of the pair understands.
     pub(super) fn command(envelope: &Envelope, level: u32, reply: ReplyTo) -> Self {
@@ -39,9 +45,9 @@ impl Proposal {
     /// Stamps it with the log's clock, and with the wall clock where that is another time.
     fn stamp(&mut self, clock: Hlc, now_ms: u64) {
         self.hlc = clock;
-        if self.may_be_dated && now_ms >= ID_EPOCH_MS && clock.unix_ms() > now_ms + AHEAD_MS_MAX {
+        if let Some(dated) = dated(clock, now_ms).filter(|_| self.may_be_dated) {
             let mut payload = self.payload.to_vec();
-            payload.extend(Dated { at_ms: Some(now_ms) }.encode_to_vec());
+            payload.extend(dated.encode_to_vec());
             self.payload = payload.into();
         }
     }
@@ -75,6 +81,7 @@ pub struct QueueState {
 pub(super) struct Work {
     pub(super) proposals: Vec<Proposal>,
     pub(super) received: Vec<Received>,
+    pub(super) tasks: Vec<(LogTask, TaskDone)>,
     /// How often the node had stepped down when the proposals were made.
     pub(super) term: u64,
     /// Segments whose records are all below this index go.
@@ -83,7 +90,7 @@ pub(super) struct Work {
 
 impl Work {
     pub(super) const fn is_empty(&self) -> bool {
-        self.proposals.is_empty() && self.received.is_empty() && self.trim_below.is_none()
+        self.proposals.is_empty() && self.received.is_empty() && self.tasks.is_empty() && self.trim_below.is_none()
     }
 }
 
@@ -173,6 +180,21 @@ impl Queue {
         drop(waiting);
         self.arrived.notify_one();
         true
+    }
+
+    /// Adds a task of the Raft engine, unless the node stops.
+    pub(super) fn push_task(&self, task: (LogTask, TaskDone)) {
+        let mut waiting = self.waiting.lock();
+        if !waiting.closed {
+            waiting.work.tasks.push(task);
+            drop(waiting);
+            self.arrived.notify_one();
+        }
+    }
+
+    /// Waits so long, unless the queue is closed first (`true`). Only for the log thread.
+    pub(super) fn closes_within(&self, time: std::time::Duration) -> bool {
+        !self.arrived.wait_while_for(&mut self.waiting.lock(), |waiting| !waiting.closed, time).timed_out()
     }
 
     /// Has the log trimmed when its thread comes to it.

@@ -172,6 +172,9 @@ impl Node {
             taking: AtomicBool::new(false),
             disk: super::disk::DiskWait::default(),
             on_fatal: options.on_fatal.clone(),
+            consensus: options.events.consensus(),
+            leading: AtomicBool::new(false),
+            committed: Mutex::new(None),
             execution: options.execution,
         });
         shared.fence.lock().alone = options.alone;
@@ -179,7 +182,7 @@ impl Node {
         let replayed = if options.alone { replay(&mut applier, (applied, last))? } else { 0 };
         let known = if options.alone { last } else { applied };
         shared.gate.commit(known);
-        let backlog = (known < last).then_some((known + 1, last));
+        let backlog = (known < last && shared.consensus.is_none()).then_some((known + 1, last));
         let node = Self::with_work(shared, log, (applier, backlog), &options)?;
         let report = StartReport { log: recovery, state: opened.outcome, lost, replayed, took: started.elapsed() };
         Ok((node, report))
@@ -193,6 +196,7 @@ impl Node {
         options: &NodeOptions,
     ) -> Result<Self, StartError> {
         let (batches, received) = sync_channel(limits::BATCHES_WAITING_FOLLOWING_MAX);
+        *shared.committed.lock() = shared.consensus.as_ref().map(|_| batches.clone());
         let log_thread = LogThread {
             shared: shared.clone(),
             log,

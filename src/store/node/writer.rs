@@ -21,6 +21,8 @@ pub(super) struct Batch {
     pub(super) replies: Vec<ReplyTo>,
     /// How often the node had stepped down when it was appended.
     pub(super) term: u64,
+    /// In a cluster: its place among the batches that may wait.
+    pub(super) _permit: Option<tokio::sync::OwnedSemaphorePermit>,
 }
 
 /// The log thread's own state.
@@ -68,6 +70,9 @@ impl LogThread {
 
     /// Returns false when the thread must end.
     fn work(&mut self, work: Work) -> bool {
+        if !self.run_tasks(work.tasks) {
+            return false;
+        }
         let mut received = work.received;
         while !received.is_empty() {
             let rest = received.split_off(received_len(&received));
@@ -135,8 +140,12 @@ impl LogThread {
                 return true;
             }
         };
-        let mut batch =
-            Batch { entries: Vec::with_capacity(proposals.len()), replies: Vec::with_capacity(proposals.len()), term };
+        let mut batch = Batch {
+            entries: Vec::with_capacity(proposals.len()),
+            replies: Vec::with_capacity(proposals.len()),
+            term,
+            _permit: None,
+        };
         for (index, proposal) in (self.log.last_index() + 1..).zip(proposals) {
             batch.entries.push(Entry {
                 index,
@@ -191,7 +200,7 @@ impl LogThread {
             received.iter().filter(|one| one.epoch == epoch).map(|one| one.frames.clone()).collect();
         match shared.disk.during(|| self.log.append_received(&frames)) {
             Ok(done) => {
-                let batch = Batch { entries: done.entries, replies: Vec::new(), term: 0 };
+                let batch = Batch { entries: done.entries, replies: Vec::new(), term: 0, _permit: None };
                 self.events.received(&batch.entries);
                 self.appended(&fenced, &done.appended, batch.entries.len());
                 drop(fenced);

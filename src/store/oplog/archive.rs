@@ -300,8 +300,7 @@ impl ArchiveReader {
 
 impl ExactLine {
     fn into_entry(self, tracker: &mut Tracker) -> Result<Entry, String> {
-        let kinds = [EntryKind::Command, EntryKind::EpochStarted, EntryKind::StateHash];
-        let kind = kinds.into_iter().find(|kind| kind_name(*kind) == self.kind);
+        let kind = (1..).map_while(EntryKind::from_number).find(|kind| kind_name(*kind) == self.kind);
         let payload = BASE64.decode(self.payload_base64.as_bytes()).map_err(|e| format!("the payload: {e}"))?;
         let hash = match (self.erased, &self.payload_hash) {
             (false, None) => *blake3::hash(&payload).as_bytes(),

@@ -63,8 +63,12 @@ impl LogReader {
         passed: &mut dyn FnMut(Passed) -> bool,
     ) -> Result<Option<Vec<Gap>>, LogError> {
         let (mut found, mut upto) = (Vec::new(), 0);
+        let truncations = self.damage().truncations();
         for meta in self.metas() {
             let Some(gaps) = walk_segment(&meta, true, (chain.as_deref_mut(), &mut *passed))? else { return Ok(None) };
+            if self.damage().truncations() != truncations && !gaps.is_empty() {
+                return Ok(None);
+            }
             self.damage().met(gaps.clone());
             found.extend(gaps);
             upto = meta.after.index;

@@ -89,28 +89,39 @@ fn shortened(meta: &SegmentMeta, index: u64) -> Result<Shortened, LogError> {
     let mut tracker = Tracker::new(meta.before);
     let mut end = SEGMENT_HEADER_BYTES;
     while tracker.at.index < index {
-        let corrupt = |what: String| LogError::corrupt(path, end as u64, tracker.at.index + 1, what);
+        let corrupt = |what| LogError::corrupt(path, end as u64, tracker.at.index + 1, what);
         let rest = bytes.get(end..).unwrap_or_default();
-        let (header, frame) = FrameHeader::parse_whole(rest).map_err(|what| corrupt(what.to_owned()))?;
-        let mut next = tracker.clone();
-        let mut verified = decoder.decode(&header, frame, &mut next).map_err(corrupt)?;
-        if header.last_index() <= index {
-            tracker = next;
-            end += header.length;
-            continue;
+        let (header, frame) = FrameHeader::parse_whole(rest).map_err(corrupt)?;
+        if header.last_index() > index {
+            let shorter = split_frame((&header, frame), index, &mut tracker)
+                .map_err(|what| LogError::corrupt(path, end as u64, header.first_index, what))?;
+            bytes.truncate(end);
+            bytes.extend_from_slice(&shorter);
+            return Ok(Shortened { bytes, after: tracker.at });
         }
-        verified.truncate((index - tracker.at.index) as usize);
-        let erased = erased_hashes(&verified);
-        let entries: Vec<Entry> = verified.into_iter().map(|item| item.entry).collect();
-        let style = FrameStyle { continues: header.flags & FLAG_CONTINUES != 0, erased: &erased };
-        let mut encoder = FrameEncoder::new().map_err(start_failed)?;
-        encoder.encode(&entries, style, &mut tracker)?;
-        bytes.truncate(end);
-        bytes.extend_from_slice(&encoder.take());
-        return Ok(Shortened { bytes, after: tracker.at });
+        let decoded = decoder.decode(&header, frame, &mut tracker);
+        decoded.map_err(|what| LogError::corrupt(path, end as u64, header.first_index, what))?;
+        end += header.length;
     }
     bytes.truncate(end);
     Ok(Shortened { bytes, after: tracker.at })
+}
+
+/// The records of a frame up to `index`, as a frame of their own. `tracker` stands before the frame, and then behind the new one.
+pub(super) fn split_frame(
+    (header, frame): (&FrameHeader, &[u8]),
+    index: u64,
+    tracker: &mut Tracker,
+) -> Result<bytes::Bytes, String> {
+    let mut decoder = FrameDecoder::new(Depth::Chain).map_err(|e| e.to_string())?;
+    let mut verified = decoder.decode(header, frame, &mut tracker.clone())?;
+    verified.truncate((index - tracker.at.index) as usize);
+    let erased = erased_hashes(&verified);
+    let entries: Vec<Entry> = verified.into_iter().map(|item| item.entry).collect();
+    let style = FrameStyle { continues: header.flags & FLAG_CONTINUES != 0, erased: &erased };
+    let mut encoder = FrameEncoder::new().map_err(|e| e.to_string())?;
+    encoder.encode(&entries, style, tracker).map_err(|e| e.to_string())?;
+    Ok(encoder.take())
 }
 
 /// Puts `bytes` in the place of a segment, in one durable step.

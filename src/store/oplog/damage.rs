@@ -94,15 +94,26 @@ pub struct Damage {
     found: watch::Sender<Option<Found>>,
     /// When all of the log was read through last, Unix milliseconds; 0: not since the start.
     read_ms: AtomicU64,
+    /// How often the open log was truncated.
+    truncations: AtomicU64,
 }
 
 impl Default for Damage {
     fn default() -> Self {
-        Self { found: watch::Sender::new(None), read_ms: AtomicU64::new(0) }
+        Self { found: watch::Sender::new(None), read_ms: AtomicU64::new(0), truncations: AtomicU64::new(0) }
     }
 }
 
 impl Damage {
+    /// What a reader finds is no damage if this has grown since it looked where the log ends.
+    pub(super) fn truncations(&self) -> u64 {
+        self.truncations.load(Ordering::SeqCst)
+    }
+
+    pub(super) fn note_truncation(&self) {
+        self.truncations.fetch_add(1, Ordering::SeqCst);
+    }
+
     /// All damage that is known; `None`: none is.
     #[must_use]
     pub fn known(&self) -> Option<Found> {

@@ -22,6 +22,8 @@ pub(super) const fn kind_name(kind: EntryKind) -> &'static str {
         EntryKind::Command => "command",
         EntryKind::EpochStarted => "epoch_started",
         EntryKind::StateHash => "state_hash",
+        EntryKind::Elected => "elected",
+        EntryKind::Members => "members",
     }
 }
 
@@ -34,7 +36,15 @@ pub(super) fn payload(entry: &Entry) -> Value {
         },
         EntryKind::StateHash => state_hash(entry),
         EntryKind::Command => command(entry),
+        EntryKind::Elected => Value::Null,
+        EntryKind::Members => members(entry),
     }
+}
+
+fn members(entry: &Entry) -> Value {
+    let Ok(members) = holdfast_core::cluster::Cluster::decode(entry.payload.clone()) else { return Value::Null };
+    let voters: Vec<_> = members.voters.iter().map(|set| &set.numbers).collect();
+    json!({ "voters": voters, "nodes": members.seats.iter().map(|seat| seat.number).collect::<Vec<_>>() })
 }
 
 fn state_hash(entry: &Entry) -> Value {

@@ -2,7 +2,7 @@
 //! derived. Also what replication needs of it: handing frames out, taking them in, cutting a diverged tail, archives.
 //! `DESIGN.md` beside this file describes the format and why it is so.
 //!
-//! Must never retry a failed write or fsync, never change a sealed segment (but to cut it, with the writer gone), never skip
+//! Must never retry a failed write or fsync, never change a sealed segment (but to cut it), never skip
 //! a record it cannot verify without naming it, and never cut anything that could have been acknowledged, unless it is told where.
 
 mod archive;
@@ -23,6 +23,7 @@ mod segment;
 mod ship;
 mod survivors;
 mod sync_times;
+mod truncate;
 mod verify;
 mod writer;
 

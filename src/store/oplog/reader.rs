@@ -64,6 +64,12 @@ impl LogReader {
         &self.damage
     }
 
+    /// How often the log was truncated since it was opened: a position beyond what is applied holds only while this stays the same.
+    #[must_use]
+    pub fn truncations(&self) -> u64 {
+        self.damage.truncations()
+    }
+
     /// The lowest index from which on all records can be read, as far as is known.
     #[must_use]
     pub fn whole_from(&self) -> u64 {
@@ -120,7 +126,7 @@ impl LogReader {
         let from = view.sealed.partition_point(|meta| meta.after.index < index);
         let active = view.active.as_ref().map(|active| active.meta.clone());
         let point = view.active.as_ref().and_then(|active| point_before(&active.points, index));
-        let sealed = Arc::clone(&view.sealed);
+        let (sealed, truncations) = (Arc::clone(&view.sealed), self.damage.truncations());
         drop(view);
         let decoder = FrameDecoder::new(Depth::Chain).map_err(|e| {
             LogError::io("start decompressor for", active.as_ref().map_or(Path::new("log"), |meta| &meta.name.path), e)
@@ -137,6 +143,7 @@ impl LogReader {
             failed: false,
             chain: Digest::default(),
             damage: Arc::clone(&self.damage),
+            truncations,
         };
         if index <= last {
             entries.seek(index, point)?;
@@ -299,6 +306,7 @@ pub struct EntryIter {
     failed: bool,
     chain: Digest,
     damage: Arc<Damage>,
+    truncations: u64,
 }
 
 impl EntryIter {
@@ -362,6 +370,7 @@ impl EntryIter {
         if let (LogError::Corrupt { place, .. }, Some(cursor)) = (error, &self.cursor)
             && !self.damage.knows(place)
             && let Ok(Some(gaps)) = check_segment(cursor.meta(), false, &mut |_| true)
+            && self.damage.truncations() == self.truncations
         {
             self.damage.met(gaps);
         }

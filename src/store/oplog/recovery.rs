@@ -285,6 +285,18 @@ pub(super) struct Active {
 }
 
 impl Active {
+    /// How readers see it.
+    pub(super) fn meta(&self) -> SegmentMeta {
+        SegmentMeta {
+            name: self.name.clone(),
+            before: self.before,
+            after: self.last,
+            frames_end: self.frames_end,
+            file_bytes: self.reserved_bytes,
+            sealed: false,
+        }
+    }
+
     /// Bytes that still fit in front of the footer, which must keep its place (with one more point than now).
     pub(super) fn room_bytes(&self) -> u64 {
         self.reserved_bytes.saturating_sub(self.frames_end + footer_bytes(self.points.len() + 1) as u64)
@@ -301,6 +313,7 @@ pub(super) struct Recovered {
 
 /// Brings a log directory into order after a stop of any kind. The caller holds the directory's lock. `known` as for [`load`].
 pub(super) fn recover(options: &LogOptions, known: u64, disk: &dyn Disk) -> Result<Recovered, LogError> {
+    super::truncate::resume(&options.dir, disk)?;
     let listing = list(&options.dir)?;
     // Everything is checked before anything is changed.
     let mut loaded = load(&listing.segments, Some(options.cluster), known)?;

@@ -70,8 +70,7 @@ pub struct Appended {
 /// - What a reader sees is durable.
 /// - After any error but a full disk or a bad shipment, nothing is written any more.
 /// - A full disk changes nothing: the same append may be tried again. Neither does what a peer sent and does not verify.
-/// - Only the last segment is not sealed; a sealed one never changes while there is a writer. Only `cut_after`, which
-///   holds the writer's lock, puts a shorter one in its place.
+/// - Only the last segment is not sealed; a sealed one changes only when the log is truncated or cut inside it.
 /// - Each segment starts at the position where the one before ended.
 /// - One process writes: the directory is locked as long as the writer lives.
 pub struct LogWriter {
@@ -192,6 +191,15 @@ impl LogWriter {
     /// [`LogError::Io`], after which the writer refuses all further work.
     pub fn trim_below(&mut self, index: u64) -> Result<Vec<SegmentInfo>, LogError> {
         self.guarded(|writer| writer.trim_now(index))
+    }
+
+    /// Removes every entry above `index`, durably. Readers that were made before must not read beyond `index`.
+    ///
+    /// # Errors
+    /// [`LogError::DiskFull`]: nothing has changed, try again later. [`LogError::NotInLog`] when `index` was trimmed. After anything but
+    /// a full disk the writer refuses all further work.
+    pub fn truncate_after(&mut self, index: u64) -> Result<(), LogError> {
+        self.guarded(|writer| writer.truncate_now(index))
     }
 
     /// Index of the last entry; the index before the first when there is none.
@@ -433,6 +441,29 @@ impl LogWriter {
         Ok(removed.iter().map(SegmentInfo::from).collect())
     }
 
+    fn truncate_now(&mut self, index: u64) -> Result<(), LogError> {
+        let (metas, last) = (self.reader().metas(), self.last_index());
+        if index >= last {
+            return Ok(());
+        }
+        let kept = metas.partition_point(|meta| meta.before.index < index).saturating_sub(1);
+        let Some(meta) = metas.get(kept).filter(|meta| meta.before.index <= index) else {
+            return Err(LogError::NotInLog { wanted: index, first: self.view.read().first_index(), last });
+        };
+        let (intent, active) = super::truncate::plan(meta, index)?;
+        intent.record(&self.options.dir, &*self.disk)?;
+        // Readers wait for the new end, so none of them sees the segment between its two states.
+        let mut view = self.view.write();
+        self.damage.note_truncation();
+        intent.carry_out(&self.options.dir, &*self.disk)?;
+        Arc::make_mut(&mut view.sealed).truncate(kept);
+        view.active = Some(ActiveView { meta: active.meta(), points: active.points.clone() });
+        drop(view);
+        self.tracker = Tracker::new(active.last);
+        self.active = Some(active);
+        Ok(())
+    }
+
     /// Shows readers what is durable now.
     fn publish(&self) {
         let mut view = self.view.write();
@@ -448,15 +479,7 @@ impl LogWriter {
             }
             _ => active.points.clone(),
         };
-        let meta = SegmentMeta {
-            name: active.name.clone(),
-            before: active.before,
-            after: active.last,
-            frames_end: active.frames_end,
-            file_bytes: active.reserved_bytes,
-            sealed: false,
-        };
-        view.active = Some(ActiveView { meta, points });
+        view.active = Some(ActiveView { meta: active.meta(), points });
     }
 }
 

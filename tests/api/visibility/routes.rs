@@ -128,6 +128,8 @@ const ROUTES: &[(&str, Access)] = &[
     ("/admin/backups/targets/{target}/drills", Absent(&Auditors)),
     ("/admin/backups/targets/{target}/drills/{drill}", Absent(&Auditors)),
     ("/admin/certificate", Absent(&Auditors)),
+    ("/admin/cluster", Absent(&Auditors)),
+    ("/admin/cluster/recovery", Absent(&Admins)),
     ("/admin/conflicts/{conflict_id}", Absent(&Auditors)),
     ("/admin/directories/{directory_id}/accounts", Absent(&Auditors)),
     ("/admin/pair/promotion", Admins),
@@ -154,6 +156,15 @@ impl Access {
             Admins if reader < Reader::Admin => 403,
             _ => 200,
         }
+    }
+}
+
+/// The status that differs from a single server's if the server is a follower in a cluster.
+fn expected_status(world: &World, route: &str, alone: u16) -> u16 {
+    match (route, alone) {
+        ("/admin/cluster", 404) if world.server.is_follower() => 200,
+        ("/admin/cluster/recovery", 404) | ("/admin/pair/promotion", 200) if world.server.is_follower() => 409,
+        _ => alone,
     }
 }
 
@@ -216,7 +227,7 @@ async fn every_get_route_shows_each_reader_only_what_is_theirs() {
             let (text, secret) = (text(&answer), format!("{SECRET}-"));
             let must_have_secrets = reader == Reader::Insider && matches!(access, Own | Insiders { has_secrets: true });
             let faults = [
-                (answer.status != access.status(reader), "has another status"),
+                (answer.status != expected_status(&world, route, access.status(reader)), "has another status"),
                 (reader != Reader::Insider && text.contains(&secret), "leaks"),
                 (must_have_secrets && !text.contains(&secret), "shows nothing, so it proves nothing"),
                 (text.contains(DELETED), "has deleted text"),

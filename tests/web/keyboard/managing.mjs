@@ -5,21 +5,20 @@ import { fill } from "../browser.mjs";
 import { http } from "../people.mjs";
 import {
   as, audited, button, choose, closed, counted, details, dialog, enter, escape, field, focused, gone, list, main,
-  message, more, named, opened, page, panel, people, picture, piece, press, reach, room, say, shows, t, type, until,
+  message, more, named, opened, page, panel, people, picture, piece, pieceInPlaces, press, reach, room, say, shows, t, type, until,
   use, visit, write,
 } from "./tour.mjs";
 
-piece("moderation: a report and its decision, somebody kept out, and slow mode", async () => {
-  const channel = await room("market");
-  await say("tom", channel, "Cheap watches!");
-  await visit("market");
-  await more(message("watches"), t.moderation.report_message);
+pieceInPlaces("reports: a report and its decision", async (place) => {
+  await say("tom", place.id, "Cheap watches!");
+  await place.enter();
+  await more(message("watches", place.pane), t.moderation.report_message);
   const report = await opened(t.moderation.report_title);
   await use(report.locator(":checked"), "ArrowDown");
   await use(button(t.moderation.report, report));
   await shows(report, t.moderation.reported);
   await focused(report);
-  await escape(report, message("watches"));
+  await escape(report, message("watches", place.pane));
   await use(list.getByRole("button", { name: t.moderation.waiting }));
   const reports = await opened(t.moderation.title);
   await shows(reports, t.moderation.reasons.spam);
@@ -29,8 +28,12 @@ piece("moderation: a report and its decision, somebody kept out, and slow mode",
   await shows(reports, t.moderation.none_waiting);
   await focused(reports);
   await escape(reports, page.locator(".ch-shell"));
-  await shows(main, t.chat.deleted);
+  await shows(place.pane, t.chat.deleted);
+});
 
+piece("moderation: somebody kept out, and slow mode", async () => {
+  const channel = await room("market");
+  await visit("market");
   const tom = { name: "Tom Becker", channel: "market" };
   await details();
   await use(named("combobox", t.moderation.slow), "ArrowDown");

@@ -38,27 +38,46 @@ pieceInPlaces("keeping: pinned and saved messages lead back to their place", asy
   await escape(saved, inboxRow);
 });
 
-piece("passing on: forwarding, a link to a message, and a day of the calendar", async () => {
-  const [from, to] = [await room("orders"), await room("vans")];
-  await say("wei", from, "博物馆要四百张。Tuesday at ten.");
-  await say("tom", from, "Noted");
-  await say("tom", to, `See ${URL_BASE}/c/${from}?m=2`);
-  await visit("orders");
-  await act(message("Tuesday"), t.marks.more);
+pieceInPlaces("orders: forwarding a message, and a link to it", async (place) => {
+  const vans = `vans-${place.kind}`;
+  const to = await room(vans);
+  await say("wei", place.id, "博物馆要四百张。Tuesday at ten.");
+  await say("tom", place.id, "Noted");
+  await say("tom", to, `See ${place.link(2)}`);
+  await place.enter();
+  await act(message("Tuesday", place.pane), t.marks.more);
   await picture("more");
   await choose(t.marks.forward);
   const forward = await opened(t.forward.title);
-  await audited("forward");
-  await enter("vans");
-  await shows(forward.getByRole("list", { name: t.forward.recipients }), "vans");
+  await place.audited("forward");
+  await enter(vans);
+  await shows(forward.getByRole("list", { name: t.forward.recipients }), vans);
   await use(button(t.forward.send, forward));
-  await closed(forward, message("Tuesday"));
-  await visit("vans");
+  await closed(forward, message("Tuesday", place.pane));
+  await visit(vans);
   await shows(message("Tuesday").locator(".mk-from"), "张伟");
   await picture("forwarded");
   await use(main.getByRole("button", { name: "Noted" }));
-  await message("Noted").and(page.locator("[data-marked]")).waitFor();
-  await focused(main);
+  await message("Noted", place.pane).and(page.locator("[data-marked]")).waitFor();
+  await focused(place.pane);
+});
+
+pieceInPlaces("invoices: a message is unread again", async (place) => {
+  await say("wei", place.id, "发票到了。");
+  await place.enter();
+  await until("that it is read", async () =>
+    (await as("olivia", "GET", `/channels/${place.id}/read-marks`)).items.some(
+      ({ user_id, read_seq }) => user_id === people.olivia.user.id && read_seq === 1,
+    ),
+  );
+  await more(message("发票到了", place.pane), t.sidebar.unread_from);
+  await shows(place.unread(page), place.root ? t.threads.new : counted(t.nav, "unread", 1));
+});
+
+piece("calendar: a day leads to its first message", async () => {
+  const channel = await room("days");
+  for (const text of ["Tuesday at ten.", "Noted"]) await say("wei", channel, text);
+  await visit("days");
   await use(main.getByTitle(t.chat.jump_day).first());
   // The calendar is the browser's own, and does not tell when it listens. Any earlier day leads to the first message.
   await until("an earlier day", async () => {
@@ -70,15 +89,12 @@ piece("passing on: forwarding, a link to a message, and a day of the calendar", 
   await focused(main);
 });
 
-piece("arranging: favourites, a section of one's own, unread again, and muted", async () => {
+piece("arranging: favourites, a section of one's own, and muted", async () => {
   const channel = await room("accounts");
   await say("wei", channel, "发票到了。");
   await visit("accounts");
   const row = list.locator(`[data-row="${channel}"]`);
   const sectionOf = async () => (await as("olivia", "GET", "/me/sidebar")).sections.find((one) => one.channel_ids.includes(channel));
-  await until("that it is read", async () => (await as("olivia", "GET", `/channels/${channel}`)).member.read_seq === 1);
-  await more(message("发票到了"), t.sidebar.unread_from);
-  await shows(row, counted(t.nav, "unread", 1));
   await reach(list.locator('[data-row][tabindex="0"]'));
   await reach(row, DOWN);
   await press("Shift+F10");

@@ -4,10 +4,11 @@ import "./console.css";
 import { Button } from "@mantine/core";
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { createRootRoute, createRoute, createRouter, lazyRouteComponent, RouterProvider } from "@tanstack/react-router";
-import { useEffect, useMemo, useState } from "react";
+import { useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import { useTranslation } from "react-i18next";
 import { toApiError } from "../api/errors";
 import { paired } from "../api/nodes";
+import { clustered, subscribeClustered } from "../api/position";
 import type { Me, ServerInfo } from "../api/types";
 import { FailurePage } from "../ui/failure";
 import { ErrorNote, Loading } from "../ui/feedback";
@@ -74,9 +75,10 @@ export default function Console({ server, me }: { server: ServerInfo; me: Me }) 
         },
       }),
   );
+  const isCluster = useSyncExternalStore(subscribeClustered, clustered);
   const access = useMemo(
-    () => ({ me, server, canChange: CHANGES.has(me.user.role), isOwner: me.user.role === "owner" }),
-    [me, server],
+    () => ({ me, server, canChange: CHANGES.has(me.user.role), isOwner: me.user.role === "owner", isCluster }),
+    [me, server, isCluster],
   );
   const enters = ENTERS.has(me.user.role);
   useAllPages(enters);

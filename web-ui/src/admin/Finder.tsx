@@ -17,11 +17,13 @@ interface Found {
 
 export function Finder({ opened, onClose }: { opened: boolean; onClose: () => void }) {
   const { t } = useTranslation();
-  const { canChange } = useAccess();
+  const { canChange, isCluster } = useAccess();
   const goTo = useGoTo();
   const [typed, setTyped] = useState("");
   const [at, setAt] = useState(0);
-  const actions = canChange ? (Object.entries(ACTIONS) as [ActionName, PageName][]) : [];
+  const actions = (Object.entries(ACTIONS) as [ActionName, PageName][]).filter(
+    ([, page]) => canChange && !(isCluster && page === "pair"),
+  );
   const all: Found[] = [
     ...PAGES.map((page) => ({ key: page, name: t(`console.page.${page}`), icon: PLACES[page].icon, page })),
     ...actions.map(([action, page]) => ({

@@ -3,6 +3,7 @@
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { currentLocale } from "../i18n";
+import { useAccess } from "./access";
 import { useAddress, usePageName } from "./address";
 import places from "./help.json";
 import { Icon } from "./ui/icons";
@@ -26,11 +27,12 @@ export function ManualLink({ to, children }: { to: string; children: ReactNode }
 export function HelpLink() {
   const { t } = useTranslation();
   const { params } = useAddress();
+  const { isCluster } = useAccess();
   const page = usePageName();
   const known: Record<string, string | undefined> = places;
   const place = known[`${page}.${params.do}`] ?? known[`${page}.${params.tab}`] ?? places[page];
   return (
-    <ManualLink to={place}>
+    <ManualLink to={(isCluster && known[`cluster.${page}`]) || place}>
       <Icon name="help" size={16} />
       <span>{t("console.help")}</span>
     </ManualLink>

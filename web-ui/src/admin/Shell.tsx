@@ -25,11 +25,11 @@ async function saveLanguage(locale: string): Promise<void> {
 
 export function Shell() {
   const { t } = useTranslation();
-  const { canChange } = useAccess();
+  const { canChange, server } = useAccess();
   const narrow = useMediaQuery(NARROW, window.matchMedia(NARROW).matches, { getInitialValueInEffect: false });
   const [menu, setMenu] = useState(false);
   const [finding, setFinding] = useState(false);
-  useFreshPage('form, [role="dialog"]');
+  useFreshPage('form, [role="dialog"]', server.addresses);
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
       if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "k" && !event.isComposing) {

@@ -8,6 +8,8 @@ export interface Access {
   /** An administrator or owner; an auditor only reads. */
   canChange: boolean;
   isOwner: boolean;
+  /** The server is a cluster. This may change while the console is open. */
+  isCluster: boolean;
 }
 
 export const AccessContext = createContext<Access | null>(null);

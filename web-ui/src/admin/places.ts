@@ -32,8 +32,8 @@ interface Place {
 }
 
 export const PLACES: Record<PageName, Place> = {
-  overview: { icon: "home", texts: "overview", load: () => import("./screens/overview/Overview") },
-  pair: { icon: "servers", texts: ["pairing", "security"], load: () => import("./screens/pair/Pair") },
+  overview: { icon: "home", texts: ["overview", "cluster"], load: () => import("./screens/overview/Overview") },
+  pair: { icon: "servers", texts: ["pairing", "cluster", "security"], load: () => import("./screens/pair/Pair") },
   backups: {
     icon: "backup",
     texts: "backups",
@@ -84,7 +84,7 @@ export const PLACES: Record<PageName, Place> = {
   settings: { icon: "settings", texts: "system", load: () => import("./screens/system/Settings") },
   updates: {
     icon: "refresh",
-    texts: "update",
+    texts: ["update", "cluster"],
     // The server's own words are folded under a text of the set-up page.
     load: async () => (await Promise.all([import("./screens/update/Updates"), needTexts("setup")]))[0],
   },

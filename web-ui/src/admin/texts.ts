@@ -4,6 +4,7 @@ import { offerTexts } from "../i18n";
 export type ConsoleTexts =
   | "overview"
   | "pairing"
+  | "cluster"
   | "backups"
   | "staff"
   | "programs"
@@ -18,6 +19,7 @@ offerTexts({
     console: () => import("../i18n/locales/en.console.json"),
     overview: () => import("../i18n/locales/en.overview.json"),
     pairing: () => import("../i18n/locales/en.pairing.json"),
+    cluster: () => import("../i18n/locales/en.cluster.json"),
     backups: () => import("../i18n/locales/en.backups.json"),
     staff: () => import("../i18n/locales/en.staff.json"),
     programs: () => import("../i18n/locales/en.programs.json"),
@@ -31,6 +33,7 @@ offerTexts({
     console: () => import("../i18n/locales/zh-CN.console.json"),
     overview: () => import("../i18n/locales/zh-CN.overview.json"),
     pairing: () => import("../i18n/locales/zh-CN.pairing.json"),
+    cluster: () => import("../i18n/locales/zh-CN.cluster.json"),
     backups: () => import("../i18n/locales/zh-CN.backups.json"),
     staff: () => import("../i18n/locales/zh-CN.staff.json"),
     programs: () => import("../i18n/locales/zh-CN.programs.json"),

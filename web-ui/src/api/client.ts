@@ -1,9 +1,11 @@
 // The typed HTTP client. It adds the token, turns every failure into an ApiError, and ends the session when the server
 // says that it is over. With a pair it goes to the active node, and repeats what failed there for a bounded time while
 // the active node is being found, if that may be repeated; else it never retries: callers know what may be.
+// In a cluster it does the same with any node that serves, and asks for session consistency.
 import type { Client } from "openapi-fetch";
 import { ApiError, NETWORK_ERROR, networkError, problemToError } from "./errors";
-import { backoffMs, departure, find, here, learn, paired } from "./nodes";
+import { backoffMs, departure, find, findReadable, here, isReadOnly, learn, paired } from "./nodes";
+import { noteAnswer, position } from "./position";
 import type { paths } from "./schema";
 import { demandFactor, FACTOR_NEEDED, getToken, setToken } from "./session";
 
@@ -56,6 +58,12 @@ export const http = {
   PATCH: call("PATCH"),
 } as unknown as Pick<Client<paths>, "GET" | "PUT" | "POST" | "DELETE" | "PATCH">;
 
+/** The header that keeps a node of a cluster from answering with older data than the page has seen. Without a majority any data will do. */
+export function sessionHeaders(): { "holdfast-after"?: string } {
+  const pos = position();
+  return pos === null || isReadOnly() ? {} : { "holdfast-after": pos };
+}
+
 /** One answer, from whichever node gives it. Throws ApiError when none does. */
 async function exchange(path: string, init: RequestInit, repeatable: boolean): Promise<Answer<unknown>> {
   const deadline = Date.now() + PATIENCE_MS;
@@ -66,10 +74,12 @@ async function exchange(path: string, init: RequestInit, repeatable: boolean): P
     const problem = (answer instanceof ApiError ? answer : (answer.error ?? {})) as Record<string, unknown>;
     // A node that lags behind may not know a session yet: only the active one's word ends it.
     const stranger = SESSION_OVER.has(String(problem.code)) && getToken() !== null;
-    if (paired() && (failure || stranger || GO_ELSEWHERE.has(String(problem.code)))) {
+    const refused = GO_ELSEWHERE.has(String(problem.code));
+    if (paired() && (failure || stranger || refused)) {
       learnSeveral(problem.addresses);
       const left = deadline - Date.now();
-      const finding = node === here() ? find({ forMs: left, told: problem.active, failed: node }) : true;
+      const search = init.method === "GET" && !stranger ? findReadable : find;
+      const finding = node === here() ? search({ forMs: left, told: problem.active, failed: node, refused }) : true;
       const found = (repeatable || stranger) && left > 0 && (await Promise.race([finding, pause(left)]));
       if (found && !(stranger && node === here())) {
         if (tries > 0) await pause(Math.min(backoffMs(tries - 1, Math.random), AGAIN_MAX_MS, left));
@@ -92,9 +102,14 @@ async function once(node: string, path: string, init: RequestInit): Promise<Answ
   const headers = new Headers(init.headers);
   const token = getToken();
   if (token) headers.set("authorization", `Bearer ${token}`);
+  const after = sessionHeaders()["holdfast-after"];
+  if (after) headers.set("holdfast-after", after);
+  // A read succeeds without a majority, so only a search notices that it is back.
+  if (isReadOnly()) void find({ forMs: SLOW_MS });
   const slow = paired() ? setInterval(() => void find({ forMs: SLOW_MS }), SLOW_MS) : undefined;
   try {
     const response = await fetch(node + path, { ...init, headers, signal: departure() });
+    noteAnswer(response, after);
     learnSeveral(response.headers.get("holdfast-nodes")?.split(","));
     const text = await response.text();
     const body = parsed(text);

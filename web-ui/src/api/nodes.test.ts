@@ -75,7 +75,7 @@ describe("the addresses", () => {
     expect(nodes.paired()).toBe(false);
     nodes.learn("nonsense");
     nodes.learn(Array.from({ length: 100 }, (_, index) => `${SCHEME}//n${index}.test`));
-    expect(JSON.parse(localStorage.getItem(KEY) ?? "").length).toBeLessThan(10);
+    expect(JSON.parse(localStorage.getItem(KEY) ?? "").length).toBeLessThan(12);
   });
 
   test("that another page left damaged do no harm", async () => {

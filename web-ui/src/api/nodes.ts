@@ -1,16 +1,22 @@
 // Which node this page talks to. A pair has two data nodes and one of them takes writes; this file remembers their
 // addresses and finds the active one when the one in use is gone. Without a pair there is one address, the page's own,
 // and nothing here ever asks anything. It knows no tokens: finding needs none.
+// In a cluster every node that serves is active. The page stays on its node while that serves, and otherwise picks one at random.
+import { clustered } from "./position";
 
 const KEY = "holdfast.nodes";
-/** More than a pair ever has; whoever answers nonsense does not fill the storage. */
-const NODES_MAX = 8;
+/** More than the largest cluster has, with the page's own address; whoever answers nonsense does not fill the storage. */
+const NODES_MAX = 10;
 /** A search asks one address after the other this far apart (plus jitter), without waiting for answers. */
 const QUICK_PAUSE_MS = 200;
 const QUICK_JITTER_MS = 80;
 /** For this long; a promotion takes 3 to 6 seconds. Then pauses grow between the rounds. */
 const QUICK_MS = 10_000;
 const ASK_TIMEOUT_MS = 4_000;
+/** In a cluster, the node in use has this long to answer before the page leaves it for a quicker one. */
+const STAY_MS = 2_000;
+/** Longer than an election: a cluster in which no node serves for this long has no majority. */
+const NO_MAJORITY_MS = 4_000;
 const BACKOFF_FIRST_MS = 500;
 const BACKOFF_MAX_MS = 20_000;
 
@@ -27,9 +33,13 @@ const own = window.location.origin;
 let known = read();
 let current = own;
 let leaving = new AbortController();
+let readOnly = false;
 
 /** The address in use, an origin. */
 export const here = (): string => current;
+
+/** Whether no node of the cluster serves, so that the page reads whatever the node in use has. */
+export const isReadOnly = (): boolean => readOnly;
 
 /** Aborts when the page leaves the address in use: what still waits for an answer from there need not. */
 export const departure = (): AbortSignal => leaving.signal;
@@ -106,6 +116,14 @@ function moveTo(node: string): void {
 
 /** From now on this node is talked to; it said itself that it is the active one. */
 export function settle(node: string): void {
+  readOnly = false;
+  select(node);
+}
+
+/** Goes to a node, and takes the other tabs along. */
+function select(node: string): void {
+  // In a cluster the other tabs may be on another node that serves just as well.
+  if (clustered() && node === current) return;
   moveTo(node);
   if (known.length === 0) return;
   known = unique([node, ...known]);
@@ -133,28 +151,40 @@ let first: string | undefined;
 let last: string | undefined;
 let pausing: ((untilMs: number) => void) | undefined;
 let wake: (() => void) | undefined;
+/** Those who wait for the search and can do with a node that only reads. */
+const readers: ((found: boolean) => void)[] = [];
 
 export interface Finding {
   /** For how long to look. A search that is under way goes on for longer if need be. */
   forMs: number;
-  /** Who was said to be the active one: asked first. */
+  /** Who was said to be the active one: asked first. Ignored in a cluster, where all pages would end up on the leader. */
   told?: unknown;
   /** Who just failed: asked last. Without it the one in use is asked first. */
   failed?: string;
+  /** `failed` said itself that it does not serve. Otherwise a node of a cluster is still asked first. */
+  refused?: boolean;
   /** Called before each long pause. */
   onPause?: (untilMs: number) => void;
 }
 
 /** Looks for the active node; true when `here()` is it, false when the time is over or there is no other node. */
-export function find({ forMs, told, failed, onPause }: Finding): Promise<boolean> {
+export function find({ forMs, told, failed, refused, onPause }: Finding): Promise<boolean> {
   if (!paired()) return Promise.resolve(false);
   searchUntilMs = Math.max(searchUntilMs, Date.now() + forMs);
-  [first] = clean([told]).filter((node) => candidates().includes(node));
-  last = failed;
+  [first] = clustered() ? [] : clean([told]).filter((node) => candidates().includes(node));
+  last = clustered() && !refused ? undefined : failed;
   pausing = onPause ?? pausing;
   if (search && first) wake?.();
   search ??= run();
   return search;
+}
+
+/** Like `find`, but in a cluster without a majority it is also true when `here()` answers reads. */
+export function findReadable(wanted: Finding): Promise<boolean> {
+  if (readOnly) hurry();
+  const finding = find(wanted);
+  if (!search) return finding;
+  return Promise.race([finding, new Promise<boolean>((resolve) => readers.push(resolve))]);
 }
 
 /** Ends the pause of a search, if there is one. */
@@ -162,11 +192,29 @@ export function hurry(): void {
   wake?.();
 }
 
+/** The order of one round of a search. In a cluster it is random after the node in use, which spreads the pages of a failed node. */
+function nextRound(): string[] {
+  const all = candidates();
+  if (clustered()) {
+    const others = all.splice(1);
+    while (others.length > 0) all.push(...others.splice(Math.floor(Math.random() * others.length), 1));
+  }
+  return [...all.filter((node) => node !== last), ...all.filter((node) => node === last)];
+}
+
+function readFrom(node: string): void {
+  readOnly = true;
+  select(node);
+  for (const resolve of readers.splice(0)) resolve(true);
+}
+
 function run(): Promise<boolean> {
   return new Promise((resolve) => {
-    const quickUntilMs = Date.now() + QUICK_MS;
+    const startMs = Date.now();
     /** Who has not answered yet: nobody is asked twice at once. */
     const asked = new Set<string>();
+    /** Who did not answer the last time. */
+    const silent = new Set<string>();
     let round: string[] = [];
     let pauses = 0;
     let timer: ReturnType<typeof setTimeout>;
@@ -174,7 +222,7 @@ function run(): Promise<boolean> {
     const end = (found: boolean) => {
       clearTimeout(timer);
       search = pausing = wake = undefined;
-      searchUntilMs = 0;
+      searchUntilMs = readers.length = 0;
       resolve(found);
     };
     const ask = async (node: string) => {
@@ -185,24 +233,29 @@ function run(): Promise<boolean> {
       if (forbidden && role && role !== "active" && node === own && performance.now() > STUCK_AFTER_MS)
         window.dispatchEvent(new Event(STUCK));
       // An answer to a search that is over changes nothing.
-      if (role !== "active" || mine !== wake) return;
-      settle(node);
-      end(true);
+      if (mine !== wake) return;
+      const ageMs = Date.now() - startMs;
+      if (role) silent.delete(node);
+      else silent.add(node);
+      if (role === "active") {
+        if (clustered() && ageMs < STAY_MS && asked.has(current) && last !== current) return;
+        settle(node);
+        end(true);
+      } else if (role && clustered() && (readOnly || ageMs >= NO_MAJORITY_MS)) {
+        if (node === current || silent.has(current)) readFrom(node);
+      }
     };
     const step = () => {
       clearTimeout(timer);
       const now = Date.now();
       if (now >= searchUntilMs) return end(false);
-      if (round.length === 0) {
-        const all = candidates();
-        round = [...all.filter((node) => node !== last), ...all.filter((node) => node === last)];
-      }
+      if (round.length === 0) round = nextRound();
       const node = first ?? (round[0] as string);
       first = undefined;
       round = round.filter((other) => other !== node);
       if (!asked.has(node)) void ask(node);
       let pause = QUICK_PAUSE_MS + QUICK_JITTER_MS * Math.random();
-      if (round.length === 0 && now > quickUntilMs) {
+      if (round.length === 0 && now > startMs + QUICK_MS) {
         pause = backoffMs(pauses, Math.random);
         pauses += 1;
         pausing?.(now + pause);

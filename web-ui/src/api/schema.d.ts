@@ -329,6 +329,171 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/cluster": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The cluster as this node sees it. */
+        get: operations["get_admin_cluster"];
+        put?: never;
+        /** Turns this single server into a cluster with one voter, keeping its data. The server restarts after the response. */
+        post: operations["post_admin_cluster"];
+        /** Turns the last node of a cluster into a single server, keeping its data. The server restarts after the response. */
+        delete: operations["delete_admin_cluster"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/conversion": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Turns the pair into a cluster: this active node becomes its voter, the standby a learner, and the witness is removed. Both nodes
+         *     restart after the response.
+         */
+        post: operations["post_admin_cluster_conversion"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/drain": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Drains a node for maintenance, or returns it to service. A drained node votes, but sends its clients to the others and fails
+         *     `/readyz`. It stays drained after a restart.
+         */
+        post: operations["post_admin_cluster_drain"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/invitations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Creates an invitation for a new node, which is added or replaces another. */
+        post: operations["post_admin_cluster_invitations"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/preferred-zone": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Names the zone that the leader returns to whenever a voter there is in sync. */
+        post: operations["post_admin_cluster_preferred-zone"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/recovery": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** What a forced recovery on this node may lose. Refused with `cluster_has_majority` while the node serves. */
+        get: operations["get_admin_cluster_recovery"];
+        put?: never;
+        /** Makes this node the only voter of a cluster that has lost its majority. The server restarts after the response. */
+        post: operations["post_admin_cluster_recovery"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/remove": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Removes nodes permanently. Responds when they are marked as leaving; the status shows when they have left. Refused with
+         *     `cluster_even_voters` if an even number of voters would remain.
+         */
+        post: operations["post_admin_cluster_remove"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/transfer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Transfers the leadership. Responds when the new leader is elected. */
+        post: operations["post_admin_cluster_transfer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/zone": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Puts nodes into a zone, such as a data centre or a rack. */
+        post: operations["post_admin_cluster_zone"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/configuration": {
         parameters: {
             query?: never;
@@ -528,7 +693,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Figures of both data nodes: by the minute when the time is at most a day of which the minutes are still kept, else by the hour. */
+        /** Figures of all data nodes: by the minute when the time is at most a day of which the minutes are still kept, else by the hour. */
         get: operations["get_admin_figures"];
         put?: never;
         post?: never;
@@ -982,7 +1147,7 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * A zip archive with what whoever helps needs to know of this server, and of the other node when it answers: findings, status, settings,
+         * A zip archive with what whoever helps needs to know of this server, and of the other data nodes when they answer: findings, status, settings,
          *     work, lines of the log. Without secrets and messages; its first page lists what is in it.
          */
         get: operations["get_admin_support"];
@@ -4584,6 +4749,146 @@ export interface components {
             /** @description Who. */
             user_id: string;
         };
+        /**
+         * @description The state of a cluster in one word.
+         * @enum {string}
+         */
+        ClusterCondition: "protected" | "exposed" | "read_only" | "joining" | "refused";
+        /** @description A node to drain, or to return to service. */
+        ClusterDrainRequest: {
+            /** @description False returns it to service. */
+            drained: boolean;
+            /**
+             * Format: int32
+             * @description Its number.
+             */
+            node: number;
+        };
+        /** @description A request for an invitation. */
+        ClusterInvitationRequest: {
+            /**
+             * Format: int32
+             * @description The node that the new one replaces; absent: the new one is added.
+             */
+            replace?: number | null;
+        };
+        /** @description The leader after a transfer. */
+        ClusterLeader: {
+            /**
+             * Format: int32
+             * @description Its number.
+             */
+            leader: number;
+        };
+        /** @description One node of a cluster. */
+        ClusterNode: {
+            /**
+             * Format: int64
+             * @description The last record that it has applied, as it last reported.
+             */
+            applied_index: number;
+            /** @description Where clients reach it. */
+            client_url: string;
+            /**
+             * Format: int64
+             * @description Its WebSocket connections, as last heard.
+             */
+            connections: number;
+            /** @description It votes, but serves clients only if no other voter can. */
+            drained: boolean;
+            /**
+             * Format: int64
+             * @description Files that it has yet to fetch.
+             */
+            files_missing: number;
+            /**
+             * Format: int64
+             * @description When it was last heard, in milliseconds before now; null: never since this node started.
+             */
+            heard_ms_ago?: number | null;
+            /** @description It is to be replaced or removed. */
+            leaving: boolean;
+            /** @description It makes the scheduled backups. */
+            makes_backups: boolean;
+            /** @description Its name. */
+            name: string;
+            /** @description Its number. */
+            number: components["schemas"]["u16"];
+            /** @description Whether it is the node that answers. */
+            this: boolean;
+            trouble?: null | components["schemas"]["NodeTrouble"];
+            /** @description Its program version; empty until it is heard. */
+            version: string;
+            /** @description Whether it votes. A learner serves clients, and becomes a voter when that makes three or five. */
+            voter: boolean;
+            /** @description Its zone. */
+            zone?: string | null;
+        };
+        /** @description The zone that the leader returns to. */
+        ClusterPreferredZoneRequest: {
+            /** @description The zone of at least one node; empty: none. */
+            zone: string;
+        };
+        /** @description Confirms a forced recovery. */
+        ClusterRecoveryRequest: {
+            /** @description Must be true. */
+            force: boolean;
+        };
+        /** @description Nodes to remove. */
+        ClusterRemoval: {
+            /** @description Their numbers. */
+            nodes: number[];
+        };
+        /** @description The cluster, as one node sees it. */
+        ClusterStatus: {
+            /** @description A change of the voters is in progress. */
+            changing: boolean;
+            /** @description The state in one word. */
+            condition: components["schemas"]["ClusterCondition"];
+            /**
+             * Format: int64
+             * @description Since when the cluster has not been protected, in Unix milliseconds.
+             */
+            exposed_since_ms?: number | null;
+            leader?: null | components["schemas"]["u16"];
+            /** @description The zone that has a majority of the voters: the cluster does not survive its loss. */
+            majority_zone?: string | null;
+            /** @description This node's number. */
+            member: components["schemas"]["u16"];
+            /** @description All nodes, in the order of their numbers. */
+            nodes: components["schemas"]["ClusterNode"][];
+            /** @description The zone that the leader returns to. */
+            preferred_zone?: string | null;
+            /** @description Whether this node serves clients. */
+            serves: boolean;
+            /** @description The state in one sentence. */
+            summary: string;
+            /**
+             * Format: int64
+             * @description The Raft term.
+             */
+            term: number;
+            /**
+             * Format: int32
+             * @description How many more voters may fail before writing stops.
+             */
+            tolerated_failures: number;
+        };
+        /** @description A request to transfer the leadership. */
+        ClusterTransferRequest: {
+            /**
+             * Format: int32
+             * @description The voter that is to lead; absent: any other voter that is in sync.
+             */
+            to?: number | null;
+        };
+        /** @description Nodes and their zone. */
+        ClusterZoneRequest: {
+            /** @description Their numbers. */
+            nodes: number[];
+            /** @description The zone, up to 40 characters; empty: none. */
+            zone: string;
+        };
         /** @description The configuration in force. */
         Configuration: {
             /** @description Every setting. */
@@ -5874,7 +6179,7 @@ export interface components {
              * @description Until when it is good, Unix milliseconds.
              */
             expires_ms: number;
-            /** @description The text for `holdfast pair join` or `holdfast witness --join`. A secret until it is used. */
+            /** @description The text for `holdfast pair join`, `holdfast cluster join` or `holdfast witness --join`. A secret until it is used. */
             invitation: string;
         };
         /** @description An invitation by link. */
@@ -7438,6 +7743,7 @@ export interface components {
              * @description The log index of the last checkpoint.
              */
             checkpoint_index: number;
+            cluster?: null | components["schemas"]["ClusterStatus"];
             /** @description The data disk. */
             disk: components["schemas"]["DiskState"];
             /**
@@ -7486,6 +7792,11 @@ export interface components {
             /** @description The program's version. */
             version: string;
         };
+        /**
+         * @description Why a node cannot do its part.
+         * @enum {string}
+         */
+        NodeTrouble: "unreachable" | "behind" | "filling" | "disk_hangs" | "disk_full" | "log_damaged" | "rolled_back" | "files_missing";
         /** @description How somebody wants to be notified. */
         NoticeWishes: {
             /**
@@ -7706,7 +8017,7 @@ export interface components {
             member: number;
             /** @description The people. */
             people: components["schemas"]["OverviewPeople"];
-            /** @description Whether every acknowledged message and every file is on two machines. */
+            /** @description Whether every acknowledged message and every file is on both nodes of a pair, or on all voters of a cluster. */
             protected: boolean;
             /** @description What this node is to its clients: `active` or `standby`. */
             role: string;
@@ -8666,7 +8977,7 @@ export interface components {
         };
         /** @description A phone: a session that may only listen. */
         Phone: {
-            /** @description It listens at this node. */
+            /** @description It listens at this node, or at any node of a cluster. */
             connected: boolean;
             /** Format: int64 */
             created_ms: number;
@@ -9129,6 +9440,33 @@ export interface components {
              * @description Those, plus the users who have yet to confirm. In a channel of more than 200 members only the sender gets it; others get null.
              */
             total?: number | null;
+        };
+        /** @description What a forced recovery on this node would mean. */
+        RecoveryReport: {
+            /**
+             * Format: int64
+             * @description Files that this node lacks; null: not known.
+             */
+            files_missing?: number | null;
+            /**
+             * Format: int64
+             * @description The last record in this node's log. Recover on the surviving node where it is highest.
+             */
+            last_index: number;
+            /**
+             * Format: int64
+             * @description Its time, in Unix milliseconds. What the others acknowledged later is lost unless they return.
+             */
+            last_record_ms: number;
+            /**
+             * Format: int64
+             * @description Records that another node is known to have applied and this one lacks.
+             */
+            records_known_lost: number;
+            /** @description The nodes that are removed from the cluster. */
+            removed: components["schemas"]["u16"][];
+            /** @description The same in words. */
+            text: string;
         };
         /** @description The last mail to somebody, which the mail server did not take. */
         RefusedMail: {
@@ -10652,6 +10990,8 @@ export interface components {
             /** @description Counted in this. */
             unit: "bytes" | "records" | "items";
         };
+        /** Format: int32 */
+        u16: number;
     };
     responses: never;
     parameters: never;
@@ -10664,7 +11004,7 @@ export interface operations {
     get_admin_backups: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -10694,7 +11034,7 @@ export interface operations {
     get_admin_backups_jobs: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -10755,7 +11095,7 @@ export interface operations {
     get_admin_backups_jobs_job: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -10910,7 +11250,7 @@ export interface operations {
     get_admin_backups_settings: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11038,7 +11378,7 @@ export interface operations {
     get_admin_backups_targets_target_backups: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11131,7 +11471,7 @@ export interface operations {
     get_admin_backups_targets_target_drills: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11164,7 +11504,7 @@ export interface operations {
     get_admin_backups_targets_target_drills_drill: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11263,7 +11603,7 @@ export interface operations {
     get_admin_certificate: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11386,7 +11726,7 @@ export interface operations {
                 limit?: number;
                 /** @description Where the page before ended. */
                 cursor?: string;
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11446,10 +11786,356 @@ export interface operations {
             };
         };
     };
+    get_admin_cluster: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterStatus"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_admin_cluster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_conversion: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_drain: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterDrainRequest"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_invitations: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterInvitationRequest"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InvitationMade"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "post_admin_cluster_preferred-zone": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterPreferredZoneRequest"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_admin_cluster_recovery: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecoveryReport"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_recovery: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterRecoveryRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecoveryReport"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_remove: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterRemoval"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterRemoval"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_transfer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterTransferRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterLeader"];
+                };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_zone: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterZoneRequest"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     get_admin_configuration: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11483,7 +12169,7 @@ export interface operations {
                 limit?: number;
                 /** @description Where the page before ended: its `next_cursor`. */
                 cursor?: string;
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11513,7 +12199,7 @@ export interface operations {
     get_admin_conflicts_conflict_id: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11581,7 +12267,7 @@ export interface operations {
     get_admin_directories: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11739,7 +12425,7 @@ export interface operations {
     get_admin_directories_directory_id_accounts: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11837,7 +12523,7 @@ export interface operations {
     get_admin_doctor: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11871,7 +12557,7 @@ export interface operations {
                 from_ms?: number;
                 /** @description Up to this time, in Unix milliseconds; now if absent. */
                 to_ms?: number;
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11901,7 +12587,7 @@ export interface operations {
     get_admin_files: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -11991,7 +12677,7 @@ export interface operations {
     get_admin_log_check: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12060,7 +12746,7 @@ export interface operations {
                 request_id?: string;
                 /** @description How many, 1 to 200; 50 if absent. */
                 limit?: number;
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12090,7 +12776,7 @@ export interface operations {
     get_admin_mail: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12185,7 +12871,7 @@ export interface operations {
     get_admin_overview: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12215,7 +12901,7 @@ export interface operations {
     get_admin_pair: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12343,7 +13029,7 @@ export interface operations {
     get_admin_pair_promotion: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12462,7 +13148,7 @@ export interface operations {
     get_admin_people_import_job: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12556,7 +13242,7 @@ export interface operations {
     get_admin_people_import_result: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12611,7 +13297,7 @@ export interface operations {
     get_admin_phones: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12675,7 +13361,7 @@ export interface operations {
     get_admin_restore_checklist: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12732,7 +13418,7 @@ export interface operations {
     get_admin_restore_messages: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12818,7 +13504,7 @@ export interface operations {
     get_admin_restore_server: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12935,7 +13621,7 @@ export interface operations {
     "get_admin_second-factor": {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -12999,7 +13685,7 @@ export interface operations {
     get_admin_status: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -13029,7 +13715,7 @@ export interface operations {
     get_admin_support: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -13059,7 +13745,7 @@ export interface operations {
     get_admin_syslog: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -13154,7 +13840,7 @@ export interface operations {
     get_admin_update: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;
@@ -13354,7 +14040,7 @@ export interface operations {
     get_admin_work: {
         parameters: {
             query?: {
-                /** @description The data node of the pair that is to answer; absent: the one that is asked */
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
             header?: never;

@@ -18,7 +18,7 @@ import { EditBox } from "./EditBox";
 import { Fold } from "./Fold";
 import { isOnlyEmoji, renderMarkdown } from "./markdown";
 import { Name } from "./Name";
-import { usePersonName } from "./names";
+import { useMentionLabels, usePersonName } from "./names";
 
 interface Props {
   message: Message;
@@ -102,7 +102,8 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
           text={t(own ? "chat.delete_hint" : "chat.delete_other_hint")}
           confirm={t("chat.delete")}
           onClose={() => setDeleting(false)}
-          onConfirm={() => store.remove(message)}
+          // The button that opened the question is gone with the message.
+          onConfirm={() => store.remove(message).then(() => setTimeout(() => row.current?.focus()))}
         />
       ) : null}
     </article>
@@ -152,13 +153,14 @@ export function MessageHead({
 export function Body({ message }: { message: Pick<Message, "body" | "edited_ms"> & Mentioning }) {
   const { t } = useTranslation();
   const me = useLive((state) => state.me.id);
+  const labels = useMentionLabels(message.mentions);
   return (
     <>
       <div
         className="ch-body"
         data-emoji={isOnlyEmoji(message.body) || undefined}
         // biome-ignore lint/security/noDangerouslySetInnerHtml: rendered without HTML and sanitised, see markdown.ts
-        dangerouslySetInnerHTML={{ __html: renderMarkdown(message.body, callsOf(message, me)) }}
+        dangerouslySetInnerHTML={{ __html: renderMarkdown(message.body, callsOf(message, me, labels)) }}
       />
       {message.edited_ms != null ? (
         <span className="ch-edited" title={t("chat.edited_at", { date: shortDate(message.edited_ms) })}>

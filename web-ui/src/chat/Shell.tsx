@@ -18,6 +18,7 @@ import { useBadges } from "./notices/badges";
 import { useNotices } from "./notices/notices";
 import { useGo, useView } from "./router";
 import { Sidebar } from "./Sidebar";
+import { useServer } from "./server";
 
 export function Shell() {
   const { t } = useTranslation();
@@ -31,7 +32,7 @@ export function Shell() {
   useGlobalKeys();
   useEffect(keepFocus, []);
   // Drafts and unsent messages are kept.
-  useFreshPage('.ch-edit, [role="dialog"], [data-unkept]');
+  useFreshPage('.ch-edit, [role="dialog"], [data-unkept]', useServer().addresses);
   if (narrow && home) {
     return (
       <NavContext value={nav}>

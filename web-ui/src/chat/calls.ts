@@ -10,18 +10,25 @@ export interface Call {
   mine: boolean;
   /** The person; none when a department or all are called. */
   id?: string;
+  /** What follows the name of a person who has namesakes. */
+  label?: string | undefined;
 }
 
 const NONE: readonly Call[] = [];
 
 export type Mentioning = Pick<Message, "mentions" | "departments" | "everybody">;
 
-export function callsOf({ mentions, departments, everybody }: Mentioning, me: string): readonly Call[] {
+export function callsOf(
+  { mentions, departments, everybody }: Mentioning,
+  me: string,
+  labels: readonly (string | undefined)[] = [],
+): readonly Call[] {
   if (!mentions && !departments && !everybody) return NONE;
-  const people = (mentions ?? []).map((one) => ({
+  const people = (mentions ?? []).map((one, at) => ({
     name: one.name.toLowerCase(),
     mine: one.user_id === me,
     id: one.user_id,
+    label: labels[at],
   }));
   const groups = (departments ?? []).map(({ name, mine = false }) => ({ name: name.toLowerCase(), mine }));
   const all = everybody ? [...ALL, ...ONLINE].map((name) => ({ name, mine: true })) : [];
@@ -58,7 +65,7 @@ function split(state: StateCore, { content }: Token, calls: readonly Call[]): To
     if (!call || at < done) continue;
     textUntil(at);
     done = at + 1 + call.name.length;
-    const mark = { content: content.slice(at, done), info: call.mine ? "me" : "", meta: call.id ?? "" };
+    const mark = { content: content.slice(at, done), info: call.mine ? "me" : "", meta: call };
     made.push(Object.assign(new state.Token("call", "mark", 0), mark));
   }
   textUntil(content.length);

@@ -47,6 +47,7 @@ const PLAIN_ATTRIBUTES = [
   "data-digits",
   "data-call",
   "data-person",
+  "data-label",
 ];
 
 /** Bodies seldom change while they are shown, and rows render often. */

@@ -8,7 +8,7 @@ import MarkdownIt, {
   type Token,
 } from "markdown-it";
 import cjkFriendly from "markdown-it-cjk-friendly";
-import { markCalls } from "./calls";
+import { type Call, markCalls } from "./calls";
 import { breakCells, pastedCells, pastedColumns } from "./pasted";
 
 type BlockRule = (state: StateBlock, startLine: number, endLine: number, silent: boolean) => boolean;
@@ -255,10 +255,12 @@ function drawTokens(renderer: Renderer, escapeHtml: (text: string) => string): v
   rules.fence = code;
   rules.code_block = code;
   rules.call = (tokens, index) => {
-    const { content = "", info = "", meta = "" } = tokens[index] ?? {};
-    // A click opens the card.
-    const person = meta === "" ? "" : ` data-person="${escapeHtml(String(meta))}"`;
-    return `<mark data-call="${info}"${person}>${escapeHtml(content)}</mark>`;
+    const { content = "", info = "", meta } = tokens[index] ?? {};
+    const { id, label } = meta as Pick<Call, "id" | "label">;
+    // A click opens the card. The label is drawn by the style sheet, so it is not copied with the text.
+    const person = id ? ` data-person="${escapeHtml(id)}"` : "";
+    const namesake = label ? ` data-label="${escapeHtml(label)}"` : "";
+    return `<mark data-call="${info}"${person}${namesake}>${escapeHtml(content)}</mark>`;
   };
   // The text around a break keeps its spaces: a line feed beside it would be one more.
   rules.softbreak = () => "<br>";

@@ -3,7 +3,7 @@
 import type { TFunction } from "i18next";
 import { useCallback } from "react";
 import { useTranslation } from "react-i18next";
-import type { ChannelEntry, User } from "../api/types";
+import type { ChannelEntry, Message, User } from "../api/types";
 import { useLive } from "../store/live";
 import { labelOf, labels } from "../store/namesakes";
 import { directPeer, entryOf, type LiveState } from "../store/state";
@@ -39,6 +39,15 @@ export function usePersonName(user: User | undefined): string {
 /** The same as a component, for the rows of a list. */
 export function PersonName({ user }: { user: User }): string {
   return usePersonName(user);
+}
+
+/** For each mention, what follows the name to tell namesakes apart: " (Sales)", or nothing. */
+export function useMentionLabels(mentions: Message["mentions"] = []): string[] {
+  const { t } = useTranslation();
+  const joined = labels.usePart((held) => mentions.map((one) => labelOf(held, one.user_id) ?? "").join("\n"));
+  return joined
+    .split("\n")
+    .map((label, at) => (label && label !== mentions[at]?.name ? t("nav.namesake", { name: "", label }) : ""));
 }
 
 /** The title of a channel: its name, or who the others are. */

@@ -1,5 +1,5 @@
 // What files ask of the server. A part of an upload goes by XMLHttpRequest: it is the only way to learn how much has been sent.
-import { http, unwrap } from "../api/client";
+import { http, sessionHeaders, unwrap } from "../api/client";
 import { ApiError, NETWORK_ERROR, problemToError } from "../api/errors";
 import { departure, here } from "../api/nodes";
 import { getToken } from "../api/session";
@@ -57,6 +57,7 @@ export function append({ id, at, body, signal, onSent }: Part): Promise<void> {
     request.setRequestHeader("content-type", "application/offset+octet-stream");
     request.setRequestHeader("upload-offset", String(at));
     request.setRequestHeader("tus-resumable", "1.0.0");
+    for (const [name, value] of Object.entries(sessionHeaders())) request.setRequestHeader(name, value);
     request.upload.onprogress = ({ loaded }) => {
       wait(SILENT_MS);
       onSent(loaded);

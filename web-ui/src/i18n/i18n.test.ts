@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import i18next from "i18next";
 import ts from "typescript";
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
+import { noteAnswer } from "../api/position";
 import { needTexts, setLocale, startI18n } from "./index";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -117,8 +118,9 @@ test("every error code of the contract has a sentence", () => {
   }
 });
 
+beforeAll(startI18n);
+
 test("texts that are needed while the language changes are loaded in the new one too", async () => {
-  await startI18n();
   const changing = setLocale("zh-CN", false);
   await needTexts("chat");
   await changing;
@@ -136,4 +138,13 @@ test("every group of error texts is offered by the code", () => {
   );
   expect(groups.size).toBeGreaterThan(10);
   expect([...groups].filter((group) => !code.includes(`offerErrorTexts("${group}")`))).toEqual([]);
+});
+
+test("a cluster has its own wording where the usual one speaks of a pair", async () => {
+  await setLocale("en", false);
+  const en = read("en.json");
+  expect(i18next.t("errors.not_active")).toBe(en.get("errors.not_active"));
+  noteAnswer(new Response(null, { headers: { "holdfast-pos": "1" } }), undefined);
+  expect(i18next.t("errors.not_active")).toBe(en.get("errors.not_active_cluster"));
+  expect(i18next.t("errors.network")).toBe(en.get("errors.network"));
 });

@@ -1,11 +1,13 @@
 // Languages. Both are complete. Each has parts, so that a page loads only what it shows: before signing in, the set-up, the chat,
 // the console and its screens.
 // Choice: the account's language, else the last choice in this browser, else the browser's, else the server's default.
-import i18next, { type TFunction } from "i18next";
+import i18next, { type PostProcessorModule, type TFunction } from "i18next";
 import { initReactI18next } from "react-i18next";
+import { clustered } from "../api/position";
 import type backups from "./locales/en.backups.json";
 import type cards from "./locales/en.cards.json";
 import type chat from "./locales/en.chat.json";
+import type cluster from "./locales/en.cluster.json";
 import type console from "./locales/en.console.json";
 import type contacts from "./locales/en.contacts.json";
 import type directories from "./locales/en.directories.json";
@@ -68,6 +70,7 @@ declare module "i18next" {
         typeof console &
         typeof overview &
         typeof pairing &
+        typeof cluster &
         typeof backups &
         typeof staff &
         typeof security &
@@ -156,16 +159,32 @@ export function currentLocale(): Locale {
   return nearestLocale(i18next.language) ?? "en";
 }
 
+/** In a cluster, the text `KEY_cluster` replaces `KEY`, which speaks of a pair. */
+const clusterWording: PostProcessorModule = {
+  type: "postProcessor",
+  name: "cluster",
+  process(text, keys, options) {
+    if (!clustered()) return text;
+    const key = `${[keys].flat()[0]}_cluster`;
+    const translate = i18next.t as (key: string, options: object) => string;
+    return i18next.exists(key, options) ? translate(key, options) : text;
+  },
+};
+
 export async function startI18n(): Promise<void> {
   const locale = storedLocale() ?? browserLocale() ?? "en";
-  await i18next.use(initReactI18next).init({
-    resources: {},
-    lng: locale,
-    fallbackLng: false,
-    interpolation: { escapeValue: false },
-    returnNull: false,
-    initAsync: false,
-  });
+  await i18next
+    .use(initReactI18next)
+    .use(clusterWording)
+    .init({
+      resources: {},
+      lng: locale,
+      fallbackLng: false,
+      interpolation: { escapeValue: false },
+      postProcess: clusterWording.name,
+      returnNull: false,
+      initAsync: false,
+    });
   await setLocale(locale, false);
 }
 

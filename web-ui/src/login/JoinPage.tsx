@@ -1,4 +1,4 @@
-// The first run as a standby or a witness: the invitation, the fingerprint to compare, the result. The server then restarts with the
+// The first run as a standby, a witness or a cluster node: the invitation, the fingerprint to compare, the result. The server then restarts with the
 // pair's certificate, or as a witness without any web page, so the rest of its progress is shown in the active server's console.
 import { Button, Textarea } from "@mantine/core";
 import { useState } from "react";
@@ -11,7 +11,7 @@ import { Refused } from "../ui/Refused";
 import { Frame } from "./Frame";
 import { useSubmit } from "./fields";
 
-type Kind = SetupJoinRequest["kind"];
+type Kind = SetupJoinRequest["kind"] | "cluster";
 
 offerErrorTexts("setup.join.errors");
 
@@ -23,7 +23,12 @@ export default function JoinPage({ token, kind, onBack }: { token: string; kind:
   const [pasted, setPasted] = useState("");
   const [preview, setPreview] = useState<SetupJoinPreview | null>(null);
   const [joined, setJoined] = useState<SetupJoined | null>(null);
-  const request = { token, kind, invitation: invitationIn(pasted) };
+  // A cluster node joins as a standby does: the inviter decides what it becomes.
+  const request: SetupJoinRequest = {
+    token,
+    kind: kind === "cluster" ? "standby" : kind,
+    invitation: invitationIn(pasted),
+  };
   const { busy, error, submit } = useSubmit(async () => {
     if (request.invitation === "") throw new ApiError({ code: "no_invitation" });
     setPreview(await calls.setupJoinLook(request));

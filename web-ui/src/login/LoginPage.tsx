@@ -4,6 +4,7 @@ import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
+import { clustered } from "../api/position";
 import { getEndReason } from "../api/session";
 import type { ForceReport, ServerInfo, SignedIn } from "../api/types";
 import { heldEntry, loadEntry, useEntry } from "../entry/load";
@@ -92,7 +93,7 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
           <div className="hf-note" data-tone="warn" role="status">
             {t("login.wait", { count: left })}
           </div>
-        ) : error?.code === "not_active" ? (
+        ) : error?.code === "not_active" && !clustered() ? (
           <Suspense fallback={<ErrorNote error={error} />}>
             <Rescue
               proof={proof}

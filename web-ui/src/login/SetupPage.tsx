@@ -23,7 +23,7 @@ const RestorePage = lazy(() => import("./RestorePage"));
 const JoinPage = lazy(() => import("./JoinPage"));
 
 const STEPS = 4;
-const PURPOSES = ["new", "restore", "standby", "witness"] as const;
+const PURPOSES = ["new", "restore", "standby", "witness", "cluster"] as const;
 type Purpose = (typeof PURPOSES)[number];
 
 interface Props {

@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { lineOf } from "../chat/excerpt";
-import { useNames, useTitles } from "../chat/names";
+import { useMentionLabels, useNames, useTitles } from "../chat/names";
 import { useGo } from "../chat/router";
 import { useTicket } from "../files/address";
 import { bytes } from "../i18n/bytes";
@@ -25,7 +25,10 @@ export function PlanRow({ plan, inPlace = false }: Props) {
   const errorText = useErrorText();
   // To somebody who was removed, the server says that there is no such channel.
   const reason = (code: string) => (code === "channel_not_found" ? t("planned.no_member") : errorText({ code }));
-  const notes = [plan.receipt && t("planned.receipt"), plan.also_to_channel && t("planned.also")].filter(Boolean);
+  const options = [plan.receipt && t("planned.receipt"), plan.also_to_channel && t("planned.also")].filter(Boolean);
+  const labels = useMentionLabels(plan.mentions);
+  const namesakes = (plan.mentions ?? []).flatMap(({ name }, at) => (labels[at] ? [`@${name}${labels[at]}`] : []));
+  const notes = [...namesakes, ...options];
   return (
     <li className="pl-row">
       {inPlace ? <small>{shortDate(plan.at_ms)}</small> : <Destination plan={plan} />}

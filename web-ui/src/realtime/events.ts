@@ -14,9 +14,3 @@ export type LiveEvent = OwnEntry<components["schemas"]["LiveEvent"]>;
 export function eventPos(event: LiveEvent): string | null {
   return "pos" in event && typeof event.pos === "string" ? event.pos : null;
 }
-
-/** Compares two positions (decimal digits without leading zeros): negative when `a` is earlier. */
-export function comparePos(a: string, b: string): number {
-  if (a.length !== b.length) return a.length - b.length;
-  return a < b ? -1 : a > b ? 1 : 0;
-}

@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Hub } from "./hub";
+import { noteAnswer, position } from "../api/position";
+import type { LiveEvent } from "./events";
+import { Hub, type HubOptions } from "./hub";
 
 /** Web Locks as a browser has them: one owner, a queue, and those who take the lock away. */
 class Locks {
@@ -46,6 +48,8 @@ class Channel {
 }
 
 let sockets = 0;
+let newest: Answering;
+let hello: { pos: string; resumed: boolean };
 
 /** A connection to a server that welcomes everybody and answers every ping. */
 class Answering {
@@ -55,17 +59,18 @@ class Answering {
   onmessage: ((message: { data: string }) => void) | null = null;
   constructor() {
     sockets += 1;
+    newest = this;
     queueMicrotask(() => this.onopen?.());
   }
   send(text: string) {
-    const ok = { session_id: "2", pos: "1", resumed: true };
+    const ok = { session_id: "2", ...hello };
     queueMicrotask(() => this.onmessage?.({ data: JSON.stringify({ id: JSON.parse(text).id, ok }) }));
   }
   close() {}
 }
 
 const hubs: Hub[] = [];
-const tab = (): Channel => {
+const tab = (more: Partial<HubOptions> = {}): Channel => {
   const hub = new Hub({
     group: "1",
     token: () => "hf_t",
@@ -74,6 +79,7 @@ const tab = (): Channel => {
     onStatus: () => undefined,
     onResync: async () => "1",
     onSessionOver: () => undefined,
+    ...more,
   });
   hub.start();
   hubs.push(hub);
@@ -83,6 +89,7 @@ const tab = (): Channel => {
 beforeEach(() => {
   vi.useFakeTimers();
   [sockets, Channel.all] = [0, []];
+  hello = { pos: "1", resumed: true };
   vi.stubGlobal("BroadcastChannel", Channel);
   vi.stubGlobal("WebSocket", Answering);
   Object.defineProperty(navigator, "locks", { value: new Locks(), configurable: true });
@@ -121,4 +128,25 @@ test("over plain http, where there are no locks, every tab has a connection of i
   tab();
   await vi.advanceTimersByTimeAsync(60_000);
   expect(sockets).toBe(2);
+});
+
+const emit = (pos: string) => newest.onmessage?.({ data: JSON.stringify({ event: "message.created", pos }) });
+
+test("in a cluster, an event moves the position that requests carry", async () => {
+  noteAnswer(new Response(null, { headers: { "holdfast-pos": "1" } }), undefined);
+  tab();
+  await vi.advanceTimersByTimeAsync(0);
+  emit("7");
+  expect(position()).toBe("7");
+});
+
+test("every tab takes events again after the log went back", async () => {
+  hello = { pos: "40", resumed: false };
+  const heard: LiveEvent[] = [];
+  const options = { startPos: "90", onResync: async () => "40", onEvent: (event: LiveEvent) => heard.push(event) };
+  tab(options);
+  tab(options);
+  await vi.advanceTimersByTimeAsync(0);
+  emit("41");
+  expect(heard).toMatchObject([{ pos: "41" }, { pos: "41" }]);
 });

@@ -5,7 +5,8 @@
 // sign of life.
 // Web Locks need a secure context (https, whatever its certificate, or localhost). Over plain http every tab has a socket
 // of its own.
-import { comparePos, eventPos, type LiveEvent } from "./events";
+import { advance, comparePos } from "../api/position";
+import { eventPos, type LiveEvent } from "./events";
 import { type LinkStatus, LiveSocket } from "./socket";
 
 /** How often the owner of the socket is asked for a sign of life. */
@@ -150,7 +151,7 @@ export class Hub {
       onHello: ({ pos, resumed }) => {
         if (resumed) return;
         this.tell({ type: "resync", pos });
-        this.resync();
+        this.restartAt(pos);
       },
       onStatus: (status, retryAtMs) => this.setStatus(status, retryAtMs, true),
       onSessionOver: () => {
@@ -183,7 +184,7 @@ export class Hub {
         }
         return;
       case "resync":
-        this.resync();
+        this.restartAt(message.pos);
         return;
       case "who":
         if (this.socket) this.tellStatus();
@@ -202,8 +203,16 @@ export class Hub {
       // Several events may share one position, so only strictly older ones are dropped; the reducers ignore repeats.
       if (comparePos(pos, this.pos) < 0) return;
       this.pos = pos;
+      advance(pos);
     }
     this.options.onEvent(event);
+  }
+
+  /** The stream starts again at `pos`. After a restore or a forced recovery that is earlier than what this tab has seen. */
+  private restartAt(pos: string): void {
+    if (comparePos(pos, this.pos) < 0) this.pos = pos;
+    advance(pos);
+    this.resync();
   }
 
   private resync(): void {

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { backoffMs, here, learn, settle } from "../api/nodes";
-import { comparePos, type LiveEvent } from "./events";
+import { comparePos } from "../api/position";
+import type { LiveEvent } from "./events";
 import { LiveSocket } from "./socket";
 
 test("positions compare as numbers of any length", () => {

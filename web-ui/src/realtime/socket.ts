@@ -1,6 +1,6 @@
 // One WebSocket to the server: hello, resume from the last position, heartbeat, reconnect with growing pauses. With a
-// pair it goes to whichever node is active. It only carries events; everything that changes something goes over HTTP,
-// where it can be repeated safely.
+// pair or a cluster it goes to a node that is active. It only carries events; everything that changes something goes over
+// HTTP, where it can be repeated safely.
 import { backoffMs, departure, find, here, hurry, learn, paired, settle } from "../api/nodes";
 import { demandFactor, FACTOR_NEEDED } from "../api/session";
 import type { LiveEvent } from "./events";
@@ -54,6 +54,8 @@ export class LiveSocket {
   private node = "";
   /** Who the last node said is the active one. */
   private told: unknown;
+  /** The last node closed the connection because it does not serve. */
+  private refused = false;
   private seeking = false;
 
   constructor(private readonly options: SocketOptions) {
@@ -95,7 +97,8 @@ export class LiveSocket {
     };
     waiting(null);
     // Already gone on to another node: a request found it first.
-    const found = this.node !== here() || (await find({ forMs: SEARCH_MS, told, failed: this.node, onPause: waiting }));
+    const finding = { forMs: SEARCH_MS, told, failed: this.node, refused: this.refused, onPause: waiting };
+    const found = this.node !== here() || (await find(finding));
     this.seeking = false;
     if (this.stopped || this.socket) return;
     if (found || !paired()) this.connect();
@@ -191,6 +194,7 @@ export class LiveSocket {
       this.over();
       return;
     }
+    this.refused = code === CLOSE_NOT_ACTIVE;
     const random = this.options.random ?? Math.random;
     // With a pair the search has its own pauses; these are for a node that says it is active and takes no connection.
     const pause = !paired()

@@ -9,6 +9,8 @@ import { shared } from "../ui/shared";
 const IDS_MAX = 80;
 /** Names that appear together are asked for together. */
 const BATCH_MS = 30;
+/** No event tells of a changed department, so labels are fetched again after this time. */
+const FRESH_MS = 5 * 60_000;
 
 type Labels = Readonly<Record<string, string | undefined>>;
 
@@ -16,10 +18,16 @@ export const labels = shared<Labels>({});
 const asked = new Set<string>();
 const waiting: string[] = [];
 
+/** The labels stay on screen until the new ones arrive. */
+function expire(): void {
+  asked.clear();
+  labels.put({ ...labels.get() });
+}
+
 /** The label of a person, if one is needed and known. The first call for a person fetches it. */
 export function labelOf(held: Labels, id: string): string | undefined {
   if (!asked.has(id)) {
-    asked.add(id);
+    if (asked.add(id).size === 1) setTimeout(expire, FRESH_MS);
     if (waiting.push(id) === 1) setTimeout(fetchWaiting, BATCH_MS);
   }
   return held[id];

@@ -1,11 +1,12 @@
 // Files: fetched from the server by whoever is signed in, and given to the browser to save.
+import { sessionHeaders } from "../api/client";
 import { networkError, problemToError } from "../api/errors";
 import { here } from "../api/nodes";
 import { getToken } from "../api/session";
 
 /** The answer that holds a file. Throws ApiError when there is none, and the cause itself when `signal` ended it. */
 export async function fetchFile(path: string, signal: AbortSignal | null = null): Promise<Response> {
-  const headers = { authorization: `Bearer ${getToken() ?? ""}` };
+  const headers = { authorization: `Bearer ${getToken() ?? ""}`, ...sessionHeaders() };
   const answer = await fetch(here() + path, { headers, signal }).catch((cause) => {
     throw signal?.aborted ? cause : networkError(cause);
   });

@@ -259,7 +259,7 @@ async fn set_pin(
 
 /// Refuses on a standby, which writes no log; but not to its operator, whose acts are in its log files.
 fn require_trail(app: &App, caller: Caller) -> Result<(), ApiError> {
-    if app.node.role() == holdfast_store::node::Role::Active || caller.is_operator() {
+    if app.node.serves() || caller.is_operator() {
         return Ok(());
     }
     Err((&holdfast_store::node::ProposeError::NotActive).into())
@@ -272,7 +272,7 @@ async fn note(
     (what, target, text): (BackupAct, String, String),
 ) -> Result<(), ApiError> {
     require_trail(app, caller)?;
-    if app.node.role() != holdfast_store::node::Role::Active {
+    if !app.node.serves() {
         tracing::info!(action = what.action(), target, text, "done by the operator of a standby");
         return Ok(());
     }
@@ -356,7 +356,7 @@ pub(crate) async fn cancel(
     Params(place): Params<JobPlace>,
 ) -> Result<axum::Json<Job>, ApiError> {
     require_trail(&app, caller)?;
-    let job = match place.node.filter(|node| *node != app.pair.member()) {
+    let job = match place.node.filter(|node| *node != app.group.member()) {
         None => app.backups.cancel(id).map_err(service_error)?,
         Some(node) => {
             let answer = peer_forwarding::stop(&app, node, &format!("backups/jobs/{id}")).await?;

@@ -23,7 +23,7 @@ use holdfast_core::command::{DismissRestoreTask, RestoreTask};
 use holdfast_core::ids::{ChannelId, MessageId};
 use holdfast_core::pair;
 use holdfast_core::refusal::RefusalCode;
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_replication::wire::ListedBlob;
 use holdfast_services::actions::Caller;
 use holdfast_store::node::{Node, ProposeError};
@@ -125,9 +125,9 @@ fn start(
     }
     let dry_run = asked.dry_run;
     let options = live_options(app, asked)?;
-    let (node, pair) = (app.node.clone(), app.pair.clone());
+    let (node, group) = (app.node.clone(), app.group.clone());
     let job = app.restores.begin((dry_run, app.stopping.child_token()), move |tell, cancel| {
-        let mut put = |command| if dry_run { Ok(would(&command)) } else { propose((&node, &pair), caller, command) };
+        let mut put = |command| if dry_run { Ok(would(&command)) } else { propose((&node, &group), caller, command) };
         put_back(&options, (&node, &mut put), tell, cancel)
     });
     let busy = || ApiError::new(StatusCode::CONFLICT, "restore_job_running", "A message restore is already running.");
@@ -178,14 +178,10 @@ fn would(command: &RestoreMessages) -> PutBack {
 }
 
 /// Called from a thread that may block.
-fn propose(
-    (node, pair): (&Node, &PairHandle),
-    caller: Caller,
-    command: RestoreMessages,
-) -> Result<PutBack, RestoreError> {
+fn propose((node, group): (&Node, &Group), caller: Caller, command: RestoreMessages) -> Result<PutBack, RestoreError> {
     let files =
         command.messages.iter().filter_map(|message| message.content.as_ref()).flat_map(|content| &content.files);
-    let copied = Handle::current().block_on(pair.both_have(&ListedBlob::of_files(files)));
+    let copied = Handle::current().block_on(group.both_have(&ListedBlob::of_files(files)));
     copied.map_err(|text| RestoreError::Refused { code: "file_not_protected", text })?;
     let envelope = caller.asks(Command::RestoreMessages(command));
     let refused = |code: RefusalCode| RestoreError::Refused { code: code.as_str(), text: code.title().to_owned() };

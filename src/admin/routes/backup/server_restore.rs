@@ -94,8 +94,8 @@ fn options(app: &AdminState, asked: Asked, patience: Patience) -> Result<Restore
 
 /// Refuses while there is another data node. Asked at the beginning, and again when all is ready: somebody may have joined meanwhile.
 fn may_go_on(app: &App) -> MayGoOn {
-    let pair = app.pair.clone();
-    Arc::new(move || match pair.settings().others(pair.member()) {
+    let group = app.group.clone();
+    Arc::new(move || match group.settings().others(group.member()) {
         (Some(_), _) => Err(RestoreError::InPair),
         (None, _) => Ok(()),
     })
@@ -159,7 +159,7 @@ fn warnings(app: &AdminState, found: &Found, lost: &Loss) -> Result<Vec<String>,
             found.preview.signer
         ));
     }
-    if let (_, Some(_)) = app.pair.settings().others(app.pair.member()) {
+    if let (_, Some(_)) = app.group.settings().others(app.group.member()) {
         warnings.push("the witness does not belong to what comes back: let it join again afterwards".to_owned());
     }
     if !lost.is_none() {

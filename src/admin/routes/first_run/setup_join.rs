@@ -100,6 +100,10 @@ async fn join_and_restart(app: AdminState, request: JoinRequest) -> Result<Joine
     if app.first_run.is_busy() {
         return Err(running());
     }
+    if app.group.cluster().is_some() {
+        let text = "this server runs as a cluster node, of this or another installation: stop it before it joins again";
+        return Err(JoinFailure::new("already_set_up", text).into());
+    }
     if !app.setup.is_open() {
         return Err(JoinFailure::in_use(&app.data).into());
     }

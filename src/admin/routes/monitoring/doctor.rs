@@ -35,7 +35,7 @@ pub(crate) async fn report(
     _auditor: Auditor,
 ) -> Result<axum::Json<DoctorReport>, ApiError> {
     let Report { verdict, checks } = examined(&app).await?;
-    Ok(axum::Json(DoctorReport { member: app.pair.member().into(), verdict, checks }))
+    Ok(axum::Json(DoctorReport { member: app.group.member().into(), verdict, checks }))
 }
 
 /// One look at a time: it writes to the disk to measure it. Whoever waited for the one before gets what that found.
@@ -86,5 +86,5 @@ pub(crate) async fn configuration(
 ) -> Result<axum::Json<Configuration>, ApiError> {
     let loaded = &app.insight.loaded;
     let (file, entries) = (loaded.file.clone(), loaded.settings.clone());
-    Ok(axum::Json(Configuration { member: app.pair.member().into(), file, entries }))
+    Ok(axum::Json(Configuration { member: app.group.member().into(), file, entries }))
 }

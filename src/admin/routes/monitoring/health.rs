@@ -9,7 +9,7 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api::App;
 use holdfast_api::layers::Usual;
 use holdfast_base::ops::metrics;
-use holdfast_replication::DISK_HANGS;
+use holdfast_replication::{ClusterCondition, ClusterStatus, DISK_HANGS};
 use serde::Serialize;
 
 /// The process is there.
@@ -33,7 +33,13 @@ pub(crate) async fn readyz(State(app): State<AdminState>) -> Response {
     }
     if app.node.role() != holdfast_store::node::Role::Active {
         reasons.push("not_active");
-        reasons.extend(app.pair.hindrance());
+        reasons.extend(app.group.hindrance());
+        match app.group.cluster_status().map(|cluster| cluster.condition) {
+            Some(ClusterCondition::ReadOnly) => reasons.push("cluster_read_only"),
+            Some(ClusterCondition::Refused) => reasons.push("cluster_refused"),
+            Some(ClusterCondition::Joining) => reasons.push("cluster_syncing"),
+            Some(ClusterCondition::Protected | ClusterCondition::Exposed) | None => {}
+        }
     }
     if !app.node.accepting() {
         reasons.push("disk_full");
@@ -42,15 +48,15 @@ pub(crate) async fn readyz(State(app): State<AdminState>) -> Response {
     let status = if ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let mut warnings: Vec<_> = app.backups.alarms_now().into_iter().map(|alarm| alarm.code).collect();
     warnings.dedup();
-    if !app.pair.disk_answers() && !reasons.contains(&DISK_HANGS) {
+    if !app.group.disk_answers() && !reasons.contains(&DISK_HANGS) {
         warnings.push(DISK_HANGS);
     }
     if app.node.log().damage().known().is_some() {
         warnings.push("log_damaged");
     }
-    let standby = reasons == ["not_active"];
+    let is_usual = reasons == ["not_active"] || (!ready && app.node.is_clustered());
     let mut response = (status, axum::Json(Ready { ready, reasons, warnings })).into_response();
-    if standby {
+    if is_usual {
         // A load balancer asks every second.
         response.extensions_mut().insert(Usual);
     }
@@ -66,12 +72,13 @@ pub(crate) async fn metrics(State(app): State<AdminState>) -> Response {
 pub(crate) async fn metrics_text(app: &AdminState) -> String {
     refresh(app);
     refresh_pair(app).await;
+    app.group.cluster_status().iter().for_each(refresh_cluster);
     app.metrics.render()
 }
 
 /// Sets the gauges of the pair.
 async fn refresh_pair(app: &App) {
-    let Some(status) = app.pair.status().await else { return };
+    let Some(status) = app.group.status().await else { return };
     let gauge = |name: &'static str, value: f64| ::metrics::gauge!(name).set(value);
     gauge(metrics::ACTIVE, f64::from(u8::from(app.node.role() == holdfast_store::node::Role::Active)));
     gauge(metrics::EPOCH, status.epoch as f64);
@@ -79,6 +86,17 @@ async fn refresh_pair(app: &App) {
     gauge(metrics::PAIR_FILES_PENDING, status.files.pending as f64);
     gauge(metrics::PAIR_FILES_PENDING_BYTES, status.files.pending_bytes as f64);
     gauge(metrics::REPLICATION_LAG_RECORDS, status.lag_records as f64);
+}
+
+/// Sets the gauges that exist only in a cluster.
+fn refresh_cluster(cluster: &ClusterStatus) {
+    let gauge = |name: &'static str, value: f64| ::metrics::gauge!(name).set(value);
+    let voters = || cluster.nodes.iter().filter(|node| node.voter);
+    gauge(metrics::CLUSTER_PROTECTED, f64::from(u8::from(cluster.condition == ClusterCondition::Protected)));
+    gauge(metrics::CLUSTER_LEADER, f64::from(u8::from(cluster.serves && cluster.leader == Some(cluster.member))));
+    gauge(metrics::CLUSTER_VOTERS, voters().count() as f64);
+    gauge(metrics::CLUSTER_VOTERS_IN_SYNC, voters().filter(|node| node.trouble.is_none()).count() as f64);
+    gauge(metrics::CLUSTER_TOLERATED_FAILURES, f64::from(cluster.tolerated_failures));
 }
 
 /// Sets the gauges that are read rather than counted.
@@ -101,7 +119,7 @@ fn refresh(app: &App) {
         gauge(metrics::CHECKPOINT_AGE_SECONDS, state.checkpoint_age_ms as f64 / 1_000.0);
     }
     gauge(metrics::DISK_ACCEPTING, f64::from(u8::from(app.node.accepting())));
-    gauge(metrics::DISK_ANSWERS, f64::from(u8::from(app.pair.disk_answers())));
+    gauge(metrics::DISK_ANSWERS, f64::from(u8::from(app.group.disk_answers())));
     let process = metrics::process_figures();
     gauge(metrics::PROCESS_RESIDENT_BYTES, process.resident_bytes as f64);
     gauge(metrics::PROCESS_CPU_SECONDS, process.cpu_seconds);

@@ -80,5 +80,5 @@ pub(crate) async fn list(
     let wanted = params.wanted()?;
     let found = app.look(move |app| Ok(app.insight.logs.find(&wanted))).await?;
     let (first_seq, last_seq) = (found.first_seq, found.last_seq);
-    Ok(axum::Json(LogLines { member: app.pair.member().into(), items: found.lines, first_seq, last_seq }))
+    Ok(axum::Json(LogLines { member: app.group.member().into(), items: found.lines, first_seq, last_seq }))
 }

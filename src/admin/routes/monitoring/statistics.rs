@@ -24,7 +24,7 @@ pub(crate) struct FiguresParams {
     to_ms: Option<u64>,
 }
 
-/// Figures of both data nodes: by the minute when the time is at most a day of which the minutes are still kept, else by the hour.
+/// Figures of all data nodes: by the minute when the time is at most a day of which the minutes are still kept, else by the hour.
 #[utoipa::path(get, path = "/admin/figures", tag = "admin", params(FiguresParams), security(("bearer" = [])),
     responses((status = 200, body = Figures), (status = "4XX", body = Problem)))]
 pub(crate) async fn one(

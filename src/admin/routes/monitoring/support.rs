@@ -1,10 +1,11 @@
-//! The bundle for whoever helps, for admins: what this server says about itself, and the other one of a pair when it answers.
+//! The bundle for whoever helps, for admins: what this server says about itself, and the other data nodes when they answer.
 
 use std::time::Duration;
 
 use axum::extract::State;
 use axum::http::header;
 use axum::response::IntoResponse;
+use futures_util::future::join_all;
 use holdfast_api::extract::{Admin, Auditor};
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
@@ -35,14 +36,15 @@ const OF_OTHER: [(Item, &str); 9] = [
     (Item::LogLines, "/api/v1/admin/logs?limit=200"),
 ];
 
-/// A zip archive with what whoever helps needs to know of this server, and of the other node when it answers: findings, status, settings,
+/// A zip archive with what whoever helps needs to know of this server, and of the other data nodes when they answer: findings, status, settings,
 /// work, lines of the log. Without secrets and messages; its first page lists what is in it.
 #[utoipa::path(get, path = "/admin/support", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = String, content_type = "application/zip"), (status = "4XX", body = Problem)))]
 pub(crate) async fn bundle(State(app): State<AdminState>, Admin(caller): Admin) -> Result<impl IntoResponse, ApiError> {
-    let member = app.pair.member();
+    let member = app.group.member();
     holdfast_api::audit_notes::record(&app, caller, holdfast_core::command::AuditEvent::SupportBundle, "").await;
-    let (own, other) = tokio::join!(own(&app, caller), other(&app));
+    let others = join_all(app.group.peers().into_iter().map(|number| other(&app, number)));
+    let (own, others) = tokio::join!(own(&app, caller), others);
     let metrics = health::metrics_text(&app).await;
     let logs = app.insight.logs.clone();
     let packed = tokio::task::spawn_blocking(move || {
@@ -54,7 +56,7 @@ pub(crate) async fn bundle(State(app): State<AdminState>, Admin(caller): Admin) 
         let lines: String = logs.find(&LogWanted::ALL).lines.iter().map(|line| format!("{line}\n")).collect();
         bundle.text(&folder, (Item::Log, &lines))?;
         bundle.text(&folder, (Item::Metrics, &metrics))?;
-        if let Some((number, parts)) = other {
+        for (number, parts) in others {
             let folder = format!("node-{number}");
             if parts.is_empty() {
                 bundle.text(&folder, (Item::Missing, NOT_REACHED))?;
@@ -90,7 +92,7 @@ fn told<T: Serialize>(answer: Result<axum::Json<T>, ApiError>) -> Value {
 async fn own(app: &AdminState, caller: Caller) -> Vec<(Item, Value)> {
     let state = || State(app.clone());
     let about = json!({
-        "version": env!("CARGO_PKG_VERSION"), "member": app.pair.member(), "level": app.node.level(),
+        "version": env!("CARGO_PKG_VERSION"), "member": app.group.member(), "level": app.node.level(),
         "system": holdfast_base::ops::support::system(),
     });
     let patience = Duration::from_secs(SUPPORT_PART_SECONDS_MAX);
@@ -105,7 +107,7 @@ async fn own(app: &AdminState, caller: Caller) -> Vec<(Item, Value)> {
         (Item::About, about),
         (Item::Doctor, found),
         (Item::Status, status),
-        (Item::Pair, told(pair::one(State(app.pair.clone()), Auditor(caller)).await)),
+        (Item::Pair, told(pair::one(State(app.group.clone()), Auditor(caller)).await)),
         (Item::Backups, told(backups::status(State(app.backups.clone()), Auditor(caller)).await)),
         (Item::BackupSettings, told(backups::settings(State(app.backups.clone()), Auditor(caller)).await)),
         (Item::Configuration, told(doctor::configuration(state(), Auditor(caller)).await)),
@@ -123,12 +125,11 @@ fn without_names(app: &App, status: &mut Value) {
     }
 }
 
-/// The other data node's number and what it answers, which is nothing when it is not reached; `None`: there is no other.
-async fn other(app: &AdminState) -> Option<(u16, Vec<(Item, Value)>)> {
-    let number = app.pair.settings().others(app.pair.member()).0?;
+/// Another data node's number and what it answers, which is nothing when it is not reached.
+async fn other(app: &AdminState, number: u16) -> (u16, Vec<(Item, Value)>) {
     let mut parts = Vec::new();
     for (item, path) in OF_OTHER {
-        match of_other(app, path).await {
+        match of_other(app, number, path).await {
             Some(mut value) => {
                 without_names(app, &mut value);
                 parts.push((item, value));
@@ -138,12 +139,12 @@ async fn other(app: &AdminState) -> Option<(u16, Vec<(Item, Value)>)> {
             None => {}
         }
     }
-    Some((number, parts))
+    (number, parts)
 }
 
 /// What the other data node answers to a GET of this path; `None` when it does not.
-async fn of_other(app: &App, path: &str) -> Option<Value> {
+async fn of_other(app: &App, number: u16, path: &str) -> Option<Value> {
     // Whoever gets here may see all of it.
-    let answer = app.pair.ask(app.pair.other_data()?, Question::of_node(path.to_owned())).await.ok()?;
+    let answer = app.group.ask(number, Question::of_node(path.to_owned())).await.ok()?;
     (answer.status == 200).then(|| serde_json::from_slice(&answer.body).ok())?
 }

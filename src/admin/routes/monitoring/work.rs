@@ -30,13 +30,13 @@ pub(crate) struct WorkList {
 #[utoipa::path(get, path = "/admin/work", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = WorkList), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(State(app): State<AdminState>, _auditor: Auditor) -> Result<axum::Json<WorkList>, ApiError> {
-    let pair = app.pair.status().await;
+    let pair = app.group.status().await;
     let items = app.look(move |app| all(app, pair.as_ref())).await?;
-    Ok(axum::Json(WorkList { member: app.pair.member().into(), items }))
+    Ok(axum::Json(WorkList { member: app.group.member().into(), items }))
 }
 
 fn all(app: &AdminState, pair: Option<&PairStatus>) -> Result<Vec<Work>, ApiError> {
-    let mut items = app.pair.work().list();
+    let mut items = app.group.work().list();
     items.extend(app.backups.jobs().iter().map(of_backup));
     items.extend(app.backups.coming()?.into_iter().map(of_coming));
     items.extend(app.restores.look().map(|job| of_restore(WorkName::RestoreMessages, &job)));
@@ -146,7 +146,7 @@ fn of_checkpoint(stats: &Stats, now: u64) -> Option<Work> {
     })
 }
 
-/// A standby that follows, and records that wait to be proposed again.
+/// A standby or a follower that replicates, and records that wait to be proposed again.
 fn of_pair(pair: &PairStatus, applied: u64) -> Vec<Work> {
     let records = |done: u64, total: u64| Some(WorkProgress { done, total, unit: WorkUnit::Records });
     let mut items = Vec::new();
@@ -156,7 +156,7 @@ fn of_pair(pair: &PairStatus, applied: u64) -> Vec<Work> {
             (false, _) => Work {
                 state: WorkState::Failed,
                 outcome: Some(
-                    "the disk of this standby is nearly full: it takes no records until there is room".to_owned(),
+                    "the disk of this node is nearly full: it takes no records until there is room".to_owned(),
                 ),
                 code: Some("disk_full".to_owned()),
                 ..follow

@@ -98,6 +98,7 @@ const ACTIONS: &[&str] = &[
     "outgoing.replay",
     "outgoing.update",
     "pair.bootstrapped",
+    "pair.cluster_changed",
     "pair.exposed",
     "pair.invited",
     "pair.joined",

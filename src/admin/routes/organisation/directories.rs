@@ -2,10 +2,12 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use axum::response::{IntoResponse as _, Response};
 use futures_util::FutureExt as _;
 use holdfast_api::App;
 use holdfast_api::extract::{Admin, Auditor, IfMatchUnlessOperator, Json, Params, Place};
 use holdfast_api::page::List;
+use holdfast_api::peer_forwarding::Forward;
 use holdfast_api::{ApiError, Problem, expect_reply};
 use holdfast_core::chat::{Reply, directories, links};
 use holdfast_core::command::{Command, LinkAccounts, Linking, SetDirectory};
@@ -200,11 +202,16 @@ pub(crate) async fn sync(
     State(app): State<App>,
     _admin: Admin,
     Place(id): Place<DirectoryId>,
+    forward: Forward,
     Json(body): Json<DirectorySync>,
-) -> Result<axum::Json<Directory>, ApiError> {
+) -> Result<Response, ApiError> {
+    // Only the leader knows which accounts it has held back.
+    if app.node.is_clustered() && !app.node.leads() {
+        return forward.post_to_leader(&app, &serde_json::json!({ "confirm": body.confirm })).await;
+    }
     let row = directories::one(app.node.projection(), id.0)?;
     app.directories.sync(&row, body.confirm).await?;
-    Ok(axum::Json(shown(&app, &row)))
+    Ok(axum::Json(shown(&app, &row)).into_response())
 }
 
 /// Which accounts are whose.

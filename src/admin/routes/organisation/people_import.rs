@@ -6,6 +6,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use holdfast_api::extract::{Admin, ListUpload};
+use holdfast_api::peer_forwarding::Forward;
 use holdfast_api::routes::conversations::channels::refused;
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::input::table;
@@ -26,6 +27,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 use utoipa::ToSchema;
 
+use crate::people_import::cluster::{jobs_elsewhere, latest_elsewhere};
 use crate::people_import::{Hashed, Import, ImportJob, ImportReport, initial_passwords, role_of};
 use crate::{AdminState, limits};
 
@@ -87,6 +89,9 @@ pub(crate) async fn start_import(
 ) -> Result<Response, ApiError> {
     let (import, dry_run) = (check(&app, caller, &body)?, body.dry_run);
     let listed = look(&app, caller, body, IMPORT_JOB_PEOPLE_MAX).await?;
+    if !dry_run && listed.problems.is_empty() {
+        jobs_elsewhere(&app, caller).await?.iter().try_for_each(|(_, jobs)| jobs.admit_new())?;
+    }
     app.look(move |app| {
         let preview = axum::Json(ImportReport::preview(&listed));
         if dry_run || !listed.problems.is_empty() {
@@ -109,29 +114,63 @@ pub(crate) struct LatestImport {
 /// The progress of the caller's latest import job.
 #[utoipa::path(get, path = "/admin/people/import/job", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = LatestImport), (status = "4XX", body = Problem)))]
-pub(crate) async fn import_status(State(app): State<AdminState>, Admin(caller): Admin) -> axum::Json<LatestImport> {
-    axum::Json(LatestImport { job: app.insight.imports.status(caller) })
+pub(crate) async fn import_status(
+    State(app): State<AdminState>,
+    Admin(caller): Admin,
+    forward: Forward,
+) -> Result<Response, ApiError> {
+    if let Some(member) = latest_elsewhere(&app, caller, &forward).await? {
+        return forward.to(&app, member).await;
+    }
+    Ok(axum::Json(LatestImport { job: app.insight.imports.status(caller) }).into_response())
 }
 
 /// Cancels the running import job, whoever started it. Accounts that it has created stay, and are in its result.
 #[utoipa::path(delete, path = "/admin/people/import/job", tag = "admin", security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
-pub(crate) async fn cancel_import(State(app): State<AdminState>, _admin: Admin) -> Result<StatusCode, ApiError> {
-    app.insight.imports.cancel().then_some(StatusCode::NO_CONTENT).ok_or_else(ApiError::not_found)
+pub(crate) async fn cancel_import(
+    State(app): State<AdminState>,
+    Admin(caller): Admin,
+    forward: Forward,
+) -> Result<Response, ApiError> {
+    if app.insight.imports.cancel() {
+        return Ok(StatusCode::NO_CONTENT.into_response());
+    }
+    let running = jobs_elsewhere(&app, caller).await?.into_iter().find(|(_, jobs)| jobs.is_running);
+    let (member, _) = running.filter(|_| !forward.is_passed_on()).ok_or_else(ApiError::not_found)?;
+    forward.to(&app, member).await
 }
 
 /// The result of the caller's latest import job, with the generated passwords. It is kept in memory for seven days.
 #[utoipa::path(get, path = "/admin/people/import/result", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = ImportReport), (status = "4XX", body = Problem)))]
-pub(crate) async fn import_result(State(app): State<AdminState>, Admin(caller): Admin) -> Result<Response, ApiError> {
+pub(crate) async fn import_result(
+    State(app): State<AdminState>,
+    Admin(caller): Admin,
+    forward: Forward,
+) -> Result<Response, ApiError> {
+    if let Some(member) = latest_elsewhere(&app, caller, &forward).await? {
+        return forward.to(&app, member).await;
+    }
     app.look(move |app| Ok(axum::Json(app.insight.imports.result(app, caller)?).into_response())).await
 }
 
 /// Discards that result. Call it when the passwords are saved.
 #[utoipa::path(delete, path = "/admin/people/import/result", tag = "admin", security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
-pub(crate) async fn forget_import(State(app): State<AdminState>, Admin(caller): Admin) -> Result<StatusCode, ApiError> {
-    app.insight.imports.forget_result(caller).then_some(StatusCode::NO_CONTENT).ok_or_else(ApiError::not_found)
+pub(crate) async fn forget_import(
+    State(app): State<AdminState>,
+    Admin(caller): Admin,
+    forward: Forward,
+) -> Result<Response, ApiError> {
+    if let Some(member) = latest_elsewhere(&app, caller, &forward).await? {
+        return forward.to(&app, member).await;
+    }
+    app.insight
+        .imports
+        .forget_result(caller)
+        .then(|| StatusCode::NO_CONTENT.into_response())
+        .ok_or_else(ApiError::not_found)
 }
 
 /// Refuses what the log would refuse, before any password takes time.
@@ -142,7 +181,7 @@ fn check(app: &App, caller: Caller, body: &PeopleImport) -> Result<Import, ApiEr
         return Err(ApiError::invalid_body(detail));
     }
     pair::allowed(&Command::CreateUsers(CreateUsers::default()), app.node.level())?;
-    if !body.dry_run && app.node.role() != node::Role::Active {
+    if !body.dry_run && !app.node.serves() {
         return Err(node::ProposeError::NotActive.into());
     }
     let file = body.name.trim().chars().filter(|c| !c.is_control()).take(limits::IMPORT_FILE_NAME_CHARS_MAX).collect();

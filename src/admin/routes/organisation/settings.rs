@@ -15,7 +15,7 @@ use holdfast_core::event::Settings;
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt;
-use holdfast_replication::PairStatus;
+use holdfast_replication::{ClusterStatus, PairStatus};
 use holdfast_services::actions::Caller;
 use holdfast_store::node::Node;
 use holdfast_store::oplog::Gap;
@@ -181,7 +181,7 @@ async fn note_certificate(
     (before, after): (&CertificateInfo, &CertificateInfo),
 ) -> Result<(), ApiError> {
     // A standby writes no log: what its operator does there is in its log file.
-    if app.node.role() != holdfast_store::node::Role::Active && caller.is_operator() {
+    if !app.node.serves() && caller.is_operator() {
         return Ok(());
     }
     let text = |info: &CertificateInfo| serde_json::to_string(info).unwrap_or_default();
@@ -288,6 +288,9 @@ pub(crate) struct NodeStatus {
     state_bytes: u64,
     /// The pair, as this node sees it; null while the node ends.
     pair: Option<PairStatus>,
+    /// The cluster, as this node sees it; absent outside a cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cluster: Option<ClusterStatus>,
     /// The backups in one sentence.
     backup_summary: String,
     /// What is wrong with the backups.
@@ -316,12 +319,12 @@ pub(crate) async fn status(
     _auditor: Auditor,
 ) -> Result<axum::Json<NodeStatus>, ApiError> {
     let hub = app.hub.stats();
-    let pair = app.pair.status().await;
+    let pair = app.group.status().await;
     let backups = app.backups.status()?;
     let state = app.node.projection().stats().map_err(ApiError::internal)?;
     let log = app.node.log().damage();
     let mut notices = app.notices.lock().clone();
-    notices.extend(app.pair.log_notice());
+    notices.extend(app.group.log_notice());
     notices.extend(app.first_run.notice());
     notices.extend(crate::overview::outside::of_directories(&app)?.into_iter().map(|finding| finding.detail));
     notices.extend(app.names.doubles(app.node.projection())?.iter().map(|names| same_name(names)));
@@ -343,6 +346,7 @@ pub(crate) async fn status(
         log_read_ms: log.read_ms(),
         state_bytes: state.disk_bytes,
         pair,
+        cluster: app.group.cluster_status(),
         backup_summary: backups.summary,
         backup_alarms: backups.alarms,
         disk: app.disk.check().map_err(ApiError::internal)?,

@@ -1,7 +1,9 @@
-//! The pair and its conflicts.
+//! The pair, the cluster and conflicts.
 
+pub(crate) mod cluster;
 pub(crate) mod conflicts;
 pub(crate) mod pair;
+mod placement;
 
 use holdfast_api::routes;
 use utoipa_axum::router::OpenApiRouter;
@@ -25,4 +27,13 @@ pub(super) fn every_node_router<const DESCRIBED: bool>() -> OpenApiRouter<AdminS
         .routes(routes!(pair::switchover))
         .routes(routes!(pair::promotion, pair::promote))
         .routes(routes!(pair::rescue))
+        .routes(routes!(cluster::status, cluster::create, cluster::dissolve))
+        .routes(routes!(cluster::convert))
+        .routes(routes!(cluster::invite))
+        .routes(routes!(cluster::transfer))
+        .routes(routes!(cluster::remove))
+        .routes(routes!(placement::set_zone))
+        .routes(routes!(placement::prefer_zone))
+        .routes(routes!(placement::drain))
+        .routes(routes!(cluster::recovery_report, cluster::recover))
 }

@@ -10,7 +10,7 @@ use holdfast_core::chat::factors;
 use holdfast_core::event;
 use holdfast_core::ids::UserId;
 use holdfast_core::rows::{PairMemberKind, PairTimings, Role};
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_replication::invite::Invitation;
 use holdfast_replication::{DeskError, ForceReport, PairStatus, SwitchoverReason};
 use holdfast_services::actions::Caller;
@@ -56,7 +56,7 @@ pub(crate) struct InvitationAsked {
 /// An invitation, shown once.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct InvitationMade {
-    /// The text for `holdfast pair join` or `holdfast witness --join`. A secret until it is used.
+    /// The text for `holdfast pair join`, `holdfast cluster join` or `holdfast witness --join`. A secret until it is used.
     invitation: String,
     /// SHA-256 of the pair's CA, to be compared on the other machine.
     ca_fingerprint: String,
@@ -93,6 +93,14 @@ pub(crate) struct PairUpdate {
     level_held: Option<u32>,
 }
 
+impl PairUpdate {
+    /// Whether it changes more than the held level, which is all that applies to a cluster.
+    fn changes_failover(&self) -> bool {
+        let timings = [self.heartbeat_ms, self.fail_after_ms, self.solo_after_ms, self.lease_ms, self.promote_after_ms];
+        self.auto_promote.is_some() || self.reference.is_some() || timings.iter().any(Option::is_some)
+    }
+}
+
 /// A member's number.
 #[derive(Deserialize, Serialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -109,22 +117,34 @@ pub(crate) struct Promotion {
     force: bool,
 }
 
-pub(crate) fn refused(error: &DeskError) -> ApiError {
-    let status = match error.code {
+/// The HTTP status of a refusal by the pair or the cluster.
+pub(super) fn status_of(error: &DeskError) -> StatusCode {
+    match error.code {
         "not_active" | "busy" | "disk_full" | "shutting_down" => StatusCode::SERVICE_UNAVAILABLE,
-        "pair_none" | "pair_member_not_found" => StatusCode::NOT_FOUND,
+        "pair_none"
+        | "pair_member_not_found"
+        | "cluster_none"
+        | "cluster_node_not_found"
+        | "cluster_zone_not_found" => StatusCode::NOT_FOUND,
         "pair_failed" | "pair_port" => StatusCode::INTERNAL_SERVER_ERROR,
         _ => StatusCode::CONFLICT,
+    }
+}
+
+pub(crate) fn refused(error: &DeskError) -> ApiError {
+    let title = match error.code.starts_with("cluster_") {
+        true => "This operation is not available in a cluster.",
+        false => "The pair cannot perform this operation now.",
     };
-    ApiError::new(status, error.code, "The pair cannot perform this operation now.").with_detail(error.text.clone())
+    ApiError::new(status_of(error), error.code, title).with_detail(error.text.clone())
 }
 
 /// The pair as this node sees it.
 #[utoipa::path(get, path = "/admin/pair", tag = "pair", security(("bearer" = [])),
     responses((status = 200, body = PairView), (status = "4XX", body = Problem)))]
-pub(crate) async fn one(State(pair): State<PairHandle>, _auditor: Auditor) -> Result<axum::Json<PairView>, ApiError> {
-    let status = pair.status().await.ok_or_else(|| ApiError::internal("the pair's part of the node has ended"))?;
-    let settings = pair.settings();
+pub(crate) async fn one(State(group): State<Group>, _auditor: Auditor) -> Result<axum::Json<PairView>, ApiError> {
+    let status = group.status().await.ok_or_else(|| ApiError::internal("the pair's part of the node has ended"))?;
+    let settings = group.settings();
     let settings = (settings.version() > 0).then(|| event::Pair::from(&settings.0));
     Ok(axum::Json(PairView { status, settings }))
 }
@@ -139,10 +159,13 @@ pub(crate) async fn update(
     IfMatchUnlessOperator(version): IfMatchUnlessOperator,
     Json(body): Json<PairUpdate>,
 ) -> Result<axum::Json<event::Pair>, ApiError> {
-    if app.pair.settings().version() == 0 {
+    if app.group.settings().version() == 0 {
         return Err(refused(&DeskError::no_pair()));
     }
-    let command = app.pair.change(|update| {
+    if body.changes_failover() {
+        app.group.require_pair().map_err(|error| refused(&error))?;
+    }
+    let command = app.group.change(|update| {
         update.version = version.unwrap_or(update.version);
         let timings: &mut PairTimings = update.timings.get_or_insert_default();
         let fields = [
@@ -172,11 +195,15 @@ pub(crate) async fn update(
 #[utoipa::path(post, path = "/admin/pair/invitations", tag = "pair", request_body = InvitationAsked,
     security(("bearer" = [])), responses((status = 201, body = InvitationMade), (status = "4XX", body = Problem)))]
 pub(crate) async fn invite(
-    State(pair): State<PairHandle>,
+    State(group): State<Group>,
     Admin(caller): Admin,
     Json(body): Json<InvitationAsked>,
 ) -> Result<(StatusCode, axum::Json<InvitationMade>), ApiError> {
-    let made = pair.invite(body.kind.into(), caller.in_full()).await.map_err(|error| refused(&error))?;
+    // A cluster refuses a witness with a reason of its own.
+    if matches!(body.kind, InvitedKind::Standby) {
+        group.require_pair().map_err(|error| refused(&error))?;
+    }
+    let made = group.invite(body.kind.into(), caller.in_full()).await.map_err(|error| refused(&error))?;
     Ok((StatusCode::CREATED, axum::Json((&made).into())))
 }
 
@@ -213,8 +240,8 @@ pub(crate) async fn remove_member(
     (member, force): (Option<u16>, bool),
 ) -> Result<axum::Json<MemberNumber>, ApiError> {
     let removed = match force {
-        true => app.pair.remove_by_force(member, caller.in_full()).await,
-        false => app.pair.remove(member, caller.in_full()).await,
+        true => app.group.remove_by_force(member, caller.in_full()).await,
+        false => app.group.remove(member, caller.in_full()).await,
     };
     Ok(axum::Json(MemberNumber { member: Some(removed.map_err(|error| refused(&error))?) }))
 }
@@ -223,21 +250,18 @@ pub(crate) async fn remove_member(
 #[utoipa::path(post, path = "/admin/pair/switchover", tag = "pair", security(("bearer" = [])),
     responses((status = 200, body = MemberNumber), (status = "4XX", body = Problem)))]
 pub(crate) async fn switchover(
-    State(pair): State<PairHandle>,
+    State(group): State<Group>,
     _admin: Admin,
 ) -> Result<axum::Json<MemberNumber>, ApiError> {
-    let member = pair.switchover(SwitchoverReason::Ordered).await.map_err(|error| refused(&error))?;
+    let member = group.switchover(SwitchoverReason::Ordered).await.map_err(|error| refused(&error))?;
     Ok(axum::Json(MemberNumber { member: Some(member) }))
 }
 
 /// What making this node active by force would lose.
 #[utoipa::path(get, path = "/admin/pair/promotion", tag = "pair", security(("bearer" = [])),
     responses((status = 200, body = ForceReport), (status = "4XX", body = Problem)))]
-pub(crate) async fn promotion(
-    State(pair): State<PairHandle>,
-    _admin: Admin,
-) -> Result<axum::Json<ForceReport>, ApiError> {
-    pair.force_report().await.map(axum::Json).map_err(|error| refused(&error))
+pub(crate) async fn promotion(State(group): State<Group>, _admin: Admin) -> Result<axum::Json<ForceReport>, ApiError> {
+    group.force_report().await.map(axum::Json).map_err(|error| refused(&error))
 }
 
 /// Makes this node active although nobody votes for it.
@@ -255,8 +279,8 @@ pub(crate) async fn promote(
 }
 
 async fn by_force(app: &App) -> Result<axum::Json<ForceReport>, ApiError> {
-    let report = app.pair.force_report().await.map_err(|error| refused(&error))?;
-    app.pair.promote_by_force().await.map_err(|error| refused(&error))?;
+    let report = app.group.force_report().await.map_err(|error| refused(&error))?;
+    app.group.promote_by_force().await.map_err(|error| refused(&error))?;
     Ok(axum::Json(report))
 }
 
@@ -299,7 +323,7 @@ pub(crate) async fn rescue(
         Ok(user)
     };
     let user = holdfast_api::routes::people::login::audited(&app, (&body.username, address), proofs.await)?;
-    let report = app.pair.force_report().await.map_err(|error| refused(&error))?;
+    let report = app.group.force_report().await.map_err(|error| refused(&error))?;
     // Who can sign in does it there.
     if !body.force || report.active {
         return Ok(axum::Json(report));

@@ -16,7 +16,7 @@ use holdfast_core::command::{Command, UpdateUser};
 use holdfast_core::event::User;
 use holdfast_core::ids::UserId;
 use holdfast_core::rows::{self, Role};
-use holdfast_replication::PairHandle;
+use holdfast_replication::Group;
 use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
 
@@ -186,7 +186,7 @@ async fn set_disabled(
 
 /// Answers with 200, not 201.
 async fn invite(
-    state: State<PairHandle>,
+    state: State<Group>,
     admin: Admin,
     body: Json<pair::InvitationAsked>,
 ) -> Result<axum::Json<pair::InvitationMade>, ApiError> {
@@ -204,8 +204,8 @@ async fn remove_member(
 }
 
 /// A new certificate for this node: of one machine, so only for whoever is at it.
-async fn renew(State(pair): State<PairHandle>, _admin: Admin) -> Result<axum::Json<serde_json::Value>, ApiError> {
-    let validity = pair.renew().await.map_err(|error| pair::refused(&error))?;
+async fn renew(State(group): State<Group>, _admin: Admin) -> Result<axum::Json<serde_json::Value>, ApiError> {
+    let validity = group.renew().await.map_err(|error| pair::refused(&error))?;
     let now = holdfast_base::clock::now_seconds();
     let days = validity.days_left(now);
     Ok(axum::Json(serde_json::json!({ "days_left": days, "summary": validity.text(now) })))

@@ -24,6 +24,7 @@ impl From<Trouble> for ApiError {
             _ => StatusCode::CONFLICT,
         };
         let title = match trouble.known_code() {
+            "update_in_cluster" => "A cluster is updated with the installer.",
             "update_mirror" => "The update mirror could not be read.",
             "update_not_managed" => "Updates require an installation made with install.sh.",
             "update_no_way_back" => "There is no version to roll back to.",

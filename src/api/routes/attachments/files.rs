@@ -22,6 +22,7 @@ use holdfast_store::node::Node;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+use crate::consistency::check_current;
 use crate::extract::{Admin, AnyUser, Authed, ClientAddress, IfMatch, Json, Params, Place, bearer};
 use crate::routes::conversations::channels::{readable, refused};
 use crate::serve_file::{self, Served, serve, serve_preview};
@@ -40,7 +41,8 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Reader {
         let Some(ticket) = ticket.filter(|_| bearer(&parts.headers).is_none()) else {
             return Authed::from_request_parts(parts, state).await.map(Self);
         };
-        let identity = auth::by_ticket(state.as_ref().node.projection(), &ticket, now_ms())?;
+        let node = &state.as_ref().node;
+        let identity = check_current(node, || auth::by_ticket(node.projection(), &ticket, now_ms())).await?;
         ApiError::unless_ready(&identity)?;
         let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
         Ok(Self(Authed(AnyUser { identity, address })))
@@ -96,6 +98,18 @@ fn readable_file(
     Ok((hash, file.clone()))
 }
 
+/// The same, with its content on this node. A browser loads files by their address and cannot name a log position, so a node of a
+/// cluster catches up before it refuses.
+async fn local_file(
+    app: &App,
+    user: &Authed,
+    place: (ChannelId, u64, String),
+) -> Result<(BlobHash, rows::File), ApiError> {
+    let (hash, file) = check_current(&app.node, || readable_file(app, user, place.clone())).await?;
+    app.files.fetch_if_missing(hash, file.bytes).await;
+    Ok((hash, file))
+}
+
 fn missing() -> ApiError {
     refused(RefusalCode::FileNotFound)
 }
@@ -113,7 +127,7 @@ pub(crate) async fn content(
     Params(params): Params<FileParams>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let (hash, file) = readable_file(&app, &user, place)?;
+    let (hash, file) = local_file(&app, &user, place).await?;
     if params.top {
         let top = app.files.derived().top(hash, &file.name).await.ok_or_else(missing)?;
         return serve_preview(&top, &hash).await;
@@ -136,7 +150,7 @@ pub(crate) async fn preview(
     user: Authed,
     Place(place): Place<(ChannelId, u64, String)>,
 ) -> Result<Response, ApiError> {
-    let (hash, file) = readable_file(&app, &user, place)?;
+    let (hash, file) = local_file(&app, &user, place).await?;
     let json = app.files.preview_document(user.id(), hash, &file.name).await.map_err(|error| match error {
         DocumentError::Preview(reason) => {
             let title = "This file cannot be previewed.";

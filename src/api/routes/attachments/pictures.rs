@@ -1,5 +1,7 @@
 //! Pictures of people and channels: chosen from what one has uploaded, and shown as small squares.
 
+use std::sync::Arc;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_base::blobs::BlobHash;
@@ -18,6 +20,7 @@ use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
 use super::files::Reader;
+use crate::consistency::check_current;
 use crate::extract::{Authed, Json, Params, Place};
 use crate::routes::conversations::channels::{refused, visible};
 use crate::routes::people::users::known;
@@ -46,18 +49,26 @@ pub(crate) async fn one(
     Place((id, name)): Place<(UserId, String)>,
     Params(_params): Params<PictureParams>,
 ) -> Result<Response, ApiError> {
-    let (missing, state) = (|| refused(RefusalCode::FileNotFound), app.node.projection());
+    let row = check_current(&app.node, || visible_picture(&app, &user, id, &name)).await?;
+    let hash = BlobHash(row.hash.as_ref().try_into().map_err(ApiError::internal)?);
+    app.files.fetch_if_missing(hash, row.bytes).await;
+    let preview = app.files.derived().preview(hash, "", PreviewSize::Square.points()).await.ok_or_else(missing)?;
+    serve_preview(&preview, &hash).await
+}
+
+fn missing() -> ApiError {
+    refused(RefusalCode::FileNotFound)
+}
+
+/// The current picture of a person or a channel, if it has this name and the user may see it.
+fn visible_picture(app: &App, user: &Authed, id: UserId, name: &str) -> Result<Arc<rows::Picture>, ApiError> {
+    let state = app.node.projection();
     let row = state.row::<rows::Picture>(Key::Picture(id.0))?.ok_or_else(missing)?;
     let seen = match state.row::<rows::Channel>(Key::Channel(ChannelId(id.0)))? {
         Some(channel) => Seat::find(state, &channel, (user.id(), user.role()))?.see().is_ok(),
         None => knows(state, &user.identity.user, id)?,
     };
-    if !seen || name_of(&row) != Some(name) {
-        return Err(missing());
-    }
-    let hash = BlobHash(row.hash.as_ref().try_into().map_err(ApiError::internal)?);
-    let preview = app.files.derived().preview(hash, "", PreviewSize::Square.points()).await.ok_or_else(missing)?;
-    serve_preview(&preview, &hash).await
+    if seen && name_of(&row).as_deref() == Some(name) { Ok(row) } else { Err(missing()) }
 }
 
 /// The picture that is to be.

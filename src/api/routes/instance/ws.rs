@@ -4,9 +4,10 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use holdfast_services::realtime::{Arrival, handshake_accept, serve};
+use holdfast_store::node::ProposeError;
 use hyper_util::rt::TokioIo;
 
-use crate::extract::{ClientAddress, bearer};
+use crate::extract::{ClientAddress, ThroughProxy, bearer};
 use crate::{ApiError, App};
 
 fn has_token(headers: &HeaderMap, name: HeaderName, wanted: &str) -> bool {
@@ -22,6 +23,10 @@ pub(crate) async fn upgrade(
 ) -> Result<Response, ApiError> {
     let headers = request.headers();
     let answer = handshake(headers)?;
+    // A load balancer without health checks turns to another node only after a 503; it cannot read a close frame.
+    if app.node.is_clustered() && !app.node.serves() && request.extensions().get::<ThroughProxy>().is_some() {
+        return Err(ApiError::from(&ProposeError::NotActive));
+    }
     let notified = request.uri().query().is_some_and(|query| query.split('&').any(|pair| pair == "notifications=true"));
     let arrival = Arrival { token: bearer(headers).map(str::to_owned), address, notified };
     let on_upgrade = hyper::upgrade::on(&mut request);

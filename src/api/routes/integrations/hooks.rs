@@ -25,7 +25,6 @@ use holdfast_services::actions::{Caller, messages};
 use holdfast_services::incoming_webhooks::{self, Language, Manners, Outcome, Posted, Sender};
 use holdfast_services::limits::SHARE_BYTES_PER_SECOND;
 use holdfast_services::outgoing_webhooks::{LATER_PREFIX, Later};
-use holdfast_store::node::Role;
 use tokio::sync::Semaphore;
 
 use super::hook_body::{LargePost, PostBody};
@@ -232,7 +231,7 @@ pub(super) async fn parse(app: &App, content_type: &str, body: &Bytes) -> Option
 impl Arrival {
     /// Whether the other node is the one that writes.
     fn passes_on(&self) -> bool {
-        self.app.node.role() != Role::Active && !self.is_passed_on
+        !self.app.node.serves() && !self.is_passed_on
     }
 
     /// A standby may not have a new webhook yet: an empty post asks the active node whether it knows the token.

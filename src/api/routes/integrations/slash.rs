@@ -15,6 +15,7 @@ use holdfast_core::rows::{self, Secret, SlashSpec};
 use holdfast_core::view::{ViewError, ViewExt as _};
 use holdfast_services::actions::mentions::Text;
 use holdfast_services::actions::{Caller, messages};
+use holdfast_services::gossip::Message;
 use holdfast_services::outgoing_webhooks::{Asked, Later, Line, Signed, asked, new_secret};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
@@ -317,6 +318,12 @@ pub(crate) async fn answer_later(app: &App, token: &str, text: String, is_in_cha
         return say(app, &row, (later.channel, text)).await;
     }
     let name = User::of_slash(&row).display_name;
+    app.gossip.tell(|| Message::CommandAnswer {
+        user: later.user,
+        channel: later.channel,
+        command: name.clone(),
+        text: text.clone(),
+    });
     app.hub.answered(later.user, (later.channel, name, text));
     Ok(())
 }

@@ -13,6 +13,7 @@ use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use holdfast_services::actions::mentions::{ChosenMention, Text};
 use holdfast_services::actions::messages;
+use holdfast_services::gossip::Typing;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -400,7 +401,7 @@ pub(crate) async fn typing(
     Place(id): Place<ChannelId>,
 ) -> Result<StatusCode, ApiError> {
     let stream = readable(&app, &user, id)?;
-    app.hub.typing((ChannelId(stream.channel.id), id), user.id());
+    app.hub.typing(Typing { channel: ChannelId(stream.channel.id), stream: id, user: user.id() }, &app.gossip);
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -33,7 +33,7 @@ pub(crate) struct Phone {
     display_name: String,
     device: String,
     created_ms: u64,
-    /// It listens at this node.
+    /// It listens at this node, or at any node of a cluster.
     connected: bool,
     /// When it last did, in Unix milliseconds; null: not since the server started.
     heard_ms: Option<u64>,
@@ -127,7 +127,7 @@ pub(crate) async fn wish(
             None => return Err(wrong("invalid_mail_address", "an address in one of the organisation's domains")),
         };
     app.act(user.caller(), Command::SetNoticeWishes(wishes)).await?;
-    app.phones.wake(Some(user.id()));
+    app.wake_phones(Some(user.id()));
     own(State(app), user).await
 }
 
@@ -168,7 +168,8 @@ pub(crate) async fn add(
     let id = expect_reply!(made, Reply::Session(session) => session.id.to_string())?;
     let (here, nodes) = (app.reach.for_people(asked.as_ref()).to_string(), app.face.nodes());
     let is_common = app.reach.told().is_some() && !nodes.contains(&here);
-    let mut sites = if is_common || nodes.len() < 2 { vec![here] } else { nodes.to_vec() };
+    // Every node of a cluster serves, so a phone that listened at each would ring several times.
+    let mut sites = if is_common || nodes.len() < 2 || app.node.is_clustered() { vec![here] } else { nodes.to_vec() };
     sites.dedup();
     let link = |site: &String| {
         let (scheme, host) = site.split_once("://").unwrap_or_default();
@@ -190,6 +191,7 @@ pub(crate) async fn download(
     let file =
         notices::phone_rules(app.node.projection())?.app.clone().ok_or_else(|| refused(RefusalCode::FileNotFound))?;
     let hash = BlobHash(file.hash.as_ref().try_into().map_err(ApiError::internal)?);
+    app.files.fetch_if_missing(hash, file.bytes).await;
     let file =
         serve(app.files.blobs(), &Served { hash, name: &file.name, media_type: APK, download: true }, &headers).await?;
     // A newer one has the same address.
@@ -257,5 +259,5 @@ pub(crate) async fn update(
     let rules = PhoneRules { version, on: body.on, shows: body.shows.into(), app: file };
     app.change((caller, Command::UpdatePhoneRules(UpdatePhoneRules { rules })), all)
         .await
-        .inspect(|_| app.phones.wake(None))
+        .inspect(|_| app.wake_phones(None))
 }

@@ -23,6 +23,10 @@ pub(crate) async fn subscribe(
     Place((topics, way)): Place<(String, String)>,
     request: Request,
 ) -> Result<Response, ApiError> {
+    // The topic and `since` may come from a node that is ahead. A node without a majority sends the app to another.
+    if app.node.is_clustered() {
+        app.node.barrier().await?;
+    }
     let query = url::form_urlencoded::parse(request.uri().query().unwrap_or_default().as_bytes());
     let said = |name: &str| query.into_iter().find(|(key, _)| key == name).map(|(_, value)| value.into_owned());
     let polls =

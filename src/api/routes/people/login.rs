@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use holdfast_base::clock::now_ms;
 use holdfast_base::ops::metrics;
 use holdfast_base::rate_limit::LoginDecision;
 use holdfast_base::tokens::{TokenKind, new_token, token_hash};
@@ -98,15 +97,17 @@ pub(crate) fn too_many_tries(retry_after_seconds: u64) -> ApiError {
 
 /// Takes a try of this name and this address.
 pub(crate) fn count_try(app: &App, name: &str, address: IpAddr) -> Result<(), ApiError> {
-    let LoginDecision::Limited { retry_after_seconds } = app.limiter.attempt(name, address, now_ms()) else {
-        return Ok(());
-    };
+    allowed(app.limiter.attempt(name, address))
+}
+
+fn allowed(decision: LoginDecision) -> Result<(), ApiError> {
+    let LoginDecision::Limited { retry_after_seconds } = decision else { return Ok(()) };
     Err(too_many_tries(retry_after_seconds))
 }
 
 /// Refuses who has no try left, without taking one: those who wait for a directory must not use up the tries of their whole office.
 fn has_try(app: &App, name: &str, address: IpAddr) -> Result<(), ApiError> {
-    count_try(app, name, address).map(|()| app.limiter.abandoned(name, address, now_ms()))
+    allowed(app.limiter.check(name, address))
 }
 
 /// Counts a refused proof of who somebody is for the audit log. Every route that takes a user's password goes through here.
@@ -151,8 +152,8 @@ async fn by_directory(app: &App, login: &Login, address: IpAddr) -> Result<Optio
     count_try(app, &name, address)?;
     let proven = app.directories.prove(found, &login.password).await;
     match &proven {
-        Ok(_) => app.limiter.succeeded(&name, address, now_ms()),
-        Err(error) if is_unjudged(error) => app.limiter.abandoned(&name, address, now_ms()),
+        Ok(_) => app.limiter.succeeded(&name, address),
+        Err(error) if is_unjudged(error) => app.limiter.abandoned(&name, address),
         Err(_) => {
             metrics::login_failure("bad_credentials");
             // The work that an unknown name costs: else the time would tell which names there are.
@@ -178,12 +179,12 @@ pub async fn proven(
     let turn = app.shares.of(Party::Name(name.clone())).enter(Pool::Threads).await;
     let verdict = app.passwords.verify(password, hash).await;
     drop(turn);
-    let verdict = verdict.inspect_err(|_| app.limiter.abandoned(&name, address, now_ms()))?;
+    let verdict = verdict.inspect_err(|_| app.limiter.abandoned(&name, address))?;
     let Some(user) = user.filter(|_| verdict.correct) else {
         metrics::login_failure("bad_credentials");
         return Err(ApiError::login_failed());
     };
-    app.limiter.succeeded(&name, address, now_ms());
+    app.limiter.succeeded(&name, address);
     Ok(user)
 }
 

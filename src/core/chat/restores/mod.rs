@@ -71,6 +71,9 @@ pub(crate) fn note(ctx: &mut Context<'_>, command: &NoteRestore) -> Ruled<Reply>
     if pair.is_some() {
         ctx.changes.delete(Key::Pair)?;
     }
+    if ctx.changes.row::<rows::Cluster>(Key::Cluster)?.is_some() {
+        ctx.changes.delete(Key::Cluster)?;
+    }
     let after = serde_json::json!({
         "backup": command.backup, "index": command.index.to_string(), "at_ms": command.at_ms,
         "sessions_ended": ended, "members_removed": pair.map_or(0, |pair| pair.members.len()),

@@ -1,6 +1,7 @@
 //! Cutting a log: at every record, interrupted at every step, on failing disks. What is at or below the cut stays.
 
 use std::io;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::Mutex;
@@ -14,12 +15,12 @@ use super::*;
 use crate::limits::LOG_FRAME_ENTRIES_MAX;
 
 /// The entries that take the place of a cut tail: other texts, of a later epoch.
-fn others(first: u64, count: u64) -> Vec<Entry> {
+pub(super) fn others(first: u64, count: u64) -> Vec<Entry> {
     entries(first..=first + count - 1, 33).into_iter().map(|e| Entry { epoch: 900 << 16, ..e }).collect()
 }
 
 /// Opens a log that was cut, which must hold `kept`, writes on, and verifies it.
-fn check_goes_on(dir: &Path, kept: &[Entry], position: LogPosition) {
+pub(super) fn check_goes_on(dir: &Path, kept: &[Entry], position: LogPosition) {
     let (mut writer, report) = open(dir);
     assert_eq!((writer.position(), report.cut_tail), (position, None));
     let first = writer.reader().first_index();
@@ -161,14 +162,14 @@ fn a_cut_through_a_write_of_several_frames_leaves_one_that_recovers() {
 
 /// A disk that goes away at its nth operation, in the middle of it if that is a write. Keeps what the last change to the
 /// directory that is not durable yet replaced.
-struct Stopping {
-    left: AtomicU64,
+pub(super) struct Stopping {
+    pub(super) left: AtomicU64,
     /// The path that was changed, and what it was.
-    undo: Mutex<Option<(PathBuf, Vec<u8>)>>,
+    undo: Mutex<Option<(PathBuf, Option<Vec<u8>>)>>,
 }
 
 impl Stopping {
-    fn after(operations: u64) -> Self {
+    pub(super) fn after(operations: u64) -> Self {
         Self { left: AtomicU64::new(operations), undo: Mutex::new(None) }
     }
 
@@ -177,13 +178,20 @@ impl Stopping {
         left.map(|_| ()).map_err(|_| io::Error::other("the process is gone"))
     }
 
-    fn remember(&self, path: &Path) -> io::Result<()> {
-        *self.undo.lock() = Some((path.to_path_buf(), std::fs::read(path)?));
-        Ok(())
+    fn remember(&self, path: &Path) {
+        *self.undo.lock() = Some((path.to_path_buf(), std::fs::read(path).ok()));
+    }
+
+    /// Takes that change back in a copy of the directory.
+    pub(super) fn forget_in(&self, copy: &Path) {
+        if let Some((path, content)) = self.undo.lock().take() {
+            let path = copy.join(path.file_name().unwrap());
+            content.map_or_else(|| std::fs::remove_file(&path), |content| std::fs::write(&path, content)).unwrap();
+        }
     }
 }
 
-impl Disk for Stopping {
+impl Disk for Arc<Stopping> {
     fn reserve(&self, file: &File, length: u64) -> io::Result<()> {
         self.step()?;
         SystemDisk.reserve(file, length)
@@ -201,12 +209,12 @@ impl Disk for Stopping {
     }
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
         self.step()?;
-        self.remember(to)?;
+        self.remember(to);
         SystemDisk.rename(from, to)
     }
     fn remove(&self, path: &Path) -> io::Result<()> {
         self.step()?;
-        self.remember(path)?;
+        self.remember(path);
         SystemDisk.remove(path)
     }
     fn sync_dir(&self, path: &Path) -> io::Result<()> {
@@ -228,16 +236,14 @@ fn a_cut_that_is_interrupted_at_any_step_leaves_a_log_that_opens() {
         let mut finished = false;
         for steps in 0.. {
             let image = copy_dir(dir.path());
-            let disk = Stopping::after(steps);
+            let disk = Arc::new(Stopping::after(steps));
             finished = cut_after_on(&options(image.path()), index, &disk).is_ok();
             if finished {
                 break;
             }
             // A killed process leaves what it did; a machine without power may have forgotten the last change.
             let without_power = copy_dir(image.path());
-            if let Some((path, content)) = disk.undo.lock().take() {
-                std::fs::write(without_power.path().join(path.file_name().unwrap()), content).unwrap();
-            }
+            disk.forget_in(without_power.path());
             for image in [image, without_power] {
                 images += 1;
                 let again = copy_dir(image.path());

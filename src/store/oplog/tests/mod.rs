@@ -14,6 +14,7 @@ mod measure;
 mod receive;
 mod round_trip;
 mod ship;
+mod truncate;
 
 use std::fs::{File, OpenOptions};
 use std::os::unix::fs::FileExt;

@@ -12,7 +12,7 @@ import { useWords } from "../../words";
 import type { Finding, Overview } from "./calls";
 import { ACTS, type ActName, FINDINGS, titleNames, UNDER_WAY } from "./findings";
 import { Lasts } from "./Lasts";
-import { Protection } from "./Protection";
+import { ClusterProtection, Protection } from "./Protection";
 
 const TONES: Record<Overview["state"], Tone> = { healthy: "good", working: "work", warning: "warn", critical: "bad" };
 const SIGNS: Record<Overview["state"], IconName> = {
@@ -31,6 +31,7 @@ function inOrder({ state, findings }: Overview): Finding[] {
 
 export function Headline({ overview }: { overview: Overview }) {
   const { t } = useTranslation();
+  const { isCluster } = useAccess();
   const { state } = overview;
   const [first, ...others] = inOrder(overview);
   const calm = state === "healthy" || !first;
@@ -50,8 +51,12 @@ export function Headline({ overview }: { overview: Overview }) {
           </>
         ) : null}
         {first ? <Told finding={first} main={!calm} /> : null}
-        {overview.findings.some(({ code }) => code === "no_standby") ? null : <Protection overview={overview} />}
-        {overview.has_standby ? <FileCopy files={overview.files} /> : null}
+        {isCluster ? (
+          <ClusterProtection />
+        ) : overview.findings.some(({ code }) => code === "no_standby") ? null : (
+          <Protection overview={overview} />
+        )}
+        {overview.has_standby && !isCluster ? <FileCopy files={overview.files} /> : null}
         {others.length > 0 ? (
           <details className="ov-others">
             <summary>{t("overview.others", { count: others.length })}</summary>

@@ -1,6 +1,8 @@
 // Whether a second server has every message and file, and what happens when this one fails.
 import { useTranslation } from "react-i18next";
 import { Icon } from "../../ui/icons";
+import { useCluster } from "../cluster/calls";
+import { sentence } from "../cluster/status";
 import type { Overview } from "./calls";
 import { Lasts } from "./Lasts";
 
@@ -23,6 +25,24 @@ export function Protection({ overview }: { overview: Overview }) {
         {how === "exposed" && overview.exposed_since_ms !== null ? <Lasts sinceMs={overview.exposed_since_ms} /> : null}
         <br />
         {t(`overview.protection.${how}.text`)}
+      </span>
+    </p>
+  );
+}
+
+/** The same for a cluster: its status sentence. */
+export function ClusterProtection() {
+  const { t } = useTranslation();
+  const status = useCluster().data;
+  if (!status) return null;
+  const isProtected = status.condition === "protected";
+  return (
+    <p className="ov-protection" data-good={isProtected || undefined}>
+      <Icon name={isProtected ? "shield" : "info"} />
+      <span>
+        <strong>{t(`cluster.condition.${status.condition}`)}</strong>
+        <br />
+        {sentence(status, t)}
       </span>
     </p>
   );

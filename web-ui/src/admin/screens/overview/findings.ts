@@ -10,6 +10,7 @@ export const ACTS = {
   backups: ["backups", {}],
   add_standby: ["pair", { do: "standby" }],
   pair: ["pair", {}],
+  cluster: ["pair", {}],
   certificate: ["security", { do: "certificate" }],
   security: ["security", {}],
   people: ["people", {}],
@@ -35,6 +36,8 @@ export const FINDINGS: Record<string, ActName> = {
   state_differs: "pair",
   removed_from_pair: "pair",
   pair_made_anew: "pair",
+  cluster_read_only: "cluster",
+  cluster_refused: "cluster",
   log_damaged: "back_up",
   files_missing: "files",
   certificate_expired: "certificate",
@@ -44,6 +47,14 @@ export const FINDINGS: Record<string, ActName> = {
   standby_silent: "pair",
   no_automatic_failover: "pair",
   witness_silent: "pair",
+  cluster_node_down: "cluster",
+  cluster_node_disk: "cluster",
+  cluster_node_damaged: "cluster",
+  cluster_node_rolled_back: "cluster",
+  cluster_node_behind: "cluster",
+  cluster_too_small: "cluster",
+  cluster_zone_majority: "cluster",
+  cluster_node_drained: "cluster",
   disk_filling: "support",
   restore_bot_tokens: "integrations",
   restore_certificate: "certificate",
@@ -89,6 +100,8 @@ export const FINDINGS: Record<string, ActName> = {
   switching_over: "pair",
   catching_up: "pair",
   copying_files: "pair",
+  cluster_syncing: "cluster",
+  cluster_changing: "cluster",
   restoring: "jobs",
   proposing_again: "pair",
   no_standby: "add_standby",
@@ -98,7 +111,14 @@ export const FINDINGS: Record<string, ActName> = {
 };
 
 /** What is under way and ends by itself: while it is, it is what the state speaks of. */
-export const UNDER_WAY = new Set(["switching_over", "catching_up", "copying_files", "restoring", "proposing_again"]);
+export const UNDER_WAY = new Set([
+  "switching_over",
+  "catching_up",
+  "copying_files",
+  "cluster_syncing",
+  "restoring",
+  "proposing_again",
+]);
 
 /** A title has room for so many names. */
 const NAMES_MAX = 3;

@@ -60,34 +60,57 @@ export function Invite({
       ) : waiting ? (
         <Instructions key={waiting.made.invitation} kind={kind} made={waiting.made} onAgain={() => make.mutate(kind)} />
       ) : (
-        <div className="hf-stack">
-          <p className="pr-text">{t(`pairing.invite.${kind}_intro`)}</p>
-          <ul className="pr-needs">
-            {(["machine", "install", "port"] as const).map((need) => (
-              <li key={need}>{t(`pairing.invite.need_${need}`)}</li>
-            ))}
-          </ul>
-          <ErrorNote error={make.error} />
-          <div className="hf-row" data-end>
-            <Button variant="default" onClick={onClose}>
-              {t("common.cancel")}
-            </Button>
-            <Button loading={make.isPending} onClick={() => make.mutate(kind)} data-autofocus>
-              {t("pairing.invite.make")}
-            </Button>
-          </div>
-        </div>
+        <Requirements
+          intro={t(`pairing.invite.${kind}_intro`)}
+          making={make}
+          onMake={() => make.mutate(kind)}
+          onClose={onClose}
+        />
       )}
     </Modal>
   );
 }
 
-function Instructions({
+/** What the new machine needs, and the button that creates its invitation. */
+export function Requirements({
+  intro,
+  making,
+  onMake,
+  onClose,
+}: {
+  intro: string;
+  making: { isPending: boolean; error: unknown };
+  onMake: () => void;
+  onClose: () => void;
+}) {
+  const { t } = useTranslation();
+  return (
+    <div className="hf-stack">
+      <p className="pr-text">{intro}</p>
+      <ul className="pr-needs">
+        {(["machine", "install", "port"] as const).map((need) => (
+          <li key={need}>{t(`pairing.invite.need_${need}`)}</li>
+        ))}
+      </ul>
+      <ErrorNote error={making.error} />
+      <div className="hf-row" data-end>
+        <Button variant="default" onClick={onClose}>
+          {t("common.cancel")}
+        </Button>
+        <Button loading={making.isPending} onClick={onMake} data-autofocus>
+          {t("pairing.invite.make")}
+        </Button>
+      </div>
+    </div>
+  );
+}
+
+export function Instructions({
   kind,
   made,
   onAgain,
 }: {
-  kind: InvitedKind;
+  kind: keyof typeof COMMANDS;
   made: { invitation: string; ca_fingerprint: string; expires_ms: number };
   onAgain: () => void;
 }) {

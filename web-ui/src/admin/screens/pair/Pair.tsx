@@ -13,6 +13,8 @@ import { useAddress } from "../../address";
 import { LIVE_MS, useRead } from "../../reading";
 import { Icon } from "../../ui/icons";
 import { Card, Cards, Page } from "../../ui/Page";
+import { Cluster } from "../cluster/Cluster";
+import { Conversion } from "../cluster/Conversion";
 import { Advanced } from "./Advanced";
 import { Conflicts } from "./Conflicts";
 import * as calls from "./calls";
@@ -31,7 +33,11 @@ import { type HandedOver, Switchover, SwitchoverDone } from "./Switchover";
 
 offerErrorTexts("pairing.errors");
 
-export default function Pair() {
+export default function PairOrCluster() {
+  return useAccess().isCluster ? <Cluster /> : <Pair />;
+}
+
+function Pair() {
   const { t } = useTranslation();
   const { server, canChange } = useAccess();
   const { params, change } = useAddress();
@@ -127,6 +133,9 @@ function Live({ seen: { view, node } }: { seen: calls.Seen }) {
           <Maintenance status={status} settings={settings} onSwitchOver={() => ask("switchover")} />
           <Advanced settings={settings} />
         </Cards>
+      ) : null}
+      {canChange && (condition === "protected" || condition === "alone") ? (
+        <Conversion isPair={condition === "protected"} />
       ) : null}
       {canChange ? (
         <>

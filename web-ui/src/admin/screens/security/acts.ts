@@ -41,6 +41,7 @@ export const ACTS = {
     "bootstrapped",
     "state_mismatch",
     "level_held",
+    "cluster_changed",
     "update",
   ],
   update: ["begin", "done", "failed", "went_back", "accept", "back"],

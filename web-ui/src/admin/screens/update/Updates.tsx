@@ -7,6 +7,7 @@ import { ErrorNote, Loading } from "../../../ui/feedback";
 import { useAccess } from "../../access";
 import { useAddress } from "../../address";
 import { Card, Cards, Page } from "../../ui/Page";
+import { ClusterUpdates } from "../cluster/ClusterUpdates";
 import { Back, Begin, Stay } from "./Asked";
 import { ByHand } from "./ByHand";
 import { Choose } from "./Choose";
@@ -20,7 +21,11 @@ import { Summary } from "./Summary";
 
 offerErrorTexts("update.errors");
 
-export default function Updates() {
+export default function UpdatesPage() {
+  return useAccess().isCluster ? <ClusterUpdates /> : <Updates />;
+}
+
+function Updates() {
   const { t } = useTranslation();
   const { canChange } = useAccess();
   const { params, change } = useAddress();

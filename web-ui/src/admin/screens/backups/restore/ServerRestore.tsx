@@ -24,7 +24,7 @@ const UNTIL = ["newest", "backup", "time"] as const;
 
 export function ServerRestore() {
   const { t } = useTranslation();
-  const { isOwner } = useAccess();
+  const { isOwner, isCluster } = useAccess();
   const pair = usePair();
   const running = useRead(["server-restore"], calls.restoreServerJob, { enabled: isOwner });
   const [begun, setBegun] = useState<calls.RestoreJob | null>(null);
@@ -33,7 +33,7 @@ export function ServerRestore() {
   if (job) return <ServerRestoreRunning job={job} onBack={() => setBegun(null)} />;
   if (running.isPending || pair.isPending) return <Loading />;
   const members = pair.data?.settings?.members.filter(({ kind }) => kind === "data") ?? [];
-  return members.length > 1 ? <InPair /> : <Asking onBegun={setBegun} />;
+  return isCluster || members.length > 1 ? <InPair /> : <Asking onBegun={setBegun} />;
 }
 
 /** The other server would keep what is to be undone: the pair has to end first. */

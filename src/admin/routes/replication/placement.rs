@@ -1,0 +1,104 @@
+//! The routes for a cluster's zones, and for draining its nodes.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use holdfast_api::extract::{Admin, Json};
+use holdfast_api::{ApiError, App, Problem};
+use holdfast_core::command::PairEvent::ClusterChanged;
+use holdfast_replication::limits::CLUSTER_ZONE_CHARS_MAX;
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use super::cluster::{audit, refused};
+
+/// Nodes and their zone.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ClusterZoneRequest {
+    /// Their numbers.
+    #[schema(min_items = 1)]
+    nodes: Vec<u16>,
+    /// The zone, up to 40 characters; empty: none.
+    zone: String,
+}
+
+/// The zone that the leader returns to.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ClusterPreferredZoneRequest {
+    /// The zone of at least one node; empty: none.
+    zone: String,
+}
+
+/// A node to drain, or to return to service.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ClusterDrainRequest {
+    /// Its number.
+    node: u16,
+    /// False returns it to service.
+    drained: bool,
+}
+
+fn zone_name(text: &str) -> Result<String, ApiError> {
+    let name = holdfast_core::text::line(text);
+    if name.chars().count() > CLUSTER_ZONE_CHARS_MAX || name.chars().any(char::is_control) {
+        let text = format!("a zone's name is one line of at most {CLUSTER_ZONE_CHARS_MAX} characters");
+        return Err(ApiError::invalid_body(text).with_field("zone"));
+    }
+    Ok(name)
+}
+
+/// Puts nodes into a zone, such as a data centre or a rack.
+#[utoipa::path(post, path = "/admin/cluster/zone", tag = "cluster", request_body = ClusterZoneRequest,
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn set_zone(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Json(mut body): Json<ClusterZoneRequest>,
+) -> Result<StatusCode, ApiError> {
+    if body.nodes.is_empty() {
+        return Err(ApiError::invalid_body("nodes must name at least one node".to_owned()));
+    }
+    body.nodes.sort_unstable();
+    body.nodes.dedup();
+    let (zone, cluster) = (zone_name(&body.zone)?, app.group.require_cluster().map_err(refused)?);
+    cluster.set_zone(&body.nodes, &zone).await.map_err(|refusal| refused(refusal.into()))?;
+    for node in body.nodes {
+        let text =
+            if zone.is_empty() { format!("node {node} has no zone") } else { format!("node {node} is in zone {zone}") };
+        audit(&app, caller, ClusterChanged, (node, text)).await;
+    }
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Names the zone that the leader returns to whenever a voter there is in sync.
+#[utoipa::path(post, path = "/admin/cluster/preferred-zone", tag = "cluster", request_body = ClusterPreferredZoneRequest,
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn prefer_zone(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Json(body): Json<ClusterPreferredZoneRequest>,
+) -> Result<StatusCode, ApiError> {
+    let (zone, cluster) = (zone_name(&body.zone)?, app.group.require_cluster().map_err(refused)?);
+    cluster.prefer_zone(&zone).await.map_err(|refusal| refused(refusal.into()))?;
+    let text = if zone.is_empty() { "no zone is preferred".to_owned() } else { format!("zone {zone} is preferred") };
+    audit(&app, caller, ClusterChanged, (0, text)).await;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Drains a node for maintenance, or returns it to service. A drained node votes, but sends its clients to the others and fails
+/// `/readyz`. It stays drained after a restart.
+#[utoipa::path(post, path = "/admin/cluster/drain", tag = "cluster", request_body = ClusterDrainRequest,
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn drain(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Json(ClusterDrainRequest { node, drained }): Json<ClusterDrainRequest>,
+) -> Result<StatusCode, ApiError> {
+    let cluster = app.group.require_cluster().map_err(refused)?;
+    cluster.set_drained(&[node], drained).await.map_err(|refusal| refused(refusal.into()))?;
+    let text = format!("node {node} is {}", if drained { "drained" } else { "back in service" });
+    audit(&app, caller, ClusterChanged, (node, text)).await;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,95 @@
+//! A cluster's status as text: one sentence, then a table of its nodes.
+
+use serde_json::Value;
+
+use super::output::{counted, table};
+
+/// The sentence and the table.
+pub(super) fn text(status: &Value) -> String {
+    let warning = status["majority_zone"].as_str().map(|zone| {
+        format!("\nWarning: zone {zone} has a majority of the voters, so the cluster does not survive its loss.")
+    });
+    format!(
+        "{}{}\n\n{}",
+        status["summary"].as_str().unwrap_or_default(),
+        warning.unwrap_or_default(),
+        node_table(status)
+    )
+}
+
+/// One row per node.
+pub(super) fn node_table(status: &Value) -> String {
+    let heading =
+        ["NODE", "NAME", "ROLE", "STATE", "APPLIED", "CLIENTS", "VERSION", "ADDRESS"].map(str::to_owned).to_vec();
+    let nodes = || status["nodes"].as_array().into_iter().flatten();
+    let mut rows: Vec<Vec<String>> =
+        std::iter::once(heading).chain(nodes().map(|node| row(node, &status["leader"]))).collect();
+    if nodes().any(|node| node["zone"].is_string()) {
+        let zone = |node: &Value| match node["zone"].as_str() {
+            Some(zone) if status["preferred_zone"] == zone => format!("{zone} (preferred)"),
+            zone => zone.unwrap_or("-").to_owned(),
+        };
+        let zones = std::iter::once("ZONE".to_owned()).chain(nodes().map(zone));
+        rows.iter_mut().zip(zones).for_each(|(row, zone)| row.insert(2, zone));
+    }
+    table(&rows)
+}
+
+fn row(node: &Value, leader: &Value) -> Vec<String> {
+    let text = |key: &str| node[key].as_str().filter(|text| !text.is_empty()).unwrap_or("-").to_owned();
+    let suffix = |key: &str, suffix: &'static str| if node[key] == true { suffix } else { "" };
+    let role = match (node["number"] == *leader, node["voter"] == true) {
+        (true, _) => "leader",
+        (false, true) => "follower",
+        (false, false) => "learner",
+    };
+    vec![
+        format!("{}{}", node["number"], suffix("this", " (this)")),
+        text("name"),
+        format!(
+            "{role}{}{}{}",
+            suffix("makes_backups", ", backups"),
+            suffix("drained", ", drained"),
+            suffix("leaving", ", leaving")
+        ),
+        state(node),
+        node["applied_index"].to_string(),
+        if node["trouble"] == "unreachable" { "-".to_owned() } else { node["connections"].to_string() },
+        text("version"),
+        text("client_url"),
+    ]
+}
+
+fn state(node: &Value) -> String {
+    match (node["trouble"].as_str(), node["heard_ms_ago"].as_u64()) {
+        (None, _) => "in sync".to_owned(),
+        (Some("unreachable"), Some(ms)) => format!("unreachable for {} s", ms / 1_000),
+        (Some("files_missing"), _) => format!("lacks {}", counted(node["files_missing"].as_u64().unwrap_or(0), "file")),
+        (Some(trouble), _) => trouble.replace('_', " "),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_sentence_is_followed_by_one_row_per_node() {
+        let status = json!({ "summary": "Exposed.", "leader": 1, "nodes": [
+            { "number": 1, "name": "a", "this": true, "voter": true, "applied_index": 90, "connections": 12, "version": "0.2.0", "client_url": "https://a" },
+            { "number": 2, "name": "b", "voter": true, "leaving": true, "trouble": "unreachable", "heard_ms_ago": 61_500, "applied_index": 7 },
+            { "number": 4, "name": "d", "trouble": "files_missing", "files_missing": 1, "applied_index": 90, "connections": 0 },
+        ]});
+        let expected = "\
+Exposed.
+
+NODE      NAME  ROLE               STATE                 APPLIED  CLIENTS  VERSION  ADDRESS
+1 (this)  a     leader             in sync               90       12       0.2.0    https://a
+2         b     follower, leaving  unreachable for 61 s  7        -        -        -
+4         d     learner            lacks 1 file          90       0        -        -
+";
+        assert_eq!(text(&status), expected);
+    }
+}

@@ -1,0 +1,36 @@
+//! A Raft cluster on the operation log. `DESIGN.md` beside this file has the reasons.
+//!
+//! | module | |
+//! |---|---|
+//! | `engine` | the only module that names openraft: its log, state machine and network |
+//! | `relay`, `forward`, `barrier` | writes from any node, exactly once; reads that see everything acknowledged |
+//! | `peers`, `server`, `wire`, `identity` | links between the nodes, and who may use them |
+//! | `membership`, `steward` | what the leader does about learners, replacements and backups |
+//! | `health`, `summary` | whether this node serves, stands for election or needs a snapshot; the status |
+//!
+//! Must never acknowledge a write before a majority has it on disk, nor apply a record that is not on this node's disk.
+
+mod barrier;
+mod engine;
+mod forward;
+mod health;
+mod host;
+mod identity;
+pub mod limits;
+mod membership;
+mod peers;
+mod placement;
+mod relay;
+mod server;
+mod service;
+mod status;
+mod steward;
+mod summary;
+mod vote;
+mod wire;
+
+pub use host::{Host, Listed};
+pub use membership::{OrderRefusal, founding_record};
+pub use service::{Cluster, ClusterSeed};
+pub use status::{ClusterCondition, ClusterNode, ClusterStatus, NodeTrouble};
+pub use vote::{Ballot, VoteFile};

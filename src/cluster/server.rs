@@ -1,0 +1,110 @@
+//! The links that other nodes open to this one.
+
+use std::pin::pin;
+use std::sync::Arc;
+
+use futures_util::stream::FuturesUnordered;
+use futures_util::{StreamExt as _, stream};
+use holdfast_core::failover::Member;
+use holdfast_peer::link::{Link, LinkError, LinkReceiver, LinkSender};
+use holdfast_store::node::Consensus as _;
+use tokio::sync::mpsc;
+
+use crate::engine::Engine;
+use crate::forward::Submission;
+use crate::limits;
+use crate::membership::OrderRefusal;
+use crate::service::Shared;
+use crate::steward;
+use crate::wire::{Append, Body, Frame};
+
+/// Serves one link to its end. Requests are answered in any order; forwarded commands and gossip keep theirs.
+pub(crate) async fn serve(shared: &Arc<Shared>, member: Member, mut link: Link) -> Result<(), LinkError> {
+    let Some(engine) = shared.engine.get().filter(|_| shared.refusal().is_none()) else { return Ok(()) };
+    shared.hear_greeting(member, &mut link).await?;
+    link.sender().send(&shared.greeting()).await?;
+    let (mut sender, mut receiver) = link.split();
+    let mut answers = FuturesUnordered::new();
+    while shared.refusal().is_none() {
+        let Frame { id, body } = tokio::select! {
+            biased;
+            Some(answer) = answers.next() => {
+                sender.send::<Frame>(&answer).await?;
+                continue;
+            }
+            frame = receiver.receive::<Frame>() => frame?,
+        };
+        match body {
+            Some(Body::Append(first)) => return take_records(shared, engine, first, (sender, receiver)).await,
+            Some(Body::Forward(commands)) => {
+                _ = shared.relay.sequencer.send(Submission::Commands(member, commands)).await
+            }
+            Some(Body::Gossip(message)) => _ = shared.gossip.send((member, message)).await,
+            Some(Body::Report(_)) => sender.send(&Frame::from(Body::Report(shared.report()))).await?,
+            Some(Body::Rejection(rejection)) => shared.note_rejection(rejection).await,
+            // An engine that waits for its disk answers nothing, and the asking node gives up by itself.
+            Some(request) if answers.len() < limits::CLUSTER_QUEUE_MAX => answers.push(async move {
+                let answer = answer(shared, engine, member, request).await;
+                Frame { id, body: Some(answer.unwrap_or(Body::Outcome(OrderRefusal::NoLeader.into()))) }
+            }),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+async fn answer(shared: &Shared, engine: &Engine, member: Member, request: Body) -> Option<Body> {
+    match request {
+        Body::Heartbeat(append) => engine.heartbeat(append).await.map(Body::Appended),
+        Body::Canvass(canvass) => engine.vote(canvass).await.map(Body::Voted),
+        Body::Transfer(transfer) => engine.accept_transfer(transfer).await.then_some(Body::Outcome(0)),
+        Body::AskReadIndex(()) => engine.read_index().await.map(Body::ReadIndex),
+        Body::Fill(fill) => {
+            let position = fill.position?;
+            if shared.relay.published_index() < position.index {
+                shared.request_fill(member, position);
+                return None;
+            }
+            engine.confirm_snapshot(fill).await.map(Body::Voted)
+        }
+        Body::Order(order) => {
+            let outcome = Box::pin(steward::carry_out(shared, engine, &order)).await;
+            Some(Body::Outcome(outcome.err().map_or(0, i32::from)))
+        }
+        _ => None,
+    }
+}
+
+/// Takes records until the link ends, a batch does not fit, or this node begins to fill itself: its log must not grow then.
+async fn take_records(
+    shared: &Shared,
+    engine: &Engine,
+    first: Append,
+    (mut sender, mut receiver): (LinkSender, LinkReceiver),
+) -> Result<(), LinkError> {
+    let (batches, mut queued) = mpsc::channel(1);
+    let mut answers = pin!(engine.append(stream::poll_fn(move |cx| queued.poll_recv(cx))));
+    let receiving = async {
+        let mut batch = first;
+        while !shared.is_filling() && shared.refusal().is_none() {
+            // If the engine takes no more, its last answer still has to go out.
+            _ = batches.send(batch).await;
+            let Some(Body::Append(next)) = receiver.receive::<Frame>().await?.body else { break };
+            batch = next;
+        }
+        Ok(())
+    };
+    let answering = async {
+        while let Some(appended) = answers.next().await {
+            sender.send(&Frame::from(Body::Appended(appended))).await?;
+        }
+        // Closing with unread batches would reset the link and lose that answer, so the leader hangs up.
+        sender.close().await?;
+        std::future::pending().await
+    };
+    tokio::select! {
+        biased;
+        failed = answering => failed,
+        ended = receiving => ended,
+    }
+}

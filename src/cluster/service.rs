@@ -1,0 +1,374 @@
+//! One node's part in a cluster, from opening to the end, and the handle that the rest of the server uses.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::path::Path;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, OnceLock};
+
+use bytes::Bytes;
+use holdfast_base::workers::blocking;
+use holdfast_core::cluster::Leaving;
+use holdfast_core::entry::Origin;
+use holdfast_core::failover::Member;
+use holdfast_peer::link::{Link, LinkError};
+use holdfast_store::node::{Consensus, Node};
+use parking_lot::Mutex;
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep};
+
+use crate::engine::{Engine, EngineView};
+use crate::forward::Submission;
+use crate::health::Health;
+use crate::limits::{self, ms};
+use crate::membership::{OrderRefusal, majority, voters};
+use crate::peers::Peers;
+use crate::relay::Relay;
+use crate::wire::{Body, Order, Position};
+use crate::{ClusterStatus, Host, NodeTrouble, VoteFile, barrier, forward, health, peers, server, steward};
+
+/// What a node of a cluster has before its log is open.
+pub struct ClusterSeed {
+    origin: Origin,
+    vote: Arc<VoteFile>,
+    relay: Arc<Relay>,
+    submissions: mpsc::Receiver<Submission>,
+    nonce: u64,
+}
+
+impl ClusterSeed {
+    /// Reads the vote and counts this start; `None`: the node belongs to no cluster.
+    ///
+    /// # Errors
+    /// When the vote cannot be read or written.
+    pub fn open(pair_dir: &Path, origin: Origin) -> io::Result<Option<Self>> {
+        let Some(vote) = VoteFile::open(pair_dir)? else { return Ok(None) };
+        vote.update(|ballot| ballot.starts += 1)?;
+        let (sequencer, submissions) = mpsc::channel(limits::RAFT_IN_FLIGHT_MAX);
+        let relay = Arc::new(Relay::new(origin.node, vote.ballot().starts, sequencer));
+        let nonce = getrandom::u64().map_err(io::Error::other)?;
+        Ok(Some(Self { origin, vote: Arc::new(vote), relay, submissions, nonce }))
+    }
+
+    /// As [`Cluster::is_joining`].
+    #[must_use]
+    pub fn is_joining(&self) -> bool {
+        self.vote.ballot().joining
+    }
+
+    /// What the node must be started with.
+    #[must_use]
+    pub fn consensus(&self) -> Arc<dyn Consensus> {
+        self.relay.clone()
+    }
+
+    /// Joins it with the started node. [`Cluster::run`] has to be run.
+    #[must_use]
+    pub fn with_node(self, node: Node, host: Arc<dyn Host>) -> Cluster {
+        let (applied, ballot) = (node.projection().applied(), self.vote.ballot());
+        self.relay.note_published(applied.index, applied.epoch);
+        let (gossip, heard) = mpsc::channel(limits::CLUSTER_QUEUE_MAX);
+        let mut health = Health::default();
+        health.refusal = Some(ballot.refused).filter(|reason| !reason.is_empty());
+        Cluster(Arc::new(Shared {
+            me: self.origin.node,
+            origin: self.origin,
+            starts: ballot.starts,
+            nonce: self.nonce,
+            started: Instant::now(),
+            node,
+            host,
+            vote: self.vote,
+            relay: self.relay,
+            peers: Peers::default(),
+            engine: OnceLock::new(),
+            health: Mutex::new(health),
+            changing: tokio::sync::Mutex::new(()),
+            gossip,
+            heard: Mutex::new(Some(heard)),
+            submissions: Mutex::new(Some(self.submissions)),
+        }))
+    }
+}
+
+pub(crate) struct Shared {
+    pub(crate) me: Member,
+    pub(crate) origin: Origin,
+    pub(crate) starts: u64,
+    pub(crate) nonce: u64,
+    started: Instant,
+    pub(crate) node: Node,
+    pub(crate) host: Arc<dyn Host>,
+    pub(crate) vote: Arc<VoteFile>,
+    pub(crate) relay: Arc<Relay>,
+    pub(crate) peers: Peers,
+    pub(crate) engine: OnceLock<Arc<Engine>>,
+    pub(crate) health: Mutex<Health>,
+    /// Held while the membership is read and changed.
+    pub(crate) changing: tokio::sync::Mutex<()>,
+    pub(crate) gossip: mpsc::Sender<(Member, Bytes)>,
+    heard: Mutex<Option<mpsc::Receiver<(Member, Bytes)>>>,
+    submissions: Mutex<Option<mpsc::Receiver<Submission>>>,
+}
+
+impl Shared {
+    pub(crate) async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
+        blocking(self.node.is_inline(), work).await
+    }
+
+    fn view(&self) -> EngineView {
+        self.engine.get().map(|engine| engine.view()).unwrap_or_default()
+    }
+}
+
+/// A node's handle on its cluster. Clones share it.
+#[derive(Clone)]
+pub struct Cluster(Arc<Shared>);
+
+impl Cluster {
+    /// Whether the node has joined and must compare its log with the cluster's before it [runs](Self::run).
+    #[must_use]
+    pub fn is_joining(&self) -> bool {
+        self.0.vote.ballot().joining
+    }
+
+    /// Whether this node was removed, rolled back or cloned, and takes no part.
+    #[must_use]
+    pub fn is_refused(&self) -> bool {
+        self.0.refusal().is_some()
+    }
+
+    /// Whether this node's disk has stopped responding.
+    #[must_use]
+    pub fn disk_hangs(&self) -> bool {
+        self.0.trouble_of(self.0.me) == Some(NodeTrouble::DiskHangs)
+    }
+
+    /// Takes part in the cluster until it is dropped. Returns why it cannot go on; the process must stop then.
+    pub async fn run(&self) -> String {
+        let shared = &self.0;
+        let Some(submissions) = shared.submissions.lock().take() else { return "it is running already".to_owned() };
+        // A snapshot may be of a later term than this node has seen.
+        let (vote, epoch) = (shared.vote.clone(), shared.node.log().last_position().epoch);
+        let begin = move || {
+            vote.update(|ballot| {
+                ballot.committed &= ballot.epoch >= epoch;
+                (ballot.epoch, ballot.joining) = (ballot.epoch.max(epoch), false);
+            })
+        };
+        if let Err(error) = shared.blocking(begin).await {
+            return format!("cannot write the vote: {error}");
+        }
+        let engine = match Engine::start(shared).await {
+            Ok(engine) => shared.engine.get_or_init(|| Arc::new(engine)),
+            Err(error) => return error,
+        };
+        let mut tasks = JoinSet::new();
+        tasks.spawn(peers::keep_linked(shared.clone()));
+        tasks.spawn(forward::forward(shared.clone()));
+        tasks.spawn(forward::sequence(shared.clone(), engine.clone(), submissions));
+        tasks.spawn(barrier::run(shared.clone(), engine.clone()));
+        tasks.spawn(steward::run(shared.clone(), engine.clone()));
+        tasks.spawn(health::repair(shared.clone(), engine.clone()));
+        tasks.spawn(health::compare_chains(shared.clone(), engine.clone()));
+        tokio::select! {
+            biased;
+            failure = health::supervise(shared, engine) => failure,
+            ended = tasks.join_next() => format!("one of its tasks has ended: {ended:?}"),
+        }
+    }
+
+    /// Serves a link of class `Cluster` to its end.
+    ///
+    /// # Errors
+    /// When the link fails.
+    pub async fn serve(&self, member: Member, link: Link) -> Result<(), LinkError> {
+        server::serve(&self.0, member, link).await
+    }
+
+    /// The cluster as this node sees it.
+    #[must_use]
+    pub fn status(&self) -> ClusterStatus {
+        self.0.status(&self.0.view())
+    }
+
+    /// The leader, if this node knows one.
+    #[must_use]
+    pub fn leader(&self) -> Option<Member> {
+        self.0.view().leader
+    }
+
+    /// Whether another node responds.
+    #[must_use]
+    pub fn is_reached(&self, member: Member) -> bool {
+        self.0.peers.is_reached(member)
+    }
+
+    /// Whether these nodes are a majority of the voters; during a joint change, of the old and of the new ones.
+    #[must_use]
+    pub fn is_majority(&self, nodes: &BTreeSet<Member>) -> bool {
+        let sets = self.0.view().members.voters;
+        let among = |numbers: &[u32]| numbers.iter().filter(|number| nodes.contains(&(**number as Member))).count();
+        !sets.is_empty() && sets.iter().all(|set| among(&set.numbers) >= majority(set.numbers.len()))
+    }
+
+    /// A read barrier that, unlike [`Node::barrier`], a node passes even while it does not serve. Returns whether it did.
+    pub async fn barrier(&self) -> bool {
+        holdfast_store::node::Consensus::barrier(&*self.0.relay).await
+    }
+
+    /// Sends a message to every other node outside the log: in order, but lost while a link is down.
+    pub fn tell_all(&self, message: Bytes) {
+        self.0.peers.tell_all(&message);
+    }
+
+    /// What the other nodes [tell](Self::tell_all). Only the first caller gets it.
+    #[must_use]
+    pub fn hear(&self) -> mpsc::Receiver<(Member, Bytes)> {
+        self.0.heard.lock().take().unwrap_or_else(|| mpsc::channel(1).1)
+    }
+
+    /// Grows whenever another node may have missed something that this one told.
+    #[must_use]
+    pub fn gaps(&self) -> u64 {
+        self.0.peers.gaps.load(Ordering::Relaxed)
+    }
+
+    /// Says how many WebSocket connections this node has, for the status.
+    pub fn set_connections(&self, count: u64) {
+        self.0.health.lock().connections = count;
+    }
+
+    /// The node that is named for the scheduled backups.
+    #[must_use]
+    pub fn backup_node(&self) -> Option<Member> {
+        self.0.view().members.seats.iter().find(|seat| seat.backups).map(|seat| seat.number as Member)
+    }
+
+    /// Whether this node makes the scheduled backups now. Never true on two nodes at once.
+    #[must_use]
+    pub fn makes_backups(&self) -> bool {
+        let (since, is_alone) = (self.0.health.lock().backups_since, self.0.host.members().len() == 1);
+        since.is_some_and(|since| is_alone || since.elapsed() >= ms(limits::CLUSTER_BACKUP_WAIT_MS))
+    }
+
+    /// The last record that all other nodes have applied, leaving out those that have been away for a day. Any node may become the
+    /// leader, so each keeps its log from there on.
+    #[must_use]
+    pub fn slowest_index(&self) -> Option<u64> {
+        let others = self.0.host.members().into_iter().filter(|one| one.number != self.0.me);
+        let peers = others.map(|one| self.0.peers.get(one.number));
+        let expected =
+            peers.filter(|peer| peer.heard.unwrap_or(self.0.started).elapsed() < ms(limits::CLUSTER_AWAY_MS_MAX));
+        expected.map(|peer| peer.report.applied).min()
+    }
+
+    /// Removes the log's segments below `index` once the engine has given their records up. `false`: it still needs some.
+    pub async fn trim_log(&self, index: u64) -> bool {
+        let Some(engine) = self.0.engine.get() else { return false };
+        let is_purged = engine.purge(index.saturating_sub(1)).await;
+        if is_purged {
+            self.0.node.trim_log(index);
+        }
+        is_purged
+    }
+
+    /// Whether a snapshot at this epoch and index may replace the log: it holds all that this node may have acknowledged.
+    #[must_use]
+    pub fn accepts_snapshot(&self, epoch: u64, index: u64) -> bool {
+        Position { epoch, index } >= self.0.fill_floor()
+    }
+
+    /// Moves the leadership to this voter, or to any other that is in sync, and gives the new leader.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn transfer(&self, to: Option<Member>) -> Result<Member, OrderRefusal> {
+        let before = self.leader();
+        self.order(Order { transfer_to: Some(to.map_or(0, u32::from)), ..Order::default() }).await?;
+        let begun = Instant::now();
+        while begun.elapsed() < ms(limits::CLUSTER_CALL_MS_MAX) {
+            match self.leader() {
+                Some(leader) if to.map_or(before != Some(leader), |to| to == leader) => return Ok(leader),
+                _ => sleep(ms(limits::CLUSTER_RETRY_MS / 5)).await,
+            }
+        }
+        Err(OrderRefusal::TransferFailed)
+    }
+
+    /// Marks nodes as leaving. The leader changes the voters as soon as it can.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn mark(&self, nodes: &[Member], leaving: Leaving) -> Result<(), OrderRefusal> {
+        self.order(Order { leaving: leaving.into(), ..Order::about(nodes) }).await
+    }
+
+    /// Puts nodes into a zone; an empty name takes them out of theirs.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn set_zone(&self, nodes: &[Member], zone: &str) -> Result<(), OrderRefusal> {
+        self.order(Order { zone: Some(zone.to_owned()), ..Order::about(nodes) }).await
+    }
+
+    /// Names the zone that the leader returns to; an empty name ends that.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn prefer_zone(&self, zone: &str) -> Result<(), OrderRefusal> {
+        self.order(Order { preferred_zone: Some(zone.to_owned()), ..Order::default() }).await
+    }
+
+    /// Drains nodes, or returns them to service.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn set_drained(&self, nodes: &[Member], drained: bool) -> Result<(), OrderRefusal> {
+        self.order(Order { drained: Some(drained), ..Order::about(nodes) }).await
+    }
+
+    /// Whether this node is in sync, and serves no clients only because it is drained.
+    #[must_use]
+    pub fn rests(&self) -> bool {
+        self.0.rests(&self.0.view().members) && self.0.relay.barriers.is_current()
+    }
+
+    /// Responding voters that are marked to be replaced, if there is no learner to replace them.
+    #[must_use]
+    pub fn unused_replacements(&self) -> Vec<Member> {
+        let members = self.0.view().members;
+        if members.seats.len() > voters(&members).len() {
+            return Vec::new();
+        }
+        let marked = members.seats.iter().filter(|seat| seat.leaving() == Leaving::Replaced);
+        marked.map(|seat| seat.number as Member).filter(|node| *node == self.0.me || self.is_reached(*node)).collect()
+    }
+
+    async fn order(&self, order: Order) -> Result<(), OrderRefusal> {
+        if self.is_refused() {
+            return Err(OrderRefusal::Refused);
+        }
+        let (Some(engine), Some(leader)) = (self.0.engine.get(), self.leader()) else {
+            return Err(OrderRefusal::NoLeader);
+        };
+        if leader == self.0.me {
+            return Box::pin(steward::carry_out(&self.0, engine, &order)).await;
+        }
+        match self.0.peers.call(leader, Body::Order(order), ms(2 * limits::CLUSTER_CHANGE_MS_MAX)).await {
+            Some(Body::Outcome(0)) => Ok(()),
+            Some(Body::Outcome(code)) => Err(OrderRefusal::try_from(code).unwrap_or(OrderRefusal::NoLeader)),
+            _ => Err(OrderRefusal::NoLeader),
+        }
+    }
+
+    /// Waits a moment until this node's commands are committed, before it stops.
+    pub async fn drain(&self) {
+        let begun = Instant::now();
+        while !self.0.relay.is_empty() && begun.elapsed() < ms(limits::CLUSTER_CALL_MS_MAX) {
+            sleep(ms(limits::CLUSTER_RETRY_MS / 5)).await;
+        }
+        self.0.relay.expire(true);
+    }
+}

@@ -1,0 +1,192 @@
+//! The operator's side of a cluster: moving the leadership, replacing and removing nodes, forced recovery.
+
+use holdfast_cluster::{Cluster, OrderRefusal};
+use holdfast_core::cluster::Leaving;
+use holdfast_core::command::{Actor, NotePair, PairEvent};
+use holdfast_core::failover::Member;
+use holdfast_core::limits::CLUSTER_NODES_MAX;
+use holdfast_core::rows::PairMemberKind;
+
+use super::founding::{self, Order, RecoveryReport};
+use crate::context::Restart;
+use crate::desk::DeskError;
+use crate::invite::Invitation;
+use crate::service::Group;
+
+impl DeskError {
+    /// There is no cluster.
+    #[must_use]
+    pub fn no_cluster() -> Self {
+        Self::new(
+            "cluster_none",
+            "this server belongs to no cluster: `holdfast cluster create` makes one of a single server",
+        )
+    }
+
+    pub(crate) fn cluster_full() -> Self {
+        let text =
+            format!("a cluster has at most {CLUSTER_NODES_MAX} nodes: remove one with `holdfast cluster remove` first");
+        Self::new("cluster_full", text)
+    }
+}
+
+impl From<OrderRefusal> for DeskError {
+    fn from(refusal: OrderRefusal) -> Self {
+        let (code, text) = match refusal {
+            OrderRefusal::NoLeader => {
+                ("not_active", "no leader with a majority responds: see `holdfast cluster status`")
+            }
+            OrderRefusal::NotFound => {
+                ("cluster_node_not_found", "there is no node with this number: see `holdfast cluster status`")
+            }
+            OrderRefusal::EvenVoters => (
+                "cluster_even_voters",
+                "1, 3 or 5 voters must remain, because 2 or 4 tolerate no more failures than 1 or 3: remove two nodes at once, or \
+                 use `holdfast cluster replace`",
+            ),
+            OrderRefusal::NotReady => (
+                "cluster_node_not_ready",
+                "the nodes that would take over are not voters in sync, or are drained: see `holdfast cluster status`",
+            ),
+            OrderRefusal::TransferFailed => {
+                ("cluster_transfer_failed", "the other node has not become the leader: see `holdfast cluster status`")
+            }
+            OrderRefusal::AllDrained => {
+                ("cluster_all_drained", "no other voter could serve the users: see `holdfast cluster status`")
+            }
+            OrderRefusal::Refused => {
+                ("cluster_refused", "this node no longer takes part in the cluster: run the command on another node")
+            }
+            OrderRefusal::ZoneNotFound => {
+                ("cluster_zone_not_found", "no node is in this zone: see `holdfast cluster status`")
+            }
+        };
+        Self::new(code, text)
+    }
+}
+
+impl Group {
+    /// The cluster, if this node belongs to one.
+    #[must_use]
+    pub fn cluster(&self) -> Option<&Cluster> {
+        self.context.cluster.get()
+    }
+
+    /// All other data nodes.
+    #[must_use]
+    pub fn peers(&self) -> Vec<Member> {
+        self.context.peers()
+    }
+
+    /// The same for what only a cluster can do.
+    ///
+    /// # Errors
+    /// `cluster_none`.
+    pub fn require_cluster(&self) -> Result<&Cluster, DeskError> {
+        self.cluster().ok_or_else(DeskError::no_cluster)
+    }
+
+    /// Refuses what only a pair can do.
+    ///
+    /// # Errors
+    /// `cluster_not_pair` in a cluster.
+    pub fn require_pair(&self) -> Result<(), DeskError> {
+        let text = "this node belongs to a cluster, not to a pair: see `holdfast cluster --help`";
+        self.cluster().map_or(Ok(()), |_| Err(DeskError::new("cluster_not_pair", text)))
+    }
+
+    /// Refuses an invitation that a cluster cannot honour.
+    pub(crate) fn check_invitation(&self, kind: PairMemberKind) -> Result<(), DeskError> {
+        match self.cluster() {
+            Some(_) if kind == PairMemberKind::Witness => {
+                Err(DeskError::new("cluster_no_witness", "a cluster has no witness: every node holds the data"))
+            }
+            Some(_) if !self.node.serves() => Err(OrderRefusal::NoLeader.into()),
+            Some(_) if self.settings().0.members.len() >= CLUSTER_NODES_MAX => Err(DeskError::cluster_full()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Moves the leadership to this voter, or to any other that is in sync, and gives the new leader.
+    ///
+    /// # Errors
+    /// [`DeskError`] with why not.
+    pub async fn transfer_leadership(&self, to: Option<Member>, actor: Actor) -> Result<Member, DeskError> {
+        let leader = self.require_cluster()?.transfer(to).await?;
+        self.audit_order(actor, PairEvent::Switchover, (leader, format!("node {leader} leads by an operator's order")));
+        Ok(leader)
+    }
+
+    /// Makes an invitation for an additional node. It cancels a replacement that no machine has joined for, unless the old node is down:
+    /// the new node would otherwise take the place of a working one.
+    ///
+    /// # Errors
+    /// [`DeskError`] with why not.
+    pub async fn add_node(&self, actor: Actor) -> Result<Invitation, DeskError> {
+        let cluster = self.require_cluster()?;
+        self.check_invitation(PairMemberKind::Data)?;
+        let marked = cluster.unused_replacements();
+        if !marked.is_empty() {
+            cluster.mark(&marked, Leaving::No).await?;
+        }
+        self.invite(PairMemberKind::Data, actor).await
+    }
+
+    /// Marks a node to be replaced by the next learner that is in sync, and makes an invitation for that one.
+    ///
+    /// # Errors
+    /// [`DeskError`] with why not.
+    pub async fn replace_node(&self, member: Member, actor: Actor) -> Result<Invitation, DeskError> {
+        self.check_invitation(PairMemberKind::Data)?;
+        self.require_cluster()?.mark(&[member], Leaving::Replaced).await?;
+        self.audit_order(
+            actor.clone(),
+            PairEvent::ClusterChanged,
+            (member, format!("node {member} is to be replaced")),
+        );
+        self.invite(PairMemberKind::Data, actor).await
+    }
+
+    /// Marks nodes to be removed. The leader changes the voters a moment later.
+    ///
+    /// # Errors
+    /// [`DeskError`] with why not; nothing has changed then.
+    pub async fn remove_nodes(&self, members: &[Member]) -> Result<(), DeskError> {
+        Ok(self.require_cluster()?.mark(members, Leaving::Removed).await?)
+    }
+
+    /// Puts an operator's order about a node (0: none) into the audit trail, as soon as this node serves.
+    pub fn audit_order(&self, actor: Actor, what: PairEvent, (member, text): (Member, String)) {
+        let note = NotePair { what: what.into(), member: member.into(), text, ..NotePair::default() };
+        self.context.notices.write_later_as(actor, note);
+    }
+
+    /// What a forced recovery on this node would mean.
+    ///
+    /// # Errors
+    /// [`DeskError`] while the cluster has a majority.
+    pub fn recovery_report(&self) -> Result<RecoveryReport, DeskError> {
+        let cluster = self.require_cluster()?;
+        let status = cluster.status();
+        let reached = status.nodes.iter().filter(|node| node.this || cluster.is_reached(node.number));
+        if cluster.is_majority(&reached.map(|node| node.number).collect()) {
+            let text = "a majority of the nodes responds, so nothing needs to be forced: `holdfast cluster replace` replaces a lost node";
+            return Err(DeskError::new("cluster_has_majority", text));
+        }
+        let known_index = status.nodes.iter().map(|node| node.applied_index).max().unwrap_or(0);
+        let (end, files_missing) = (self.node.log().last_position(), self.context.cluster_files.lacking());
+        founding::checked(RecoveryReport::new(end, self.peers(), known_index, Some(files_missing)))
+    }
+
+    /// Makes this node the only voter. The process restarts for it.
+    ///
+    /// # Errors
+    /// As [`Group::recovery_report`].
+    pub fn recover(&self) -> Result<RecoveryReport, DeskError> {
+        let report = self.recovery_report()?;
+        founding::order(&self.context.place, &Order::Found { departed: report.removed.clone() })
+            .map_err(DeskError::failed)?;
+        self.context.restart(Restart::Founded).map_err(DeskError::failed)?;
+        Ok(report)
+    }
+}

@@ -1,0 +1,41 @@
+//! `holdfast bench --cluster` beside the real etcd and NATS: every case is measured and verified. Speed is not asserted.
+
+use serde_json::Value;
+
+use crate::support::server::program;
+
+/// Runs one short round and returns the comparison.
+async fn compare(arguments: &[&str]) -> Value {
+    let mut command = tokio::process::Command::from(program(&[], &[]));
+    command.arg("bench").args(arguments).args(["--rounds", "1", "--no-tls", "--json"]);
+    let output = command.output().await.unwrap();
+    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success(), "{stdout}\n{stderr}");
+    let mut report: Value = serde_json::from_str(&stdout).unwrap();
+    assert!(report["lost"] == 0 && report["duplicated"] == 0, "{report}");
+    report["comparison"].take()
+}
+
+/// The cases in `table` that acknowledged writes and have a value at the JSON pointer `figure`.
+fn measured<'a>(comparison: &'a Value, table: &str, figure: &str) -> Vec<&'a str> {
+    let rows = comparison[table].as_array().unwrap().iter();
+    let rows = rows.filter(|row| {
+        row["acknowledged"].as_u64() > Some(0) && row.pointer(figure).and_then(Value::as_f64) > Some(0.0)
+    });
+    rows.map(|row| row["case"].as_str().unwrap()).collect()
+}
+
+#[tokio::test]
+async fn a_cluster_is_measured_beside_etcd_and_jetstream() {
+    // Both mostly wait, for processes to start and for elections.
+    let (send, failover) = tokio::join!(
+        compare(&["send", "--cluster", "3", "--clients", "2", "--seconds", "1"]),
+        compare(&["failover", "--cluster", "3", "--clients", "6", "--rate", "100"]),
+    );
+    let cases = ["single", "leader", "follower", "follower_stopped", "etcd", "jetstream"];
+    assert_eq!(measured(&send, "sends", "/rss_mb/0"), cases, "{send}");
+    let nodes = send["sends"].as_array().unwrap().iter().map(|row| row["rss_mb"].as_array().unwrap().len());
+    assert_eq!(nodes.collect::<Vec<_>>(), [1, 3, 3, 2, 3, 3], "{send}");
+    assert_eq!(measured(&failover, "gaps", "/gap_ms_max"), ["kill", "transfer", "etcd", "jetstream"], "{failover}");
+    assert_eq!(failover["outcomes"].as_array().unwrap().len(), 5, "{failover}");
+}

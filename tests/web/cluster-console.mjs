@@ -1,0 +1,168 @@
+// An admin grows a pair into a cluster, runs it and dissolves it, in the console alone. Whoever started the nodes sends messages meanwhile.
+//
+// HOLDFAST_URL           origin of the pair's active node
+// HOLDFAST_TOKEN         a session of the owner
+// HOLDFAST_CLUSTER_FILE  a file that this test writes "join INVITATION" or "kill NUMBER" into; it is removed when that is done
+//
+// run: cargo nextest run --test system a_cluster_is_run_from_the_console
+import assert from "node:assert/strict";
+import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { after, before } from "node:test";
+import { audit, fits } from "./audit.mjs";
+import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
+import { ask, call, http, signedIn } from "./people.mjs";
+
+const { HOLDFAST_URL: ORIGIN = "", HOLDFAST_TOKEN: TOKEN = "", HOLDFAST_CLUSTER_FILE: CLUSTER_FILE = "" } = process.env;
+const WAIT_MS = 60_000;
+const until = patience(WAIT_MS);
+const test = steps();
+const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "chat", "console", "cluster", "pairing"));
+const words = en.cluster;
+
+let browser;
+let page;
+const problems = [];
+
+async function open(locale) {
+  const opened = await (await signedIn(browser, TOKEN, { patienceMs: WAIT_MS, locale })).newPage();
+  opened.on("pageerror", (error) => problems.push(String(error)));
+  await opened.goto(`${ORIGIN}/admin/pair`);
+  return opened;
+}
+
+async function order(text) {
+  writeFileSync(`${CLUSTER_FILE}.new`, text);
+  renameSync(`${CLUSTER_FILE}.new`, CLUSTER_FILE);
+  await until(text.slice(0, 10), () => !existsSync(CLUSTER_FILE));
+}
+
+const dialog = () => page.getByRole("dialog");
+const press = (name, within = dialog()) => within.getByRole("button", { name, exact: true }).click();
+const row = (number) => page.getByRole("row", { name: new RegExp(`^Node ${number}\\b`) });
+const isProtected = () => page.getByText(fill(words.sentence.protected_one, { voters: 3 })).waitFor();
+
+async function choose(number, action, on = page, t = words) {
+  await press(fill(t.action.menu, { number }), on);
+  await on.getByRole("menuitem", { name: t.action[action] }).click();
+}
+
+async function confirm(name) {
+  await press(name);
+  await dialog().waitFor({ state: "detached" });
+}
+
+/** Joins a new machine with the open dialog's invitation. The page then reloads, to be able to reach it. */
+async function joinNode(number) {
+  await press(en.pairing.invite.make);
+  const invitation = await dialog().locator(".pr-command").innerText();
+  await screen(page, "cluster-console.invitation");
+  await order(`join ${invitation}`);
+  await dialog().getByText(fill(words.joined, { number })).waitFor();
+  await Promise.all([page.waitForEvent("load"), press(en.console.done)]);
+}
+
+before(async () => {
+  browser = await launch();
+  // Each browser shows its own language.
+  const { user } = await ask(TOKEN, "GET", "/me");
+  await call(TOKEN, "PATCH", "/me", { locale: "" }, { "if-match": `"${user.version}"` });
+  page = await open("en");
+});
+
+after(async () => {
+  await http.dispose();
+  await browser?.close();
+});
+
+test("the pair becomes a cluster, and a third node joins", async () => {
+  await press(words.convert.action, page);
+  await screen(page, "cluster-console.conversion");
+  await press(words.convert.action);
+  await page.getByText(words.sentence.one_voter).waitFor();
+  await press(words.action.add, page);
+  await joinNode(3);
+  await isProtected();
+});
+
+test("nodes get zones, and the leader moves to the preferred one", async () => {
+  for (const [number, zone] of [
+    [1, "west"],
+    [2, "二号机房"],
+    [3, "West"],
+  ]) {
+    await choose(number, "zone");
+    await dialog().getByLabel(words.column.zone, { exact: true }).fill(zone);
+    if (number === 2) await dialog().getByLabel(words.ask.zone.prefer).check();
+    await confirm(en.common.save);
+  }
+  await page.getByText(fill(words.majority_zone, { zone: "west" })).waitFor();
+  await row(2).getByText(words.role.leader).waitFor();
+});
+
+test("a node is drained and returned to service", async () => {
+  await choose(2, "drain");
+  await confirm(words.action.drain);
+  await row(2).getByText(words.role.follower).waitFor();
+  const chinese = await open("zh-CN");
+  for (const [on, t, locale] of [
+    [page, words, "en"],
+    [chinese, zh.cluster, "zh-CN"],
+  ]) {
+    await on.getByText(t.drained, { exact: true }).waitFor();
+    for (const width of [390, 1440]) {
+      await on.setViewportSize({ width, height: width === 390 ? 1700 : 900 });
+      await fits(on, "the nodes", until);
+      await screen(on, `cluster-console.zones.${locale}.${width}`);
+    }
+    await audit(on, `cluster-console.zones.${locale}`, until);
+  }
+  await choose(3, "zone", chinese, zh.cluster);
+  await screen(chinese, "cluster-console.zone.zh-CN");
+  await chinese.context().close();
+  await choose(2, "undrain");
+  await confirm(words.action.undrain);
+  await row(2).getByText(words.drained).waitFor({ state: "detached" });
+});
+
+test("a dead node is replaced by one in its zone", async () => {
+  await order("kill 3");
+  await row(3).getByText(words.state.unreachable).waitFor();
+  await choose(3, "replace");
+  await joinNode(4);
+  await isProtected();
+  await row(3).waitFor({ state: "detached" });
+  await row(4).getByText("west", { exact: true }).waitFor();
+});
+
+test("two nodes are removed together, and the last becomes a single server", async () => {
+  await choose(2, "remove");
+  await dialog().getByRole("textbox").fill(words.ask.remove.word);
+  await press(words.action.remove);
+  await dialog().getByText(words.errors.cluster_even_voters).waitFor();
+  await dialog()
+    .getByLabel(fill(words.node, { number: 4 }))
+    .check();
+  await screen(page, "cluster-console.removal");
+  await confirm(words.action.remove);
+  await press(words.action.dissolve, page);
+  await press(words.action.dissolve);
+  await page.getByRole("button", { name: words.convert.action }).waitFor();
+});
+
+test("a cluster that has lost its majority is recovered", async () => {
+  await press(words.convert.action, page);
+  await press(words.convert.action);
+  for (const number of [5, 6]) {
+    await press(words.action.add, page);
+    await joinNode(number);
+  }
+  await isProtected();
+  await order("kill 5");
+  await order("kill 6");
+  await press(words.action.recover, page);
+  await dialog().getByRole("textbox").fill(words.ask.recover.word);
+  await screen(page, "cluster-console.recovery");
+  await confirm(words.action.recover);
+  await page.getByText(words.sentence.one_voter).waitFor();
+  assert.deepEqual(problems, []);
+});

@@ -1,0 +1,56 @@
+// The dialog for each change of a cluster.
+import { useQueryClient } from "@tanstack/react-query";
+import { useTranslation } from "react-i18next";
+import { Confirm } from "../../../ui/Confirm";
+import { offerErrorTexts } from "../../../ui/error-text";
+import type { ClusterNode, ClusterStatus } from "./calls";
+import * as calls from "./calls";
+import { InviteNode } from "./InviteNode";
+import { Recovery } from "./Recovery";
+import { RemoveNodes } from "./RemoveNodes";
+import { ZoneDialog } from "./ZoneDialog";
+
+offerErrorTexts("cluster.errors");
+
+export type NodeAction = "transfer" | "drain" | "undrain" | "zone" | "replace" | "remove";
+export type Request = { action: NodeAction; node: ClusterNode } | { action: "add" | "dissolve" | "recover" };
+
+export function Dialog({ request, status, onClose }: { request: Request; status: ClusterStatus; onClose: () => void }) {
+  const { t } = useTranslation();
+  const queries = useQueryClient();
+  const close = () => {
+    void queries.invalidateQueries({ queryKey: ["cluster"] });
+    onClose();
+  };
+  const confirm = (action: "transfer" | "drain" | "undrain" | "dissolve", act: () => Promise<unknown>, number = 0) => (
+    <Confirm
+      opened
+      calm
+      title={t(`cluster.ask.${action}.title`, { number })}
+      text={t(`cluster.ask.${action}.text`)}
+      confirm={t(`cluster.action.${action}`)}
+      onConfirm={act}
+      onClose={close}
+    />
+  );
+  switch (request.action) {
+    case "add":
+      return <InviteNode status={status} replace={null} onClose={close} />;
+    case "replace":
+      return <InviteNode status={status} replace={request.node.number} onClose={close} />;
+    case "remove":
+      return <RemoveNodes status={status} first={request.node.number} onClose={close} />;
+    case "zone":
+      return <ZoneDialog status={status} node={request.node} onClose={close} />;
+    case "recover":
+      return <Recovery status={status} onClose={close} />;
+    case "dissolve":
+      return confirm("dissolve", calls.dissolve);
+    case "transfer":
+      return confirm("transfer", () => calls.transfer(request.node.number), request.node.number);
+    default: {
+      const { number } = request.node;
+      return confirm(request.action, () => calls.setDrained(number, request.action === "drain"), number);
+    }
+  }
+}
