@@ -172,20 +172,22 @@ impl Screen {
     }
 }
 
-/// Characters from the numbers of their glyphs.
+/// Characters from the numbers of their glyphs. While a screen is being drawn, a row may end within a wide character, or still
+/// belong to the previous font: what cannot be read is left out.
 fn read_back(text: &str, psf: &[u8]) -> String {
     assert_eq!(psf.len(), 32 + 512 * 17 + 95, "a font of 512 glyphs with a table for ASCII");
+    let glyph = |letter: char| (letter as usize).checked_sub(0xF000).filter(|number| *number < 512);
     let mut letters = text.chars().peekable();
     let mut read = String::new();
     while let Some(letter) = letters.next() {
-        let Some(number) = (letter as usize).checked_sub(0xF000).filter(|number| *number < 512) else {
+        let Some(number) = glyph(letter) else {
             read.push(letter);
             continue;
         };
         let rows = &psf[32 + number * 16..][..16];
         // A narrow one has both parts of its code in itself; the halves of a wide one have one part each.
         let low = if rows[0] == rows[1] {
-            let next = letters.next().expect("the other half") as usize - 0xF000;
+            let Some(next) = letters.next_if(|next| glyph(*next).is_some()).and_then(glyph) else { continue };
             psf[32 + next * 16]
         } else {
             rows[1]
@@ -193,4 +195,12 @@ fn read_back(text: &str, psf: &[u8]) -> String {
         read.extend(char::from_u32(u32::from(rows[0]) << 8 | u32::from(low)));
     }
     read
+}
+
+#[test]
+fn a_row_that_ends_within_a_wide_character_is_read_up_to_it() {
+    let mut psf = vec![0; 32 + 512 * 17 + 95];
+    psf[32..48].fill(0x4E);
+    psf[48..64].fill(0x2D);
+    assert_eq!(read_back("\u{F000}\u{F001}a\u{F000}\nb\u{F000}", &psf), "中a\nb");
 }
