@@ -60,6 +60,8 @@ pub(super) trait Part: Copy + Sized {
     fn put(self, bytes: &mut KeyBytes);
     /// Takes it off the front.
     fn take(bytes: &mut &[u8]) -> Option<Self>;
+    /// Appends its bits to those of the earlier fields.
+    fn rank(self, earlier: u128) -> u128;
 }
 
 macro_rules! number_parts {
@@ -77,6 +79,10 @@ macro_rules! number_parts {
                 *bytes = rest;
                 Some(Self::from_be_bytes(*part))
             }
+
+            fn rank(self, earlier: u128) -> u128 {
+                earlier << Self::BITS | u128::from(self)
+            }
         }
     )+};
 }
@@ -93,6 +99,10 @@ macro_rules! id_parts {
 
             fn take(bytes: &mut &[u8]) -> Option<Self> {
                 u64::take(bytes).map(Self)
+            }
+
+            fn rank(self, earlier: u128) -> u128 {
+                self.0.rank(earlier)
             }
         }
     )+};
@@ -113,6 +123,11 @@ impl Part for LookupHash {
         let (part, rest) = bytes.split_first_chunk()?;
         *bytes = rest;
         Some(*part)
+    }
+
+    /// A hash is the only field of its key.
+    fn rank(self, _: u128) -> u128 {
+        u128::from_be_bytes(self)
     }
 }
 
@@ -143,6 +158,7 @@ mod tests {
         fn bytes_round_trip_and_sort_as_the_enum_does(a in any_key(), b in any_key()) {
             prop_assert_eq!(Key::decode(&a.encode()), Some(a));
             prop_assert_eq!(a.cmp(&b), a.encode().cmp(&b.encode()));
+            prop_assert_eq!(a.cmp(&b), (a.line(), a.rank()).cmp(&(b.line(), b.rank())));
             prop_assert!(Key::FIRST <= a && a <= Key::LAST);
         }
 

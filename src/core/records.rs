@@ -125,6 +125,19 @@ macro_rules! records {
                 match self { $($(#[cfg($($cfg)+)])? Self::$name { .. } => Line::$name as usize,)+ }
             }
 
+            /// Its fields as one number, which orders the keys of one kind.
+            #[must_use]
+            pub fn rank(&self) -> u128 {
+                match *self {
+                    $($(#[cfg($($cfg)+)])? Self::$name $(($($field),+))? $(($owner, $place))? => {
+                        let rank = 0;
+                        $($(let rank = $field.rank(rank);)+)?
+                        $(let rank = $place.rank($owner.rank(rank));)?
+                        rank
+                    })+
+                }
+            }
+
             /// How its rows lie on disk.
             #[must_use]
             pub const fn layout(&self) -> Layout {

@@ -160,21 +160,15 @@ impl Shared {
 
     fn freeze(&self) -> Option<Arc<Overlay>> {
         let mut layers = self.layers.write();
-        let (applied, hash) = (layers.overlay.applied, layers.overlay.hash);
-        if applied.index == self.durable_index.load(Ordering::Acquire) && layers.overlay.rows.is_empty() {
-            return None;
-        }
-        let full = Arc::new(std::mem::replace(&mut layers.overlay, Overlay::on(applied, hash)));
-        layers.frozen = Some(full.clone());
-        layers.freezes += 1;
-        Some(full)
+        let is_stored = layers.overlay.applied.index == self.durable_index.load(Ordering::Acquire);
+        (!is_stored || !layers.overlay.rows.is_empty()).then(|| layers.freeze())
     }
 
     fn write_checkpoint(&self) -> Result<CheckpointReport, ProjectionError> {
         let started = Instant::now();
         let Some(frozen) = self.freeze() else { return Ok(self.last_checkpoint.lock().0.clone()) };
         let mut plan = self.plan(&frozen)?;
-        let meta = self.identity.meta(frozen.applied, frozen.hash);
+        let meta = self.identity.meta(frozen.applied, frozen.hash());
         let format = self.stored_format()?.max(frozen.rows.format()).max(meta.format);
         plan.batch.insert(META_KEY.to_vec(), Some(Meta { format, ..meta }.to_bytes()));
         let bytes = plan.batch.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, Vec::len)).sum::<usize>();
@@ -211,20 +205,22 @@ impl Shared {
         let mut plan = Plan { batch: Batch::new(), units: Vec::new() };
         let mut packer = Packer::new()?;
         let mut rows = frozen.rows.iter().peekable();
+        let mut changes = Vec::new();
         while let Some((key, slot)) = rows.next() {
             let unit = UnitKey::of(key);
-            let mut changes = vec![(key, slot)];
+            changes.clear();
+            changes.push((key, slot));
             while let Some(more) = rows.next_if(|(key, _)| UnitKey::of(key) == unit) {
                 changes.push(more);
             }
             let old = if unit.may_have_parts() { read_unit(&*self.store, unit)? } else { None };
             let was_stored = old.is_some();
-            let old_parts = old.as_ref().map_or(1, |old| old.1);
-            let new = match old {
-                Some((content, _)) if unit.is_block() => replace(unit::raw_rows(unit, content)?, &changes),
-                _ => replace(Vec::new(), &changes),
+            let old_rows = match &old {
+                Some((content, _)) if unit.is_block() => unit::raw_rows(unit, content)?,
+                _ => Vec::new(),
             };
-            packer.put(&mut plan.batch, (unit, old_parts), &new)?;
+            replace(&mut packer, unit, &old_rows, &changes);
+            packer.put(&mut plan.batch, (unit, old.as_ref().map_or(1, |old| old.1)))?;
             plan.units.push(Planned {
                 key: unit,
                 was_stored,
@@ -249,20 +245,20 @@ struct Planned {
     rows: (Key, Key),
 }
 
-/// A unit's encoded rows with changes on top. Both are in the order of slots.
-fn replace(old: Vec<RawRow>, changes: &[(&Key, &Slot)]) -> Vec<RawRow> {
-    let mut rows = old;
+/// Gives the packer a unit's encoded rows with changes on top. Both are in the order of slots.
+fn replace(packer: &mut Packer, unit: UnitKey, old: &[RawRow<'_>], changes: &[(&Key, &Slot)]) {
+    let mut old = old.iter().copied().peekable();
     for (key, slot) in changes {
         let number = UnitKey::slot(key);
-        let place = rows.binary_search_by_key(&number, |row| row.0);
-        match (place, slot.value.as_ref().map(|value| (number, value.encode()))) {
-            (Ok(place), Some(row)) => rows[place] = row,
-            (Err(place), Some(row)) => rows.insert(place, row),
-            (Ok(place), None) => drop(rows.remove(place)),
-            (Err(_), None) => {}
+        while let Some(row) = old.next_if(|row| row.0 < number) {
+            packer.push(unit, row);
+        }
+        let _replaced = old.next_if(|row| row.0 == number);
+        if let Some(value) = &slot.value {
+            packer.push_value(unit, number, value);
         }
     }
-    rows
+    old.for_each(|row| packer.push(unit, row));
 }
 
 /// The new rows of the units that were cached, and of the small rows and new blocks, which are likely to be read soon:

@@ -17,7 +17,7 @@ use super::cache::UnitCache;
 use super::checkpoint::{CheckpointReport, Gate};
 use super::error::ProjectionError;
 use super::open::FatalHook;
-use super::overlay::{Layers, Overlay, Slot};
+use super::overlay::{Layers, Share};
 use super::store::Store;
 use super::unit::{self, Rows, UnitKey};
 use crate::limits;
@@ -57,6 +57,7 @@ struct Writer {
     points: VecDeque<(u64, StateHash)>,
     /// Working memory.
     buffer: Vec<u8>,
+    shares: Vec<Option<Share>>,
 }
 
 /// What all clones and the checkpoint thread share.
@@ -79,10 +80,9 @@ pub(crate) struct Shared {
 impl Shared {
     pub(crate) fn new(store: Box<dyn Store>, at: (Applied, StateHash), owner: super::open::Owner) -> Self {
         let (applied, hash) = at;
-        let layers = Layers { overlay: Overlay::on(applied, hash), ..Layers::default() };
         Self {
             store,
-            layers: RwLock::new(layers),
+            layers: RwLock::new(Layers::on(applied, hash)),
             cache: UnitCache::new(owner.sizes.cache_bytes),
             writer: Mutex::default(),
             gate: Mutex::default(),
@@ -126,7 +126,7 @@ impl Shared {
         let ticket = self.cache.ticket();
         let rows = match read_unit(&*self.store, key)? {
             None => Rows::from([]),
-            Some((content, _)) => unit::decode_rows(key, content)?,
+            Some((content, _)) => unit::decode_rows(key, &content)?,
         };
         self.cache.offer(key, &rows, ticket);
         Ok(rows)
@@ -135,48 +135,26 @@ impl Shared {
     fn commit(&self, applied: Applied, writes: &[Write]) -> Result<(), ProjectionError> {
         self.check()?;
         let mut writer = self.writer.lock();
-        let Writer { points, buffer } = &mut *writer;
-        let (slots, hash) = {
-            let layers = self.layers.read();
-            let mut hash = layers.overlay.hash;
-            let slots: Vec<_> = writes
-                .iter()
-                .map(|write| {
-                    let slot = Slot::of(write, buffer);
-                    hash = hash.minus(share_before(&layers, write, buffer)).plus(slot.share);
-                    (write.key, slot)
-                })
-                .collect();
-            (slots, hash)
-        };
-        let bytes = {
-            let mut layers = self.layers.write();
-            let overlay = &mut layers.overlay;
-            overlay.applied = applied;
-            overlay.hash = hash;
-            slots.into_iter().for_each(|(key, slot)| overlay.insert(key, slot));
-            overlay.bytes
-        };
+        let Writer { points, buffer, shares } = &mut *writer;
+        // New rows seldom change again, so they are hashed at once, and before readers are blocked.
+        let share = |write: &Write| write.before.is_none().then(|| Share::of(&write.key, write.after.as_ref(), buffer));
+        shares.extend(writes.iter().map(share));
+        let mut layers = self.layers.write();
+        layers.overlay.applied = applied;
+        for (write, share) in writes.iter().zip(shares.drain(..)) {
+            layers.set(write, share, buffer);
+        }
         if applied.index.is_multiple_of(limits::STATE_HASH_EVERY) {
-            points.push_back((applied.index, hash));
+            points.push_back((applied.index, layers.overlay.settle()));
             if points.len() > limits::STATE_HASH_POINTS {
                 points.pop_front();
             }
         }
+        let bytes = layers.overlay.bytes;
+        drop(layers);
         drop(writer);
         self.wait_for_room(bytes)
     }
-}
-
-/// What the row before a write contributed to the hash, without encoding it again when an overlay knows.
-fn share_before(layers: &Layers, write: &Write, buffer: &mut Vec<u8>) -> StateHash {
-    debug_assert!(
-        layers.slot(&write.key).is_none_or(|slot| slot.value == write.before),
-        "stale `before` of {:?}",
-        write.key
-    );
-    let Some(before) = &write.before else { return StateHash::default() };
-    layers.slot(&write.key).map_or_else(|| StateHash::of_row(&write.key, before, buffer), |slot| slot.share)
 }
 
 /// A unit's content and how many pairs it takes. Parts that do not belong together were read while a checkpoint replaced
@@ -270,7 +248,7 @@ impl Projection {
     #[must_use]
     pub fn state_hash(&self) -> (Applied, StateHash) {
         let layers = self.shared.layers.read();
-        (layers.overlay.applied, layers.overlay.hash)
+        (layers.overlay.applied, layers.overlay.hash())
     }
 
     /// The state hash at an index divisible by [`limits::STATE_HASH_EVERY`], for the last [`limits::STATE_HASH_POINTS`]

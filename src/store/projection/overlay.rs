@@ -13,82 +13,115 @@ use super::handle::Applied;
 
 /// What one row costs in memory beyond its encoded bytes: key, slot, tree node, allocation, the struct itself.
 const ROW_OVERHEAD_BYTES: usize = 250;
+/// Rows that may wait to be hashed. Bounds the error of the memory estimate, and the time for which hashing them blocks readers.
+const STALE_ROWS_MAX: usize = 1_024;
+/// Rows in one allocation of [`Changed`]: it grows without copying.
+const CHUNK_ROWS: usize = 512;
+
+/// What a row adds to the state hash and to the overlay's memory.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Share {
+    hash: StateHash,
+    bytes: usize,
+}
+
+impl Share {
+    /// `buffer` is working memory.
+    pub(crate) fn of(key: &Key, value: Option<&Value>, buffer: &mut Vec<u8>) -> Self {
+        let Some(value) = value else { return Self { hash: StateHash::default(), bytes: ROW_OVERHEAD_BYTES } };
+        Self { hash: StateHash::of_row(key, value, buffer), bytes: ROW_OVERHEAD_BYTES + buffer.len() }
+    }
+}
 
 /// A changed row.
 #[derive(Clone, Debug)]
 pub(crate) struct Slot {
+    key: Key,
     /// `None`: removed.
     pub(crate) value: Option<Value>,
-    /// The row's share of the state hash; zero when removed. Kept so that the next change need not encode this value.
-    pub(crate) share: StateHash,
-    bytes: usize,
+    /// What the overlay has counted for this row.
+    share: Share,
+    /// `share` is that of an earlier value.
+    is_stale: bool,
 }
 
-impl Slot {
-    /// The new value of a write. `buffer` is working memory; it is encoded into that, once.
-    pub(crate) fn of(write: &Write, buffer: &mut Vec<u8>) -> Self {
-        match &write.after {
-            None => Self { value: None, share: StateHash::default(), bytes: ROW_OVERHEAD_BYTES },
-            Some(value) => {
-                let share = StateHash::of_row(&write.key, value, buffer);
-                Self { value: Some(value.clone()), share, bytes: ROW_OVERHEAD_BYTES + buffer.len() }
-            }
-        }
-    }
-}
-
-/// Changed rows in the order of their keys, a tree for each kind of key: most reads are of kinds that change seldom, and must
-/// not search through the messages of the last seconds to learn that.
+/// Changed rows, with an index for each kind of key: most reads are of kinds that change seldom, and must not search through the
+/// messages of the last seconds to learn that.
 #[derive(Clone, Debug)]
 pub(crate) struct Changed {
-    kinds: [BTreeMap<Key, Slot>; Key::KINDS],
+    /// From [`Key::rank`] to the place in `chunks`.
+    kinds: [BTreeMap<u128, u32>; Key::KINDS],
+    chunks: Vec<Vec<Slot>>,
 }
 
 impl Default for Changed {
     fn default() -> Self {
-        Self { kinds: std::array::from_fn(|_| BTreeMap::new()) }
+        Self { kinds: std::array::from_fn(|_| BTreeMap::new()), chunks: Vec::new() }
     }
 }
 
 impl Changed {
     /// The change of a row.
     pub(crate) fn get(&self, key: &Key) -> Option<&Slot> {
-        self.kinds[key.line()].get(key)
+        let kind = &self.kinds[key.line()];
+        if kind.is_empty() { None } else { kind.get(&key.rank()).map(|place| self.at(*place)) }
     }
 
-    /// Sets a change; gives the one before.
-    fn insert(&mut self, key: Key, slot: Slot) -> Option<Slot> {
-        self.kinds[key.line()].insert(key, slot)
+    fn at(&self, place: u32) -> &Slot {
+        &self.chunks[place as usize / CHUNK_ROWS][place as usize % CHUNK_ROWS]
     }
 
-    /// The changes of a range, which must not be backwards.
+    fn at_mut(&mut self, place: u32) -> &mut Slot {
+        &mut self.chunks[place as usize / CHUNK_ROWS][place as usize % CHUNK_ROWS]
+    }
+
+    /// The place of a row. A new one gets a slot without a value, and with the share that `counted` gives.
+    fn place(&mut self, key: Key, counted: impl FnOnce() -> Share) -> u32 {
+        let next = self.len();
+        *self.kinds[key.line()].entry(key.rank()).or_insert_with(|| {
+            if next.is_multiple_of(CHUNK_ROWS) {
+                self.chunks.push(Vec::with_capacity(CHUNK_ROWS));
+            }
+            self.chunks[next / CHUNK_ROWS].push(Slot { key, value: None, share: counted(), is_stale: false });
+            next as u32
+        })
+    }
+
+    /// The changes of a range, which must not be backwards, in the order of their keys.
     pub(crate) fn range(&self, range: RangeInclusive<Key>) -> impl DoubleEndedIterator<Item = (&Key, &Slot)> {
-        let kinds = range.start().line()..=range.end().line();
-        self.kinds[kinds].iter().flat_map(move |kind| kind.range(range.clone()))
+        let (first, last) = range.into_inner();
+        let places = (first.line()..=last.line()).flat_map(move |line| {
+            let from = if line == first.line() { first.rank() } else { 0 };
+            let to = if line == last.line() { last.rank() } else { u128::MAX };
+            self.kinds[line].range(from..=to)
+        });
+        places.map(|(_, place)| self.at(*place)).map(|slot| (&slot.key, slot))
     }
 
-    /// All changes.
+    /// All changes, in the order of their keys.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&Key, &Slot)> {
-        self.kinds.iter().flatten()
+        self.range(Key::FIRST..=Key::LAST)
     }
 
     /// The newest format that a kind among them came with.
     pub(crate) fn format(&self) -> u32 {
-        self.kinds.iter().filter_map(|kind| kind.keys().next()).map(Key::since).max().unwrap_or_default()
+        let firsts = self.kinds.iter().filter_map(|kind| kind.values().next());
+        firsts.map(|place| self.at(*place).key.since()).max().unwrap_or_default()
     }
 
     /// How many they are.
     pub(crate) fn len(&self) -> usize {
-        self.kinds.iter().map(BTreeMap::len).sum()
+        self.chunks.last().map_or(0, |last| (self.chunks.len() - 1) * CHUNK_ROWS + last.len())
     }
 
     /// Whether there are none.
     pub(crate) fn is_empty(&self) -> bool {
-        self.kinds.iter().all(BTreeMap::is_empty)
+        self.chunks.is_empty()
     }
 }
 
-/// Changed rows and the position they lead to.
+/// Changed rows and the position they lead to. A row that replaces another is hashed only when the state hash is needed: a
+/// channel's head changes with every message.
 #[derive(Debug, Default)]
 pub(crate) struct Overlay {
     /// The changes.
@@ -97,22 +130,36 @@ pub(crate) struct Overlay {
     pub(crate) bytes: usize,
     /// The last entry in it.
     pub(crate) applied: Applied,
-    /// The hash of the whole state with it.
-    pub(crate) hash: StateHash,
+    /// The hash of the whole state, with the earlier values of the `stale` rows.
+    counted: StateHash,
+    stale: Vec<u32>,
 }
 
 impl Overlay {
-    /// No changes yet, on a state at this position.
-    pub(crate) fn on(applied: Applied, hash: StateHash) -> Self {
-        Self { applied, hash, ..Self::default() }
+    /// The hash of the whole state with it.
+    pub(crate) fn hash(&self) -> StateHash {
+        let mut buffer = Vec::new();
+        self.stale.iter().map(|place| self.rows.at(*place)).fold(self.counted, |hash, slot| {
+            hash.minus(slot.share.hash).plus(Share::of(&slot.key, slot.value.as_ref(), &mut buffer).hash)
+        })
     }
 
-    /// Sets a row.
-    pub(crate) fn insert(&mut self, key: Key, slot: Slot) {
-        self.bytes += slot.bytes;
-        if let Some(old) = self.rows.insert(key, slot) {
-            self.bytes -= old.bytes;
+    /// The same, and keeps what it has computed.
+    pub(crate) fn settle(&mut self) -> StateHash {
+        let mut buffer = Vec::new();
+        while let Some(place) = self.stale.pop() {
+            let slot = self.rows.at_mut(place);
+            slot.is_stale = false;
+            let share = Share::of(&slot.key, slot.value.as_ref(), &mut buffer);
+            self.count(place, share);
         }
+        self.counted
+    }
+
+    fn count(&mut self, place: u32, share: Share) {
+        let old = std::mem::replace(&mut self.rows.at_mut(place).share, share);
+        self.counted = self.counted.minus(old.hash).plus(share.hash);
+        self.bytes = self.bytes + share.bytes - old.bytes;
     }
 }
 
@@ -128,8 +175,45 @@ pub(crate) struct Layers {
 }
 
 impl Layers {
+    /// No changes yet, on a state at this position.
+    pub(crate) fn on(applied: Applied, hash: StateHash) -> Self {
+        Self { overlay: Overlay { applied, counted: hash, ..Overlay::default() }, ..Self::default() }
+    }
+
     /// The newest change of a row above the store.
     pub(crate) fn slot(&self, key: &Key) -> Option<&Slot> {
         self.overlay.rows.get(key).or_else(|| self.frozen.as_ref()?.rows.get(key))
+    }
+
+    /// Sets a row. `share` is that of its new value, if the caller has computed it. `buffer` is working memory.
+    pub(crate) fn set(&mut self, write: &Write, share: Option<Share>, buffer: &mut Vec<u8>) {
+        let Write { key, before, after } = write;
+        debug_assert!(self.slot(key).is_none_or(|slot| slot.value == *before), "stale `before` of {key:?}");
+        let Self { overlay, frozen, .. } = self;
+        let counted = || {
+            let hash = before.as_ref().map(|before| match frozen.as_ref().and_then(|frozen| frozen.rows.get(key)) {
+                Some(slot) => slot.share.hash,
+                None => StateHash::of_row(key, before, buffer),
+            });
+            Share { hash: hash.unwrap_or_default(), bytes: 0 }
+        };
+        let place = overlay.rows.place(*key, counted);
+        let slot = overlay.rows.at_mut(place);
+        slot.value.clone_from(after);
+        match share {
+            Some(share) => overlay.count(place, share),
+            None if std::mem::replace(&mut slot.is_stale, true) => {}
+            None => overlay.stale.push(place),
+        }
+        if overlay.stale.len() >= STALE_ROWS_MAX {
+            overlay.settle();
+        }
+    }
+
+    /// Freezes the overlay and begins an empty one above it.
+    pub(crate) fn freeze(&mut self) -> Arc<Overlay> {
+        let next = Overlay { applied: self.overlay.applied, counted: self.overlay.settle(), ..Overlay::default() };
+        self.freezes += 1;
+        self.frozen.insert(Arc::new(std::mem::replace(&mut self.overlay, next))).clone()
     }
 }

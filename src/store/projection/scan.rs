@@ -231,7 +231,7 @@ impl<'a> Cursor<'a> {
             }
             if part == 0 && !unit.is_block() && unit::part_count(unit, &value)? == 1 {
                 let content = unit::join_parts(unit, &[value])?.unwrap_or_default();
-                return unit::decode_rows(unit, content).map(Some);
+                return unit::decode_rows(unit, &content).map(Some);
             }
             return self.shared.unit(unit).map(Some);
         }
@@ -297,9 +297,9 @@ fn visit_unit(
         return Err(bad("a part is missing"));
     }
     let content = unit::join_parts(unit, values)?.ok_or_else(|| bad("its parts do not belong together"))?;
-    for (slot, bytes) in unit::raw_rows(unit, content)? {
+    for (slot, bytes) in unit::raw_rows(unit, &content)? {
         let key = unit.row_key(slot).ok_or_else(|| bad("a slot that no row can have"))?;
-        visit(key, &bytes)?;
+        visit(key, bytes)?;
     }
     Ok(())
 }

@@ -26,7 +26,7 @@ use super::meta::{META_KEY, Meta};
 use super::open::{Identity, write_meta};
 use super::scan;
 use super::store::{Batch, Store};
-use super::unit::{Packer, RawRow, UnitKey};
+use super::unit::{Packer, UnitKey};
 use crate::limits;
 
 const MANIFEST: &str = "manifest.json";
@@ -483,7 +483,7 @@ struct Loader<'a> {
     packer: Packer,
     batch: Batch,
     bytes: usize,
-    unit: Option<(UnitKey, Vec<RawRow>)>,
+    unit: Option<UnitKey>,
     /// What the new bytes change in the hash of the state.
     changed: StateHash,
     /// Working memory.
@@ -498,19 +498,12 @@ impl Loader<'_> {
             self.changed.subtract(&key, bytes);
             self.changed.add(&key, &self.encoded);
         }
-        let (unit, row) = (UnitKey::of(&key), (UnitKey::slot(&key), self.encoded.clone()));
+        let unit = UnitKey::of(&key);
         self.bytes += bytes.len();
-        match &mut self.unit {
-            Some((same, rows)) if *same == unit => {
-                rows.push(row);
-                return Ok(());
-            }
-            current => {
-                if let Some((unit, rows)) = current.replace((unit, vec![row])) {
-                    self.packer.put(&mut self.batch, (unit, 0), &rows)?;
-                }
-            }
+        if let Some(whole) = self.unit.replace(unit).filter(|before| *before != unit) {
+            self.packer.put(&mut self.batch, (whole, 0))?;
         }
+        self.packer.push(unit, (UnitKey::slot(&key), &self.encoded));
         if self.bytes < limits::SNAPSHOT_LOAD_BATCH_BYTES {
             return Ok(());
         }
@@ -520,8 +513,8 @@ impl Loader<'_> {
 
     /// Stores what is left. Returns what the new bytes change in the hash of the state.
     fn finish(mut self) -> Result<StateHash, ProjectionError> {
-        if let Some((unit, rows)) = self.unit.take() {
-            self.packer.put(&mut self.batch, (unit, 0), &rows)?;
+        if let Some(unit) = self.unit.take() {
+            self.packer.put(&mut self.batch, (unit, 0))?;
         }
         self.store.apply(self.batch)?;
         Ok(self.changed)

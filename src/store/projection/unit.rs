@@ -34,7 +34,7 @@ const PART_HEADER_BYTES: usize = 4;
 pub(crate) type Rows = Arc<[(Key, Value)]>;
 
 /// The slot within the unit and the encoded row.
-pub(crate) type RawRow = (u8, Vec<u8>);
+pub(crate) type RawRow<'a> = (u8, &'a [u8]);
 
 /// Which unit. Units sort as their rows do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -160,12 +160,12 @@ fn unpack(unit: UnitKey, compressed: bool, body: &[u8]) -> Result<Vec<u8>, Proje
 }
 
 /// The rows of a unit's content, still encoded, in the order of their slots.
-pub(crate) fn raw_rows(unit: UnitKey, content: Vec<u8>) -> Result<Vec<RawRow>, ProjectionError> {
+pub(crate) fn raw_rows(unit: UnitKey, content: &[u8]) -> Result<Vec<RawRow<'_>>, ProjectionError> {
     if !unit.is_block() {
         return Ok(vec![(0, content)]);
     }
-    let mut rows: Vec<RawRow> = Vec::with_capacity(STATE_BLOCK_ROWS as usize);
-    let mut rest = content.as_slice();
+    let mut rows: Vec<RawRow<'_>> = Vec::with_capacity(STATE_BLOCK_ROWS as usize);
+    let mut rest = content;
     while let Some((&slot, after)) = rest.split_first() {
         let mut body = after;
         let len = prost::decode_length_delimiter(&mut body).map_err(|_| damaged(unit, "a bad row length"))?;
@@ -173,17 +173,17 @@ pub(crate) fn raw_rows(unit: UnitKey, content: Vec<u8>) -> Result<Vec<RawRow>, P
         if rows.last().is_some_and(|(last, _)| *last >= slot) {
             return Err(damaged(unit, "rows out of order"));
         }
-        rows.push((slot, row.to_vec()));
+        rows.push((slot, row));
         rest = after;
     }
     Ok(rows)
 }
 
 /// Decodes the rows of a unit.
-pub(crate) fn decode_rows(unit: UnitKey, content: Vec<u8>) -> Result<Rows, ProjectionError> {
-    let decode = |(slot, bytes): RawRow| {
+pub(crate) fn decode_rows(unit: UnitKey, content: &[u8]) -> Result<Rows, ProjectionError> {
+    let decode = |(slot, bytes): RawRow<'_>| {
         let key = unit.row_key(slot).ok_or_else(|| damaged(unit, "a slot that no row can have"))?;
-        let value = Value::decode(&key, &bytes).map_err(|e| ProjectionError::row(key, &e))?;
+        let value = Value::decode(&key, bytes).map_err(|e| ProjectionError::row(key, &e))?;
         Ok((key, value))
     };
     raw_rows(unit, content)?.into_iter().map(decode).collect()
@@ -192,6 +192,10 @@ pub(crate) fn decode_rows(unit: UnitKey, content: Vec<u8>) -> Result<Rows, Proje
 /// Turns units into pairs. Keeps its compressor: making one costs more than compressing a block.
 pub(crate) struct Packer {
     compressor: zstd::bulk::Compressor<'static>,
+    /// The rows that were pushed since the last unit was put.
+    content: Vec<u8>,
+    /// Working memory.
+    buffer: Vec<u8>,
 }
 
 impl Packer {
@@ -199,53 +203,58 @@ impl Packer {
     pub(super) fn new() -> Result<Self, ProjectionError> {
         let compressor = zstd::bulk::Compressor::new(STATE_BLOCK_ZSTD_LEVEL)
             .map_err(|e| ProjectionError::Store { op: "compress", cause: e.to_string() })?;
-        Ok(Self { compressor })
+        Ok(Self { compressor, content: Vec::new(), buffer: Vec::new() })
     }
 
-    /// Adds the pairs of a unit to a batch; no rows remove it. `old_parts` is how many pairs it took before.
-    pub(super) fn put(
-        &mut self,
-        batch: &mut Batch,
-        (unit, old_parts): (UnitKey, u16),
-        rows: &[RawRow],
-    ) -> Result<(), ProjectionError> {
-        let values = if rows.is_empty() { Vec::new() } else { self.values(unit, rows)? };
+    /// Adds a row to the unit that is put next. Rows come in the order of their slots.
+    pub(super) fn push(&mut self, unit: UnitKey, (slot, row): RawRow<'_>) {
+        if unit.is_block() {
+            self.content.push(slot);
+            prost::encoding::encode_varint(row.len() as u64, &mut self.content);
+        }
+        self.content.extend_from_slice(row);
+    }
+
+    /// The same for a row that is not encoded yet.
+    pub(super) fn push_value(&mut self, unit: UnitKey, slot: u8, value: &Value) {
+        let mut row = std::mem::take(&mut self.buffer);
+        row.clear();
+        value.append(&mut row);
+        self.push(unit, (slot, &row));
+        self.buffer = row;
+    }
+
+    /// Adds the pairs of the pushed rows to a batch; no rows remove the unit. `old_parts` is how many pairs it took before.
+    pub(super) fn put(&mut self, batch: &mut Batch, (unit, old_parts): (UnitKey, u16)) -> Result<(), ProjectionError> {
+        let values = if self.content.is_empty() { Vec::new() } else { self.values(unit)? };
+        self.content.clear();
         let parts = u16::try_from(values.len()).map_err(|_| damaged(unit, "too long to store"))?;
         batch.extend((0..).zip(values).map(|(part, value)| (unit.part(part), Some(value))));
         batch.extend((parts..old_parts).map(|part| (unit.part(part), None)));
         Ok(())
     }
 
-    fn values(&mut self, unit: UnitKey, rows: &[RawRow]) -> Result<Vec<Vec<u8>>, ProjectionError> {
-        let mut content = Vec::new();
-        for (slot, row) in rows {
-            if unit.is_block() {
-                content.push(*slot);
-                prost::encode_length_delimiter(row.len(), &mut content)
-                    .map_err(|_| damaged(unit, "a length that cannot be written"))?;
-            }
-            content.extend_from_slice(row);
-        }
-        let (compressed, content) = self.pack(unit, content)?;
-        let flags = if compressed { COMPRESSED } else { 0 };
+    fn values(&mut self, unit: UnitKey) -> Result<Vec<Vec<u8>>, ProjectionError> {
+        let packed = self.pack(unit)?;
+        let (flags, content) = packed.as_ref().map_or((0, &self.content), |packed| (COMPRESSED, packed));
         if content.len() < STATE_VALUE_BYTES_MAX {
             return Ok(vec![[&[flags], content.as_slice()].concat()]);
         }
-        Ok(split_parts(flags | IN_PARTS, &content))
+        Ok(split_parts(flags | IN_PARTS, content))
     }
 
-    fn pack(&mut self, unit: UnitKey, content: Vec<u8>) -> Result<(bool, Vec<u8>), ProjectionError> {
+    /// The compressed content, if that is worth it.
+    fn pack(&mut self, unit: UnitKey) -> Result<Option<Vec<u8>>, ProjectionError> {
+        let content = &self.content;
         if content.len() > STATE_UNIT_BYTES_MAX {
             return Err(damaged(unit, "too long to store"));
         }
         if content.len() < STATE_COMPRESS_FROM_BYTES || unit.0.layout() == Layout::Plain {
-            return Ok((false, content));
+            return Ok(None);
         }
-        let frame = self.compressor.compress(&content).map_err(|e| damaged(unit, &format!("zstd: {e}")))?;
-        if frame.len() + 4 >= content.len() {
-            return Ok((false, content));
-        }
-        Ok((true, [&(content.len() as u32).to_be_bytes(), frame.as_slice()].concat()))
+        let frame = self.compressor.compress(content).map_err(|e| damaged(unit, &format!("zstd: {e}")))?;
+        let is_smaller = frame.len() + 4 < content.len();
+        Ok(is_smaller.then(|| [&(content.len() as u32).to_be_bytes(), frame.as_slice()].concat()))
     }
 }
 

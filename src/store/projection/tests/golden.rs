@@ -101,7 +101,7 @@ fn units_keep_their_bytes() {
     // A fixed frame of an earlier build, since a newer zstd may compress otherwise.
     let frame = HEXLOWER.decode(BLOCK_HEX.as_bytes()).unwrap();
     let content = unit::join_parts(block, &[frame]).unwrap().unwrap();
-    let read = unit::decode_rows(block, content).unwrap();
+    let read = unit::decode_rows(block, &content).unwrap();
     let expected: Vec<_> = (64..96).map(|seq| (key(seq), message(seq, "the same words again"))).collect();
     assert_eq!(&read[..], &expected[..]);
 }
@@ -130,7 +130,7 @@ proptest::proptest! {
             if unit::part_count(unit, &bytes).is_ok()
                 && let Ok(Some(content)) = unit::join_parts(unit, std::slice::from_ref(&bytes))
             {
-                let _ = unit::decode_rows(unit, content);
+                let _ = unit::decode_rows(unit, &content);
             }
         }
         let _ = UnitKey::parse(&bytes);

@@ -163,12 +163,7 @@ fn reads_agree_while_an_overlay_is_frozen_above_the_store() {
     projection.checkpoint().unwrap();
     step(2, &keys.iter().step_by(3).map(|key| (*key, None)).collect::<Vec<_>>(), &mut model);
     // Freeze by hand, and leave it there: what a reader sees in the middle of a checkpoint.
-    let frozen = {
-        let mut layers = projection.shared.layers.write();
-        let (applied, hash) = (layers.overlay.applied, layers.overlay.hash);
-        Arc::new(std::mem::replace(&mut layers.overlay, overlay::Overlay::on(applied, hash)))
-    };
-    projection.shared.layers.write().frozen = Some(frozen);
+    projection.shared.layers.write().freeze();
     all(&projection, &model);
     step(3, &keys.iter().step_by(6).map(|key| (*key, Some(41))).collect::<Vec<_>>(), &mut model);
     step(4, &keys.iter().skip(1).step_by(3).map(|key| (*key, None)).collect::<Vec<_>>(), &mut model);
