@@ -202,7 +202,7 @@ NEXTEST := cargo nextest run --locked --workspace --no-fail-fast
 # These need the binary of a released version: see `test-release`.
 ROLLING := test(/^upgrade::rolling::/)
 # These take minutes: see `test-cluster`.
-CLUSTER_FAULTS := test(/^(netns::raft_|raft::(balancers|interrupted)::|web::cluster_console::)/)
+CLUSTER_FAULTS := test(/^(netns::raft_|raft::(balancers|interrupted|copies::rebalancing|bench::growth)|update::cluster::|web::cluster_console::)/)
 # The part of `test-follower` that `test-full` runs.
 FOLLOWER_SAMPLE := test(/^api::(smoke|threads|addresses)::/) or test(the_server_is_set_up_once) or test(a_removal_takes_a_file_off)
 FOLLOWER := HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) --profile follower
@@ -224,8 +224,8 @@ test-full: root test test-packages ## Run all tests, including browser, network 
 test-follower: root ui nextest ## Run the API tests against a follower in a cluster of three (needs root; slow)
 	$(FOLLOWER)
 
-test-cluster: root ui nextest network chromium balancers ## Test clusters under partitions and disk faults, and behind load balancers (needs root; slow)
-	$(NEXTEST) --test system -E 'test(/^netns::raft::/) or $(CLUSTER_FAULTS)'
+test-cluster: root ui nextest network chromium balancers ## Test clusters under partitions, disk faults, rebalancing and updates, and behind load balancers (needs root; slow)
+	$(NEXTEST) -E 'test(/^netns::raft::/) or $(CLUSTER_FAULTS)'
 
 .PHONY: balancers
 balancers:

@@ -1,7 +1,7 @@
 //! The whole HTTP service: the chat API, the admin API and the web client, for each way that a request comes in.
 
 use axum::Router;
-use axum::extract::Request;
+use axum::extract::{Request, State};
 use axum::http::{Method, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
@@ -9,6 +9,7 @@ use bytes::Bytes;
 use holdfast_api::layers::{self, RouteRules};
 use holdfast_api::peer_forwarding::IMPORT_PEER_PATH;
 use holdfast_api::{ApiError, App, audit_notes};
+use holdfast_services::files::texts;
 
 use crate::people_import::cluster::summary_for_peer;
 use crate::routes::monitoring::health;
@@ -33,7 +34,7 @@ pub struct Routers {
     pub public: Router,
     /// Through the admin socket: the same without the web client, and the paths that the socket had before.
     pub socket: Router,
-    /// For the other data nodes: the public routes, and those for audit records and import jobs.
+    /// For the other data nodes: the public routes, and those for audit records, import jobs and the texts of files.
     pub peer: Router,
 }
 
@@ -58,6 +59,7 @@ pub fn routers(state: &AdminState, web: &WebClient) -> Routers {
             shared
                 .route(audit_notes::PEER_PATH, from_peer)
                 .route(IMPORT_PEER_PATH, post(summary_for_peer))
+                .route(texts::PEER_PATH, post(file_text))
                 .fallback(client),
         ),
     }
@@ -89,6 +91,10 @@ fn fallback(app: &App, request: &Request, serve: fn(&Request, &[String]) -> Resp
         return ApiError::not_found().into_response();
     }
     serve(request, &app.face.nodes())
+}
+
+async fn file_text(State(app): State<App>, axum::Json(wanted): axum::Json<texts::Wanted>) -> Result<String, ApiError> {
+    app.files.text_for_peer(wanted).await.ok_or_else(ApiError::not_found)
 }
 
 async fn method_not_allowed() -> ApiError {

@@ -11,7 +11,7 @@ const POSITION: HeaderName = HeaderName::from_static("holdfast-pos");
 /// In a request: the position that the node must have reached.
 const AFTER: HeaderName = HeaderName::from_static("holdfast-after");
 /// In a request: `eventual`, `session` or `strong`.
-const CONSISTENCY: HeaderName = HeaderName::from_static("holdfast-consistency");
+pub(crate) const CONSISTENCY: HeaderName = HeaderName::from_static("holdfast-consistency");
 
 /// What a request must see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

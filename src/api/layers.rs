@@ -1,6 +1,7 @@
 //! Around every request: an id, a span, the metrics, the headers of every answer, and a panic that ends one request
 //! instead of its connection.
 
+use std::ops::ControlFlow;
 use std::panic::AssertUnwindSafe;
 use std::time::{Duration, Instant};
 
@@ -17,6 +18,7 @@ use holdfast_store::node::ProposeError;
 use tracing::Instrument as _;
 
 use super::consistency::{self, Consistency};
+use super::pass_through::Interrupted;
 use super::{ApiError, App, AtMachine, peer_forwarding, routes};
 use crate::limits;
 
@@ -43,6 +45,10 @@ pub fn around(router: Router, app: &App, rules: RouteRules) -> Router {
 }
 
 async fn observe(State((app, rules)): State<(App, RouteRules)>, request: Request, next: Next) -> Response {
+    let request = match app.upstream.pass(&app, rules, request).await {
+        ControlFlow::Break(response) => return response,
+        ControlFlow::Continue(request) => request,
+    };
     let id = app.request_ids.next_id();
     request_id::carry(id.clone(), observed(&app, rules, id, request, next)).await
 }
@@ -94,6 +100,9 @@ async fn answer(app: &App, rules: RouteRules, request: Request, next: Next) -> R
     if uri_bytes(request.uri()) > limits::HTTP_URI_BYTES_MAX {
         let title = "The request URL is too long.";
         return ApiError::new(axum::http::StatusCode::URI_TOO_LONG, "uri_too_long", title).into_response();
+    }
+    if request.extensions().get::<Interrupted>().is_some() {
+        return ApiError::from(&ProposeError::NotActive).into_response();
     }
     if request.uri().path().starts_with("/api/") {
         let takes_writes = match wait_for_state(app, request.method(), request.headers()).await {
@@ -163,7 +172,7 @@ fn before_routing(app: &App, rules: RouteRules, request: &Request, takes_writes:
     (!answered).then(|| ApiError::from(&ProposeError::NotActive).into_response())
 }
 
-/// The request's origin when it is the page of one of the pair's own nodes, or of the address that people use. Origins are
+/// The request's origin when it is the page of a present or former node, or of the address that people use. Origins are
 /// compared as RFC 6454, 6.2, writes them, however somebody has written an address down.
 fn origin_allowed(app: &App, headers: &HeaderMap) -> Option<HeaderValue> {
     let origin = headers.get(header::ORIGIN)?;
@@ -172,7 +181,8 @@ fn origin_allowed(app: &App, headers: &HeaderMap) -> Option<HeaderValue> {
         return Some(origin.clone());
     }
     let page = origin.to_str().ok().filter(|text| text.contains("://"))?.parse::<WebAddress>().ok()?;
-    let own = nodes.iter().filter_map(|node| node.parse().ok()).chain(app.reach.told());
+    let former = app.group.former_client_urls();
+    let own = nodes.iter().chain(&former).filter_map(|node| node.parse().ok()).chain(app.reach.told());
     own.into_iter().any(|address| address == page).then(|| origin.clone())
 }
 

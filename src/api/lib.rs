@@ -6,6 +6,7 @@ pub mod extract;
 pub mod layers;
 pub mod limits;
 pub mod page;
+pub mod pass_through;
 pub mod peer_forwarding;
 pub mod routes;
 pub mod serve_file;
@@ -90,6 +91,8 @@ pub struct AppParts {
     pub group: Group,
     /// Reaches the other nodes of a cluster outside the log.
     pub gossip: Gossip,
+    /// Passes requests to another node while this one cannot answer them.
+    pub upstream: pass_through::Upstream,
     /// People's files.
     pub files: Files,
     /// The replies that have files.

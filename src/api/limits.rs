@@ -1,6 +1,15 @@
 //! The limits of this crate, each with its unit and reason, and the shared ones.
 
 pub use holdfast_limits::*;
+
+/// Milliseconds between two looks at whether a node needs a tunnel, and whether the node at its end still serves.
+pub const TUNNEL_LOOK_MS: u64 = 200;
+/// Milliseconds of silence after which a tunnel is given up.
+pub const TUNNEL_SILENCE_MS_MAX: u64 = 2_000;
+/// Bytes of one client that may be on their way in a tunnel.
+pub const TUNNEL_STREAM_WINDOW_BYTES: u32 = 128 << 10;
+/// The same of all clients: large, so that those who do not read never hold up the others.
+pub const TUNNEL_WINDOW_BYTES: u32 = 1 << 30;
 pub use holdfast_services::limits::CARD_TEXT_CHARS_MAX;
 
 // ---- HTTP ----

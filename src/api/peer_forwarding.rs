@@ -41,6 +41,9 @@ const HEADERS: [HeaderName; 5] =
 /// Where a node of a cluster tells another about its import jobs. Only the peer links lead there.
 pub const IMPORT_PEER_PATH: &str = "/cluster/imports";
 
+/// What only nodes post to each other.
+const PEER_PATHS: [&str; 3] =
+    [super::audit_notes::PEER_PATH, IMPORT_PEER_PATH, holdfast_services::files::texts::PEER_PATH];
 /// Where these requests are.
 const PLACE: &str = "/api/v1/admin/";
 /// The parameter.
@@ -263,9 +266,7 @@ fn request_of(question: &Question) -> Option<Request> {
     let uri: Uri = question.target.parse().ok()?;
     let (media_type, posted) = &question.post;
     let method = match uri.path() {
-        path if path.starts_with(HOOKS) || [super::audit_notes::PEER_PATH, IMPORT_PEER_PATH].contains(&path) => {
-            Method::POST
-        }
+        path if path.starts_with(HOOKS) || PEER_PATHS.contains(&path) => Method::POST,
         path if !path.starts_with(PLACE) => return None,
         _ if question.stop => Method::DELETE,
         _ if !media_type.is_empty() => Method::POST,
@@ -277,6 +278,7 @@ fn request_of(question: &Question) -> Option<Request> {
     }
     let mut request = request.body(Body::from(posted.clone())).ok()?;
     request.extensions_mut().insert(PassedOn);
+    request.extensions_mut().insert(super::pass_through::Tunnelled);
     let address = question.address.parse::<IpAddr>().unwrap_or(Ipv4Addr::LOCALHOST.into());
     request.extensions_mut().insert(ClientAddress(address));
     if question.operator {

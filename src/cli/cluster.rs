@@ -46,7 +46,14 @@ enum ClusterCommand {
     /// Turn the last node of a cluster into a single server; it keeps its data and restarts once
     Dissolve,
     /// Create an invitation for a new node; single use, valid for 15 minutes
-    Invite,
+    Invite {
+        /// The new node is a read replica: it serves users, but does not vote and holds no files
+        #[arg(long)]
+        replica: bool,
+        /// A node that the replica follows; repeat it in the order of preference [default: any voter]
+        #[arg(long, value_name = "NODE", requires = "replica")]
+        follow: Vec<u16>,
+    },
     /// Join a cluster, with a data directory that is empty, was never set up, or belonged to this cluster
     Join(JoinArgs),
     /// Show the cluster's state and its nodes
@@ -70,6 +77,19 @@ enum ClusterCommand {
         /// The node numbers, as shown by `holdfast cluster status`
         #[arg(required = true, value_name = "NODE")]
         nodes: Vec<u16>,
+    },
+    /// Set the nodes that a read replica follows
+    Follow {
+        /// The replica's number, as shown by `holdfast cluster status`
+        replica: u16,
+        /// Node numbers in the order of preference [default: any voter]
+        #[arg(value_name = "UPSTREAM")]
+        upstreams: Vec<u16>,
+    },
+    /// Set how many nodes hold each file
+    Copies {
+        /// majority (of the voters; the default), all, or a number of at least 2
+        copies: String,
     },
     /// Name the zone that the leader returns to
     Prefer {
@@ -123,14 +143,20 @@ pub(crate) fn run(global: &Global, args: &ClusterArgs, output: &Output) -> Resul
         ClusterCommand::Prefer { zone } => place(&client, "preferred-zone", &json!({ "zone": zone }), output),
         ClusterCommand::Drain { node } => drain(&client, *node, output),
         ClusterCommand::Undrain { node } => place(&client, "drain", &json!({ "node": node, "drained": false }), output),
-        ClusterCommand::Invite => invite(&client, None, output),
+        ClusterCommand::Follow { replica, upstreams } => {
+            place(&client, "upstreams", &json!({ "node": replica, "upstreams": upstreams }), output)
+        }
+        ClusterCommand::Copies { copies } => place(&client, "copies", &json!({ "copies": copies }), output),
+        ClusterCommand::Invite { replica, follow } => {
+            invite(&client, &json!({ "replica": replica, "upstreams": follow }), output)
+        }
         ClusterCommand::Join(join) => join_data_node(global, join, output),
         ClusterCommand::Status => show_status(&client, output),
         ClusterCommand::Transfer { node } => {
             let answer = post(&client, "transfer", &json!({ "to": node }))?;
             output.show(&answer, &format!("Node {} is the leader now.", answer["leader"]))
         }
-        ClusterCommand::Replace { node } => invite(&client, Some(*node), output),
+        ClusterCommand::Replace { node } => invite(&client, &json!({ "replace": node }), output),
         ClusterCommand::Remove(removal) => remove(&client, removal, output),
         ClusterCommand::Recover(recovery) => recover(&global.data, recovery, output),
     }
@@ -145,7 +171,7 @@ fn show_status(client: &AdminClient, output: &Output) -> Result<(), CliError> {
     output.show(&status, &cluster_status::text(&status))
 }
 
-/// Changes a zone or the draining of a node, and shows the result.
+/// Changes a setting of the cluster or a node, and shows the result.
 fn place(client: &AdminClient, operation: &str, body: &Value, output: &Output) -> Result<(), CliError> {
     post(client, operation, body)?;
     show_status(client, output)
@@ -200,8 +226,8 @@ fn dissolve(client: &AdminClient, output: &Output) -> Result<(), CliError> {
     output.show(&status, "This is a single server now. To add a standby, run `holdfast pair invite`.")
 }
 
-fn invite(client: &AdminClient, replace: Option<u16>, output: &Output) -> Result<(), CliError> {
-    let made = post(client, "invitations", &json!({ "replace": replace }))?;
+fn invite(client: &AdminClient, request: &Value, output: &Output) -> Result<(), CliError> {
+    let made = post(client, "invitations", request)?;
     show_invitation(&made, "holdfast cluster join", output)
 }
 

@@ -33,7 +33,7 @@ const LEVEL_OF_0_1: u32 = 4;
 #[derive(Clone, Debug, Args)]
 #[command(after_help = format!("\
 A release is one signed file, holdfast-VERSION-linux-{ARCH}.tar.gz. In a pair,
-update the standby first.
+update the standby first. A cluster is updated as a whole, from any node.
 
 Examples:
   holdfast update look              show versions and check results
@@ -231,6 +231,9 @@ fn text(view: &Value) -> String {
             None => "",
         });
     }
+    if view["rollout"].is_object() {
+        text.push_str(&format!("{}.\n", rollout_text(&view["rollout"])));
+    }
     let Some(offered) = view["offered"].as_object() else {
         text.push_str("No update is pending.");
         return text;
@@ -282,8 +285,8 @@ fn apply_file((client, global): (&AdminClient, &Global), args: &ApplyArgs, outpu
     }
     // Without a server there is nobody who could look at the pair and make a backup.
     let now = client.request_blocking(Method::GET, ROUTE, None)?;
-    if now["run"]["state"] == "running" {
-        let to = now["run"]["to"].as_str().unwrap_or_default();
+    if now["run"]["state"] == "running" || is_rolling(&now) {
+        let to = now[if is_rolling(&now) { "rollout" } else { "run" }]["to"].as_str().unwrap_or_default();
         return Err(CliError::failed(format!(
             "the update to {to} is in progress: wait until it finishes (holdfast update look)"
         )));
@@ -331,6 +334,9 @@ fn lay_down(file: &Path, places: &Places, data: &Path) -> io::Result<()> {
 
 /// Tells how far an update is until it has ended. The server goes away and comes back meanwhile, so the helper's own file counts too.
 fn follow((client, places): (&AdminClient, &Places), begun: &Value, output: &Output) -> Result<(), CliError> {
+    if is_rolling(begun) {
+        return follow_rollout(client, begun, output);
+    }
     let started = begun["run"]["started_ms"].as_u64().unwrap_or_default();
     let (mut told, since, mut helper) = (String::new(), Instant::now(), None);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().map_err(CliError::failed)?;
@@ -371,6 +377,51 @@ fn follow((client, places): (&AdminClient, &Places), begun: &Value, output: &Out
             helper = Some(start_helper()?);
         }
         pause(LOOK);
+    }
+}
+
+fn is_rolling(view: &Value) -> bool {
+    matches!(view["rollout"]["phase"].as_str(), Some("preparing" | "updating" | "rolling_back"))
+}
+
+/// How far a rolling update is, in a sentence.
+fn rollout_text(rollout: &Value) -> String {
+    let state = match (rollout["phase"].as_str().unwrap_or_default(), rollout["node"].as_u64()) {
+        ("preparing", _) => "is being checked on every node".to_owned(),
+        ("updating", Some(node)) => format!("is being installed on node {node}"),
+        ("updating", None) => "continues when all nodes are in sync".to_owned(),
+        ("rolling_back", Some(node)) => format!("is being rolled back on node {node}"),
+        ("rolling_back", None) => "is being rolled back".to_owned(),
+        ("done" | "accepted", _) => "is installed on all nodes".to_owned(),
+        ("rolled_back", _) => "was rolled back".to_owned(),
+        _ => "failed".to_owned(),
+    };
+    let why =
+        rollout["error"]["text"].as_str().map(|why| format!(": {}", why.trim_end_matches('.'))).unwrap_or_default();
+    format!("The cluster's update to {} {state}{why}", rollout["to"].as_str().unwrap_or_default())
+}
+
+/// Tells how far a rolling update is until it has ended. It goes on if this is interrupted.
+fn follow_rollout(client: &AdminClient, begun: &Value, output: &Output) -> Result<(), CliError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().map_err(CliError::failed)?;
+    let (mut view, mut told, since) = (begun.clone(), String::new(), Instant::now());
+    while is_rolling(&view) {
+        let text = rollout_text(&view["rollout"]);
+        if text != told && !output.is_json() {
+            tell(&format!("{:>4} s  {text}", since.elapsed().as_secs()));
+        }
+        told = text;
+        runtime.block_on(async { tokio::time::sleep(LOOK).await });
+        view = client.request_blocking(Method::GET, ROUTE, None).unwrap_or(view);
+    }
+    let (rollout, text) = (&view["rollout"], rollout_text(&view["rollout"]));
+    match rollout["phase"].as_str() {
+        Some("done") => output.show(
+            rollout,
+            &format!("{text}. Keep it with `holdfast update accept`, or roll back with `holdfast update back`."),
+        ),
+        Some("rolled_back") if begun["rollout"]["cancelled"] == true => output.show(rollout, &format!("{text}.")),
+        _ => Err(CliError::failed(text)),
     }
 }
 

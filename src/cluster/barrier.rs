@@ -5,12 +5,12 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use holdfast_core::command::Envelope;
+use holdfast_core::limits::CLUSTER_NODES_MAX;
 use holdfast_store::node::{ProposeError, ReplyTo};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::engine::Engine;
 use crate::limits::{self, ms};
 use crate::relay::fail;
 use crate::service::Shared;
@@ -94,11 +94,11 @@ impl Barriers {
 }
 
 /// Passes barriers, until it is dropped.
-pub(crate) async fn run(shared: Arc<Shared>, engine: Arc<Engine>) {
+pub(crate) async fn run(shared: Arc<Shared>) {
     let barriers = &shared.relay.barriers;
     loop {
         let (round, begun) = (barriers.begin(), Instant::now());
-        if timeout(ms(limits::CLUSTER_CURRENT_MS), catch_up(&shared, &engine)).await != Ok(true) {
+        if timeout(ms(limits::CLUSTER_CURRENT_MS), catch_up(&shared)).await != Ok(true) {
             sleep(ms(limits::CLUSTER_RETRY_MS)).await;
             continue;
         }
@@ -111,18 +111,26 @@ pub(crate) async fn run(shared: Arc<Shared>, engine: Arc<Engine>) {
     }
 }
 
-async fn catch_up(shared: &Shared, engine: &Engine) -> bool {
-    let index = match engine.view().leader {
-        Some(leader) if leader == shared.me => engine.read_index().await,
-        Some(leader) => {
-            match shared.peers.call(leader, Body::AskReadIndex(()), ms(limits::CLUSTER_CALL_MS_MAX)).await {
-                Some(Body::ReadIndex(index)) => Some(index),
-                _ => None,
-            }
-        }
-        None => None,
+/// The leader's read index. `hops` counts the nodes that have passed the question on.
+pub(crate) async fn read_index(shared: &Shared, hops: u32) -> Option<u64> {
+    let engine = shared.engine.get();
+    let node = shared.next_hop(engine.and_then(|engine| engine.view().leader))?;
+    if node == shared.me {
+        return engine?.read_index().await;
+    }
+    let question = match shared.is_replica {
+        true if hops as usize >= CLUSTER_NODES_MAX => return None,
+        true => Body::RelayReadIndex(hops + 1),
+        false => Body::AskReadIndex(()),
     };
-    let Some(index) = index else { return false };
+    match shared.peers.call(node, question, ms(limits::CLUSTER_CALL_MS_MAX)).await? {
+        Body::ReadIndex(index) => Some(index),
+        _ => None,
+    }
+}
+
+async fn catch_up(shared: &Shared) -> bool {
+    let Some(index) = read_index(shared, 0).await else { return false };
     shared.relay.wait_until_published(index).await;
     true
 }

@@ -12,7 +12,7 @@ use holdfast_core::command::{EpochRecord, rules_at};
 use holdfast_core::entry::{EntryKind, Origin};
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::ids::Hlc;
-use holdfast_peer::link::LinkError;
+use holdfast_peer::link::{LinkError, LinkReceiver, LinkSender};
 use holdfast_store::node::dated;
 use prost::Message as _;
 use tokio::sync::mpsc;
@@ -66,7 +66,7 @@ async fn next_batch(shared: &Shared, epoch: u64, sent: &mut VecDeque<u64>) -> Fo
         let commands = shared.relay.after(after);
         if let Some(last) = commands.last() {
             sent.push_back(last.ticket);
-            return Forward { epoch, commands };
+            return Forward { epoch, commands, replica: if shared.is_replica { shared.me.into() } else { 0 } };
         }
         shared.relay.arrived.notified().await;
     }
@@ -74,7 +74,7 @@ async fn next_batch(shared: &Shared, epoch: u64, sent: &mut VecDeque<u64>) -> Fo
 
 async fn forward_here(shared: &Shared, epoch: u64) {
     // An empty batch has the leader begin its epoch.
-    let (mut batch, mut sent) = (Forward { epoch, commands: Vec::new() }, VecDeque::new());
+    let (mut batch, mut sent) = (Forward { epoch, ..Forward::default() }, VecDeque::new());
     while shared.relay.sequencer.send(Submission::Commands(shared.me, batch)).await.is_ok() {
         batch = next_batch(shared, epoch, &mut sent).await;
     }
@@ -82,23 +82,49 @@ async fn forward_here(shared: &Shared, epoch: u64) {
 
 /// A new link begins with the oldest command that is not answered.
 async fn forward_there(shared: &Shared, epoch: u64) -> Result<(), LinkError> {
-    let leader = Epoch(epoch).member();
-    if !shared.peers.is_reached(leader) {
-        return Err(LinkError::Closed);
-    }
-    let (mut sender, mut receiver) = shared.connect(leader).await?.split();
-    let sending = async {
+    let sending = |mut sender: LinkSender| async move {
         let mut sent = VecDeque::new();
         loop {
             sender.send(&Frame::from(Body::Forward(next_batch(shared, epoch, &mut sent).await))).await?;
         }
     };
+    towards_leader(shared, epoch, sending).await
+}
+
+/// Passes a read replica's commands on. The two links end together, so that the replica sends again what may be lost.
+pub(crate) async fn relay(shared: &Shared, first: Forward, mut downstream: LinkReceiver) -> Result<(), LinkError> {
+    let epoch = first.epoch;
+    let sending = |mut sender: LinkSender| async move {
+        let mut batch = first;
+        loop {
+            sender.send(&Frame::from(Body::Forward(batch))).await?;
+            let Some(Body::Forward(next)) = downstream.receive::<Frame>().await?.body else { return Ok(()) };
+            batch = next;
+        }
+    };
+    towards_leader(shared, epoch, sending).await
+}
+
+/// Runs `sending` on a link to the leader of `epoch`, or from a read replica to its upstream, as long as that is the way.
+async fn towards_leader<F: Future<Output = Result<(), LinkError>>>(
+    shared: &Shared,
+    epoch: u64,
+    sending: impl FnOnce(LinkSender) -> F,
+) -> Result<(), LinkError> {
+    let next_hop = || shared.next_hop(Some(Epoch(epoch).member())).filter(|node| shared.peers.is_reached(*node));
+    let node = next_hop().ok_or(LinkError::Closed)?;
+    let (sender, mut receiver) = shared.connect(node).await?.split();
+    let lost = async {
+        while next_hop() == Some(node) {
+            sleep(ms(limits::CLUSTER_PAUSE_MS)).await;
+        }
+    };
     tokio::select! {
         biased;
-        failed = sending => failed,
-        // The leader says nothing here, so this is the end of the link.
+        failed = sending(sender) => failed,
+        // The other node says nothing here, so this is the end of the link.
         ended = receiver.receive::<Frame>() => ended.map(drop),
-        () = shared.peers.lost(leader) => Err(LinkError::Closed),
+        () = lost => Err(LinkError::Closed),
     }
 }
 

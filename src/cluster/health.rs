@@ -10,7 +10,7 @@ use holdfast_store::node::Consensus as _;
 use tokio::time::{Instant, sleep};
 
 use crate::NodeTrouble;
-use crate::engine::{Engine, EngineView};
+use crate::engine::EngineView;
 use crate::limits::{self, ms};
 use crate::membership::{majority, voters};
 use crate::placement::is_drained;
@@ -37,6 +37,8 @@ pub(crate) struct Health {
     pub(crate) backups_since: Option<Instant>,
     pub(crate) exposed_since_ms: Option<u64>,
     pub(crate) connections: u64,
+    /// Of a read replica: see [`Report::path`].
+    pub(crate) path: Vec<u32>,
 }
 
 impl Shared {
@@ -93,19 +95,31 @@ impl Shared {
 
     fn own_trouble(&self) -> Option<NodeTrouble> {
         let is_damaged = self.health.lock().has_diverged || self.node.log().damage().known().is_some();
+        let share = self.host.file_share();
         let troubles = [
             (self.node.waits_for_disk() >= ms(limits::CLUSTER_DISK_HANGS_MS), NodeTrouble::DiskHangs),
             (self.is_filling(), NodeTrouble::Filling),
             (!self.node.accepting(), NodeTrouble::DiskFull),
             (is_damaged, NodeTrouble::LogDamaged),
             (!self.relay.barriers.is_current(), NodeTrouble::Behind),
-            (self.host.files_missing() != Some(0), NodeTrouble::FilesMissing),
+            (self.lacks_files(self.me, (share.layout, share.missing)), NodeTrouble::FilesMissing),
         ];
         troubles.into_iter().find_map(|(applies, trouble)| applies.then_some(trouble))
     }
 
     pub(crate) fn trouble_of(&self, member: Member) -> Option<NodeTrouble> {
-        if member == self.me { self.own_trouble() } else { self.peers.get(member).trouble() }
+        if member == self.me {
+            return self.own_trouble();
+        }
+        let peer = self.peers.get(member);
+        let counted = (peer.report.layout, peer.report.files_missing);
+        peer.trouble().or_else(|| self.lacks_files(member, counted).then_some(NodeTrouble::FilesMissing))
+    }
+
+    /// Whether a node that has counted by this version of the layout, and misses so many files, may lack some of its share now.
+    fn lacks_files(&self, member: Member, (version, missing): (u64, u64)) -> bool {
+        let layout = self.layout();
+        layout.replica(member).is_none() && (layout.holder(member).is_none() || version < layout.version || missing > 0)
     }
 
     pub(crate) fn is_fit(&self, member: Member) -> bool {
@@ -128,15 +142,22 @@ impl Shared {
 
     pub(crate) fn report(&self) -> Report {
         let (chain_index, chain) = self.health.lock().chain.clone();
-        let connections = self.health.lock().connections;
+        let (connections, share) = (self.health.lock().connections, self.host.file_share());
+        let path = self.health.lock().path.clone();
         Report {
             applied: self.relay.published_index(),
             trouble: self.own_trouble().map(i32::from),
-            files_missing: self.host.files_missing().unwrap_or(0),
+            files_missing: share.missing,
             is_full: !self.node.accepting(),
             chain_index,
             chain,
             connections,
+            path,
+            layout: share.layout,
+            disk_mib: share.disk_mib,
+            files: share.files,
+            file_bytes: share.bytes,
+            is_replica: self.is_replica,
         }
     }
 
@@ -158,7 +179,7 @@ impl Shared {
     }
 
     /// Tells the node and the engine what this node may do now.
-    fn update_standing(&self, engine: &Engine, view: &EngineView) {
+    fn update_standing(&self, view: &EngineView) {
         let gives_way = self.gives_way(view);
         // The state has all that a damaged log has lost.
         let has_sound_state = self.own_trouble() == Some(NodeTrouble::LogDamaged) && !self.health.lock().has_diverged;
@@ -167,7 +188,7 @@ impl Shared {
         let serves = is_able && !self.rests(&view.members);
         let leads = serves && view.has_majority && *self.relay.epoch.borrow() == view.epoch;
         let served = self.node.serves();
-        engine.set_may_stand(!gives_way);
+        self.engine.get().inspect(|engine| engine.set_may_stand(!gives_way));
         self.node.set_standing(serves, leads, view.epoch);
         if served != serves {
             tracing::info!("this node {}", if serves { "serves" } else { "has stopped serving" });
@@ -188,43 +209,45 @@ impl Shared {
 }
 
 /// Keeps this node's standing true. Returns why the engine has stopped.
-pub(crate) async fn supervise(shared: &Shared, engine: &Engine) -> String {
+pub(crate) async fn supervise(shared: &Shared) -> String {
     let mut leader = None;
     loop {
-        let view = engine.view();
+        let view = shared.view();
         if let Some(failure) = view.failure {
             return failure;
         }
         if std::mem::replace(&mut leader, view.leader) != view.leader {
             tracing::info!(leader, term = Epoch(view.epoch).number(), "the leader has changed");
         }
-        shared.update_standing(engine, &view);
+        shared.update_standing(&view);
         shared.note_exposure(&view);
         sleep(ms(limits::CLUSTER_HEALTH_MS)).await;
     }
 }
 
 /// Hands over, and replaces the log, when this node's disk calls for it. Runs until it is dropped.
-pub(crate) async fn repair(shared: Arc<Shared>, engine: Arc<Engine>) {
+pub(crate) async fn repair(shared: Arc<Shared>) {
     let mut purged_for_damage = 0;
     loop {
         sleep(ms(limits::CLUSTER_HEALTH_MS)).await;
-        let view = engine.view();
+        let view = shared.view();
         if shared.host.is_retired(shared.me) {
             shared.note_removal().await;
         }
         let is_damaged = shared.own_trouble() == Some(NodeTrouble::LogDamaged);
-        match view.leader {
-            Some(leader) if leader == shared.me => {
+        match (shared.next_hop(view.leader), shared.engine.get()) {
+            (Some(leader), Some(engine)) if leader == shared.me => {
                 let should_leave = shared.gives_way(&view) || shared.rests(&view.members);
-                let has_left = should_leave && steward::transfer(&shared, &engine, None).await.is_ok();
+                let has_left = should_leave && steward::transfer(&shared, engine, None).await.is_ok();
                 // Followers that lack the damaged records get a snapshot instead.
                 let damaged_upto = shared.node.log().whole_from().min(shared.relay.published_index());
                 if is_damaged && !has_left && damaged_upto > purged_for_damage && engine.purge(damaged_upto).await {
                     purged_for_damage = damaged_upto;
                 }
             }
-            Some(leader) if is_damaged && shared.gives_way(&view) => shared.request_fill(leader, Position::default()),
+            (Some(source), _) if is_damaged && shared.gives_way(&view) => {
+                shared.request_fill(source, Position::default())
+            }
             _ => {}
         }
         let fill = shared.health.lock().fill;
@@ -237,11 +260,11 @@ pub(crate) async fn repair(shared: Arc<Shared>, engine: Arc<Engine>) {
 }
 
 /// Compares the chain hash with the other voters', until it is dropped.
-pub(crate) async fn compare_chains(shared: Arc<Shared>, engine: Arc<Engine>) {
+pub(crate) async fn compare_chains(shared: Arc<Shared>) {
     loop {
         sleep(ms(limits::CLUSTER_COMPARE_MS)).await;
         let (applied, voters, log) =
-            (shared.relay.published_index(), voters(&engine.view().members), shared.node.log().clone());
+            (shared.relay.published_index(), voters(&shared.view().members), shared.node.log().clone());
         let peers = voters.iter().map(|node| shared.peers.get(*node)).filter(|peer| peer.is_reached());
         let reports: Vec<Report> =
             peers.map(|peer| peer.report).filter(|report| (1..=applied).contains(&report.chain_index)).collect();

@@ -18,6 +18,21 @@ pub struct Listed {
     pub version: String,
 }
 
+/// How a node stands with the files that it is to hold.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FileShare {
+    /// The version of the layout by which it has counted; 0: it has not yet.
+    pub layout: u64,
+    /// Files in its share.
+    pub files: u64,
+    /// Their bytes.
+    pub bytes: u64,
+    /// Those of them that it has yet to fetch.
+    pub missing: u64,
+    /// The size of its disk in MiB; 0: not known yet.
+    pub disk_mib: u64,
+}
+
 /// The parts that a cluster shares with a pair: certificates, addresses, snapshots and files.
 pub trait Host: Send + Sync + 'static {
     /// Opens a link of class `Cluster`.
@@ -41,8 +56,8 @@ pub trait Host: Send + Sync + 'static {
     /// Fetches a snapshot from this member and restarts the process with it. Returns only if that failed.
     fn fill(&self, from: Member) -> BoxFuture<'_, ()>;
 
-    /// Files that the state refers to and this node has yet to fetch; `None` until it has looked.
-    fn files_missing(&self) -> Option<u64>;
+    /// This node's share of the files.
+    fn file_share(&self) -> FileShare;
 
     /// Closes all clients' sessions with `not_active`.
     fn close_sessions(&self);

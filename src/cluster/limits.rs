@@ -22,6 +22,9 @@ pub const CLUSTER_BATCHES_UNANSWERED_MAX: usize = 4;
 pub const RAFT_APPEND_MS_MAX: u64 = 30_000;
 /// Milliseconds that the engine may take to give up records before the log is trimmed.
 pub const RAFT_PURGE_MS_MAX: u64 = 5_000;
+/// Milliseconds between two batches for a read replica, at least.
+pub const REPLICA_BATCH_MS: u64 = 4;
+
 /// Milliseconds before something that failed is tried again.
 pub const CLUSTER_RETRY_MS: u64 = 25;
 /// Milliseconds before a link is dialled again, a filling node is asked again, or the leader looks at the membership again.
@@ -58,6 +61,14 @@ pub const CLUSTER_BACKUP_WAIT_MS: u64 = 10_000;
 pub const CLUSTER_PREFERRED_WAIT_MS: u64 = 10_000;
 /// Milliseconds for which the log is kept for a node that is away: a day.
 pub const CLUSTER_AWAY_MS_MAX: u64 = 86_400_000;
+/// Milliseconds for which a node may be away before others take over its share of the files: longer than a restart or an update.
+pub const CLUSTER_FILES_AWAY_MS_MAX: u64 = 1_800_000;
+/// Milliseconds for which a silent node that is to be removed stays a member while files are moved: it may have the last copy of one.
+pub const CLUSTER_FILES_SILENT_MS_MAX: u64 = 30_000;
+/// Copies of a file at least, if there are that many nodes.
+pub const CLUSTER_COPIES_MIN: u32 = 2;
+/// Percent by which a disk's size must change before its share of the files does.
+pub const CLUSTER_WEIGHT_PERCENT: u64 = 10;
 /// Voters at most: more make every write slower and tolerate failures that nobody has.
 pub const CLUSTER_VOTERS_MAX: usize = 5;
 

@@ -1,7 +1,8 @@
 //! Who should vote. Pure: the leader asks for the next step again and again, so a new leader completes what the last one began.
 //!
 //! - The number of voters is 1, 3 or 5, except within one joint change.
-//! - A learner becomes a voter only when it is in sync and has every file.
+//! - A learner becomes a voter only when it is in sync and has its share of the files.
+//! - A node that leaves stays a member until the others have its files, unless it is gone.
 //! - No change leaves a set of voters whose majority is not in sync.
 
 use std::collections::BTreeSet;
@@ -10,7 +11,7 @@ use holdfast_core::cluster::{Cluster, ClusterSeat, Leaving, VoterSet};
 use holdfast_core::failover::Member;
 
 use crate::limits::CLUSTER_VOTERS_MAX;
-use crate::placement::is_drained;
+use crate::placement::{is_drained, seats_of};
 
 /// Why the leader does not carry out an operator's order. Nothing has changed, except possibly after `NoLeader`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration)]
@@ -32,6 +33,12 @@ pub enum OrderRefusal {
     ZoneNotFound = 7,
     /// The node that was asked takes no part in the cluster.
     Refused = 8,
+    /// The node is no read replica.
+    NoReplica = 9,
+    /// A read replica cannot be replaced.
+    Replica = 10,
+    /// A read replica cannot follow itself.
+    OwnUpstream = 11,
 }
 
 /// One record of the membership.
@@ -59,12 +66,14 @@ pub(crate) enum Step {
 pub(crate) struct Facts {
     pub(crate) me: Member,
     pub(crate) members: Cluster,
-    /// The members that the settings list.
+    /// The members that the settings list, without the read replicas.
     pub(crate) listed: BTreeSet<Member>,
     /// Nodes whose number the settings have retired.
     pub(crate) retired: BTreeSet<Member>,
-    /// Nodes that are in sync and have every file.
+    /// Nodes that are in sync and have their share of the files.
     pub(crate) ready: BTreeSet<Member>,
+    /// Nodes that respond, or did so lately, while files are being moved: they may have the last copy of one.
+    pub(crate) needed: BTreeSet<Member>,
     /// The node that makes the backups has been unfit for a while.
     pub(crate) backups_are_overdue: bool,
 }
@@ -139,8 +148,8 @@ impl Facts {
 
     /// The record that marks these nodes as leaving, if they can.
     pub(crate) fn mark(&self, nodes: &[Member], leaving: Leaving) -> Result<Change, OrderRefusal> {
-        let marked = |node: &Member| Some(ClusterSeat { leaving: leaving.into(), ..self.seat(*node)? });
-        let seats: Vec<ClusterSeat> = nodes.iter().map(marked).collect::<Option<_>>().ok_or(OrderRefusal::NotFound)?;
+        let mut seats = seats_of(&self.members, nodes)?;
+        seats.iter_mut().for_each(|seat| seat.set_leaving(leaving));
         let mut after = self.clone();
         for seat in &mut after.members.seats {
             if nodes.contains(&(seat.number as Member)) {
@@ -161,7 +170,8 @@ impl Facts {
         if let Some(new) = self.listed.iter().find(|node| self.seat(**node).is_none()) {
             return Some(Step::Change(Change::Seats(vec![self.new_seat(*new)])));
         }
-        if let Some(gone) = self.nodes().find(|node| !current.contains(node) && self.leaving(*node) != Leaving::No) {
+        let has_left = |node: &Member| !current.contains(node) && self.leaving(*node) != Leaving::No;
+        if let Some(gone) = self.nodes().filter(has_left).find(|node| !self.needed.contains(node)) {
             return Some(if self.listed.contains(&gone) {
                 Step::Retire(gone)
             } else {
@@ -248,6 +258,7 @@ mod tests {
         assert_eq!(rejoined.next_step(), to(&[1, 3, 4]));
         let left = marked(facts(&[1, 3, 4], &[2]), 2, Leaving::Replaced);
         assert_eq!(left.next_step(), Some(Step::Retire(2)));
+        assert_ne!(Facts { needed: [2].into(), ..left.clone() }.next_step(), Some(Step::Retire(2)));
         assert_eq!(Facts { listed: [1, 3, 4].into(), ..left }.next_step(), Some(Step::Change(Change::Drop(2))));
         assert_eq!(marked(facts(&[2, 3, 4], &[1]), 1, Leaving::Replaced).next_step(), Some(Step::HandOver));
     }

@@ -68,13 +68,6 @@ impl Peers {
         self.known.lock().get(&member).is_some_and(Peer::is_reached)
     }
 
-    /// Resolves when the node does not respond any more.
-    pub(crate) async fn lost(&self, member: Member) {
-        while self.is_reached(member) {
-            sleep(ms(limits::CLUSTER_PAUSE_MS)).await;
-        }
-    }
-
     /// Sends a request on the control link; `None`: there is no answer in time.
     pub(crate) async fn call(&self, member: Member, request: Body, patience: Duration) -> Option<Body> {
         let (answer, answered) = oneshot::channel();

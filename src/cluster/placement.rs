@@ -33,7 +33,7 @@ fn find_zone<'a>(seats: impl IntoIterator<Item = &'a ClusterSeat>, zone: &str) -
     seats.into_iter().find(|seat| !zone.is_empty() && is_same(&seat.zone))
 }
 
-fn seats_of(members: &Cluster, nodes: &[Member]) -> Result<Vec<ClusterSeat>, OrderRefusal> {
+pub(crate) fn seats_of(members: &Cluster, nodes: &[Member]) -> Result<Vec<ClusterSeat>, OrderRefusal> {
     nodes.iter().map(|node| members.seat(*node).cloned().ok_or(OrderRefusal::NotFound)).collect()
 }
 

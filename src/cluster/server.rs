@@ -5,22 +5,23 @@ use std::sync::Arc;
 
 use futures_util::stream::FuturesUnordered;
 use futures_util::{StreamExt as _, stream};
-use holdfast_core::failover::Member;
+use holdfast_core::failover::{Epoch, Member};
 use holdfast_peer::link::{Link, LinkError, LinkReceiver, LinkSender};
 use holdfast_store::node::Consensus as _;
 use tokio::sync::mpsc;
 
 use crate::engine::Engine;
-use crate::forward::Submission;
-use crate::limits;
+use crate::forward::{self, Submission};
 use crate::membership::OrderRefusal;
 use crate::service::Shared;
-use crate::steward;
 use crate::wire::{Append, Body, Frame};
+use crate::{barrier, limits, replica, steward};
 
 /// Serves one link to its end. Requests are answered in any order; forwarded commands and gossip keep theirs.
 pub(crate) async fn serve(shared: &Arc<Shared>, member: Member, mut link: Link) -> Result<(), LinkError> {
-    let Some(engine) = shared.engine.get().filter(|_| shared.refusal().is_none()) else { return Ok(()) };
+    if !shared.has_started() || shared.refusal().is_some() {
+        return Ok(());
+    }
     shared.hear_greeting(member, &mut link).await?;
     link.sender().send(&shared.greeting()).await?;
     let (mut sender, mut receiver) = link.split();
@@ -35,16 +36,24 @@ pub(crate) async fn serve(shared: &Arc<Shared>, member: Member, mut link: Link) 
             frame = receiver.receive::<Frame>() => frame?,
         };
         match body {
-            Some(Body::Append(first)) => return take_records(shared, engine, first, (sender, receiver)).await,
+            Some(Body::Append(first)) => {
+                let engine = shared.engine.get().ok_or(LinkError::Closed)?;
+                return take_records(shared, engine, first, (sender, receiver)).await;
+            }
+            Some(Body::Follow(follow)) => return Box::pin(replica::feed(shared, follow, (sender, receiver))).await,
+            Some(Body::Forward(first)) if Epoch(first.epoch).member() != shared.me => {
+                return Box::pin(forward::relay(shared, first, receiver)).await;
+            }
             Some(Body::Forward(commands)) => {
-                _ = shared.relay.sequencer.send(Submission::Commands(member, commands)).await
+                let from = if commands.replica == 0 { member } else { commands.replica as Member };
+                _ = shared.relay.sequencer.send(Submission::Commands(from, commands)).await;
             }
             Some(Body::Gossip(message)) => _ = shared.gossip.send((member, message)).await,
             Some(Body::Report(_)) => sender.send(&Frame::from(Body::Report(shared.report()))).await?,
             Some(Body::Rejection(rejection)) => shared.note_rejection(rejection).await,
             // An engine that waits for its disk answers nothing, and the asking node gives up by itself.
             Some(request) if answers.len() < limits::CLUSTER_QUEUE_MAX => answers.push(async move {
-                let answer = answer(shared, engine, member, request).await;
+                let answer = answer(shared, member, request).await;
                 Frame { id, body: Some(answer.unwrap_or(Body::Outcome(OrderRefusal::NoLeader.into()))) }
             }),
             _ => {}
@@ -53,7 +62,11 @@ pub(crate) async fn serve(shared: &Arc<Shared>, member: Member, mut link: Link) 
     Ok(())
 }
 
-async fn answer(shared: &Shared, engine: &Engine, member: Member, request: Body) -> Option<Body> {
+async fn answer(shared: &Shared, member: Member, request: Body) -> Option<Body> {
+    if let Body::RelayReadIndex(hops) = request {
+        return barrier::read_index(shared, hops).await.map(Body::ReadIndex);
+    }
+    let engine = shared.engine.get()?;
     match request {
         Body::Heartbeat(append) => engine.heartbeat(append).await.map(Body::Appended),
         Body::Canvass(canvass) => engine.vote(canvass).await.map(Body::Voted),

@@ -8,9 +8,9 @@ use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use holdfast_base::workers::blocking;
-use holdfast_core::cluster::Leaving;
+use holdfast_core::cluster::{ClusterLayout, Leaving};
 use holdfast_core::entry::Origin;
-use holdfast_core::failover::Member;
+use holdfast_core::failover::{Epoch, Member};
 use holdfast_peer::link::{Link, LinkError};
 use holdfast_store::node::{Consensus, Node};
 use parking_lot::Mutex;
@@ -21,12 +21,13 @@ use tokio::time::{Instant, sleep};
 use crate::engine::{Engine, EngineView};
 use crate::forward::Submission;
 use crate::health::Health;
+use crate::layout::{self, Stored};
 use crate::limits::{self, ms};
 use crate::membership::{OrderRefusal, majority, voters};
 use crate::peers::Peers;
 use crate::relay::Relay;
 use crate::wire::{Body, Order, Position};
-use crate::{ClusterStatus, Host, NodeTrouble, VoteFile, barrier, forward, health, peers, server, steward};
+use crate::{ClusterStatus, Host, NodeTrouble, VoteFile, barrier, forward, health, peers, replica, server, steward};
 
 /// What a node of a cluster has before its log is open.
 pub struct ClusterSeed {
@@ -77,6 +78,9 @@ impl ClusterSeed {
             starts: ballot.starts,
             nonce: self.nonce,
             started: Instant::now(),
+            is_replica: ballot.replica,
+            // A state that cannot be read stops the node by itself.
+            stored: Mutex::new(Stored::read(&node).unwrap_or_default()),
             node,
             host,
             vote: self.vote,
@@ -97,7 +101,9 @@ pub(crate) struct Shared {
     pub(crate) origin: Origin,
     pub(crate) starts: u64,
     pub(crate) nonce: u64,
-    started: Instant,
+    pub(crate) started: Instant,
+    pub(crate) is_replica: bool,
+    pub(crate) stored: Mutex<Stored>,
     pub(crate) node: Node,
     pub(crate) host: Arc<dyn Host>,
     pub(crate) vote: Arc<VoteFile>,
@@ -117,8 +123,39 @@ impl Shared {
         blocking(self.node.is_inline(), work).await
     }
 
-    fn view(&self) -> EngineView {
-        self.engine.get().map(|engine| engine.view()).unwrap_or_default()
+    /// Whether the node takes part: it has compared its log with the cluster's, and has an engine if it needs one.
+    pub(crate) fn has_started(&self) -> bool {
+        self.engine.get().is_some() || self.is_replica && !self.vote.ballot().joining
+    }
+
+    /// What the engine knows, or a read replica has applied, with the replicas among the seats.
+    pub(crate) fn view(&self) -> EngineView {
+        let Stored { members, layout } = self.stored.lock().clone();
+        let view = match self.engine.get() {
+            Some(engine) => engine.view(),
+            None if self.has_started() => {
+                let epoch = *self.relay.epoch.borrow();
+                let leader = Some(Epoch(epoch).member()).filter(|_| self.relay.barriers.is_current());
+                let members = (*members).clone();
+                EngineView { epoch, leader, members, members_are_committed: true, ..EngineView::default() }
+            }
+            None => return EngineView::default(),
+        };
+        EngineView { members: layout::with_replicas(view.members, &layout), ..view }
+    }
+
+    /// Whom this node asks for what only this leader can do.
+    pub(crate) fn next_hop(&self, leader: Option<Member>) -> Option<Member> {
+        if self.is_replica { self.upstream() } else { leader }
+    }
+
+    /// For how long a node has not been heard; `None`: never since this one started.
+    pub(crate) fn silence(&self, member: Member) -> Option<std::time::Duration> {
+        if member == self.me {
+            Some(std::time::Duration::ZERO)
+        } else {
+            self.peers.get(member).heard.map(|at| at.elapsed())
+        }
     }
 }
 
@@ -160,21 +197,26 @@ impl Cluster {
         if let Err(error) = shared.blocking(begin).await {
             return format!("cannot write the vote: {error}");
         }
-        let engine = match Engine::start(shared).await {
-            Ok(engine) => shared.engine.get_or_init(|| Arc::new(engine)),
-            Err(error) => return error,
-        };
         let mut tasks = JoinSet::new();
+        if shared.is_replica {
+            tasks.spawn(replica::follow(shared.clone()));
+        } else {
+            let engine = match Engine::start(shared).await {
+                Ok(engine) => shared.engine.get_or_init(|| Arc::new(engine)),
+                Err(error) => return error,
+            };
+            tasks.spawn(forward::sequence(shared.clone(), engine.clone(), submissions));
+            tasks.spawn(steward::run(shared.clone(), engine.clone()));
+        }
         tasks.spawn(peers::keep_linked(shared.clone()));
         tasks.spawn(forward::forward(shared.clone()));
-        tasks.spawn(forward::sequence(shared.clone(), engine.clone(), submissions));
-        tasks.spawn(barrier::run(shared.clone(), engine.clone()));
-        tasks.spawn(steward::run(shared.clone(), engine.clone()));
-        tasks.spawn(health::repair(shared.clone(), engine.clone()));
-        tasks.spawn(health::compare_chains(shared.clone(), engine.clone()));
+        tasks.spawn(barrier::run(shared.clone()));
+        tasks.spawn(layout::keep_current(shared.clone()));
+        tasks.spawn(health::repair(shared.clone()));
+        tasks.spawn(health::compare_chains(shared.clone()));
         tokio::select! {
             biased;
-            failure = health::supervise(shared, engine) => failure,
+            failure = health::supervise(shared) => failure,
             ended = tasks.join_next() => format!("one of its tasks has ended: {ended:?}"),
         }
     }
@@ -266,8 +308,10 @@ impl Cluster {
 
     /// Removes the log's segments below `index` once the engine has given their records up. `false`: it still needs some.
     pub async fn trim_log(&self, index: u64) -> bool {
-        let Some(engine) = self.0.engine.get() else { return false };
-        let is_purged = engine.purge(index.saturating_sub(1)).await;
+        let is_purged = match self.0.engine.get() {
+            Some(engine) => engine.purge(index.saturating_sub(1)).await,
+            None => self.0.has_started(),
+        };
         if is_purged {
             self.0.node.trim_log(index);
         }
@@ -329,16 +373,93 @@ impl Cluster {
         self.order(Order { drained: Some(drained), ..Order::about(nodes) }).await
     }
 
-    /// Whether this node is in sync, and serves no clients only because it is drained.
+    /// Sets the copies of each file; 0: a majority of the voters.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn set_copies(&self, copies: u32) -> Result<(), OrderRefusal> {
+        self.order(Order { copies: Some(copies), ..Order::default() }).await
+    }
+
+    /// Sets the nodes that a read replica follows, in the order of preference; none: any voter.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn set_upstreams(&self, replica: Member, upstreams: &[Member]) -> Result<(), OrderRefusal> {
+        self.order(Order { follows: true, upstreams: Order::about(upstreams).nodes, ..Order::about(&[replica]) }).await
+    }
+
+    /// Says, before the settings list a new member, whether it is a read replica, and with which upstreams.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`].
+    pub async fn announce(&self, member: Member, upstreams: Option<&[Member]>) -> Result<(), OrderRefusal> {
+        // A replica that failed to join may have left its number in the layout.
+        if upstreams.is_none() && self.0.refresh().await.replica(member).is_none() {
+            return Ok(());
+        }
+        let (joins_as_replica, upstreams) =
+            (Some(upstreams.is_some()), Order::about(upstreams.unwrap_or_default()).nodes);
+        self.order(Order { joins_as_replica, upstreams, ..Order::about(&[member]) }).await
+    }
+
+    /// The read replicas, and where files are kept.
     #[must_use]
-    pub fn rests(&self) -> bool {
-        self.0.rests(&self.0.view().members) && self.0.relay.barriers.is_current()
+    pub fn layout(&self) -> Arc<ClusterLayout> {
+        self.0.layout()
+    }
+
+    /// The copies of a file that must be stored before its message is logged: the others follow in the background.
+    #[must_use]
+    pub fn copies_needed(&self) -> usize {
+        (self.layout().copies as usize).min(majority(voters(&self.0.view().members).len()))
+    }
+
+    /// Whether the layout has caught up with the voters that respond. For a moment after a change of the membership it has not.
+    #[must_use]
+    pub fn has_placed_voters(&self) -> bool {
+        let (layout, members) = (self.layout(), self.0.view().members);
+        let is_placed = |node: &Member| layout.holder(*node).is_some() || *node != self.0.me && !self.is_reached(*node);
+        layout.copies == layout::copies(&layout, &members) && voters(&members).iter().all(is_placed)
+    }
+
+    /// Whether a node responds, is in sync and has a sound disk.
+    #[must_use]
+    pub fn is_fit(&self, member: Member) -> bool {
+        self.0.is_fit(member)
+    }
+
+    /// Whether this node had everything that the cluster had committed a moment ago.
+    #[must_use]
+    pub fn is_current(&self) -> bool {
+        self.0.relay.barriers.is_current()
+    }
+
+    /// Whether this node is waiting for data that it needs to serve: it is new, is being filled, or does not vote and is behind.
+    #[must_use]
+    pub fn awaits_data(&self) -> bool {
+        let shared = &self.0;
+        let is_voter = || voters(&shared.stored.lock().members).contains(&shared.me);
+        let is_drained = || crate::placement::is_drained(&shared.view().members, shared.me);
+        !shared.node.serves()
+            && !self.is_refused()
+            && (self.is_joining() || shared.is_filling() || !is_voter())
+            && !is_drained()
+    }
+
+    /// The zone of this read replica, if no voter is in it: its users stay there, and others do not come.
+    #[must_use]
+    pub fn branch(&self) -> Option<String> {
+        let Stored { members, layout } = self.0.stored.lock().clone();
+        let zone = &layout.replica(self.0.me)?.zone;
+        (!zone.is_empty() && members.seats.iter().all(|seat| seat.zone != *zone)).then(|| zone.clone())
     }
 
     /// Responding voters that are marked to be replaced, if there is no learner to replace them.
     #[must_use]
     pub fn unused_replacements(&self) -> Vec<Member> {
-        let members = self.0.view().members;
+        let members =
+            self.0.engine.get().map_or_else(|| (*self.0.stored.lock().members).clone(), |it| it.view().members);
         if members.seats.len() > voters(&members).len() {
             return Vec::new();
         }
@@ -350,10 +471,8 @@ impl Cluster {
         if self.is_refused() {
             return Err(OrderRefusal::Refused);
         }
-        let (Some(engine), Some(leader)) = (self.0.engine.get(), self.leader()) else {
-            return Err(OrderRefusal::NoLeader);
-        };
-        if leader == self.0.me {
+        let leader = self.leader().ok_or(OrderRefusal::NoLeader)?;
+        if let Some(engine) = self.0.engine.get().filter(|_| leader == self.0.me) {
             return Box::pin(steward::carry_out(&self.0, engine, &order)).await;
         }
         match self.0.peers.call(leader, Body::Order(order), ms(2 * limits::CLUSTER_CHANGE_MS_MAX)).await {

@@ -8,7 +8,7 @@ use utoipa::ToSchema;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ClusterCondition {
-    /// Three or five voters are in sync and have every file.
+    /// Three or five voters are in sync, and every file has all its copies.
     Protected,
     /// Writes are accepted, but a voter is missing, behind or lacks files, or there is only one voter.
     Exposed,
@@ -39,7 +39,7 @@ pub enum NodeTrouble {
     LogDamaged = 5,
     /// It returned with less than it had acknowledged, and must join again.
     RolledBack = 6,
-    /// It lacks files.
+    /// It lacks files of its share.
     FilesMissing = 7,
 }
 
@@ -73,6 +73,12 @@ pub struct ClusterStatus {
     pub preferred_zone: Option<String>,
     /// The zone that has a majority of the voters: the cluster does not survive its loss.
     pub majority_zone: Option<String>,
+    /// The disks of a majority of the voters are full, so writes are refused.
+    pub disks_full: bool,
+    /// The copies of each file.
+    pub file_copies: u32,
+    /// The copies that an admin has asked for: `majority`, `all` or a number.
+    pub file_copies_wanted: String,
     /// All nodes, in the order of their numbers.
     pub nodes: Vec<ClusterNode>,
 }
@@ -90,6 +96,12 @@ pub struct ClusterNode {
     pub this: bool,
     /// Whether it votes. A learner serves clients, and becomes a voter when that makes three or five.
     pub voter: bool,
+    /// It is a read replica: it serves clients, but never votes and holds no files.
+    pub replica: bool,
+    /// Of a read replica: the nodes that it may follow, in the order of preference. Empty: any voter.
+    pub upstreams: Vec<Member>,
+    /// Of a read replica: the node that it follows now.
+    pub upstream: Option<Member>,
     /// It is to be replaced or removed.
     pub leaving: bool,
     /// It makes the scheduled backups.
@@ -104,7 +116,11 @@ pub struct ClusterNode {
     pub heard_ms_ago: Option<u64>,
     /// The last record that it has applied, as it last reported.
     pub applied_index: u64,
-    /// Files that it has yet to fetch.
+    /// The files in its share.
+    pub files: u64,
+    /// Their bytes.
+    pub file_bytes: u64,
+    /// Those of them that it has yet to fetch.
     pub files_missing: u64,
     /// Its WebSocket connections, as last heard.
     pub connections: u64,

@@ -1,29 +1,65 @@
 //! The leader's work on the membership: it takes the steps that `membership` decides, and carries out operators' orders.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use holdfast_core::cluster::{Cluster, ClusterLayout, Leaving};
 use holdfast_core::failover::Member;
 use tokio::time::{Instant, sleep};
 
 use crate::NodeTrouble;
 use crate::engine::Engine;
+use crate::layout::{self, Disks};
 use crate::limits::{self, ms};
-use crate::membership::{Facts, OrderRefusal, Step, voters};
+use crate::membership::{Change, Facts, OrderRefusal, Step, voters};
 use crate::placement::{self, is_drained, is_preferred};
 use crate::service::Shared;
 use crate::wire::Order;
 
-async fn facts(shared: &Shared, engine: &Engine) -> Option<Facts> {
+async fn facts(shared: &Shared, engine: &Engine) -> Option<(Facts, Arc<ClusterLayout>)> {
     let members = engine.members().await?;
+    let mut listed: BTreeSet<Member> = shared.host.members().iter().map(|one| one.number).collect();
+    // A replica is in the layout before the settings list it, so a layout that is read after them knows it.
+    let is_known = |node: &Member| members.seat(*node).is_some() || shared.layout().replica(*node).is_some();
+    let layout = if listed.iter().all(is_known) { shared.layout() } else { shared.refresh().await };
+    listed.retain(|node| members.seat(*node).is_some() || layout.replica(*node).is_none());
     let nodes = || members.seats.iter().map(|seat| seat.number as Member);
-    Some(Facts {
+    let named = layout.replicas.iter().flat_map(|seat| seat.upstreams.iter().chain([&seat.number]));
+    let ready: BTreeSet<Member> = nodes().filter(|node| shared.trouble_of(*node).is_none()).collect();
+    // While fewer holders are down than a file has copies, one that responds has each file.
+    let unready = layout.holders.iter().map(|holder| holder.number as Member).filter(|node| !ready.contains(node));
+    let (down, busy): (Vec<Member>, Vec<Member>) =
+        unready.partition(|node| shared.trouble_of(*node) == Some(NodeTrouble::Unreachable));
+    let is_placed = busy.is_empty() && down.len() < layout.copies as usize;
+    let is_near = |node: &Member| shared.silence(*node).is_some_and(|it| it < ms(limits::CLUSTER_FILES_SILENT_MS_MAX));
+    let facts = Facts {
         me: shared.me,
-        listed: shared.host.members().iter().map(|one| one.number).collect(),
-        retired: nodes().filter(|node| shared.host.is_retired(*node)).collect(),
-        ready: nodes().filter(|node| shared.trouble_of(*node).is_none()).collect(),
+        retired: nodes()
+            .chain(named.map(|node| *node as Member))
+            .filter(|node| shared.host.is_retired(*node))
+            .collect(),
+        needed: nodes().filter(|node| !is_placed && listed.contains(node) && is_near(node)).collect(),
+        listed,
+        ready,
         backups_are_overdue: false,
         members,
-    })
+    };
+    Some((facts, layout))
+}
+
+fn disks(shared: &Shared, facts: &Facts) -> Disks {
+    let size = |node: Member| {
+        let peer = shared.peers.get(node);
+        let told = peer.is_reached().then_some(peer.report.disk_mib);
+        if node == shared.me { Some(shared.host.file_share().disk_mib) } else { told }.filter(|mib| *mib > 0)
+    };
+    let is_away = |node: &Member| {
+        shared.silence(*node).unwrap_or_else(|| shared.started.elapsed()) >= ms(limits::CLUSTER_FILES_AWAY_MS_MAX)
+    };
+    Disks {
+        sizes: facts.listed.iter().filter_map(|node| Some((*node, size(*node)?))).collect(),
+        away: facts.listed.iter().copied().filter(is_away).collect(),
+    }
 }
 
 /// Whether the leader is outside the preferred zone, and a voter there could lead.
@@ -43,7 +79,12 @@ pub(crate) async fn run(shared: Arc<Shared>, engine: Arc<Engine>) {
             continue;
         }
         let _changing = shared.changing.lock().await;
-        let Some(mut facts) = facts(&shared, &engine).await else { continue };
+        let Some((mut facts, current)) = facts(&shared, &engine).await else { continue };
+        let fitted = layout::fitted(&current, &facts, &disks(&shared, &facts));
+        // The next step depends on where the files are to be.
+        if fitted != *current && shared.write_layout(fitted).await.is_ok() {
+            continue;
+        }
         if facts.members.seats.iter().any(|seat| seat.backups && shared.is_fit(seat.number as Member)) {
             backups_fit_at = Instant::now();
         }
@@ -84,21 +125,65 @@ pub(crate) async fn carry_out(shared: &Shared, engine: &Engine, order: &Order) -
     }
     let nodes = order.nodes.iter().copied().map(number).collect::<Result<Vec<_>, _>>()?;
     let _changing = shared.changing.lock().await;
-    let facts = facts(shared, engine).await.ok_or(OrderRefusal::NoLeader)?;
+    shared.refresh().await;
+    let (facts, current) = facts(shared, engine).await.ok_or(OrderRefusal::NoLeader)?;
+    let (mut layout, all) = ((*current).clone(), layout::with_replicas(facts.members.clone(), &current));
+    let (replicas, others): (Vec<Member>, Vec<Member>) =
+        nodes.iter().partition(|node| current.replica(**node).is_some());
     let change = match order {
-        Order { zone: Some(zone), .. } => placement::set_zone(&facts.members, &nodes, zone),
-        Order { preferred_zone: Some(zone), .. } => placement::prefer_zone(&facts.members, zone),
+        Order { zone: Some(zone), .. } => placement::set_zone(&all, &nodes, zone)?,
+        Order { preferred_zone: Some(zone), .. } => placement::prefer_zone(&all, zone)?,
         Order { drained: Some(drained), .. } => {
-            placement::set_drained(&facts.members, &nodes, *drained, |node| shared.can_serve(&facts.members, node))
+            placement::set_drained(&all, &nodes, *drained, |node| shared.can_serve(&all, node))?
         }
-        _ => facts.mark(&nodes, order.leaving()),
+        Order { copies: Some(_), .. } | Order { joins_as_replica: Some(_), .. } | Order { follows: true, .. } => {
+            change_layout(&mut layout, order, &all)?;
+            return shared.write_layout(layout::fitted(&layout, &facts, &disks(shared, &facts))).await;
+        }
+        _ if !replicas.is_empty() && order.leaving() != Leaving::Removed => return Err(OrderRefusal::Replica),
+        _ => {
+            let change = facts.mark(&others, order.leaving())?;
+            for replica in replicas {
+                shared.host.retire(replica).await;
+                shared.host.is_retired(replica).then_some(()).ok_or(OrderRefusal::NoLeader)?;
+            }
+            change
+        }
     };
-    engine.change(change?).await.map_err(|_| OrderRefusal::NoLeader)
+    let Change::Seats(mut seats) = change else { return Ok(()) };
+    for replica in &mut layout.replicas {
+        if let Some(place) = seats.iter().position(|seat| seat.number == replica.number) {
+            *replica = seats.remove(place);
+        }
+    }
+    if layout != *current {
+        shared.write_layout(layout).await?;
+    }
+    if seats.is_empty() {
+        Ok(())
+    } else {
+        engine.change(Change::Seats(seats)).await.map_err(|_| OrderRefusal::NoLeader)
+    }
+}
+
+/// Carries out an order that is about the layout alone. `all` has every member.
+fn change_layout(layout: &mut ClusterLayout, order: &Order, all: &Cluster) -> Result<(), OrderRefusal> {
+    layout.copies_wanted = order.copies.unwrap_or(layout.copies_wanted);
+    let is_member = |number: u32| all.seats.iter().any(|seat| seat.number == number);
+    for node in order.nodes.iter().map(|node| *node as Member) {
+        match order.joins_as_replica {
+            Some(false) => layout.replicas.retain(|seat| seat.number != u32::from(node)),
+            None if !is_member(node.into()) => return Err(OrderRefusal::NotFound),
+            None if layout.replica(node).is_none() => return Err(OrderRefusal::NoReplica),
+            _ => layout::set_upstreams(layout, (node, &order.upstreams), is_member)?,
+        }
+    }
+    Ok(())
 }
 
 /// Hands the leadership to this voter, or to the fittest, and waits until it has it.
 pub(crate) async fn transfer(shared: &Shared, engine: &Engine, to: Option<Member>) -> Result<(), OrderRefusal> {
-    let members = engine.view().members;
+    let members = shared.view().members;
     if to == Some(shared.me) {
         return Ok(());
     }

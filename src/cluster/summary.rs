@@ -1,8 +1,10 @@
 //! The status of the cluster, and its one sentence.
 
+use holdfast_core::cluster::COPIES_ALL;
 use holdfast_core::failover::{Epoch, Member};
 
 use crate::engine::EngineView;
+use crate::layout::copies;
 use crate::membership::{majority, voters};
 use crate::placement::{majority_zone, preferred_zone};
 use crate::service::Shared;
@@ -11,56 +13,78 @@ use crate::{ClusterCondition, ClusterNode, ClusterStatus, NodeTrouble};
 
 impl Shared {
     pub(crate) fn status(&self, view: &EngineView) -> ClusterStatus {
-        let nodes = self.nodes(view);
+        let (nodes, layout) = (self.nodes(view), self.layout());
         let voting = voters(&view.members).len();
-        let counts = |wanted: fn(Option<NodeTrouble>) -> bool| {
-            nodes.iter().filter(|node| node.voter && wanted(node.trouble)).count()
-        };
-        let reachable = counts(|trouble| !matches!(trouble, Some(NodeTrouble::Unreachable | NodeTrouble::RolledBack)));
-        let fit = counts(is_fit);
-        let tolerated = fit.saturating_sub(majority(voting));
-        let is_voter = nodes.iter().any(|node| node.this && node.voter);
-        let is_current = self.relay.barriers.is_current();
-        let (condition, summary) = if let Some(reason) = self.refusal() {
-            (ClusterCondition::Refused, format!("Refused: this node takes no part because {reason}."))
-        } else if !is_voter && !is_current && (voting == 0 || reachable >= majority(voting)) {
-            (
-                ClusterCondition::Joining,
-                "Joining: this node is receiving the cluster's data, and serves once it is in sync.".to_owned(),
-            )
-        } else if reachable < majority(voting) {
-            let (verb, needed) = (if reachable == 1 { "is" } else { "are" }, majority(voting));
-            (
-                ClusterCondition::ReadOnly,
-                format!("Read only: {reachable} of {voting} nodes {verb} reachable, {needed} are needed."),
-            )
-        } else if counts(|trouble| trouble == Some(NodeTrouble::DiskFull)) >= majority(voting) {
-            (ClusterCondition::ReadOnly, "Read only: the disks of a majority of the nodes are full.".to_owned())
-        } else if fit == 0 || (view.leader.is_none() && !is_current) {
-            (ClusterCondition::ReadOnly, "Read only: the nodes have not elected a leader yet.".to_owned())
-        } else if voting > 1 && counts(|trouble| trouble.is_none()) == voting && view.members.voters.len() == 1 {
-            let any = if tolerated == 1 { "one" } else { "two" };
-            (
-                ClusterCondition::Protected,
-                format!("Protected: {voting} of {voting} nodes are in sync, and any {any} may fail."),
-            )
-        } else {
-            (ClusterCondition::Exposed, format!("Exposed: {}.", exposure(&nodes, voting, tolerated)))
-        };
-        let exposed_since_ms = self.health.lock().exposed_since_ms.unwrap_or_else(|| self.host.now_ms());
-        ClusterStatus {
-            condition,
-            summary,
+        let mut status = ClusterStatus {
+            condition: ClusterCondition::Exposed,
+            summary: String::new(),
             member: self.me,
             serves: self.node.serves(),
-            leader: view.leader.filter(|_| reachable >= majority(voting)),
+            leader: view.leader.filter(|_| self.has_quorum(&nodes, voting)),
             term: Epoch(view.epoch).number(),
-            tolerated_failures: tolerated as u32,
-            exposed_since_ms: (condition != ClusterCondition::Protected).then_some(exposed_since_ms),
+            tolerated_failures: count(&nodes, is_fit).saturating_sub(majority(voting)) as u32,
+            exposed_since_ms: None,
             changing: view.members.voters.len() > 1 || !view.members_are_committed,
             preferred_zone: preferred_zone(&view.members).map(str::to_owned),
             majority_zone: majority_zone(&view.members).map(str::to_owned),
+            disks_full: count(&nodes, |trouble| trouble == Some(NodeTrouble::DiskFull)) >= majority(voting),
+            file_copies: layout.copies,
+            file_copies_wanted: match layout.copies_wanted {
+                0 => "majority".to_owned(),
+                COPIES_ALL => "all".to_owned(),
+                number => number.to_string(),
+            },
             nodes,
+        };
+        (status.condition, status.summary) = self.condition(view, &status);
+        let since_ms = self.health.lock().exposed_since_ms.unwrap_or_else(|| self.host.now_ms());
+        status.exposed_since_ms = (status.condition != ClusterCondition::Protected).then_some(since_ms);
+        status
+    }
+
+    /// A read replica needs only its upstream.
+    fn has_quorum(&self, nodes: &[ClusterNode], voting: usize) -> bool {
+        count(nodes, is_reachable) >= majority(voting) || self.is_replica && self.relay.barriers.is_current()
+    }
+
+    fn condition(&self, view: &EngineView, status: &ClusterStatus) -> (ClusterCondition, String) {
+        let (nodes, layout, tolerated) = (&status.nodes, self.layout(), status.tolerated_failures);
+        let voting = voters(&view.members).len();
+        let (is_current, has_quorum) = (self.relay.barriers.is_current(), self.has_quorum(nodes, voting));
+        let is_voter = nodes.iter().any(|node| node.this && node.voter);
+        let is_needed = |node: &&ClusterNode| node.voter || layout.holder(node.number).is_some();
+        let is_whole = nodes.iter().filter(is_needed).all(|node| node.trouble.is_none());
+        let read_only = |why: &str| (ClusterCondition::ReadOnly, format!("Read only: {why}."));
+        if let Some(reason) = self.refusal() {
+            (ClusterCondition::Refused, format!("Refused: this node takes no part because {reason}."))
+        } else if !is_voter && !is_current && (voting == 0 || has_quorum) {
+            let is_cut_off = self.is_replica && voting > 0 && self.upstream().is_none();
+            let text = if is_cut_off {
+                "Joining: none of this replica's upstreams responds, and it serves again once one does."
+            } else {
+                "Joining: this node is receiving the cluster's data, and passes requests to another until it is in sync."
+            };
+            (ClusterCondition::Joining, text.to_owned())
+        } else if !has_quorum {
+            let (reachable, needed) = (count(nodes, is_reachable), majority(voting));
+            let verb = if reachable == 1 { "is" } else { "are" };
+            read_only(&format!("{reachable} of {voting} nodes {verb} reachable, {needed} are needed"))
+        } else if status.disks_full {
+            read_only("the disks of a majority of the nodes are full")
+        } else if (count(nodes, is_fit) == 0 && !self.is_replica) || (view.leader.is_none() && !is_current) {
+            read_only("the nodes have not elected a leader yet")
+        } else if voting > 1
+            && is_whole
+            && view.members.voters.len() == 1
+            && layout.copies == copies(&layout, &view.members)
+        {
+            let any = if tolerated == 1 { "one" } else { "two" };
+            let files = if layout.copies <= tolerated { "; files have only two copies" } else { "" };
+            let text = format!("Protected: {voting} of {voting} nodes are in sync, and any {any} may fail{files}.");
+            (ClusterCondition::Protected, text)
+        } else {
+            let troubled = nodes.iter().filter(|node| is_needed(node) || voting == 1 && !node.replica);
+            (ClusterCondition::Exposed, format!("Exposed: {}.", exposure(status, troubled, voting)))
         }
     }
 
@@ -74,6 +98,7 @@ impl Shared {
         let (listed, voters) = (self.host.members(), voters(&view.members));
         let mut numbers = voters.clone();
         numbers.extend(listed.iter().map(|one| one.number));
+        let layout = self.layout();
         let node = |number: Member| {
             let seat = view.members.seat(number);
             let (listed, peer, this) =
@@ -85,13 +110,18 @@ impl Shared {
                 client_url: listed.map(|one| one.client_url.clone()).unwrap_or_default(),
                 this,
                 voter: voters.contains(&number),
+                replica: report.is_replica || layout.replica(number).is_some(),
+                upstreams: seat.iter().flat_map(|seat| &seat.upstreams).map(|node| *node as Member).collect(),
+                upstream: report.path.first().map(|node| *node as Member),
                 leaving: listed.is_none() || seat.is_some_and(|seat| seat.leaving != 0),
                 makes_backups: seat.is_some_and(|seat| seat.backups),
                 zone: seat.map(|seat| seat.zone.clone()).filter(|zone| !zone.is_empty()),
                 drained: seat.is_some_and(|seat| seat.drained),
                 trouble: self.trouble_of(number),
-                heard_ms_ago: if this { Some(0) } else { peer.heard.map(|at| at.elapsed().as_millis() as u64) },
+                heard_ms_ago: self.silence(number).map(|silence| silence.as_millis() as u64),
                 applied_index: report.applied,
+                files: report.files,
+                file_bytes: report.file_bytes,
                 files_missing: report.files_missing,
                 connections: report.connections,
                 version: listed.map(|one| one.version.clone()).unwrap_or_default(),
@@ -101,13 +131,22 @@ impl Shared {
     }
 }
 
-/// What is wrong, and what another failure would mean.
-fn exposure(nodes: &[ClusterNode], voting: usize, tolerated: usize) -> String {
-    let troubled = nodes.iter().filter(|node| node.voter || voting == 1);
+/// Counts the voters whose trouble is as wanted.
+fn count(nodes: &[ClusterNode], wanted: impl Fn(Option<NodeTrouble>) -> bool) -> usize {
+    nodes.iter().filter(|node| node.voter && wanted(node.trouble)).count()
+}
+
+const fn is_reachable(trouble: Option<NodeTrouble>) -> bool {
+    !matches!(trouble, Some(NodeTrouble::Unreachable | NodeTrouble::RolledBack))
+}
+
+/// What is wrong with these nodes, and what another failure would mean.
+fn exposure<'a>(status: &ClusterStatus, troubled: impl Iterator<Item = &'a ClusterNode>, voting: usize) -> String {
+    let (nodes, tolerated) = (&status.nodes, status.tolerated_failures);
     let mut clauses: Vec<String> =
         troubled.filter_map(|node| Some(format!("node {} {}", node.number, phrase(node, node.trouble?)))).collect();
     if voting == 1 {
-        let advice = match 3_usize.saturating_sub(nodes.iter().filter(|node| !node.leaving).count()) {
+        let advice = match 3_usize.saturating_sub(nodes.iter().filter(|node| !node.leaving && !node.replica).count()) {
             0 => "the others vote once they are in sync",
             1 => "add one more node with `holdfast cluster invite`",
             _ => "add two nodes with `holdfast cluster invite`",
@@ -120,7 +159,7 @@ fn exposure(nodes: &[ClusterNode], voting: usize, tolerated: usize) -> String {
     }
     let is_only_files = nodes.iter().all(|node| !node.voter || is_fit(node.trouble));
     let outlook = match tolerated {
-        _ if is_only_files => "all messages are on every node",
+        _ if is_only_files => "all messages are safe, but some files have too few copies",
         0 => "one more failure stops writing",
         _ => "one more node may fail",
     };

@@ -30,6 +30,9 @@ pub struct Ballot {
     /// Why the others refuse this node for good; empty: they do not.
     #[prost(string, tag = "6")]
     pub refused: String,
+    /// The node is a read replica: it never votes.
+    #[prost(bool, tag = "7")]
+    pub replica: bool,
 }
 
 /// The file, and what it holds.

@@ -17,7 +17,7 @@ use crate::NodeTrouble;
 pub(crate) struct Frame {
     #[prost(uint64, tag = "1")]
     pub(crate) id: u64,
-    #[prost(oneof = "Body", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17")]
+    #[prost(oneof = "Body", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19")]
     pub(crate) body: Option<Body>,
 }
 
@@ -62,6 +62,12 @@ pub(crate) enum Body {
     /// The answer to anything else: 0, or the number of an `OrderRefusal`.
     #[prost(int32, tag = "17")]
     Outcome(i32),
+    /// A read replica asks for committed records. They come as `Append`; an `Outcome` says that only a snapshot helps.
+    #[prost(message, tag = "18")]
+    Follow(Follow),
+    /// `AskReadIndex` on its way from a read replica to the leader, with the hops that it has taken.
+    #[prost(uint32, tag = "19")]
+    RelayReadIndex(u32),
 }
 
 /// A record's place in the log. Positions are ordered as Raft orders logs: by epoch, then by index.
@@ -144,6 +150,15 @@ pub(crate) struct Record {
     payload: Bytes,
 }
 
+/// The end of a read replica's log.
+#[derive(Clone, PartialEq, prost::Message)]
+pub(crate) struct Follow {
+    #[prost(uint64, tag = "1")]
+    pub(crate) index: u64,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub(crate) chain: Bytes,
+}
+
 /// A request for a vote.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 pub(crate) struct Canvass {
@@ -185,6 +200,9 @@ pub(crate) struct Forward {
     pub(crate) epoch: u64,
     #[prost(message, repeated, tag = "2")]
     pub(crate) commands: Vec<Ticketed>,
+    /// The read replica whose commands they are; 0: they are the sender's, and it is no replica.
+    #[prost(uint32, tag = "3")]
+    pub(crate) replica: u32,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -217,6 +235,21 @@ pub(crate) struct Report {
     pub(crate) chain: Bytes,
     #[prost(uint64, tag = "7")]
     pub(crate) connections: u64,
+    /// Of a read replica: its upstream, that one's, and so on to a voter or learner. Empty: it has none.
+    #[prost(uint32, repeated, tag = "8")]
+    pub(crate) path: Vec<u32>,
+    /// The version of the layout that `trouble` and `files_missing` refer to.
+    #[prost(uint64, tag = "9")]
+    pub(crate) layout: u64,
+    #[prost(uint64, tag = "10")]
+    pub(crate) disk_mib: u64,
+    /// Its share of the files.
+    #[prost(uint64, tag = "11")]
+    pub(crate) files: u64,
+    #[prost(uint64, tag = "12")]
+    pub(crate) file_bytes: u64,
+    #[prost(bool, tag = "13")]
+    pub(crate) is_replica: bool,
 }
 
 /// What an operator asks of the leader: the first of the optional fields that is set, or else to mark `nodes` as leaving.
@@ -235,6 +268,17 @@ pub(crate) struct Order {
     pub(crate) preferred_zone: Option<String>,
     #[prost(bool, optional, tag = "6")]
     pub(crate) drained: Option<bool>,
+    #[prost(uint32, optional, tag = "7")]
+    pub(crate) copies: Option<u32>,
+    /// Whether the member that is about to get this number is a read replica.
+    #[prost(bool, optional, tag = "8")]
+    pub(crate) joins_as_replica: Option<bool>,
+    /// Sets the upstreams of a read replica.
+    #[prost(bool, tag = "9")]
+    pub(crate) follows: bool,
+    /// For the last two.
+    #[prost(uint32, repeated, tag = "10")]
+    pub(crate) upstreams: Vec<u32>,
 }
 
 impl Order {

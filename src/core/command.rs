@@ -44,6 +44,7 @@ pub use crate::chat::transcripts::commands::SendTranscript;
 pub use crate::chat::users::commands::{CreateSession, NewUser, RevokeSession, SetPassword, SetUp, UpdateUser};
 pub use crate::chat::webhooks::commands::{CreateWebhook, UpdateWebhook};
 pub use crate::chat::welcome::commands::UpdateWelcome;
+pub use crate::cluster::UpdateCluster;
 pub use crate::updates::commands::{NoteUpdate, UpdateAct};
 pub use dated::{Dated, Via};
 pub use facts::{Facts, Late};
@@ -74,7 +75,7 @@ use super::ids::UserId;
 ///   (`UpdateSyslog`, `NoteSyslog`); newer rules within an epoch (`RaiseRules`); `CreateUsers::details` and `CreateUsers::repeatable`;
 ///   mentions of departments (`Calls::departments`); profile fields from a directory (`Told::title`, `department`, `phone`);
 ///   whole scheduled messages (`ScheduleMessage`, `UpdatePlan`, `SendPlan`); replies that are also sent to the channel (`SendAndCopy`);
-///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`.
+///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`; `UpdateCluster`.
 pub const LEVEL: u32 = 5;
 
 /// Who asked for a change.
@@ -132,7 +133,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166"
     )]
     pub command: Option<Command>,
 }
@@ -426,6 +427,9 @@ pub enum Command {
     /// Allow all members of an announcement channel to reply in threads. Level 5.
     #[prost(message, tag = "165")]
     AllowReplies(AllowReplies),
+    /// Change the layout or the rolling update of a cluster. Level 5.
+    #[prost(message, tag = "166")]
+    UpdateCluster(UpdateCluster),
 }
 
 /// Make a private, public or announcement channel. The actor becomes its manager.

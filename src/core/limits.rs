@@ -136,8 +136,8 @@ pub const HEARD_FORGOTTEN_AT_ONCE: usize = 1_000;
 
 /// Data nodes of a pair: the protocol is for two.
 pub const PAIR_DATA_MEMBERS_MAX: usize = 2;
-/// Nodes of a cluster: five voters, and two learners that are about to replace some of them.
-pub const CLUSTER_NODES_MAX: usize = 7;
+/// Nodes of a cluster: five voters, two learners that are about to replace some of them, and five read replicas.
+pub const CLUSTER_NODES_MAX: usize = 12;
 /// Witnesses of a pair: a third vote decides, a fourth would tie.
 pub const PAIR_WITNESSES_MAX: usize = 1;
 /// A member's number: ids have 10 bits for the node that made them.

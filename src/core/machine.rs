@@ -213,6 +213,7 @@ impl Machine {
             Command::NoteAudit(c) => audit_log::note(ctx, c),
             Command::UpdateSyslog(c) => audit_log::update_syslog(ctx, c),
             Command::NoteSyslog(c) => audit_log::note_syslog(ctx, *c),
+            Command::UpdateCluster(c) => cluster::update(ctx, c),
             Command::RaiseRules(c) => raise_rules(ctx, c.rules),
         }
     }

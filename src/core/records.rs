@@ -12,7 +12,7 @@ use prost::Message as _;
 
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::keys::{KeyBytes, LookupHash, Part};
-use super::rows::{Addition, Cluster, PlanContent, Transcript};
+use super::rows::{Addition, Cluster, ClusterLayout, PlanContent, Rollout, Transcript};
 use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
 use super::rows::{
     Audit, Backups, Blob, Bot, Channel, ChannelHead, ChannelMarks, ChatRules, Confirmed, Conflict, Draft, Earlier,
@@ -38,7 +38,7 @@ use super::rows::{Probe, ProbeV1};
 ///   outgoing webhooks and slash commands.
 /// - 4: the checklist of a restore; the last purge of deleted files; the syslog export; transcripts; additions to groups;
 ///   pinned replies; replies to announcements; the index of confirmation requests; the content of scheduled messages; copies of replies;
-///   the membership of a cluster.
+///   the membership, layout and rolling update of a cluster.
 pub const FORMAT: u32 = 4;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -476,6 +476,10 @@ records! {
     135 RepliesAllowed(channel: ChannelId) => Reference, Small, "replies_allowed", since 4;
     /// The Raft membership; absent: this is no cluster.
     136 Cluster => Cluster = 1, Small, "cluster", since 4;
+    /// The read replicas of a cluster, and where it keeps its files.
+    137 ClusterLayout => ClusterLayout = 1, Long, "cluster_layout", since 4;
+    /// The latest rolling update of a cluster.
+    138 Rollout => Rollout = 1, Long, "rollout", since 4;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 4;

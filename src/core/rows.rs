@@ -32,7 +32,7 @@ pub use crate::chat::suspensions::row::Suspension;
 pub use crate::chat::threads::row::{Following, Thread};
 pub use crate::chat::transcripts::row::{Transcript, TranscriptEntry};
 pub use crate::chat::webhooks::row::Webhook;
-pub use crate::cluster::Cluster;
+pub use crate::cluster::{Cluster, ClusterLayout, Rollout};
 pub use crate::pair::row::{
     Conflict, ConflictKind, ConflictState, Pair, PairMember, PairMemberKind, PairTimings, TailMark,
 };

@@ -16,6 +16,7 @@ pub fn every_row() -> Vec<Sample> {
         samples_of_moderation(),
         samples_of_signing_in(),
         samples_of_notices(),
+        samples_of_clusters(),
         samples_of_format_4(),
     ]
     .concat()
@@ -287,7 +288,6 @@ fn samples_of_format_3() -> Vec<Sample> {
         rows::FileRules { version: 2, file_bytes_max: 1, person_bytes_max: 2, all_bytes_max: 3, strip_originals: true };
     vec![
         ("rules", Key::Rules, rows::Rules { level: 2 }.into()),
-        ("cluster", Key::Cluster, cluster().into()),
         ("welcome", Key::Welcome, welcome.into()),
         ("files", Key::Files(ChannelId(8), 300), rows::Files { files: vec![file] }.into()),
         ("blob", Key::Blob([7; 16]), rows::Blob { hash: vec![7; 32].into(), bytes: 300, uses: 2 }.into()),
@@ -485,6 +485,40 @@ fn plan_content() -> rows::PlanContent {
 
 fn card_text() -> rows::CardText {
     rows::CardText { field: 2, text: "港务部".to_owned(), changed_ms: 4 }
+}
+
+fn samples_of_clusters() -> Vec<Sample> {
+    vec![
+        ("cluster", Key::Cluster, cluster().into()),
+        ("cluster_layout", Key::ClusterLayout, cluster_layout().into()),
+        ("rollout", Key::Rollout, rollout().into()),
+    ]
+}
+
+fn cluster_layout() -> rows::ClusterLayout {
+    use crate::cluster::{ClusterSeat, FileHolder};
+    let holders = vec![FileHolder { number: 1, zone: "east".into(), weight: 500 }];
+    let replicas = vec![ClusterSeat { number: 4, upstreams: vec![5, 1], ..ClusterSeat::default() }];
+    rows::ClusterLayout { version: 3, copies_wanted: 2, copies: 1, holders, replicas }
+}
+
+fn rollout() -> rows::Rollout {
+    rows::Rollout {
+        version: 3,
+        phase: 4,
+        started_ms: 5,
+        from: "0.2.0".into(),
+        to: "0.3.0".into(),
+        bundle: vec![7; 32].into(),
+        allow_downgrade: true,
+        backup: true,
+        turn: 2,
+        turn_ms: 6,
+        begun: vec![3, 2],
+        cancelled: true,
+        error_code: "update_not_ready".into(),
+        error: "it exited".into(),
+    }
 }
 
 fn cluster() -> rows::Cluster {

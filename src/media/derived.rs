@@ -75,6 +75,9 @@ pub enum DocumentError {
 /// A preview: its file and its media type.
 pub type Preview = (PathBuf, String);
 
+/// The folder of texts that came from other nodes.
+const REMOTE_TEXTS: &str = "remote";
+
 /// The folder, and who looks into contents.
 #[derive(Clone, Debug)]
 pub struct Derived {
@@ -83,6 +86,13 @@ pub struct Derived {
     blobs: BlobStore,
     /// Held while the cache of documents changes.
     caching: Arc<Mutex<()>>,
+    remote: Arc<std::sync::OnceLock<Box<dyn RemoteTexts>>>,
+}
+
+/// The other nodes of a cluster, for the texts of contents that only they hold.
+pub trait RemoteTexts: std::fmt::Debug + Send + Sync {
+    /// The text inside a content, empty if it has none. `None`: no other node has told it.
+    fn text(&self, hash: BlobHash, name: String) -> std::pin::Pin<Box<dyn Future<Output = Option<Vec<u8>>> + Send>>;
 }
 
 impl Derived {
@@ -94,7 +104,7 @@ impl Derived {
         create_private_dir(&root)?;
         let program = PathBuf::from("/proc/self/exe");
         let media = Media::open(MediaOptions { folder: root.join("tmp"), at_once: limits::MEDIA_AT_ONCE, program })?;
-        Ok(Self { root, media, blobs, caching: Arc::default() })
+        Ok(Self { root, media, blobs, caching: Arc::default(), remote: Arc::default() })
     }
 
     fn path(&self, hash: &BlobHash, end: &str) -> PathBuf {
@@ -212,9 +222,42 @@ impl Derived {
         write_private(path, &[json, &[DOCUMENT_VERSION]].concat())
     }
 
+    /// Says where the texts of contents that are not here come from. Counts once.
+    pub fn set_remote(&self, remote: Box<dyn RemoteTexts>) {
+        drop(self.remote.set(remote));
+    }
+
+    fn remote_text_path(&self, hash: &BlobHash) -> PathBuf {
+        self.root.join(REMOTE_TEXTS).join(hash.to_string())
+    }
+
+    /// Makes [`text`](Self::text) known if it can: from the content, or else from a node that has it.
+    pub async fn read_text(&self, hash: BlobHash, name: &str) {
+        self.look(hash, name).await;
+        let Some(remote) = self.remote.get().filter(|_| self.text(&hash).is_err()) else { return };
+        let (Some(text), path) = (remote.text(hash, name.to_owned()).await, self.remote_text_path(&hash)) else {
+            return;
+        };
+        let folder = self.root.join(REMOTE_TEXTS);
+        let kept =
+            tokio::task::spawn_blocking(move || create_private_dir(&folder).and_then(|()| write_private(&path, &text)));
+        if let Err(error) = kept.await.map_err(io::Error::other).flatten() {
+            tracing::warn!(%error, "the text of a file could not be kept");
+        }
+    }
+
+    /// The contents whose texts came from other nodes.
+    pub fn remote_texts(&self) -> impl Iterator<Item = BlobHash> + use<> {
+        let entries = fs::read_dir(self.root.join(REMOTE_TEXTS)).into_iter().flatten().flatten();
+        entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+    }
+
     /// The text inside. `Err`: nobody has looked into it yet.
     pub fn text(&self, hash: &BlobHash) -> Result<Option<String>, NotLooked> {
-        let known = self.known(hash).ok_or(NotLooked)?;
+        let Some(known) = self.known(hash) else {
+            let text = fs::read_to_string(self.remote_text_path(hash)).map_err(|_| NotLooked)?;
+            return Ok(Some(text).filter(|text| !text.is_empty()));
+        };
         Ok(if known.has_text { fs::read_to_string(self.path(hash, "txt")).ok() } else { None })
     }
 
@@ -227,7 +270,7 @@ impl Derived {
         {
             remove_durably(&self.path(hash, end))?;
         }
-        Ok(())
+        remove_durably(&self.remote_text_path(hash))
     }
 }
 

@@ -98,8 +98,13 @@ async fn fetch_all(
     if !node.is_clustered() {
         files::fetch_missing(context, active, at_work).await?;
     }
-    let verified = place.clone();
-    blocking(context, move || snapshot::verify_snapshot(&verified)).await.map_err(here)?;
+    let own = context.place.clone();
+    // A node of a cluster passes requests through meanwhile, so its restart must be short.
+    if node.is_clustered() && !node.is_inline() {
+        blocking(context, move || rejoin::prepare_state(&own, &place)).await.map_err(here)?;
+    } else {
+        blocking(context, move || snapshot::verify_snapshot(&place)).await.map_err(here)?;
+    }
     finish(context, node, &offered).map_err(here)
 }
 

@@ -149,8 +149,10 @@ pub(super) struct Context {
     pub(super) copies: super::copies::Copies,
     /// Set on a node of a cluster, whose driver does not run.
     pub(super) cluster: OnceLock<holdfast_cluster::Cluster>,
-    /// In a cluster: the files that this node lacks.
-    pub(super) cluster_files: Arc<super::cluster::files::ClusterFiles>,
+    /// In a cluster: this node's share of the files.
+    pub(super) cluster_files: Arc<super::cluster::share::ClusterFiles>,
+    /// Takes the tunnels that other nodes open, once this node serves HTTP.
+    pub(super) tunnels: OnceLock<tokio::sync::mpsc::Sender<super::tunnel::Tunnel>>,
     /// One snapshot is made at a time.
     pub(super) snapshots: tokio::sync::Mutex<()>,
     pub(super) restarts: watch::Sender<Option<Restart>>,

@@ -213,8 +213,11 @@ impl Desk {
         claimed.filter(|member| !(self.node.is_clustered() && is_alive(member))).map(u32::from)
     }
 
-    /// Lets a machine in that held a valid token.
-    async fn let_in(&self, new: NewMember) -> Result<Admitted, DeskError> {
+    /// Lets a machine in that held a valid token; with `upstreams`, as a read replica.
+    async fn let_in(&self, new: NewMember, upstreams: Option<Vec<Member>>) -> Result<Admitted, DeskError> {
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.announce(new.member, upstreams.as_deref()).await?;
+        }
         let settings = self.context.settings.refresh(&self.node).map_err(DeskError::failed)?;
         let mut update = settings.to_update();
         let retired = self.retired_by(new.retired_member);
@@ -233,14 +236,14 @@ impl Desk {
             level: new.level,
         });
         let settings = self.update(Actor::system(), update).await?;
-        let kind = self.name_of(new.kind);
+        let kind = if upstreams.is_some() { "read replica" } else { self.name_of(new.kind) };
         self.note(PairEvent::Joined, (new.member, format!("{} as {kind}, version {}", new.name, new.version)));
         let tls_dir = self.context.place.data.join("tls");
         let web_ca = match new.kind {
             PairMemberKind::Data => Some(web_ca(&tls_dir)?),
             PairMemberKind::Witness => None,
         };
-        let mark = JoinMark { cluster: self.node.is_clustered() };
+        let mark = JoinMark { cluster: self.node.is_clustered(), replica: upstreams.is_some() };
         Ok(Admitted { settings: [settings.0.encode_to_vec(), mark.encode_to_vec()].concat().into(), web_ca })
     }
 
@@ -287,7 +290,11 @@ impl JoinDesk for Desk {
     }
 
     fn admit(&self, new: NewMember) -> BoxFuture<'_, Result<Admitted, Refused>> {
-        Box::pin(async move { self.let_in(new).await.map_err(|error| told(&error)) })
+        Box::pin(async move { self.let_in(new, None).await.map_err(|error| told(&error)) })
+    }
+
+    fn admit_replica(&self, new: NewMember, upstreams: Vec<Member>) -> BoxFuture<'_, Result<Admitted, Refused>> {
+        Box::pin(async move { self.let_in(new, Some(upstreams)).await.map_err(|error| told(&error)) })
     }
 }
 

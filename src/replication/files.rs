@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use holdfast_base::blobs::{BlobError, BlobHash, BlobStore};
 use holdfast_base::ops::work::{AtWork, WorkProgress};
 use holdfast_core::chat::files::content_key;
@@ -17,7 +18,8 @@ use holdfast_core::view::View as _;
 use holdfast_store::node::{Node, Role};
 
 use super::bootstrap::{Failed, blocking, here, in_parallel};
-use super::cluster::files::on_majority;
+use super::cluster::files::{on_holders, on_majority};
+use super::cluster::surplus;
 use super::context::Context;
 use super::link::{Link, LinkError};
 use super::quarantine;
@@ -62,7 +64,7 @@ impl Drop for Follows<'_> {
 
 impl Group {
     /// Waits until the other data node has these contents, too, as long as it follows this one. A node that nobody follows
-    /// acknowledges alone, files as well as texts. In a cluster it waits for a majority.
+    /// acknowledges alone, files as well as texts. In a cluster it waits for the holders of each.
     ///
     /// # Errors
     /// Why, for people, when it follows and does not take them.
@@ -74,12 +76,7 @@ impl Group {
             for blob in blobs {
                 self.fetch_file(*blob).await.then_some(()).ok_or("no node that responds has it")?;
             }
-            let blobs: Arc<[ListedBlob]> = blobs.into();
-            let ask = move |context: Arc<Context>, member| {
-                let blobs = blobs.clone();
-                async move { ask_to_take(&context, member, &blobs).await }
-            };
-            return on_majority(&self.context, cluster, ask).await;
+            return try_join_all(blobs.iter().map(|blob| on_holders(&self.context, cluster, *blob))).await.map(drop);
         }
         self.while_followed(|member| ask_to_take(&self.context, member, blobs)).await.map(drop)
     }
@@ -159,7 +156,7 @@ pub(super) const TAKE_PATIENCE: Duration = Duration::from_secs(limits::FILE_TAKE
 /// Before it is asked again.
 const TAKE_AGAIN: Duration = Duration::from_millis(200);
 
-async fn ask_to_take(context: &Context, member: Member, blobs: &[ListedBlob]) -> Result<(), LinkError> {
+pub(super) async fn ask_to_take(context: &Context, member: Member, blobs: &[ListedBlob]) -> Result<(), LinkError> {
     let (_, mut link) = context.dial(member, Class::Blob).await?;
     for blob in blobs {
         hand_over(context, &mut link, *blob).await?.then_some(()).ok_or(LinkError::Closed)?;
@@ -249,9 +246,19 @@ pub(super) async fn fetch_all(
 
 /// `false`: the other node does not have it.
 pub(super) async fn fetch_blob(context: &Context, link: &mut Link, blob: ListedBlob) -> Result<bool, Failed> {
+    fetch_into(context, link, blob, &context.blobs).await
+}
+
+/// The same into any store.
+pub(super) async fn fetch_into(
+    context: &Context,
+    link: &mut Link,
+    blob: ListedBlob,
+    store: &BlobStore,
+) -> Result<bool, Failed> {
     link.sender().send(&BlobMessage::Get { hash: blob.hash, offset: 0 }).await?;
     // Heartbeats and the health check share this thread, so every write, and removing an unfinished file, happens elsewhere.
-    let blobs = context.blobs.clone();
+    let blobs = store.clone();
     let mut writer = blocking(context, move || blobs.writer(blob.size)).await.map_err(here)?;
     let mut expected = 0;
     loop {
@@ -276,7 +283,7 @@ pub(super) async fn fetch_blob(context: &Context, link: &mut Link, blob: ListedB
     if stored.hash == blob.hash {
         return Ok(true);
     }
-    let blobs = context.blobs.clone();
+    let blobs = store.clone();
     blocking(context, move || blobs.remove(&stored.hash)).await.map_err(here)?;
     Err(here(format!("blob {} arrived with another content", blob.hash)))
 }
@@ -316,6 +323,12 @@ pub(super) async fn serve(
                 let node = node.clone();
                 let deleted = blocking(context, move || deleted_of(&node, (index, chain), blobs)).await;
                 link.sender().send(&BlobMessage::Blobs(deleted)).await?;
+            }
+            BlobMessage::Verify { blob, layout } => {
+                let (is_whole, hash) = (surplus::vouches_for(context, blob, layout).await, blob.hash);
+                link.sender()
+                    .send(&if is_whole { BlobMessage::Taken { hash } } else { BlobMessage::Unknown { hash } })
+                    .await?;
             }
             BlobMessage::Upload(upload) => uploads::take(context, &mut link, upload).await?,
             _ => {}

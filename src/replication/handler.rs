@@ -41,7 +41,8 @@ impl LinkHandler for Handler {
         let log = self.node.log();
         let last = log.last_durable_index();
         let settings = self.context.settings.latest();
-        let settings = (settings.version() > 0).then(|| settings.encode());
+        // They are for a witness, and those of a large cluster would not fit.
+        let settings = (settings.version() > 0 && !self.node.is_clustered()).then(|| settings.encode());
         Welcome { hello, first: if last == 0 { 0 } else { log.first_index() }, last, settings }
     }
 
@@ -82,6 +83,7 @@ impl LinkHandler for Handler {
                     Class::Salvage => salvage::serve(&context, &node, link).await,
                     Class::Jobs => jobs::serve(&context, link).await,
                     Class::Question => questions::serve(&context, link).await,
+                    Class::Tunnel => super::tunnel::serve(&context, link).await,
                     Class::Cluster => match context.cluster.get() {
                         Some(cluster) => Box::pin(cluster.serve(member, link)).await,
                         None => Box::pin(super::cluster::conversion::serve(&context, member, link)).await,

@@ -143,3 +143,14 @@ pub const FILE_SILENCE_SECONDS_MAX: u64 = 30;
 pub const CLUSTER_NODES_PROTECTED_MIN: usize = 3;
 /// Characters in the name of a zone.
 pub const CLUSTER_ZONE_CHARS_MAX: usize = 40;
+/// Milliseconds, plus the time at [`FILE_SLOW_BYTES_PER_MS`], after which the next node in rank stands in for a holder that has not
+/// stored a file yet.
+pub const FILE_STAND_IN_MS: u64 = 1_000;
+/// Bytes a millisecond below which a holder counts as slow.
+pub const FILE_SLOW_BYTES_PER_MS: u64 = 5_000;
+/// How much longer than copying a file the rebalancing rests after it, while people write.
+pub const FILE_REST_FACTOR: u32 = 3;
+/// Milliseconds that it rests at most.
+pub const FILE_REST_MS_MAX: u64 = 2_000;
+/// Milliseconds for which pages that were loaded from a removed node may talk to the others: 30 days.
+pub const FORMER_MEMBER_MS_MAX: u64 = 30 * 86_400_000;

@@ -328,6 +328,16 @@ fn swap_in(place: &Place, ready: BootstrapReady) -> Result<Option<String>, Rejoi
     Ok(told(&tails, |records, dir| format!("{records} records of the old log were moved to {dir}")))
 }
 
+/// Makes the state from a received snapshot beside the one in use, which verifies the snapshot too.
+pub(super) fn prepare_state(place: &Place, snapshot: &Path) -> Result<(), RejoinError> {
+    let state = place.bootstrap().join("state");
+    if state.exists() {
+        std::fs::remove_dir_all(&state).map_err(failed)?;
+    }
+    let options = Options::new(&place.bootstrap(), place.cluster, Arc::new(|_| {}));
+    Projection::open_from_snapshot(&options, snapshot).and_then(|opened| opened.projection.close()).map_err(failed)
+}
+
 /// Moves the received snapshot to the others and makes the state from it.
 fn install_state(place: &Place, index: u64) -> Result<(), RejoinError> {
     let name = format!("{index:020}");
@@ -347,6 +357,10 @@ fn install_state(place: &Place, index: u64) -> Result<(), RejoinError> {
     let state = place.data.join("state");
     if state.exists() {
         std::fs::remove_dir_all(&state).map_err(failed)?;
+    }
+    if holdfast_store::node::applied_on_disk(&place.bootstrap(), place.cluster) == index {
+        std::fs::rename(place.bootstrap().join("state"), &state).map_err(failed)?;
+        return sync_dir(&place.data).map_err(failed);
     }
     let opened = Projection::open_from_snapshot(&place.state_options(), &to).map_err(failed)?;
     opened.projection.close().map_err(failed)

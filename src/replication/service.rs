@@ -196,6 +196,7 @@ impl PairService {
             copies: Copies::default(),
             cluster: OnceLock::new(),
             cluster_files: Arc::default(),
+            tunnels: OnceLock::new(),
             snapshots: tokio::sync::Mutex::new(()),
             restarts: watch::Sender::new(None),
             ending: CancellationToken::new(),
@@ -290,7 +291,7 @@ impl PairRuntime {
         tasks.spawn(self.handler.group.desk.clone().keep_settings_true());
         if let Some(cluster) = context.cluster.get() {
             tasks.spawn(cluster::follow_settings(context.clone(), node.clone(), cluster.clone(), leads));
-            tasks.spawn(cluster::files::keep_complete(context.clone(), node.clone(), cluster.clone()));
+            tasks.spawn(cluster::share::keep_complete(context.clone(), node.clone(), cluster.clone()));
             tasks.spawn(cluster::conversion::complete(context.clone(), cluster.clone()));
         } else {
             tasks.spawn(room::watch(self.handler.group.clone()));

@@ -149,6 +149,7 @@ impl PairSettings {
 
 /// The settings, and the file they are kept in. Written by the log thread and the driver, read by all.
 pub struct SettingsCache {
+    pub(crate) former: crate::former::FormerMembers,
     path: PathBuf,
     latest: ArcSwap<PairSettings>,
     /// Held while the file and `latest` change: the log thread, the driver and requests come to it at the same moment.
@@ -169,7 +170,14 @@ impl SettingsCache {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => PairSettings::default(),
             Err(error) => return Err(error),
         };
-        Ok(Self { path, latest: ArcSwap::from_pointee(latest), writing: Mutex::new(()), ignores_state: false.into() })
+        let former = crate::former::FormerMembers::open(pair_dir);
+        Ok(Self {
+            former,
+            path,
+            latest: ArcSwap::from_pointee(latest),
+            writing: Mutex::new(()),
+            ignores_state: false.into(),
+        })
     }
 
     /// The newest settings known.
@@ -234,6 +242,7 @@ impl SettingsCache {
     }
 
     fn keep(&self, settings: PairSettings) -> std::io::Result<()> {
+        self.former.note(&self.latest(), &settings)?;
         write_private(&self.path, &settings.0.encode_to_vec())?;
         self.latest.store(Arc::new(settings));
         Ok(())

@@ -50,6 +50,11 @@ fn unsent_content(upload: &SharedUpload) -> Option<ListedBlob> {
     record.file.filter(|_| !record.sent).map(|file| ListedBlob { hash: file.hash, size: file.bytes })
 }
 
+/// The same if it goes along with the record. In a cluster every node gets the record, but only its holders get the content.
+fn content_to_share(context: &Context, upload: &SharedUpload) -> Option<ListedBlob> {
+    unsent_content(upload).filter(|_| context.cluster.get().is_none())
+}
+
 /// Tells whoever follows this node how its uploads stand, until it is dropped.
 pub(super) async fn share(context: Arc<Context>) {
     let copies = &context.copies;
@@ -152,7 +157,8 @@ pub(super) async fn tell_one(
         send_parts(context, link, (file, from.min(bytes)..bytes)).await?;
         at(link).await?;
     }
-    if let Some(blob) = upload.as_ref().and_then(unsent_content).filter(|blob| context.blobs.has(&blob.hash, blob.size))
+    if let Some(blob) = upload.as_ref().and_then(|upload| content_to_share(context, upload))
+        && context.blobs.has(&blob.hash, blob.size)
     {
         hand_over(context, link, blob).await?.then_some(()).ok_or(LinkError::Closed)?;
         link.receiver().set_silence_max(Some(context.silence_max()));
@@ -167,7 +173,7 @@ pub(super) async fn share_finished(context: &Context, member: Member, name: &str
     let Some(upload) = read_one(&context.blobs.uploads(), name).filter(|upload| upload.part.is_none()) else {
         return Ok(());
     };
-    let content = unsent_content(&upload);
+    let content = content_to_share(context, &upload);
     link.sender().send(&BlobMessage::Upload(upload)).await?;
     at(&mut link).await?;
     drop(order);

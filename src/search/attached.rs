@@ -103,7 +103,7 @@ impl Attachments {
                 self.news.notified().await;
                 continue;
             };
-            self.derived.look(one.hash, &one.name).await;
+            self.derived.read_text(one.hash, &one.name).await;
             one.tries += 1;
             if self.derived.text(&one.hash).is_ok() {
                 self.ready.lock().push(one.place);

@@ -11,6 +11,7 @@ use axum::extract::Request;
 use axum::http::uri::{Authority, PathAndQuery};
 use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
+use holdfast_api::pass_through::Tunnelled;
 use holdfast_api::{AtMachine, ClientAddress, ThroughProxy};
 use holdfast_base::ops::datadir::with_short_path;
 use holdfast_base::tls::ServerTls;
@@ -18,6 +19,7 @@ use holdfast_services::auth::shares::{Party, Pool, Shares};
 use holdfast_services::realtime::takeover::Takeover;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
+use hyper::upgrade::OnUpgrade;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream, UnixListener};
@@ -44,6 +46,8 @@ pub(super) struct Listener {
     router: Router,
     /// It is the admin socket's: whoever can open that is the operator.
     local: bool,
+    /// It serves a client of another node; with whether that came through a trusted proxy there.
+    tunnelled: Option<bool>,
     tls: Option<ServerTls>,
     shutdown: CancellationToken,
     trusted_proxies: Arc<[IpAddr]>,
@@ -62,6 +66,7 @@ impl Listener {
         Self {
             router,
             local: false,
+            tunnelled: None,
             tls: None,
             shutdown,
             trusted_proxies: admission.trusted_proxies.clone(),
@@ -125,6 +130,19 @@ impl Listener {
         }
     }
 
+    /// Serves a client that another node passes on, unless there are too many connections. Returns whether it does.
+    pub(super) fn serve_passed(&self, stream: OnUpgrade, (client, proxied): (IpAddr, bool)) -> bool {
+        let Ok(permit) = self.connections.clone().try_acquire_owned() else { return false };
+        let connection = Self { tunnelled: Some(proxied), ..self.clone() };
+        self.tasks.spawn(async move {
+            if let Ok(stream) = stream.await {
+                connection.serve_http(TokioIo::new(stream), client).await;
+            }
+            drop(permit);
+        });
+        true
+    }
+
     async fn serve_tcp(self, stream: TcpStream, peer: SocketAddr) {
         // A small frame must not wait for the answer to the one before.
         if stream.set_nodelay(true).is_err() {
@@ -155,15 +173,18 @@ impl Listener {
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let router = self.router.clone();
-        let local = self.local;
+        let (local, tunnelled) = (self.local, self.tunnelled);
         let peer = canonical(address);
-        let proxied = self.trusted_proxies.contains(&peer);
+        let proxied = tunnelled.is_none() && self.trusted_proxies.contains(&peer);
         let (take_over, mut taken_over) = tokio::sync::mpsc::channel(1);
         let service = hyper::service::service_fn(move |mut request: Request<Incoming>| {
             let client = if proxied { forwarded_for(request.headers()).unwrap_or(peer) } else { peer };
             request.extensions_mut().insert(ClientAddress(client));
-            if proxied {
+            if tunnelled.unwrap_or(proxied) {
                 request.extensions_mut().insert(ThroughProxy);
+            }
+            if tunnelled.is_some() {
+                request.extensions_mut().insert(Tunnelled);
             }
             if local {
                 request.extensions_mut().insert(AtMachine);

@@ -13,6 +13,7 @@ mod outgoing;
 mod pair;
 mod planned;
 mod run;
+mod tunnels;
 mod witness;
 
 use std::path::PathBuf;

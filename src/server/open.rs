@@ -95,6 +95,7 @@ impl Service {
             password_policy: options.password_policy,
             limiter: SignInLimiter::new(options.login_limits, gossip.clone()),
             gossip,
+            upstream: holdfast_api::pass_through::Upstream::default(),
             sends: Arc::new(SendLimiter::new(options.sends_per_second)),
             names: told.names,
             setup,

@@ -8,18 +8,18 @@ use holdfast_admin::maintenance::Upkeep;
 use holdfast_admin::maintenance::file_check::FileCheckParts;
 use holdfast_admin::statistics::Sources;
 use holdfast_admin::{AdminState, Routers, routers};
+use holdfast_api::pass_through::Upstream;
 use holdfast_api::{App, answer_questions, audit_notes};
 use holdfast_base::ops::durable_file::write_private;
 use holdfast_services::realtime::CloseReason;
 use holdfast_store::node::Role;
 use tokio_util::sync::CancellationToken;
 
-use super::addresses;
 use super::chores::chores;
 use super::listener::Listener;
 use super::open::keep_setup_link;
 use super::pair::hand_over;
-use super::{Ended, Service, ServiceError, failed};
+use super::{Ended, Service, ServiceError, addresses, failed, tunnels};
 use crate::limits;
 
 impl Service {
@@ -38,7 +38,14 @@ impl Service {
         let listener = Listener::new(public, stop_listening.clone(), &self.admission).with_tls(self.app.tls.clone());
         let operator = Listener::new(socket, stop_listening.clone(), &self.admission);
         let (tasks, operator_tasks) = (listener.tasks().clone(), operator.tasks().clone());
-        let accepting = [tokio::spawn(listener.run(self.listen)), tokio::spawn(operator.run_local(self.local))];
+        let config = &self.app.insight.loaded.config;
+        let accepting = [
+            tokio::spawn(tunnels::accept(self.app.app.clone(), listener.clone())),
+            tokio::spawn(Upstream::keep(self.app.app.clone(), config.pair.pass_through)),
+            tokio::spawn(self.app.files.clone().keep_cache(config.files.cache_mib.saturating_mul(1 << 20))),
+            tokio::spawn(listener.run(self.listen)),
+            tokio::spawn(operator.run_local(self.local)),
+        ];
         let chores = tokio::spawn(chores(self.app.clone()));
         let truth = tokio::spawn(addresses::keep_true(self.app.clone(), urls));
         let backups = tokio::spawn(self.app.backups.clone().run(self.app.stopping.clone()));
@@ -48,6 +55,7 @@ impl Service {
         let figures = tokio::spawn(keep_figures(&self.app));
         let search = tokio::spawn(keep_search(&self.app));
         tokio::spawn(self.app.updates.clone().keep_trail(self.app.stopping.clone()));
+        tokio::spawn(self.app.updates.clone().keep_rolling(self.app.files.blobs().clone(), self.app.stopping.clone()));
         tokio::spawn(keep_setup_link(self.app.clone(), self.data.clone()));
         let ended = end_wanted(&self.app, &shutdown).await;
         if ended == Ended::Stopped {

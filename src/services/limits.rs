@@ -2,6 +2,15 @@
 
 pub use holdfast_limits::*;
 
+/// Seconds between two looks at the cached files of a cluster's node, at least.
+pub const FILE_CACHE_LOOK_SECONDS: u64 = 2;
+/// How much longer than such a look the pause after it is.
+pub const FILE_CACHE_REST_FACTOR: u32 = 50;
+/// Seconds for which a cached file stays at least: whoever had it fetched is about to open it.
+pub const FILE_CACHE_AGE_SECONDS_MIN: u64 = 10;
+/// Cached files that are removed after one look, at most; it bounds the memory.
+pub const FILE_CACHE_TRIMMED_MAX: usize = 50_000;
+
 // ---- Operations: configuration, TLS, authentication, blobs, disk, logging, command line ----
 
 /// KiB of memory for one password hash (19 MiB, the OWASP minimum for argon2id with two passes).

@@ -634,6 +634,8 @@ fn cluster() -> Vec<Route> {
         with_body("POST", "/admin/cluster/zone", Admin, json!({"nodes": [9], "zone": "east"})),
         with_body("POST", "/admin/cluster/preferred-zone", Admin, json!({"zone": "east"})),
         with_body("POST", "/admin/cluster/drain", Admin, json!({"node": 9, "drained": true})),
+        with_body("POST", "/admin/cluster/upstreams", Admin, json!({"node": 9, "upstreams": [1]})),
+        with_body("POST", "/admin/cluster/copies", Admin, json!({"copies": "majority"})),
         with_body("POST", "/admin/cluster/invitations", Admin, json!({"replace": 9})),
         with_body("POST", "/admin/cluster/transfer", Admin, json!({"to": 9})),
         with_body("POST", "/admin/cluster/remove", Admin, json!({"nodes": [9]})),

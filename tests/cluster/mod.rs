@@ -18,6 +18,7 @@ mod join;
 mod marks;
 mod members;
 mod outgoing;
+mod pass_through;
 mod pause;
 mod search;
 mod switchover;

@@ -18,6 +18,8 @@ mod raft_cuts;
 mod raft_damage;
 mod raft_disks;
 mod raft_identity;
+mod raft_ring;
+mod raft_shapes;
 mod raft_zones;
 mod relay;
 mod rig;

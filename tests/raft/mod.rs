@@ -3,9 +3,12 @@
 mod balancers;
 mod bench;
 mod conversion;
+mod copies;
 mod interrupted;
+mod joining;
 mod operation;
 mod placement;
+mod replicas;
 mod serving;
 
 pub(crate) use conversion::SENDERS;

@@ -115,7 +115,7 @@ async fn impossible_requests_change_nothing(cluster: &Cluster) {
     let api = &cluster.owner.api;
     api.post("/admin/cluster/recovery", json!({"force": true})).await.refused(409, "cluster_has_majority");
     api.post("/admin/cluster/remove", json!({"nodes": []})).await.refused(400, "invalid_body");
-    api.post("/admin/update", json!({"version": "9.0.0"})).await.refused(409, "update_in_cluster");
+    api.post("/admin/update", json!({"version": "9.0.0"})).await.refused(409, "update_not_managed");
     assert_eq!(settings().await, before);
     until_members(cluster, 0, &[1, 2, 3]).await;
 }

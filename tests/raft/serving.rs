@@ -298,7 +298,8 @@ async fn an_upload_is_sent_from_another_node(cluster: &Cluster) {
     let photo = files::send_file(&on(0), channel, "face.jpg", pictures::FACE).await;
     let stored = stored_at(cluster.nodes[2].data(), &photo);
     for query in ["?preview=360", ""] {
-        until("the node has the file, and loses it", async || std::fs::remove_file(&stored).ok()).await;
+        // A node outside the file's holders has no copy at first.
+        drop(std::fs::remove_file(&stored));
         let answer = on(2).api.send(Call::new("GET", &format!("{}{query}", files::address(channel, &photo)))).await;
         assert_eq!((answer.status, stored.exists()), (200, true), "{query}");
     }

@@ -30,6 +30,10 @@ pub(crate) fn samples((user, channel): (u64, u64), version: u64) -> Vec<Command>
         Command::UpdateSyslog(UpdateSyslog { settings }),
         Command::NoteSyslog(NoteSyslog { version, index: 3 }),
         Command::RaiseRules(holdfast::core::command::RaiseRules { rules: 3 }),
+        Command::UpdateCluster(holdfast::core::command::UpdateCluster {
+            layout: Some(holdfast::core::rows::ClusterLayout { copies: 2, ..Default::default() }),
+            rollout: Some(holdfast::core::rows::Rollout { to: "0.3.0".into(), ..Default::default() }),
+        }),
     ]
 }
 

@@ -31,11 +31,19 @@ pub(crate) struct PairOptions {
     pub(crate) sites: [Site; 3],
     /// More variables of both data nodes.
     pub(crate) env: Vec<(String, String)>,
+    /// Leaves `pair.pass_through` at its default, as a released program needs. Most tests turn it off to know which node has answered.
+    pub(crate) pass_through: bool,
 }
 
 impl Default for PairOptions {
     fn default() -> Self {
-        Self { tls: false, witness: true, sites: [Site::default(), Site::default(), Site::default()], env: Vec::new() }
+        Self {
+            tls: false,
+            witness: true,
+            sites: [Site::default(), Site::default(), Site::default()],
+            env: Vec::new(),
+            pass_through: false,
+        }
     }
 }
 
@@ -51,7 +59,9 @@ impl PairOptions {
         if site.port == 0 {
             site.port = free_port(); // the members remember it
         }
-        Options { tls: self.tls, env: self.env.clone(), site, ..Options::default() }
+        let mut env = self.env.clone();
+        env.extend((!self.pass_through).then(|| ("HOLDFAST_PAIR_PASS_THROUGH".to_owned(), "false".to_owned())));
+        Options { tls: self.tls, env, site, ..Options::default() }
     }
 }
 

@@ -167,6 +167,16 @@ pub(crate) async fn invite(inviter: &Server) -> String {
     made["invitation"].as_str().unwrap().to_owned()
 }
 
+/// Adds a read replica that follows the nodes with these numbers. It may not be in sync yet.
+pub(crate) async fn join_replica(inviter: &Server, options: Options, upstreams: &[&str]) -> Server {
+    let follow = upstreams.iter().flat_map(|upstream| ["--follow", upstream]);
+    let arguments: Vec<&str> = ["cluster", "invite", "--json", "--replica"].into_iter().chain(follow).collect();
+    let made = inviter.command(&arguments).run().await.json();
+    let mut node = Server::prepare(with_fixed_port(options));
+    join_with(&mut node, made["invitation"].as_str().unwrap()).await;
+    node
+}
+
 /// `holdfast cluster join` on a server that does not run; then starts it.
 pub(crate) async fn join_with(node: &mut Server, invitation: &str) {
     node.command(&["cluster", "join", "--yes", invitation]).run().await.expect(0);
@@ -212,7 +222,7 @@ fn is_settled(statuses: &[Option<Value>], nodes_min: usize) -> bool {
     let nodes = listed(leader);
     let voters = nodes.iter().filter(|node| node["voter"] == true).count();
     let agrees = |status: &Value| {
-        let is_protected = status["condition"] == "protected" || nodes.len() < 3;
+        let is_protected = status["condition"] == "protected" || voters < 3;
         is_protected && status["serves"] == true && status["changing"] == false && status["leader"] == leader["member"]
     };
     let is_ready = |node: &Value| {
@@ -220,5 +230,6 @@ fn is_settled(statuses: &[Option<Value>], nodes_min: usize) -> bool {
         answers && node["leaving"] == false && node["trouble"].is_null()
     };
     let is_joining = statuses.iter().flatten().any(|status| status["condition"] == "joining");
-    nodes.len() >= nodes_min && voters + 1 >= nodes.len() && !is_joining && nodes.iter().all(is_ready)
+    let full = nodes.iter().filter(|node| node["replica"] == false).count();
+    nodes.len() >= nodes_min && voters + 1 >= full && !is_joining && nodes.iter().all(is_ready)
 }

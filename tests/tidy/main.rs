@@ -18,8 +18,8 @@ const FUNCTION_LINES_MAX: usize = 70;
 /// Files and functions that are longer, with how long they may be.
 const LONGER: &[(&str, usize)] = &[
     // Lists of samples and figures, one after the other.
-    ("src/core/command/facts.rs:facts", 173),
-    ("src/core/machine.rs:rule", 92),
+    ("src/core/command/facts.rs:facts", 174),
+    ("src/core/machine.rs:rule", 93),
     ("src/core/samples.rs:samples", 135),
     ("src/store/projection/tests/measure.rs:measure", 81),
 ];
@@ -62,7 +62,11 @@ const BANNED: &[Banned] = &[
     },
     Banned { call: "Update::configure(", instead: "update::switch, which survives a crash", allowed: &[] },
     Banned { call: "self_replace", instead: "update::switch, which survives a crash", allowed: &[] },
-    Banned { call: "http1::handshake(", instead: "holdfast_base::http", allowed: &["src/base/http.rs"] },
+    Banned {
+        call: "http1::handshake(",
+        instead: "holdfast_base::http",
+        allowed: &["src/base/http.rs", "src/api/pass_through.rs"],
+    },
     Banned {
         call: "ClientConfig::builder",
         instead: "tls::trust::tls_config, so that every outgoing connection trusts the same certificates",

@@ -1,6 +1,7 @@
 //! Updates with the real program on a machine as the installer leaves it: a new version and the way back, every kind of wrong file, a
 //! version that does not start, root's helper killed at each of its steps, a pair. Needs root.
 
+mod cluster;
 mod machine;
 mod pair;
 mod releases;

@@ -25,7 +25,7 @@ async fn followed(node: &mut Server, mut helper: Child) {
 }
 
 /// The rest of an installation, once it is known where the data is.
-fn let_restart(root: &Path, data: &Path) {
+pub(super) fn let_restart(root: &Path, data: &Path) {
     let (restart, data) = (root.join("restart"), data.display());
     let text = format!(
         "pid=$(cat {data}/run/lock); kill -TERM $pid\n\

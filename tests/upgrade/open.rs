@@ -183,13 +183,15 @@ async fn a_node_with_a_salvaged_tail_and_an_open_conflict() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_released_server_becomes_a_cluster_with_the_same_answers_on_all_nodes() {
-    let case = Case::new("trimmed", versions().pop().unwrap());
-    let first = Server::start(with_fixed_port(Options::plain().data(&case.data("first")))).await;
-    let others = form(&first, vec![Options::plain(); 2]).await;
-    for server in std::iter::once(&first).chain(&others) {
-        case.compare(server).await;
-        server.assert_no_mismatch();
+async fn a_server_of_each_release_becomes_a_cluster_with_the_same_answers_on_all_nodes() {
+    for version in versions() {
+        let case = Case::new("trimmed", version);
+        let first = Server::start(with_fixed_port(Options::plain().data(&case.data("first")))).await;
+        let others = form(&first, vec![Options::plain(); 2]).await;
+        for server in std::iter::once(&first).chain(&others) {
+            case.compare(server).await;
+            server.assert_no_mismatch();
+        }
     }
 }
 

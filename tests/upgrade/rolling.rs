@@ -57,7 +57,7 @@ fn runs(server: &Server, program: &Path) -> bool {
 /// The active is started from the first site, the standby from the second.
 async fn joined(sites: [Site; 3]) {
     let env = vec![("HOLDFAST_PAIR_LEVEL_MAX".to_owned(), LEVEL_RELEASED.to_owned())];
-    let pair = Pair::start(PairOptions { sites, env, ..PairOptions::default() }).await;
+    let pair = Pair::start(PairOptions { sites, env, pass_through: true, ..PairOptions::default() }).await;
     let book = chat(&pair, 0).await;
     for index in [0, 1] {
         book.check(&pair.person(index, &pair.owner), &pair.channel).await;
@@ -89,8 +89,13 @@ async fn a_pair_of_the_released_version_is_upgraded_while_people_chat() {
     let program = released();
     let (old, place) = (Site::default().runs(&program), tempfile::tempdir().unwrap());
     let env = vec![("HOLDFAST_PAIR_LEVEL_MAX".to_owned(), LEVEL_BEFORE.to_owned())];
-    let mut pair =
-        Pair::start(PairOptions { sites: [old.clone(), old.clone(), old], env, ..PairOptions::default() }).await;
+    let mut pair = Pair::start(PairOptions {
+        sites: [old.clone(), old.clone(), old],
+        env,
+        pass_through: true,
+        ..PairOptions::default()
+    })
+    .await;
     let load = Load::start(&pair.endpoints(), &pair.owner, (&pair.channel, Senders::default()));
 
     // The released version is active, this one its standby.

@@ -138,7 +138,7 @@ impl Checker {
         let to_read = contents::filter(self.parts.node.projection(), |content| {
             total += 1;
             if !self.parts.blobs.has(&BlobHash(content.hash), content.bytes) {
-                self.lacking.insert(*content);
+                self.lacking.extend(self.parts.group.holds(&BlobHash(content.hash)).then_some(*content));
                 return false;
             }
             asked.is_some() || is_in_slice(content)
@@ -209,8 +209,9 @@ impl Checker {
         }
         self.lacking.retain(|content| {
             let hash = BlobHash(content.hash);
-            let is_settled =
-                blobs.has(&hash, content.bytes) || matches!(contents::referenced(state, &content.hash), Ok(None));
+            let is_settled = blobs.has(&hash, content.bytes)
+                || !group.holds(&hash)
+                || matches!(contents::referenced(state, &content.hash), Ok(None));
             if is_settled && let Err(error) = blobs.remove_damaged(&hash) {
                 tracing::warn!(%error, "the damaged copy of a file could not be removed");
             }

@@ -14,7 +14,7 @@ pub(super) fn findings(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
     match cluster.condition {
         // The summary says what to do.
         ClusterCondition::Refused => vec![Finding::new(FindingCode::ClusterRefused, sentence(&cluster.summary))],
-        ClusterCondition::ReadOnly if has_full_majority(cluster) => {
+        ClusterCondition::ReadOnly if cluster.disks_full => {
             let full = names(cluster, |node| node.trouble == Some(NodeTrouble::DiskFull));
             let advice = "Free space on them, or remove files; writing then resumes automatically.";
             vec![with_advice(FindingCode::ClusterNodeDisk, advice).about(full)]
@@ -33,11 +33,6 @@ pub(super) fn findings(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
         }
         ClusterCondition::Protected | ClusterCondition::Exposed => of_nodes(cluster, now_ms),
     }
-}
-
-fn has_full_majority(cluster: &ClusterStatus) -> bool {
-    let voters = || cluster.nodes.iter().filter(|node| node.voter);
-    voters().filter(|node| node.trouble == Some(NodeTrouble::DiskFull)).count() > voters().count() / 2
 }
 
 fn names(cluster: &ClusterStatus, is_wanted: impl Fn(&ClusterNode) -> bool) -> Vec<String> {
@@ -59,7 +54,7 @@ fn of_nodes(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
         Finding::new(problem.code, text).about(names).since(cluster.exposed_since_ms)
     };
     let mut found: Vec<Finding> = kinds.into_iter().map(finding).collect();
-    if cluster.nodes.len() < CLUSTER_NODES_PROTECTED_MIN {
+    if cluster.nodes.iter().filter(|node| !node.replica).count() < CLUSTER_NODES_PROTECTED_MIN {
         let text = "The cluster has fewer than three nodes, so it does not survive the loss of its voter. Add nodes with \
                     `holdfast cluster invite`.";
         found.push(Finding::new(FindingCode::ClusterTooSmall, text));
@@ -140,6 +135,11 @@ mod tests {
             client_url: String::new(),
             this: number == 1,
             voter: true,
+            replica: false,
+            upstreams: Vec::new(),
+            upstream: None,
+            files: 0,
+            file_bytes: 0,
             leaving: false,
             makes_backups: false,
             zone: None,
@@ -163,6 +163,9 @@ mod tests {
             changing: false,
             preferred_zone: None,
             majority_zone: None,
+            disks_full: false,
+            file_copies: 2,
+            file_copies_wanted: "majority".to_owned(),
             nodes: troubles.iter().zip(1..).map(node).collect(),
         }
     }
@@ -199,7 +202,10 @@ mod tests {
     fn full_disks_are_not_reported_as_a_lost_majority() {
         let status =
             cluster(ClusterCondition::ReadOnly, &[None, Some(NodeTrouble::DiskFull), Some(NodeTrouble::DiskFull)]);
-        assert_eq!(found(&status, NOW), [(FindingCode::ClusterNodeDisk, "n (2), n (3)".to_owned())]);
+        assert_eq!(
+            found(&ClusterStatus { disks_full: true, ..status }, NOW),
+            [(FindingCode::ClusterNodeDisk, "n (2), n (3)".to_owned())]
+        );
     }
 
     #[test]

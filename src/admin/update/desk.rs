@@ -5,9 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_backup::service::BackupService;
+use holdfast_base::blobs::BlobStore;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::free_bytes;
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
+use holdfast_core::cluster::{Rollout, RolloutPhase};
 use holdfast_core::command::{Actor, Command, Envelope, LEVEL, UpdateAct};
 use holdfast_core::refusal::RefusalCode;
 use holdfast_replication::{Group, level_held};
@@ -24,7 +26,7 @@ use super::places::{Installed, Places};
 use super::release::Release;
 use super::trail::{Peer, Trail};
 use super::trouble::Trouble;
-use super::view::{Checked, Offered, UpdateView};
+use super::view::{Checked, Offered, Prepared, UpdateView};
 
 /// What updates work with.
 pub struct UpdateParts {
@@ -82,10 +84,11 @@ pub struct Updates(Arc<Inner>);
 pub struct Inner {
     pub(super) parts: UpdateParts,
     pub(super) installed: Installed,
-    own: Release,
-    offer: Offer,
+    pub(super) own: Release,
+    pub(super) offer: Offer,
     /// The run until the helper has it.
-    run: Mutex<Option<Run>>,
+    pub(super) run: Mutex<Option<Run>>,
+    pub(super) prepared: Mutex<Option<Prepared>>,
     /// What the other data node runs.
     pub(super) peer: Mutex<Option<Peer>>,
     pub(super) trail: Trail,
@@ -116,13 +119,14 @@ impl Updates {
             own,
             offer: Offer::default(),
             run: Mutex::default(),
+            prepared: Mutex::default(),
             peer: Mutex::default(),
             trail: Trail::default(),
         }))
     }
 
     /// The places, where this program can be replaced.
-    fn places(&self) -> Result<&Places, Trouble> {
+    pub(super) fn places(&self) -> Result<&Places, Trouble> {
         let text = match &self.installed {
             Installed::Managed(places) => return Ok(places),
             Installed::Package => {
@@ -135,16 +139,6 @@ impl Updates {
             }
         };
         Err(Trouble::new("update_not_managed", text))
-    }
-
-    /// A cluster is updated node by node with the installer.
-    fn refuse_in_cluster(&self) -> Result<(), Trouble> {
-        if !self.parts.node.is_clustered() {
-            return Ok(());
-        }
-        let text = "a cluster is updated one node at a time, followers first: run `install.sh --upgrade FILE` on a node, and wait \
-                    until `holdfast cluster status` says protected before the next one";
-        Err(Trouble::new("update_in_cluster", text))
     }
 
     /// How updates stand.
@@ -162,7 +156,7 @@ impl Updates {
         self.view_without_offer(offered)
     }
 
-    fn view_without_offer(&self, offered: Option<Offered>) -> UpdateView {
+    pub(super) fn view_without_offer(&self, offered: Option<Offered>) -> UpdateView {
         let state = self.state();
         let before = state.as_ref().and_then(|state| self.way_back(state));
         // After a rollback the pair is held at this version's own level, which holds nothing back.
@@ -177,6 +171,8 @@ impl Updates {
             run: self.latest(state.as_ref()),
             accepted: before.is_none() && !holds,
             before: before.map(|before| before.version.clone()),
+            rollout: self.rollout().map(Into::into),
+            prepared: self.prepared.lock().clone(),
         }
     }
 
@@ -193,7 +189,7 @@ impl Updates {
     }
 
     /// The latest run: of the helper, or one that it does not have yet.
-    fn latest(&self, state: Option<&State>) -> Option<Run> {
+    pub(super) fn latest(&self, state: Option<&State>) -> Option<Run> {
         let own = self.run.lock().clone();
         let helper = state.map(|state| state.run.clone());
         [own, helper].into_iter().flatten().max_by_key(|run| run.started_ms)
@@ -201,7 +197,6 @@ impl Updates {
 
     /// Begins to take a bundle in.
     pub(crate) fn upload(&self) -> Result<Upload, Trouble> {
-        self.refuse_in_cluster()?;
         let places = self.places()?;
         self.is_free()?;
         Upload::begin(places)
@@ -229,13 +224,11 @@ impl Updates {
     }
 
     fn is_free(&self) -> Result<(), Trouble> {
-        match self.latest(self.state().as_ref()) {
-            Some(run) if run.state == RunState::Running => {
-                let text = format!("the update to {} is in progress: wait until it finishes", run.to);
-                Err(Trouble::new("update_running", text))
-            }
-            _ => Ok(()),
-        }
+        let own = self.latest(self.state().as_ref()).filter(|run| run.state == RunState::Running).map(|run| run.to);
+        let Some(to) = own.or_else(|| self.rollout().filter(|it| it.phase().is_running()).map(|it| it.to)) else {
+            return Ok(());
+        };
+        Err(Trouble::new("update_running", format!("the update to {to} is in progress: wait until it finishes")))
     }
 
     async fn pair_now(&self) -> PairNow {
@@ -258,7 +251,7 @@ impl Updates {
         ]
     }
 
-    fn room(&self, bundle: &Bundle) -> Result<String, Trouble> {
+    pub(super) fn room(&self, bundle: &Bundle) -> Result<String, Trouble> {
         let folder = self.places()?.programs();
         let free = free_bytes(&folder).map_err(|error| Trouble::of_io("the free space is not known", &error))?;
         let (needed, mib) = (bundle.unpacked + bundle.bytes + ROOM_BYTES_MIN, |bytes: u64| bytes >> 20);
@@ -270,7 +263,7 @@ impl Updates {
         Err(Trouble::new("update_no_room", text))
     }
 
-    fn order(&self, release: &Release) -> Result<String, Trouble> {
+    pub(super) fn order(&self, release: &Release) -> Result<String, Trouble> {
         let (own, new) = (&self.own.version, &release.version);
         match release.against(own) {
             std::cmp::Ordering::Greater => Ok(format!("{new} is newer than {own}")),
@@ -304,7 +297,9 @@ impl Updates {
 
     /// On a pair the standby comes first.
     fn turn(&self, release: &Release, pair: &PairNow) -> Result<String, Trouble> {
-        self.refuse_in_cluster()?;
+        if let Some(cluster) = self.parts.group.cluster() {
+            return Self::cluster_is_ready(cluster);
+        }
         let Some(other) = pair.other else { return Ok("this is a single server".to_owned()) };
         if !self.parts.node.serves() {
             return Ok("this is the standby, which is updated first".to_owned());
@@ -329,8 +324,7 @@ impl Updates {
     }
 
     /// Begins to install the version that waits. Everything that can be refused is refused here.
-    pub(crate) async fn begin(&self, actor: Actor, wish: Wish) -> Result<(), Refused> {
-        self.refuse_in_cluster()?;
+    pub(crate) async fn begin(&self, actor: Actor, wish: Wish, blobs: &BlobStore) -> Result<(), Refused> {
         self.places()?;
         self.is_free()?;
         self.ask_peer().await;
@@ -357,21 +351,31 @@ impl Updates {
             return Err(trouble.into());
         }
         let wanted = self.wanted((&actor, false), (bundle.release, wish.allow_downgrade));
+        if self.parts.node.is_clustered() {
+            return self.begin_rollout(&actor, wanted, (!without, blobs)).await;
+        }
         self.start((actor, UpdateAct::Begin), wanted, !without).await
     }
 
     /// Begins to go back to the version before.
     pub(crate) async fn back(&self, actor: Actor) -> Result<(), Refused> {
         self.places()?;
+        if let Some(rollout) = self.open_rollout() {
+            return self.roll_back(&actor, rollout).await;
+        }
         self.is_free()?;
-        let state = self.state();
-        let before = state.as_ref().and_then(|state| self.way_back(state)).ok_or_else(Trouble::no_way_back)?;
-        let release = Release { version: before.version.clone(), ..Release::default() };
-        let wanted = self.wanted((&actor, true), (release, true));
+        let wanted = self.wanted((&actor, true), (self.release_before()?, true));
         self.start((actor, UpdateAct::Back), wanted, false).await
     }
 
-    fn wanted(&self, (actor, back): (&Actor, bool), (release, allow_downgrade): (Release, bool)) -> Wanted {
+    /// The version to which this node can go back.
+    pub(super) fn release_before(&self) -> Result<Release, Trouble> {
+        let state = self.state();
+        let before = state.as_ref().and_then(|state| self.way_back(state)).ok_or_else(Trouble::no_way_back)?;
+        Ok(Release { version: before.version.clone(), ..Release::default() })
+    }
+
+    pub(super) fn wanted(&self, (actor, back): (&Actor, bool), (release, allow_downgrade): (Release, bool)) -> Wanted {
         Wanted {
             started_ms: now_ms(),
             back,
@@ -384,8 +388,9 @@ impl Updates {
         }
     }
 
-    async fn start(&self, (actor, what): (Actor, UpdateAct), wanted: Wanted, backup: bool) -> Result<(), Refused> {
-        let run = Run {
+    /// A run at its beginning.
+    pub(super) fn run_of(&self, wanted: &Wanted) -> Run {
+        Run {
             state: RunState::Running,
             step: Step::Checking,
             from: self.own.version.clone(),
@@ -394,18 +399,30 @@ impl Updates {
             ended_ms: None,
             error: None,
             system: None,
-        };
-        {
-            let mut own = self.run.lock();
-            if own.as_ref().is_some_and(|run| run.state == RunState::Running) {
-                return Err(Trouble::new("update_running", "another update has just begun").into());
-            }
-            *own = Some(run.clone());
         }
+    }
+
+    /// Makes it this node's run, unless another is under way.
+    pub(super) fn claim(&self, wanted: &Wanted) -> Result<Run, Trouble> {
+        let mut own = self.run.lock();
+        if own.as_ref().is_some_and(|run| run.state == RunState::Running) {
+            return Err(Trouble::new("update_running", "another update has just begun"));
+        }
+        Ok(own.insert(self.run_of(wanted)).clone())
+    }
+
+    async fn start(&self, (actor, what): (Actor, UpdateAct), wanted: Wanted, backup: bool) -> Result<(), Refused> {
+        let run = self.claim(&wanted)?;
         if let Err(error) = self.write_down((&actor, what), &run).await {
             *self.run.lock() = None;
             return Err(error.into());
         }
+        self.launch(wanted, backup);
+        Ok(())
+    }
+
+    /// Carries out the run that was claimed, in the background.
+    pub(super) fn launch(&self, wanted: Wanted, backup: bool) {
         let updates = self.clone();
         tokio::spawn(async move {
             if let Err(trouble) = updates.carry_out(wanted, backup).await {
@@ -422,12 +439,11 @@ impl Updates {
                 }
             }
         });
-        Ok(())
     }
 
     /// The active writes into the audit trail what begins, and lets the pair hold the level of its rules, so that the way back stays
     /// open.
-    async fn write_down(&self, (actor, what): (&Actor, UpdateAct), run: &Run) -> Result<(), ProposeError> {
+    pub(super) async fn write_down(&self, (actor, what): (&Actor, UpdateAct), run: &Run) -> Result<(), ProposeError> {
         if !self.parts.node.serves() {
             tracing::info!(act = what.action(), from = run.from, to = run.to, "an update of this standby begins");
             return Ok(());
@@ -503,7 +519,7 @@ impl Updates {
     }
 
     /// Makes a backup on every target that is in use.
-    async fn back_up(&self) -> Result<(), Trouble> {
+    pub(super) async fn back_up(&self) -> Result<(), Trouble> {
         use holdfast_backup::service::{JobKind, JobState};
         let failed = |target: &str, why: String| {
             Trouble::new(
@@ -531,12 +547,15 @@ impl Updates {
 
     /// Somebody is content with the version that runs: the way back closes, and the rules may use all that it knows.
     pub(crate) async fn accept(&self, actor: Actor) -> Result<(), Refused> {
-        let places = self.places()?;
+        self.places()?;
         self.is_free()?;
         let state = self.state();
         let back = state.as_ref().and_then(|state| self.way_back(state));
         let (node, group) = (&self.parts.node, &self.parts.group);
         let (settings, is_active) = (group.settings(), node.serves());
+        if let Some(rollout) = self.open_rollout() {
+            self.write_rollout(Rollout { phase: RolloutPhase::Accepted.into(), ..rollout }).await?;
+        }
         if is_active && settings.to_update().level_held.is_some() {
             self.propose(&actor, Command::UpdatePair(group.change(|update| update.level_held = None))).await?;
         }
@@ -546,12 +565,21 @@ impl Updates {
                 Run { from: back.version.clone(), to: self.own.version.clone(), error: None, ..state.run.clone() };
             self.note_if_possible(&actor, UpdateAct::Accept, &run).await?;
         }
-        let written = write_private(&places.accepted(), back.since_ms.to_string().as_bytes());
-        written.map_err(|error| Trouble::of_io("it cannot be written down", &error))?;
+        self.close_way_back()?;
         if settings.version() == 0 {
             node.set_level(level_held(self.parts.level_max));
         }
         Ok(())
+    }
+
+    /// Records on this node that the running version is accepted.
+    pub(super) fn close_way_back(&self) -> Result<(), Trouble> {
+        let places = self.places()?;
+        let Some(back) = self.state().and_then(|state| state.way_back).filter(|back| !places.is_accepted(back)) else {
+            return Ok(());
+        };
+        let written = write_private(&places.accepted(), back.since_ms.to_string().as_bytes());
+        written.map_err(|error| Trouble::of_io("it cannot be written down", &error))
     }
 
     /// How long is waited between two looks at what became of updates.

@@ -37,6 +37,12 @@ pub(crate) const TRAIL_ROWS_MAX: usize = 5_000;
 /// How often a running backup is looked at.
 pub(crate) const BACKUP_LOOK: Duration = Duration::from_millis(300);
 
+/// How often a node of a cluster looks at the rolling update, and its leader at the nodes.
+pub(crate) const ROLLOUT_LOOK: Duration = Duration::from_millis(500);
+/// How long the leader waits for a node's answer.
+pub(crate) const ROLLOUT_ANSWER: Duration = Duration::from_secs(5);
+/// Milliseconds that one node may take to switch and get in sync: a little longer than its own helper waits.
+pub(crate) const ROLLOUT_TURN_MS_MAX: u64 = (WORKING_SECONDS_MAX + 300) * 1_000;
 /// Where a bundle is sent to.
 pub(crate) const UPLOAD_PATH: &str = "/api/v1/admin/update/bundle";
 /// How long that may take: the largest bundle over a line of 1 Mbit/s.

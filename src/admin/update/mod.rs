@@ -16,6 +16,8 @@ mod mirror;
 mod offer;
 mod places;
 mod release;
+mod rolling;
+mod rolling_plan;
 mod service;
 pub mod switch;
 mod trail;

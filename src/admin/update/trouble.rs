@@ -21,7 +21,6 @@ const CODES: &[&str] = &[
     "update_bundle_too_large",
     "update_failed",
     "update_helper_silent",
-    "update_in_cluster",
     "update_keys_missing",
     "update_mirror",
     "update_no_backup",

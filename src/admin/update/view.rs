@@ -1,6 +1,7 @@
 //! How updates stand, as people and programs see it.
 
-use serde::Serialize;
+use holdfast_core::cluster::{Rollout, RolloutPhase};
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::bundle::Bundle;
@@ -27,6 +28,52 @@ pub(crate) struct UpdateView {
     pub(crate) before: Option<String>,
     /// Whether nothing is held back any more for the sake of the version before.
     pub(crate) accepted: bool,
+    /// In a cluster: the latest rolling update.
+    pub(crate) rollout: Option<RolloutView>,
+    /// In a cluster: how this node's preparation for it has ended.
+    pub(crate) prepared: Option<Prepared>,
+}
+
+/// A rolling update of a cluster.
+#[derive(Clone, Debug, Serialize, ToSchema)]
+#[schema(as = UpdateRollout)]
+pub(crate) struct RolloutView {
+    /// How far it is.
+    phase: RolloutPhase,
+    /// The version that ran when it began.
+    from: String,
+    /// The version that is wanted.
+    to: String,
+    /// When it began, in Unix milliseconds.
+    started_ms: u64,
+    /// The node whose turn it is; null: none, as while it waits until all nodes are in sync.
+    node: Option<u32>,
+    /// The nodes that were told to update, in that order.
+    nodes: Vec<u32>,
+    /// An admin has asked for a rollback.
+    cancelled: bool,
+    /// Why it failed or is rolled back.
+    error: Option<Trouble>,
+}
+
+impl From<Rollout> for RolloutView {
+    fn from(rollout: Rollout) -> Self {
+        let phase = rollout.phase();
+        let Rollout { from, to, started_ms, turn, begun: nodes, cancelled, error_code: code, error: text, .. } =
+            rollout;
+        let error = (!code.is_empty()).then_some(Trouble { code, text });
+        Self { phase, from, to, started_ms, node: (turn > 0).then_some(turn), nodes, cancelled, error }
+    }
+}
+
+/// A node has fetched and checked the bundle of a rolling update, and made the backup if that is its job.
+#[derive(Clone, Debug, Deserialize, Serialize, ToSchema)]
+#[schema(as = UpdatePrepared)]
+pub(crate) struct Prepared {
+    /// `started_ms` of that update.
+    pub(super) rollout_ms: u64,
+    /// What went wrong.
+    pub(super) error: Option<Trouble>,
 }
 
 /// A version that waits to be installed.

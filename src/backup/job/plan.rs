@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
 use holdfast_base::blobs::BlobHash;
+use holdfast_core::chat::contents;
 use holdfast_store::oplog::LogReader;
 use holdfast_store::projection::ProjectionError;
 use holdfast_store::projection::snapshot::{self, SnapshotInfo};
@@ -296,36 +297,41 @@ pub(super) struct Files {
 }
 
 impl Files {
-    /// Sorts the files of the node's store.
+    /// Sorts the files of the node's store and, in a cluster, those that other nodes hold.
     pub(super) fn look(source: &Source, (base, known): (&Base, &Known)) -> Result<Self, BackupError> {
         let in_chain = known.in_chain(base);
-        let mut new = Vec::new();
+        let mut new = std::collections::BTreeMap::new();
         source.blobs.list(&mut |entry| {
             if !in_chain.contains(&entry.hash) {
-                new.push(entry);
+                new.insert(entry.hash, entry.bytes);
             }
         })?;
+        if source.blobs.is_partial() {
+            let is_new = |content: &contents::Content| !in_chain.contains(&BlobHash(content.hash));
+            let referenced = contents::filter(&source.projection, is_new).map_err(super::unreadable)?;
+            new.extend(referenced.into_iter().map(|content| (BlobHash(content.hash), content.bytes)));
+        }
         let there = known.there.as_ref();
         let mut files = Self { pieces: Vec::new(), stored: Vec::new() };
-        for entry in new {
-            let path = known.blob_path(&entry.hash);
-            let hex = entry.hash.to_string();
+        for (hash, bytes) in new {
+            let path = known.blob_path(&hash);
+            let hex = hash.to_string();
             let is_usable = !known.damaged.contains(&path);
-            let stored = known.blobs.get(&entry.hash).filter(|_| is_usable);
+            let stored = known.blobs.get(&hash).filter(|_| is_usable);
             if let Some(line) = stored
                 && there.is_none_or(|there| there.get(&path) == Some(&line.size))
             {
                 files.stored.push(line.clone());
                 continue;
             }
-            if is_usable && known.tag.is_none() && there.and_then(|there| there.get(&path)) == Some(&entry.bytes) {
+            if is_usable && known.tag.is_none() && there.and_then(|there| there.get(&path)) == Some(&bytes) {
                 // Of an earlier run: whole, as it has its name, and its name is its content's hash.
-                let line = BlobLine { blob: hex.clone(), bytes: entry.bytes, size: entry.bytes, blake3: hex };
+                let line = BlobLine { blob: hex.clone(), bytes, size: bytes, blake3: hex };
                 files.stored.push(line);
                 continue;
             }
-            let content = Content::Blob(entry.hash);
-            files.pieces.push(Piece { path, kind: None, content, bytes: entry.bytes, key: Some(hex) });
+            let content = Content::Blob(hash);
+            files.pieces.push(Piece { path, kind: None, content, bytes, key: Some(hex) });
         }
         Ok(files)
     }

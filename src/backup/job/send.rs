@@ -189,17 +189,19 @@ impl Sender<'_> {
                 self.put(piece, file)
             }
             Content::Log(first, last) => self.put_log(piece, (*first, *last)),
-            Content::Blob(hash) => match self.source.blobs.copy(hash) {
-                Ok(mut copy) => {
-                    let result = self.put_blob(piece, hash, &mut copy);
-                    if copy.is_damaged() {
-                        return Ok(Fate::Damaged(*hash));
+            Content::Blob(hash) => {
+                match self.source.blobs.borrow(hash).and_then(|store| Ok((store.copy(hash)?, store))) {
+                    Ok((mut copy, _store)) => {
+                        let result = self.put_blob(piece, hash, &mut copy);
+                        if copy.is_damaged() {
+                            return Ok(Fate::Damaged(*hash));
+                        }
+                        result
                     }
-                    result
+                    Err(BlobError::NotFound(_)) => return Ok(Fate::Gone),
+                    Err(error) => return Err(error.into()),
                 }
-                Err(BlobError::NotFound(_)) => return Ok(Fate::Gone),
-                Err(error) => return Err(error.into()),
-            },
+            }
         };
         let stored = match result {
             // The reader ends early then, and the target reports that.

@@ -9,7 +9,9 @@ pub const UPLOAD_ABOUT: &str = "json";
 pub const UPLOAD_PART: &str = "part";
 
 mod hash;
+mod remote;
 mod store;
 
 pub use hash::BlobHash;
+pub use remote::{Borrowed, Remote};
 pub use store::{BlobCopy, BlobEntry, BlobError, BlobReader, BlobStore, BlobWriter, StoredBlob};

@@ -115,8 +115,9 @@ pub struct BlobEntry {
 /// The store. Cheap to clone. One process at a time: it empties its temporary directory at open.
 #[derive(Clone, Debug)]
 pub struct BlobStore {
-    root: Arc<PathBuf>,
-    next_temporary: Arc<AtomicU64>,
+    pub(super) root: Arc<PathBuf>,
+    pub(super) next_temporary: Arc<AtomicU64>,
+    pub(super) remote: Arc<std::sync::OnceLock<Box<dyn super::Remote>>>,
     /// What was found whole, with length and time.
     checked: Arc<Mutex<HashMap<BlobHash, (u64, SystemTime)>>>,
     /// Blobs that were asked for and are missing or damaged.
@@ -132,8 +133,13 @@ impl BlobStore {
             let path = entry.map_err(io_error("read", &temporary))?.path();
             fs::remove_file(&path).map_err(io_error("remove", &path))?;
         }
+        let borrowed = root.join(super::remote::BORROWED_DIR);
+        if borrowed.exists() {
+            fs::remove_dir_all(&borrowed).map_err(io_error("remove", &borrowed))?;
+        }
         sync_dir(root).map_err(io_error("sync", root))?;
         Ok(BlobStore {
+            remote: Arc::default(),
             root: Arc::new(root.to_owned()),
             next_temporary: Arc::default(),
             checked: Arc::default(),

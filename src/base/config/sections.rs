@@ -101,6 +101,8 @@ config_section! {
         /// Use no feature above this level, even if both nodes support it. This keeps a rollback to the previous version
         /// possible after an upgrade. 0: no limit.
         level_max: u32 = 0,
+        /// As a standby, pass clients' requests and WebSockets to the active node. If off, they are refused with `not_active`.
+        pass_through: bool = true,
     }
 }
 
@@ -110,6 +112,8 @@ config_section! {
         /// The socket of a clamd virus scanner on this machine. No file is delivered before it is scanned. In a pair, both
         /// machines need one.
         virus_scanner: Option<String> = None, example "/run/clamav/clamd.ctl",
+        /// In a cluster: MiB of files that this node keeps beyond its share, so that it need not fetch them again.
+        cache_mib: u64 = 1_024,
     }
 }
 

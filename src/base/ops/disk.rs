@@ -55,6 +55,12 @@ pub fn free_bytes(path: &Path) -> io::Result<u64> {
     Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
+/// The size of the file system of `path`, in bytes.
+pub fn total_bytes(path: &Path) -> io::Result<u64> {
+    let disk = rustix::fs::statvfs(path)?;
+    Ok(disk.f_blocks.saturating_mul(disk.f_frsize))
+}
+
 /// Watches the file system that holds one directory.
 #[derive(Debug)]
 pub struct DiskWatch {

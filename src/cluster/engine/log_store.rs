@@ -15,13 +15,14 @@ use holdfast_base::workers::blocking;
 use holdfast_core::entry::Entry;
 use holdfast_core::ids::Hlc;
 use holdfast_store::node::{LogTask, Node, TaskDone};
-use holdfast_store::oplog::{LogError, LogReader};
+use holdfast_store::oplog::LogReader;
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::{LogState, RaftLogReader};
 use parking_lot::Mutex;
 use tokio::sync::{oneshot, watch};
 
 use super::types::{LogId, Record, Types, Vote, log_id_of, position_of, vote_of, wire_vote};
+use crate::batch;
 use crate::limits::{self, ms};
 use crate::vote::VoteFile;
 use crate::wire::{self, Position};
@@ -113,16 +114,12 @@ impl LogStore {
             }
             if start >= first_kept {
                 let kept = tail.entries.range((start - first_kept) as usize..(end - first_kept) as usize);
-                return batch(kept.cloned().map(Ok));
+                return batch::take(kept.cloned().map(Ok));
             }
             start..end.min(first_kept)
         };
         let reader = self.0.owner.reader();
-        let read = move || {
-            let entries = reader.read_from(on_disk.start).map_err(io::Error::other)?;
-            batch(entries.take((on_disk.end - on_disk.start) as usize))
-        };
-        blocking(self.0.owner.is_inline(), read).await
+        blocking(self.0.owner.is_inline(), move || batch::read(&reader, on_disk)).await
     }
 
     fn read<R: RangeBounds<u64>>(&self, range: &R) -> impl Stream<Item = io::Result<Record>> + Send + use<R> {
@@ -149,22 +146,6 @@ impl LogStore {
         self.0.owner.run(task, Box::new(move || _ = done.send(())));
         finished.await.map_err(|_| io::Error::other("the log is closed"))
     }
-}
-
-fn batch(entries: impl Iterator<Item = Result<Entry, LogError>>) -> io::Result<Vec<Record>> {
-    let (mut records, mut bytes) = (Vec::with_capacity(entries.size_hint().0.min(limits::RAFT_BATCH_RECORDS_MAX)), 0);
-    for entry in entries.take(limits::RAFT_BATCH_RECORDS_MAX) {
-        let entry = entry.map_err(io::Error::other)?;
-        if entry.erased {
-            return Err(io::Error::other(format!("record {} was erased", entry.index)));
-        }
-        bytes += entry.payload.len();
-        records.push(entry.into());
-        if bytes >= limits::RAFT_BATCH_BYTES {
-            break;
-        }
-    }
-    Ok(records)
 }
 
 impl RaftLogReader<Types> for LogStore {

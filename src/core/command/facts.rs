@@ -274,6 +274,7 @@ impl Command {
             Self::NoteAudit(c) => chat::audit_log::commands::note(c),
             Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
             Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
+            Self::UpdateCluster(c) => c.facts(),
 
 Self::RaiseRules(super::RaiseRules { rules: _ }) => facts("raise_rules", 5, Late::Overruled("the rules in force are those of the active")),
         }

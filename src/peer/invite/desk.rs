@@ -63,6 +63,14 @@ pub trait JoinDesk: Send + Sync + 'static {
     /// A refusal: nothing was logged, and the token stays valid. When it is not known whether it was logged, say so in the
     /// text; another attempt then gets another number.
     fn admit(&self, new: NewMember) -> BoxFuture<'_, Result<Admitted, Refused>>;
+
+    /// The same for a read replica with these upstreams.
+    ///
+    /// # Errors
+    /// As [`JoinDesk::admit`].
+    fn admit_replica(&self, _new: NewMember, _upstreams: Vec<Member>) -> BoxFuture<'_, Result<Admitted, Refused>> {
+        Box::pin(async { Err(refused("cluster_none", "only a cluster has read replicas")) })
+    }
 }
 
 /// Serves joining links: the token, the certificate, the log.
@@ -134,7 +142,10 @@ impl Inviter {
             version: request.version.clone(),
             retired_member: request.retired_member,
         };
-        let admitted = self.desk.admit(new).await?;
+        let admitted = match claim.replica.clone() {
+            Some(upstreams) => self.desk.admit_replica(new, upstreams).await?,
+            None => self.desk.admit(new).await?,
+        };
         claim.spend();
         // Keys go to data nodes only, whatever the desk hands out.
         let data = request.kind == PairMemberKind::Data;

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use holdfast_base::rate_limit::{BucketRate, LoginDecision, LoginLimiter, LoginLimits};
+use holdfast_core::failover::Member;
 use holdfast_core::pair::is_address;
 use holdfast_core::rows::PairMemberKind;
 use parking_lot::Mutex;
@@ -31,6 +32,8 @@ struct Token {
     open: OpenInvite,
     /// Somebody is using it at this moment.
     claimed: bool,
+    /// It is for a read replica with these upstreams.
+    replica: Option<Vec<Member>>,
 }
 
 /// The invitations that are open.
@@ -94,10 +97,17 @@ impl Invites {
         if tokens.len() >= limits::PAIR_INVITES_MAX {
             return Err(InviteError::TooMany);
         }
-        tokens.push(Token { hash: hash(&token), open: OpenInvite { kind, expires_ms }, claimed: false });
+        tokens.push(Token { hash: hash(&token), open: OpenInvite { kind, expires_ms }, claimed: false, replica: None });
         drop(tokens);
         let (ca_fingerprint, cluster) = (pki.ca_fingerprint(), pki.membership().cluster);
         Ok(Invitation { addresses, ca_fingerprint, token, expires_ms, kind, cluster })
+    }
+
+    /// Makes an invitation that was not handed out yet one for a read replica with these upstreams.
+    pub fn reserve_for_replica(&self, invitation: &Invitation, upstreams: Vec<Member>) {
+        if let Some(token) = self.tokens.lock().iter_mut().find(|token| token.hash == hash(&invitation.token)) {
+            token.replica = Some(upstreams);
+        }
     }
 
     /// The open ones, oldest first.
@@ -131,9 +141,10 @@ impl Invites {
         match found {
             Some(token) if token.open.kind == kind && !token.claimed => {
                 token.claimed = true;
+                let replica = token.replica.clone();
                 drop(tokens);
                 self.limiter.abandoned(EVERYBODY, address, now_ms);
-                Ok(Claim { invites: Arc::clone(self), hash: wanted })
+                Ok(Claim { invites: Arc::clone(self), hash: wanted, replica })
             }
             _ => Err(TokenRefusal::Unknown),
         }
@@ -144,6 +155,8 @@ impl Invites {
 pub(super) struct Claim {
     invites: Arc<Invites>,
     hash: blake3::Hash,
+    /// It is for a read replica with these upstreams.
+    pub(super) replica: Option<Vec<Member>>,
 }
 
 impl Claim {

@@ -57,6 +57,12 @@ impl Link {
         (self.sender, self.receiver)
     }
 
+    /// The connection itself, for a protocol with its own framing, and what has to be held while it is in use.
+    #[must_use]
+    pub fn into_stream(self) -> (BoxStream, impl Send + use<>) {
+        (self.receiver.reader.unsplit(self.sender.writer), self.sender.held)
+    }
+
     /// The sending half.
     pub fn sender(&mut self) -> &mut LinkSender {
         &mut self.sender

@@ -54,6 +54,8 @@ pub enum Class {
     Question = 8,
     /// Raft, forwarded writes and what the nodes of a cluster tell each other.
     Cluster = 9,
+    /// Clients' connections, which a node that cannot serve them passes to one that can.
+    Tunnel = 10,
 }
 
 impl Class {
@@ -82,6 +84,7 @@ impl Class {
             7 => Some(Self::Jobs),
             8 => Some(Self::Question),
             9 => Some(Self::Cluster),
+            10 => Some(Self::Tunnel),
             _ => None,
         }
     }
@@ -99,6 +102,8 @@ impl Class {
             Self::Jobs => limits::PEER_JOBS_BYTES_MAX,
             Self::Question => limits::PEER_QUESTION_BYTES_MAX,
             Self::Cluster => limits::PEER_CLUSTER_BYTES_MAX,
+            // After the hello it is a plain stream.
+            Self::Tunnel => 0,
         }
     }
 
@@ -115,6 +120,7 @@ impl Class {
             Self::Jobs => "jobs",
             Self::Question => "question",
             Self::Cluster => "cluster",
+            Self::Tunnel => "tunnel",
         }
     }
 }

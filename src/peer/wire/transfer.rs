@@ -238,6 +238,13 @@ pub enum BlobMessage {
         /// The blobs.
         blobs: Vec<ListedBlob>,
     },
+    /// In a cluster: do you hold this blob, and is your copy whole? Answered by `Taken` or `Unknown`.
+    Verify {
+        /// Which.
+        blob: ListedBlob,
+        /// The version of the layout by which the asking node has a surplus copy.
+        layout: u64,
+    },
 }
 
 /// An upload that is under way.
@@ -326,6 +333,16 @@ struct AskDeletedProto {
     blobs: BlobsProto,
 }
 
+#[derive(Clone, PartialEq, prost::Message)]
+struct VerifyProto {
+    #[prost(bytes = "bytes", tag = "1")]
+    hash: Bytes,
+    #[prost(uint64, tag = "2")]
+    size: u64,
+    #[prost(uint64, tag = "3")]
+    layout: u64,
+}
+
 const PART_KIND: u32 = 4;
 
 #[derive(Clone, PartialEq, prost::Oneof)]
@@ -350,11 +367,13 @@ enum BlobKind {
     UploadAt(UploadAtProto),
     #[prost(message, tag = "10")]
     AskDeleted(AskDeletedProto),
+    #[prost(message, tag = "11")]
+    Verify(VerifyProto),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct BlobProto {
-    #[prost(oneof = "BlobKind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "BlobKind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
     kind: Option<BlobKind>,
 }
 
@@ -378,6 +397,9 @@ impl Wire for BlobMessage {
             }
             Self::Unknown { hash } => BlobKind::Unknown(UnknownProto { hash: owned(&hash.0) }),
             Self::Take(blob) => BlobKind::Take(TakeProto { hash: owned(&blob.hash.0), size: blob.size }),
+            Self::Verify { blob, layout } => {
+                BlobKind::Verify(VerifyProto { hash: owned(&blob.hash.0), size: blob.size, layout: *layout })
+            }
             Self::Taken { hash } => BlobKind::Taken(UnknownProto { hash: owned(&hash.0) }),
             Self::Upload(upload) => {
                 let SharedUpload { name, about, part } = upload.clone();
@@ -411,6 +433,9 @@ impl Wire for BlobMessage {
                 Self::Upload(SharedUpload { name: it.name, about: it.about, part: it.part })
             }
             BlobKind::UploadAt(it) => Self::UploadAt { offset: it.offset },
+            BlobKind::Verify(it) => {
+                Self::Verify { blob: ListedBlob { hash: blob_hash(&it.hash)?, size: it.size }, layout: it.layout }
+            }
             BlobKind::AskDeleted(it) => Self::AskDeleted {
                 index: it.index,
                 chain: digest(&it.chain, "a chain hash")?,

@@ -186,7 +186,7 @@ impl Group {
         Ok(())
     }
 
-    fn restart_for(&self, order: &Order) -> Result<(), DeskError> {
+    pub(super) fn restart_for(&self, order: &Order) -> Result<(), DeskError> {
         founding::order(&self.context.place, order)
             .and_then(|()| self.context.restart(Restart::Founded))
             .map_err(DeskError::failed)

@@ -1,6 +1,8 @@
 //! The operator's side of a cluster: moving the leadership, replacing and removing nodes, forced recovery.
 
+use holdfast_base::blobs::BlobHash;
 use holdfast_cluster::{Cluster, OrderRefusal};
+use holdfast_core::chat::contents::{self, Content};
 use holdfast_core::cluster::Leaving;
 use holdfast_core::command::{Actor, NotePair, PairEvent};
 use holdfast_core::failover::Member;
@@ -8,7 +10,6 @@ use holdfast_core::limits::CLUSTER_NODES_MAX;
 use holdfast_core::rows::PairMemberKind;
 
 use super::founding::{self, Order, RecoveryReport};
-use crate::context::Restart;
 use crate::desk::DeskError;
 use crate::invite::Invitation;
 use crate::service::Group;
@@ -56,6 +57,16 @@ impl From<OrderRefusal> for DeskError {
             }
             OrderRefusal::Refused => {
                 ("cluster_refused", "this node no longer takes part in the cluster: run the command on another node")
+            }
+            OrderRefusal::NoReplica => {
+                ("cluster_not_replica", "only a read replica has upstreams: see `holdfast cluster status`")
+            }
+            OrderRefusal::Replica => (
+                "cluster_replica_not_replaced",
+                "a read replica is not replaced: remove it, and add a new one with `holdfast cluster invite --replica`",
+            ),
+            OrderRefusal::OwnUpstream => {
+                ("cluster_own_upstream", "a read replica cannot follow itself: name other nodes")
             }
             OrderRefusal::ZoneNotFound => {
                 ("cluster_zone_not_found", "no node is in this zone: see `holdfast cluster status`")
@@ -132,6 +143,20 @@ impl Group {
         self.invite(PairMemberKind::Data, actor).await
     }
 
+    /// Makes an invitation for a read replica that follows these nodes, or else any voter.
+    ///
+    /// # Errors
+    /// [`DeskError`] with why not.
+    pub async fn add_replica(&self, upstreams: Vec<Member>, actor: Actor) -> Result<Invitation, DeskError> {
+        self.require_cluster()?;
+        if upstreams.iter().any(|node| self.settings().member(*node).is_none()) {
+            return Err(OrderRefusal::NotFound.into());
+        }
+        let invitation = self.invite(PairMemberKind::Data, actor).await?;
+        self.desk.invites.reserve_for_replica(&invitation, upstreams);
+        Ok(invitation)
+    }
+
     /// Marks a node to be replaced by the next learner that is in sync, and makes an invitation for that one.
     ///
     /// # Errors
@@ -174,7 +199,9 @@ impl Group {
             return Err(DeskError::new("cluster_has_majority", text));
         }
         let known_index = status.nodes.iter().map(|node| node.applied_index).max().unwrap_or(0);
-        let (end, files_missing) = (self.node.log().last_position(), self.context.cluster_files.lacking());
+        let lacks = |content: &Content| !self.context.blobs.has(&BlobHash(content.hash), content.bytes);
+        let files_missing = contents::filter(self.node.projection(), lacks).map_err(DeskError::failed)?.len() as u64;
+        let end = self.node.log().last_position();
         founding::checked(RecoveryReport::new(end, self.peers(), known_index, Some(files_missing)))
     }
 
@@ -184,9 +211,7 @@ impl Group {
     /// As [`Group::recovery_report`].
     pub fn recover(&self) -> Result<RecoveryReport, DeskError> {
         let report = self.recovery_report()?;
-        founding::order(&self.context.place, &Order::Found { departed: report.removed.clone() })
-            .map_err(DeskError::failed)?;
-        self.context.restart(Restart::Founded).map_err(DeskError::failed)?;
+        self.restart_for(&Order::Found { departed: report.removed.clone() })?;
         Ok(report)
     }
 }

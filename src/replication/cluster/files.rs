@@ -1,203 +1,200 @@
-//! Files in a cluster: on a majority before their message is logged, then on every node. Each node fetches what it lacks.
+//! Files in a cluster: on their holders before their message is logged, and fetched on demand by the other nodes.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use holdfast_base::blobs::BlobHash;
+use holdfast_base::blobs::{BlobHash, BlobStore, Remote};
 use holdfast_cluster::Cluster;
 use holdfast_cluster::limits::{CLUSTER_CURRENT_MS, CLUSTER_HEALTH_MS, CLUSTER_PAUSE_MS};
-use holdfast_core::chat::contents::{self, Content};
+use holdfast_core::cluster::FileHolder;
 use holdfast_core::failover::Member;
-use holdfast_core::view::ViewError;
-use holdfast_store::node::Node;
-use parking_lot::Mutex;
+use holdfast_core::limits::CLUSTER_NODES_MAX;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::bootstrap::{Failed, blocking};
+use crate::bootstrap::blocking;
 use crate::context::Context;
-use crate::copies::{LOST_AGAIN, listed};
-use crate::files::{TAKE_PATIENCE, fetch_blob};
-use crate::link::LinkError;
+use crate::files::{TAKE_PATIENCE, ask_to_take, fetch_into};
+use crate::link::{Link, LinkError};
 use crate::service::Group;
 use crate::wire::{Class, ListedBlob};
 use crate::{limits, uploads};
 
-/// What this node lacks.
+/// The other nodes that respond, those most likely to have a content first.
+pub(super) fn sources(context: &Context, cluster: &Cluster, hash: &BlobHash) -> Vec<Member> {
+    let (layout, mut peers) = (cluster.layout(), context.peers());
+    let ranking = layout.ranking(&hash.0);
+    peers.retain(|member| cluster.is_reached(*member));
+    peers.sort_by_key(|member| ranking.iter().position(|one| one.number == u32::from(*member)).unwrap_or(usize::MAX));
+    peers
+}
+
+/// Fetches a content from any node that has it. Returns whether one had.
+async fn fetch(context: &Context, blob: ListedBlob, into: &BlobStore) -> bool {
+    let Some(cluster) = context.cluster.get() else { return false };
+    for member in sources(context, cluster, &blob.hash) {
+        let fetching = async { fetch_into(context, &mut dial_for_files(context, member).await?, blob, into).await };
+        if matches!(while_reached(cluster, member, Box::pin(fetching)).await, Some(Ok(true))) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Gives up some work with another node when that stops responding, which is noticed long before the link's own timeouts.
+pub(super) async fn while_reached<T>(cluster: &Cluster, member: Member, work: impl Future<Output = T>) -> Option<T> {
+    let lost = async {
+        while cluster.is_reached(member) {
+            sleep(Duration::from_millis(CLUSTER_PAUSE_MS)).await;
+        }
+    };
+    tokio::select! {
+        biased;
+        () = lost => None,
+        done = work => Some(done),
+    }
+}
+
+/// The other nodes, for work on threads that may block.
+#[derive(Debug)]
+pub(super) struct OtherNodes {
+    /// The context owns the store.
+    pub(super) context: Weak<Context>,
+    pub(super) runtime: tokio::runtime::Handle,
+}
+
+impl Remote for OtherNodes {
+    fn fetch(&self, hash: &BlobHash, into: &BlobStore) {
+        if let Some(context) = self.context.upgrade() {
+            self.runtime.block_on(fetch(&context, ListedBlob { hash: *hash, size: u64::MAX }, into));
+        }
+    }
+}
+
+/// Links for many files, one after the other.
 #[derive(Default)]
-pub(crate) struct ClusterFiles(Mutex<Lacking>);
+pub(super) struct Links(BTreeMap<Member, Link>);
 
-#[derive(Default)]
-struct Lacking {
-    /// With whether it is lost: a majority was asked in vain. No copy helps then, so it does not count; the file check reports it.
-    contents: BTreeMap<Content, bool>,
-    /// Everything was looked at since this node has been current.
-    is_known: bool,
-}
-
-impl ClusterFiles {
-    pub(crate) fn missing(&self) -> Option<u64> {
-        let is_known = self.0.lock().is_known;
-        is_known.then(|| self.lacking())
+impl Links {
+    pub(super) async fn to(&mut self, context: &Context, member: Member) -> Result<&mut Link, LinkError> {
+        Ok(match self.0.entry(member) {
+            Entry::Occupied(link) => link.into_mut(),
+            Entry::Vacant(place) => place.insert(dial_for_files(context, member).await?),
+        })
     }
 
-    /// The same as far as this node has looked.
-    pub(crate) fn lacking(&self) -> u64 {
-        self.0.lock().contents.values().filter(|is_lost| !**is_lost).count() as u64
-    }
-
-    /// Has these contents fetched, and gives those that no other node could supply.
-    pub(crate) fn request(&self, missing: &[Content]) -> Vec<Content> {
-        let mut lacking = self.0.lock();
-        missing.iter().filter(|content| *lacking.contents.entry(**content).or_default()).copied().collect()
-    }
-
-    fn wanted(&self, with_lost: bool) -> Vec<Content> {
-        self.0
-            .lock()
-            .contents
-            .iter()
-            .filter(|(_, is_lost)| with_lost || !**is_lost)
-            .map(|(content, _)| *content)
-            .collect()
+    pub(super) fn close(&mut self, member: Member) {
+        self.0.remove(&member);
     }
 }
 
-/// Finds and fetches what this node lacks, until it is dropped.
-pub(crate) async fn keep_complete(context: Arc<Context>, node: Node, cluster: Cluster) {
-    let (mut scanned, mut lost_tried) = (None::<Instant>, Instant::now());
-    loop {
-        let (serves, new) = (node.serves() || cluster.rests(), node.take_new_contents());
-        let is_due = scanned.is_none_or(|at| at.elapsed() >= Duration::from_secs(limits::FILE_COMPARE_SECONDS));
-        let with_lost = lost_tried.elapsed() >= LOST_AGAIN;
-        let suspects = new.filter(|_| !is_due).map(|new| [new, context.cluster_files.wanted(with_lost)].concat());
-        if suspects.is_none() {
-            scanned = Some(Instant::now());
-        }
-        if let Err(error) = look(&context, &node, suspects).await {
-            tracing::warn!(%error, "cannot list the files");
-            scanned = None;
-        }
-        context.cluster_files.0.lock().is_known = serves && scanned.is_some();
-        let wanted = context.cluster_files.wanted(with_lost);
-        let is_idle = wanted.is_empty() || !node.accepting();
-        if !is_idle {
-            fetch(&context, (&node, &cluster), wanted).await;
-        }
-        if with_lost {
-            lost_tried = Instant::now();
-        }
-        sleep(Duration::from_millis(if is_idle && !serves { CLUSTER_HEALTH_MS } else { CLUSTER_PAUSE_MS })).await;
-    }
-}
-
-/// Notes which of these contents, or of all, are referred to and not here.
-async fn look(context: &Context, node: &Node, suspects: Option<Vec<Content>>) -> Result<(), ViewError> {
-    if suspects.as_ref().is_some_and(Vec::is_empty) {
-        return Ok(());
-    }
-    let (node, blobs, files) = (node.clone(), context.blobs.clone(), context.cluster_files.clone());
-    blocking(context, move || {
-        let lacks = |content: &Content| !blobs.has(&BlobHash(content.hash), content.bytes);
-        for content in suspects.map_or_else(|| contents::filter(node.projection(), lacks), Ok)? {
-            if lacks(&content) && contents::referenced(node.projection(), &content.hash)?.is_some() {
-                files.0.lock().contents.entry(content).or_default();
-            } else {
-                files.0.lock().contents.remove(&content);
-            }
-        }
-        Ok(())
-    })
-    .await
-}
-
-async fn fetch(context: &Context, (node, cluster): (&Node, &Cluster), mut wanted: Vec<Content>) {
-    let (mut asked, mut is_sure) = (BTreeSet::from([context.member]), true);
-    for member in context.peers().into_iter().filter(|member| cluster.is_reached(*member)) {
-        let fetching = async {
-            let mut link = dial_for_files(context, member).await?;
-            for content in wanted.iter().take_while(|_| node.accepting()) {
-                if fetch_blob(context, &mut link, listed(content)).await? {
-                    context.cluster_files.0.lock().contents.remove(content);
-                }
-            }
-            Ok::<_, Failed>(())
-        };
-        if let Err(error) = fetching.await {
-            tracing::debug!(member, %error, "files could not be fetched");
-            is_sure = false;
-        }
-        asked.insert(member);
-        wanted.retain(|content| context.cluster_files.0.lock().contents.contains_key(content));
-        if wanted.is_empty() {
-            return;
-        }
-    }
-    if is_sure && node.accepting() && cluster.is_majority(&asked) {
-        context.cluster_files.0.lock().contents.extend(wanted.into_iter().map(|content| (content, true)));
-    }
-}
-
-async fn dial_for_files(context: &Context, member: Member) -> Result<crate::link::Link, LinkError> {
+async fn dial_for_files(context: &Context, member: Member) -> Result<Link, LinkError> {
     let (_, mut link) = context.dial(member, Class::Blob).await?;
     // The other node reads all of a file before it sends the first part.
     link.receiver().set_silence_max(Some(Duration::from_secs(limits::FILE_SILENCE_SECONDS_MAX)));
     Ok(link)
 }
 
+/// Asks a node in the background until it succeeds, or for as long as a node may take to come back. `done` hears how that ended.
+fn keep_asking<F: Future<Output = Result<(), LinkError>> + Send>(
+    (context, cluster): (&Arc<Context>, &Cluster),
+    (member, done): (Member, mpsc::Sender<(Member, bool)>),
+    ask: impl Fn(Arc<Context>, Member) -> F + Send + 'static,
+) {
+    let (context, cluster, waiter) = (context.clone(), cluster.clone(), done.clone());
+    let asking = async move {
+        let begun = Instant::now();
+        while !matches!(while_reached(&cluster, member, ask(context.clone(), member)).await, Some(Ok(()))) {
+            if waiter.is_closed() || begun.elapsed() >= Duration::from_millis(CLUSTER_CURRENT_MS) {
+                return false;
+            }
+            sleep(Duration::from_millis(CLUSTER_PAUSE_MS)).await;
+        }
+        true
+    };
+    tokio::spawn(async move { done.try_send((member, timeout(TAKE_PATIENCE, asking).await == Ok(true))) });
+}
+
 /// Asks every other node, and waits until this one and those that succeeded are a majority. The others go on in the background.
-pub(crate) async fn on_majority<F>(
+pub(crate) async fn on_majority<F: Future<Output = Result<(), LinkError>> + Send>(
     context: &Arc<Context>,
     cluster: &Cluster,
     ask: impl Fn(Arc<Context>, Member) -> F + Clone + Send + 'static,
-) -> Result<(), String>
-where
-    F: Future<Output = Result<(), LinkError>> + Send,
-{
-    let peers = context.peers();
-    let (done, mut results) = mpsc::channel(peers.len().max(1));
-    for member in peers {
-        let (context, cluster, ask, done) = (context.clone(), cluster.clone(), ask.clone(), done.clone());
-        let asking = async move {
-            let begun = Instant::now();
-            loop {
-                if cluster.is_reached(member) && ask(context.clone(), member).await.is_ok() {
-                    _ = done.send(member).await;
-                    return;
-                }
-                if done.is_closed() || begun.elapsed() >= Duration::from_millis(CLUSTER_CURRENT_MS) {
-                    return;
-                }
-                sleep(Duration::from_millis(CLUSTER_PAUSE_MS)).await;
-            }
-        };
-        tokio::spawn(timeout(TAKE_PATIENCE, asking));
+) -> Result<(), String> {
+    let (done, mut results) = mpsc::channel(CLUSTER_NODES_MAX);
+    for member in context.peers() {
+        keep_asking((context, cluster), (member, done.clone()), ask.clone());
     }
     drop(done);
     let mut holders = BTreeSet::from([context.member]);
     while !cluster.is_majority(&holders) {
-        holders.insert(results.recv().await.ok_or("a majority of the nodes did not store it")?);
+        let (member, has_it) = results.recv().await.ok_or("a majority of the nodes did not store it")?;
+        holders.extend(has_it.then_some(member));
     }
     Ok(())
+}
+
+/// Gives a content that is here to its holders, and waits until enough nodes have it, in two zones if a second one responds. This node
+/// and the next in rank stand in for holders that are away or slow.
+pub(crate) async fn on_holders(context: &Arc<Context>, cluster: &Cluster, blob: ListedBlob) -> Result<(), String> {
+    let ask = move |context: Arc<Context>, member| async move { ask_to_take(&context, member, &[blob]).await };
+    let (layout, needed) = (cluster.layout(), cluster.copies_needed());
+    if !cluster.has_placed_voters() {
+        return on_majority(context, cluster, ask).await;
+    }
+    let (ranking, node) = (layout.ranking(&blob.hash.0), |holder: &FileHolder| holder.number as Member);
+    let (done, mut results) = mpsc::channel(CLUSTER_NODES_MAX);
+    let (mut asked, mut stored, mut failed) = (BTreeSet::new(), BTreeSet::from([context.member]), BTreeSet::new());
+    let slow_at =
+        Instant::now() + Duration::from_millis(limits::FILE_STAND_IN_MS + blob.size / limits::FILE_SLOW_BYTES_PER_MS);
+    loop {
+        let is_usable = |holder: &FileHolder| !failed.contains(&node(holder)) && cluster.is_fit(node(holder));
+        let first = ranking.iter().take(layout.copies as usize);
+        let stand_ins =
+            if first.clone().all(|holder| is_usable(holder)) && Instant::now() < slow_at { 0 } else { usize::MAX };
+        let (have, lack): (Vec<&FileHolder>, Vec<&FileHolder>) =
+            ranking.iter().partition(|holder| stored.contains(&node(holder)));
+        let is_apart = |other: &FileHolder| have.first().is_some_and(|first| !first.fails_with(other));
+        let is_spread = needed < 2
+            || have.iter().any(|one| is_apart(one))
+            || !lack.iter().any(|one| is_apart(one) && is_usable(one));
+        let is_safe = have.len() >= needed && is_spread;
+        for holder in first.chain(ranking.iter().take(if is_safe { 0 } else { stand_ins })) {
+            if node(holder) != context.member && asked.insert(node(holder)) {
+                keep_asking((context, cluster), (node(holder), done.clone()), ask);
+            }
+        }
+        if is_safe {
+            return Ok(());
+        }
+        if ranking.iter().filter(|holder| !failed.contains(&node(holder))).count() < needed {
+            return Err(format!("fewer than {needed} nodes stored it"));
+        }
+        if let Ok(Some((member, has_it))) = timeout(Duration::from_millis(CLUSTER_HEALTH_MS), results.recv()).await {
+            if has_it { &mut stored } else { &mut failed }.insert(member);
+        }
+    }
 }
 
 impl Group {
     /// In a cluster: fetches a content from any node that has it, unless it is here. Returns whether it is here then.
     pub async fn fetch_file(&self, blob: ListedBlob) -> bool {
-        let (context, Some(cluster)) = (&self.context, self.cluster()) else { return false };
-        let blobs = context.blobs.clone();
-        if blocking(context, move || blobs.has(&blob.hash, blob.size)).await {
-            return true;
-        }
-        for member in context.peers().into_iter().filter(|member| cluster.is_reached(*member)) {
-            if let Ok(mut link) = Box::pin(dial_for_files(context, member)).await
-                && matches!(Box::pin(fetch_blob(context, &mut link, blob)).await, Ok(true))
-            {
-                return true;
-            }
-        }
-        false
+        let (context, blobs) = (&self.context, self.context.blobs.clone());
+        blocking(context, move || blobs.has(&blob.hash, blob.size)).await || fetch(context, blob, &context.blobs).await
+    }
+
+    /// Whether this node is to have a content. Only in a cluster can that be false.
+    #[must_use]
+    pub fn holds(&self, hash: &BlobHash) -> bool {
+        self.cluster().is_none_or(|cluster| cluster.layout().holders_of(&hash.0).contains(&self.member()))
+    }
+
+    /// In a cluster: the other nodes that respond, those that hold this content first.
+    #[must_use]
+    pub fn sources_of(&self, hash: &BlobHash) -> Vec<Member> {
+        self.cluster().map(|cluster| sources(&self.context, cluster, hash)).unwrap_or_default()
     }
 
     /// In a cluster: tells the other nodes, in the background, that an upload was sent or is gone.

@@ -43,6 +43,9 @@ pub(crate) struct JoinMark {
     /// It joins a cluster.
     #[prost(bool, tag = "15")]
     pub(crate) cluster: bool,
+    /// It is a read replica there.
+    #[prost(bool, tag = "16")]
+    pub(crate) replica: bool,
 }
 
 fn pair_dir(place: &Place) -> PathBuf {
@@ -64,17 +67,17 @@ pub(crate) fn begin_membership(pair_dir: &Path) -> io::Result<()> {
     remove_durably(&pair_dir.join(CONVERTING))?;
     let pki = PairPki::load(pair_dir).map_err(io::Error::other)?;
     let mark = pki.as_ref().and_then(PairPki::settings_at_joining).and_then(|bytes| JoinMark::decode(bytes).ok());
-    if mark.is_some_and(|mark| mark.cluster) {
-        begin_learning(pair_dir)
+    if let Some(mark) = mark.filter(|mark| mark.cluster) {
+        begin_learning(pair_dir, mark.replica)
     } else {
         DurableFile::begin(pair_dir)?;
         VoteFile::remove(pair_dir)
     }
 }
 
-fn begin_learning(pair_dir: &Path) -> io::Result<()> {
+fn begin_learning(pair_dir: &Path, replica: bool) -> io::Result<()> {
     let mut ballot = Ballot::default();
-    ballot.joining = true;
+    (ballot.joining, ballot.replica) = (true, replica);
     VoteFile::create(pair_dir, ballot)?;
     DurableFile::remove(pair_dir)
 }
@@ -96,7 +99,7 @@ pub(crate) fn settle(place: &Place) -> Result<Option<String>, RejoinError> {
         Order::Found { departed } => found(place, departed)?,
         Order::Learn => {
             write_private(&converting_path(place), b"")
-                .and_then(|()| begin_learning(&pair_dir(place)))
+                .and_then(|()| begin_learning(&pair_dir(place), false))
                 .map_err(failed)?;
         }
         Order::Dissolve => dissolve(place)?,
@@ -139,6 +142,7 @@ fn found(place: &Place, departed: &[Member]) -> Result<(), RejoinError> {
     let note = (!departed.is_empty()).then(|| recovery_note(place, &record));
     log.append(&Vec::from_iter(std::iter::once(record).chain(note))).map_err(failed)?;
     (ballot.epoch, ballot.committed, ballot.joining, ballot.refused) = (epoch, false, false, String::new());
+    ballot.replica = false;
     VoteFile::create(&dir, ballot).and_then(|()| DurableFile::remove(&dir)).map_err(failed)?;
     remove_durably(&converting_path(place)).map_err(failed)
 }
@@ -202,7 +206,11 @@ impl RecoveryReport {
         }
         match files_missing {
             Some(0) => {}
-            Some(count) => text += &format!("; {count} files are not on this node"),
+            Some(count) => {
+                text += &format!(
+                    "; {count} files are not on this node, and must come from a backup or a node that joins again"
+                )
+            }
             None => text += "; so are files that only they have",
         }
         Self { last_index: end.index, last_record_ms, records_known_lost, files_missing, removed, text }

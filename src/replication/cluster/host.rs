@@ -3,13 +3,14 @@
 use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
-use holdfast_cluster::{ClusterSeed, Host, Listed};
+use holdfast_cluster::{ClusterSeed, FileShare, Host, Listed};
 use holdfast_core::command::{Actor, Command, Envelope, NotePair, PairEvent};
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::rows::PairMemberKind;
 use holdfast_store::node::{Execution, Node};
 
-use super::files::ClusterFiles;
+use super::files::OtherNodes;
+use super::share::ClusterFiles;
 use crate::bootstrap::{self, blocking};
 use crate::context::Context;
 use crate::link::{Link, LinkError};
@@ -33,6 +34,8 @@ impl ClusterHost {
         let (settings, files) = (context.settings.clone(), context.cluster_files.clone());
         let execution = context.place.execution;
         let host = Self { context: Arc::downgrade(context), node: node.clone(), settings, files, execution };
+        let others = OtherNodes { context: Arc::downgrade(context), runtime: tokio::runtime::Handle::current() };
+        context.blobs.set_remote(Box::new(others));
         context.cluster.get_or_init(|| seed.with_node(node.clone(), Arc::new(host)));
     }
 }
@@ -75,6 +78,9 @@ impl Host for ClusterHost {
                 Ok(Ok(_)) => {
                     let note = NotePair { what: PairEvent::Left.into(), member: member.into(), ..NotePair::default() };
                     context.notices.write_later(note);
+                    let (settings, node) = (self.settings.clone(), self.node.clone());
+                    // A failure is logged where the settings are refreshed regularly.
+                    drop(blocking(&context, move || settings.refresh(&node)).await);
                 }
                 failed => tracing::debug!(member, ?failed, "a node could not be removed from the settings yet"),
             }
@@ -109,8 +115,8 @@ impl Host for ClusterHost {
         })
     }
 
-    fn files_missing(&self) -> Option<u64> {
-        self.files.missing()
+    fn file_share(&self) -> FileShare {
+        self.files.share()
     }
 
     fn close_sessions(&self) {

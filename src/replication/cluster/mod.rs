@@ -7,6 +7,8 @@ pub(crate) mod files;
 pub(crate) mod founding;
 pub(crate) mod host;
 mod report;
+pub(crate) mod share;
+pub(crate) mod surplus;
 
 use std::sync::Arc;
 use std::time::Duration;

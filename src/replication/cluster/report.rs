@@ -24,7 +24,7 @@ impl Group {
         let is_leader = status.leader == Some(status.member);
         let all = usage(node.projection(), ALL).unwrap_or_default();
         let pending = status.nodes.iter().map(|one| one.files_missing).max().unwrap_or(0);
-        let missing_here = context.cluster_files.lacking();
+        let missing_here = context.cluster_files.share().missing;
         let is_automatic = status.tolerated_failures > 0;
         PairStatus {
             condition: PairCondition::Cluster(status.condition),

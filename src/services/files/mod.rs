@@ -3,12 +3,14 @@
 //!
 //! Must never name a content to the rules before it is durable on every node that has to have it.
 
+mod cache;
 mod error;
 mod in_threads;
 mod quota;
 mod receive;
 mod scanner;
 mod sweep;
+pub mod texts;
 mod uploads;
 
 use std::path::PathBuf;
@@ -61,6 +63,9 @@ impl Files {
         (derived, scanner): (Derived, Option<PathBuf>),
     ) -> std::io::Result<Self> {
         let uploads = Arc::new(Uploads::open(&blobs.uploads())?);
+        if node.is_clustered() {
+            derived.set_remote(Box::new(texts::OtherNodes(group.clone())));
+        }
         Ok(Self {
             node: node.clone(),
             group: group.clone(),
@@ -271,6 +276,11 @@ impl Files {
     /// Removes now and then what nobody needs any more, until it is dropped.
     pub async fn keep_tidy(self) {
         sweep::keep(self).await;
+    }
+
+    /// In a cluster: keeps the copies outside this node's share within so many bytes, until it is dropped.
+    pub async fn keep_cache(self, bytes_max: u64) {
+        cache::keep(self, bytes_max).await;
     }
 }
 

@@ -82,7 +82,10 @@ pub(super) async fn remove_now(files: &Files, hashes: Vec<BlobHash>) -> Result<(
 }
 
 /// Counts the stored contents that `wanted` accepts.
-fn count(files: &Files, mut wanted: impl FnMut(&BlobEntry) -> Result<bool, FileError>) -> Result<FileUsage, FileError> {
+pub(super) fn count(
+    files: &Files,
+    mut wanted: impl FnMut(&BlobEntry) -> Result<bool, FileError>,
+) -> Result<FileUsage, FileError> {
     let (mut after, mut counted) = (None, FileUsage::default());
     loop {
         let page = files.blobs.page(after, limits::FILE_SWEEP_PAGE)?;
@@ -96,7 +99,7 @@ fn count(files: &Files, mut wanted: impl FnMut(&BlobEntry) -> Result<bool, FileE
     }
 }
 
-fn is_referenced(files: &Files, hash: &BlobHash) -> Result<bool, FileError> {
+pub(super) fn is_referenced(files: &Files, hash: &BlobHash) -> Result<bool, FileError> {
     Ok(contents::referenced(files.node.projection(), &hash.0).map_err(FileError::internal)?.is_some())
 }
 
@@ -121,6 +124,11 @@ fn remove_older(files: &Files, age: Duration) -> Result<FileUsage, FileError> {
     let is_old = |blob: &BlobEntry| age.is_zero() || blob.stored_at < old;
     let removed =
         count(files, |blob| Ok(is_old(blob) && !is_referenced(files, &blob.hash)? && remove(files, &blob.hash)?))?;
+    for hash in files.derived.remote_texts() {
+        if !is_referenced(files, &hash)? {
+            files.derived.forget(&hash)?;
+        }
+    }
     if removed.files > 0 {
         tracing::info!(
             removed = removed.files,
@@ -138,7 +146,7 @@ pub(super) fn remove(files: &Files, hash: &BlobHash) -> Result<bool, FileError> 
         .unless_needed(hash, || if is_referenced(files, hash)? { Ok(false) } else { erase(files, hash).map(|()| true) })
 }
 
-fn erase(files: &Files, hash: &BlobHash) -> Result<(), FileError> {
+pub(super) fn erase(files: &Files, hash: &BlobHash) -> Result<(), FileError> {
     files.group.forget_copy(hash);
     files.blobs.remove(hash)?;
     files.blobs.remove_damaged(hash)?;

@@ -248,6 +248,7 @@ fn fits_the_reserve(envelope: &Envelope) -> bool {
         envelope.command,
         Some(
             Command::NotePair(_)
+                | Command::UpdateCluster(_)
                 | Command::DeleteMessage(_)
                 | Command::DecideReport(_)
                 | Command::RemoveFiles(_)

@@ -12,7 +12,7 @@ use crate::upgrade::day::a_day;
 /// A pair at addresses of this machine that nobody else uses: who opens the fixture looks for the others there.
 fn options(desk: &Desk<'_>, witness: bool) -> PairOptions {
     let sites = [1, 2, 3].map(|number| Site { host: format!("127.10.20.{number}"), ..desk.site() });
-    PairOptions { witness, sites, ..PairOptions::default() }
+    PairOptions { witness, sites, pass_through: true, ..PairOptions::default() }
 }
 
 /// Waits until the audit trail has an act: what happens to the pair is written down as soon as that is possible.

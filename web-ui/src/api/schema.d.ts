@@ -368,6 +368,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/cluster/copies": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sets how many nodes hold each file. Files are then copied or released in the background. */
+        post: operations["post_admin_cluster_copies"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/cluster/drain": {
         parameters: {
             query?: never;
@@ -397,7 +414,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Creates an invitation for a new node, which is added or replaces another. */
+        /** Creates an invitation for a new node, which is added, replaces another or is a read replica. */
         post: operations["post_admin_cluster_invitations"];
         delete?: never;
         options?: never;
@@ -471,6 +488,23 @@ export interface paths {
         put?: never;
         /** Transfers the leadership. Responds when the new leader is elected. */
         post: operations["post_admin_cluster_transfer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/upstreams": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sets the nodes that a read replica takes the log from. */
+        post: operations["post_admin_cluster_upstreams"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1206,7 +1240,7 @@ export interface paths {
         put?: never;
         /**
          * Installs the version that waits: backup, switch, and back by itself when it does not get ready. Answers before all that; the run
-         *     tells.
+         *     tells. In a cluster it begins a rolling update of all nodes, and `rollout` tells.
          */
         post: operations["post_admin_update"];
         delete?: never;
@@ -1241,7 +1275,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Goes back to the version before. */
+        /** Goes back to the version before. In a cluster all nodes do, and a rolling update that is in progress is cancelled. */
         post: operations["post_admin_update_back"];
         delete?: never;
         options?: never;
@@ -4754,6 +4788,11 @@ export interface components {
          * @enum {string}
          */
         ClusterCondition: "protected" | "exposed" | "read_only" | "joining" | "refused";
+        /** @description The copies of each file. */
+        ClusterCopiesRequest: {
+            /** @description `majority`, `all`, or a number of at least 2. */
+            copies: string;
+        };
         /** @description A node to drain, or to return to service. */
         ClusterDrainRequest: {
             /** @description False returns it to service. */
@@ -4771,6 +4810,10 @@ export interface components {
              * @description The node that the new one replaces; absent: the new one is added.
              */
             replace?: number | null;
+            /** @description The new node is a read replica. */
+            replica?: boolean;
+            /** @description The nodes that the replica may follow, in the order of preference; empty: any voter. */
+            upstreams?: number[];
         };
         /** @description The leader after a transfer. */
         ClusterLeader: {
@@ -4798,7 +4841,17 @@ export interface components {
             drained: boolean;
             /**
              * Format: int64
-             * @description Files that it has yet to fetch.
+             * @description Their bytes.
+             */
+            file_bytes: number;
+            /**
+             * Format: int64
+             * @description The files in its share.
+             */
+            files: number;
+            /**
+             * Format: int64
+             * @description Those of them that it has yet to fetch.
              */
             files_missing: number;
             /**
@@ -4814,9 +4867,14 @@ export interface components {
             name: string;
             /** @description Its number. */
             number: components["schemas"]["u16"];
+            /** @description It is a read replica: it serves clients, but never votes and holds no files. */
+            replica: boolean;
             /** @description Whether it is the node that answers. */
             this: boolean;
             trouble?: null | components["schemas"]["NodeTrouble"];
+            upstream?: null | components["schemas"]["u16"];
+            /** @description Of a read replica: the nodes that it may follow, in the order of preference. Empty: any voter. */
+            upstreams: components["schemas"]["u16"][];
             /** @description Its program version; empty until it is heard. */
             version: string;
             /** @description Whether it votes. A learner serves clients, and becomes a voter when that makes three or five. */
@@ -4845,11 +4903,20 @@ export interface components {
             changing: boolean;
             /** @description The state in one word. */
             condition: components["schemas"]["ClusterCondition"];
+            /** @description The disks of a majority of the voters are full, so writes are refused. */
+            disks_full: boolean;
             /**
              * Format: int64
              * @description Since when the cluster has not been protected, in Unix milliseconds.
              */
             exposed_since_ms?: number | null;
+            /**
+             * Format: int32
+             * @description The copies of each file.
+             */
+            file_copies: number;
+            /** @description The copies that an admin has asked for: `majority`, `all` or a number. */
+            file_copies_wanted: string;
             leader?: null | components["schemas"]["u16"];
             /** @description The zone that has a majority of the voters: the cluster does not survive its loss. */
             majority_zone?: string | null;
@@ -4881,6 +4948,16 @@ export interface components {
              * @description The voter that is to lead; absent: any other voter that is in sync.
              */
             to?: number | null;
+        };
+        /** @description A read replica and the nodes that it may follow. */
+        ClusterUpstreamsRequest: {
+            /**
+             * Format: int32
+             * @description Its number.
+             */
+            node: number;
+            /** @description Their numbers, in the order of preference; empty: any voter. */
+            upstreams: number[];
         };
         /** @description Nodes and their zone. */
         ClusterZoneRequest: {
@@ -7713,6 +7790,10 @@ export interface components {
         };
         /** @description What a node is. */
         NodeInfo: {
+            /** @description The zone of a read replica, if no voter or learner is in it. Pages stay among the nodes of one branch. */
+            branch?: string | null;
+            /** @description It is a standby that passes requests and WebSockets to the active node. */
+            passes_through: boolean;
             /** @description Active nodes take writes. */
             role: components["schemas"]["NodeRole"];
         };
@@ -9923,6 +10004,11 @@ export interface components {
          * @enum {string}
          */
         Role: "guest" | "bot" | "member" | "auditor" | "admin" | "owner";
+        /**
+         * @description How far a rolling update is.
+         * @enum {string}
+         */
+        RolloutPhase: "preparing" | "updating" | "done" | "accepted" | "rolling_back" | "rolled_back" | "failed";
         /** @description The message that a thread answers. */
         Root: {
             /** @description Where it is. */
@@ -10678,6 +10764,8 @@ export interface components {
             /** @description Where new versions are looked for; empty: nowhere. */
             mirror: string;
             offered?: null | components["schemas"]["UpdateOffered"];
+            prepared?: null | components["schemas"]["UpdatePrepared"];
+            rollout?: null | components["schemas"]["UpdateRollout"];
             run?: null | components["schemas"]["UpdateRun"];
             /** @description The version that runs. */
             version: string;
@@ -10710,6 +10798,39 @@ export interface components {
             signed_by: string;
             /** @description The version. */
             version: string;
+        };
+        /** @description A node has fetched and checked the bundle of a rolling update, and made the backup if that is its job. */
+        UpdatePrepared: {
+            error?: null | components["schemas"]["UpdateTrouble"];
+            /**
+             * Format: int64
+             * @description `started_ms` of that update.
+             */
+            rollout_ms: number;
+        };
+        /** @description A rolling update of a cluster. */
+        UpdateRollout: {
+            /** @description An admin has asked for a rollback. */
+            cancelled: boolean;
+            error?: null | components["schemas"]["UpdateTrouble"];
+            /** @description The version that ran when it began. */
+            from: string;
+            /**
+             * Format: int32
+             * @description The node whose turn it is; null: none, as while it waits until all nodes are in sync.
+             */
+            node?: number | null;
+            /** @description The nodes that were told to update, in that order. */
+            nodes: number[];
+            /** @description How far it is. */
+            phase: components["schemas"]["RolloutPhase"];
+            /**
+             * Format: int64
+             * @description When it began, in Unix milliseconds.
+             */
+            started_ms: number;
+            /** @description The version that is wanted. */
+            to: string;
         };
         /** @description One update, from the first check to its end. */
         UpdateRun: {
@@ -11891,6 +12012,35 @@ export interface operations {
             };
         };
     };
+    post_admin_cluster_copies: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterCopiesRequest"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     post_admin_cluster_drain: {
         parameters: {
             query?: never;
@@ -12092,6 +12242,35 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["ClusterLeader"];
                 };
+            };
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_admin_cluster_upstreams: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ClusterUpstreamsRequest"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": {
                 headers: {

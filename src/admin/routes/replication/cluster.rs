@@ -18,6 +18,12 @@ use super::pair::{InvitationMade, status_of};
 pub(crate) struct ClusterInvitationRequest {
     /// The node that the new one replaces; absent: the new one is added.
     replace: Option<u16>,
+    /// The new node is a read replica.
+    #[serde(default)]
+    replica: bool,
+    /// The nodes that the replica may follow, in the order of preference; empty: any voter.
+    #[serde(default)]
+    upstreams: Vec<u16>,
 }
 
 /// A request to transfer the leadership.
@@ -54,6 +60,17 @@ pub(crate) struct ClusterRecoveryRequest {
 
 pub(super) fn refused(error: DeskError) -> ApiError {
     ApiError::new(status_of(&error), error.code, "The cluster cannot perform this operation.").with_detail(error.text)
+}
+
+/// The nodes that a request names, each once.
+pub(super) fn node_list(mut nodes: Vec<u16>) -> Result<Vec<u16>, ApiError> {
+    nodes.sort_unstable();
+    nodes.dedup();
+    if nodes.is_empty() {
+        Err(ApiError::invalid_body("nodes must name at least one node".to_owned()))
+    } else {
+        Ok(nodes)
+    }
 }
 
 /// Records an order now, or when this node serves again: a drained node cannot write.
@@ -100,7 +117,7 @@ pub(crate) async fn dissolve(State(group): State<Group>, Admin(caller): Admin) -
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Creates an invitation for a new node, which is added or replaces another.
+/// Creates an invitation for a new node, which is added, replaces another or is a read replica.
 #[utoipa::path(post, path = "/admin/cluster/invitations", tag = "cluster", request_body = ClusterInvitationRequest,
     security(("bearer" = [])), responses((status = 201, body = InvitationMade), (status = "4XX", body = Problem)))]
 pub(crate) async fn invite(
@@ -108,9 +125,15 @@ pub(crate) async fn invite(
     Admin(caller): Admin,
     Json(body): Json<ClusterInvitationRequest>,
 ) -> Result<(StatusCode, axum::Json<InvitationMade>), ApiError> {
-    let made = match body.replace {
-        Some(member) => group.replace_node(member, caller.in_full()).await,
-        None => group.add_node(caller.in_full()).await,
+    let made = match (body.replace, body.replica) {
+        (None, true) => group.add_replica(body.upstreams, caller.in_full()).await,
+        (Some(member), false) if body.upstreams.is_empty() => group.replace_node(member, caller.in_full()).await,
+        (None, false) if body.upstreams.is_empty() => group.add_node(caller.in_full()).await,
+        _ => {
+            return Err(ApiError::invalid_body(
+                "only a read replica has upstreams, and it replaces no node".to_owned(),
+            ));
+        }
     };
     Ok((StatusCode::CREATED, axum::Json(InvitationMade::from(&made.map_err(refused)?))))
 }
@@ -136,11 +159,7 @@ pub(crate) async fn remove(
     Admin(caller): Admin,
     Json(mut body): Json<ClusterRemoval>,
 ) -> Result<axum::Json<ClusterRemoval>, ApiError> {
-    if body.nodes.is_empty() {
-        return Err(ApiError::invalid_body("nodes must name at least one node".to_owned()));
-    }
-    body.nodes.sort_unstable();
-    body.nodes.dedup();
+    body.nodes = node_list(body.nodes)?;
     app.group.remove_nodes(&body.nodes).await.map_err(refused)?;
     // The leader's own record, once a node has left, does not say who ordered it.
     for member in &body.nodes {

@@ -35,5 +35,7 @@ pub(super) fn every_node_router<const DESCRIBED: bool>() -> OpenApiRouter<AdminS
         .routes(routes!(placement::set_zone))
         .routes(routes!(placement::prefer_zone))
         .routes(routes!(placement::drain))
+        .routes(routes!(placement::set_upstreams))
+        .routes(routes!(placement::set_copies))
         .routes(routes!(cluster::recovery_report, cluster::recover))
 }

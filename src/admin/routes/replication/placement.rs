@@ -1,15 +1,17 @@
-//! The routes for a cluster's zones, and for draining its nodes.
+//! The routes for a cluster's zones, its replicas' upstreams and its file copies, and for draining its nodes.
 
 use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_api::extract::{Admin, Json};
 use holdfast_api::{ApiError, App, Problem};
+use holdfast_core::cluster::COPIES_ALL;
 use holdfast_core::command::PairEvent::ClusterChanged;
+use holdfast_core::limits::CLUSTER_NODES_MAX;
 use holdfast_replication::limits::CLUSTER_ZONE_CHARS_MAX;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use super::cluster::{audit, refused};
+use super::cluster::{audit, node_list, refused};
 
 /// Nodes and their zone.
 #[derive(Deserialize, ToSchema)]
@@ -40,6 +42,24 @@ pub(crate) struct ClusterDrainRequest {
     drained: bool,
 }
 
+/// A read replica and the nodes that it may follow.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ClusterUpstreamsRequest {
+    /// Its number.
+    node: u16,
+    /// Their numbers, in the order of preference; empty: any voter.
+    upstreams: Vec<u16>,
+}
+
+/// The copies of each file.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ClusterCopiesRequest {
+    /// `majority`, `all`, or a number of at least 2.
+    copies: String,
+}
+
 fn zone_name(text: &str) -> Result<String, ApiError> {
     let name = holdfast_core::text::line(text);
     if name.chars().count() > CLUSTER_ZONE_CHARS_MAX || name.chars().any(char::is_control) {
@@ -55,16 +75,12 @@ fn zone_name(text: &str) -> Result<String, ApiError> {
 pub(crate) async fn set_zone(
     State(app): State<App>,
     Admin(caller): Admin,
-    Json(mut body): Json<ClusterZoneRequest>,
+    Json(body): Json<ClusterZoneRequest>,
 ) -> Result<StatusCode, ApiError> {
-    if body.nodes.is_empty() {
-        return Err(ApiError::invalid_body("nodes must name at least one node".to_owned()));
-    }
-    body.nodes.sort_unstable();
-    body.nodes.dedup();
+    let nodes = node_list(body.nodes)?;
     let (zone, cluster) = (zone_name(&body.zone)?, app.group.require_cluster().map_err(refused)?);
-    cluster.set_zone(&body.nodes, &zone).await.map_err(|refusal| refused(refusal.into()))?;
-    for node in body.nodes {
+    cluster.set_zone(&nodes, &zone).await.map_err(|refusal| refused(refusal.into()))?;
+    for node in nodes {
         let text =
             if zone.is_empty() { format!("node {node} has no zone") } else { format!("node {node} is in zone {zone}") };
         audit(&app, caller, ClusterChanged, (node, text)).await;
@@ -100,5 +116,50 @@ pub(crate) async fn drain(
     cluster.set_drained(&[node], drained).await.map_err(|refusal| refused(refusal.into()))?;
     let text = format!("node {node} is {}", if drained { "drained" } else { "back in service" });
     audit(&app, caller, ClusterChanged, (node, text)).await;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Sets the nodes that a read replica takes the log from.
+#[utoipa::path(post, path = "/admin/cluster/upstreams", tag = "cluster", request_body = ClusterUpstreamsRequest,
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn set_upstreams(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Json(ClusterUpstreamsRequest { node, upstreams }): Json<ClusterUpstreamsRequest>,
+) -> Result<StatusCode, ApiError> {
+    let cluster = app.group.require_cluster().map_err(refused)?;
+    cluster.set_upstreams(node, &upstreams).await.map_err(|refusal| refused(refusal.into()))?;
+    let named: Vec<String> = upstreams.iter().take(CLUSTER_NODES_MAX).map(|node| format!("node {node}")).collect();
+    let text = format!(
+        "node {node} follows {}",
+        if named.is_empty() { "any voter".to_owned() } else { named.join(", then ") }
+    );
+    audit(&app, caller, ClusterChanged, (node, text)).await;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Sets how many nodes hold each file. Files are then copied or released in the background.
+#[utoipa::path(post, path = "/admin/cluster/copies", tag = "cluster", request_body = ClusterCopiesRequest,
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn set_copies(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Json(body): Json<ClusterCopiesRequest>,
+) -> Result<StatusCode, ApiError> {
+    let word = holdfast_core::text::search_form(&body.copies);
+    let copies = match word.trim() {
+        "majority" => Some(0),
+        "all" => Some(COPIES_ALL),
+        number => number.parse().ok().filter(|copies| (2..=CLUSTER_NODES_MAX as u32).contains(copies)),
+    };
+    let wrong = || format!("copies must be majority, all, or a number from 2 to {CLUSTER_NODES_MAX}");
+    let copies = copies.ok_or_else(|| ApiError::invalid_body(wrong()).with_field("copies"))?;
+    app.group
+        .require_cluster()
+        .map_err(refused)?
+        .set_copies(copies)
+        .await
+        .map_err(|refusal| refused(refusal.into()))?;
+    audit(&app, caller, ClusterChanged, (0, format!("copies of each file: {}", word.trim()))).await;
     Ok(StatusCode::NO_CONTENT)
 }

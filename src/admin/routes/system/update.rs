@@ -1,11 +1,11 @@
 //! Updates of the program, for admins: what waits, what was looked at, how a run stands, the way back. Each node of a pair answers for
-//! itself.
+//! itself; a cluster is updated as a whole.
 
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_api::extract::{Admin, Auditor, Json};
-use holdfast_api::{ApiError, Problem};
+use holdfast_api::{ApiError, App, Problem};
 use http_body_util::BodyExt as _;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -24,7 +24,6 @@ impl From<Trouble> for ApiError {
             _ => StatusCode::CONFLICT,
         };
         let title = match trouble.known_code() {
-            "update_in_cluster" => "A cluster is updated with the installer.",
             "update_mirror" => "The update mirror could not be read.",
             "update_not_managed" => "Updates require an installation made with install.sh.",
             "update_no_way_back" => "There is no version to roll back to.",
@@ -72,16 +71,17 @@ pub(crate) async fn one(State(updates): State<Updates>, _auditor: Auditor) -> ax
 }
 
 /// Installs the version that waits: backup, switch, and back by itself when it does not get ready. Answers before all that; the run
-/// tells.
+/// tells. In a cluster it begins a rolling update of all nodes, and `rollout` tells.
 #[utoipa::path(post, path = "/admin/update", tag = "update", request_body = Wanted, security(("bearer" = [])),
     responses((status = 202, body = UpdateView), (status = "4XX", body = Problem)))]
 pub(crate) async fn begin(
     State(updates): State<Updates>,
+    State(app): State<App>,
     Admin(caller): Admin,
     Json(body): Json<Wanted>,
 ) -> Result<(StatusCode, axum::Json<UpdateView>), ApiError> {
     let Wanted { version, allow_downgrade, without_backup } = body;
-    updates.begin(caller.in_full(), Wish { version, allow_downgrade, without_backup }).await?;
+    updates.begin(caller.in_full(), Wish { version, allow_downgrade, without_backup }, app.files.blobs()).await?;
     Ok((StatusCode::ACCEPTED, axum::Json(updates.view().await)))
 }
 
@@ -133,7 +133,7 @@ pub(crate) async fn accept(
     Ok(axum::Json(updates.view().await))
 }
 
-/// Goes back to the version before.
+/// Goes back to the version before. In a cluster all nodes do, and a rolling update that is in progress is cancelled.
 #[utoipa::path(post, path = "/admin/update/back", tag = "update", security(("bearer" = [])),
     responses((status = 202, body = UpdateView), (status = "4XX", body = Problem)))]
 pub(crate) async fn back(

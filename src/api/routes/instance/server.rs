@@ -63,6 +63,10 @@ pub(crate) struct SignInProvider {
 pub(crate) struct NodeInfo {
     /// Active nodes take writes.
     role: holdfast_store::node::Role,
+    /// It is a standby that passes requests and WebSockets to the active node.
+    passes_through: bool,
+    /// The zone of a read replica, if no voter or learner is in it. Pages stay among the nodes of one branch.
+    branch: Option<String>,
 }
 
 /// What anybody may know of the server.
@@ -81,7 +85,11 @@ pub(crate) async fn server(State(app): State<App>) -> Result<axum::Json<ServerIn
         default_locale: locale,
         set_up,
         setup_locked: !set_up && app.setup.is_locked(),
-        node: NodeInfo { role: app.node.role() },
+        node: NodeInfo {
+            role: app.node.role(),
+            passes_through: app.upstream.is_of_standby(),
+            branch: app.group.cluster().and_then(holdfast_replication::Cluster::branch),
+        },
         addresses: app.face.nodes().to_vec(),
         ca_fingerprint: app
             .tls

@@ -59,7 +59,7 @@ pub(super) enum Role {
     /// A server of its own.
     #[default]
     New,
-    /// The second server of a pair.
+    /// The second server of a pair, or a node of a cluster: the invitation says which.
     Join,
     /// The third vote of a pair.
     Witness,
@@ -89,7 +89,7 @@ impl Role {
     pub(super) fn title(self, language: Language) -> &'static str {
         match self {
             Self::New => language.t("A new server", "新建服务器"),
-            Self::Join => language.t("The second server of a pair", "加入双机，作为第二台服务器"),
+            Self::Join => language.t("The second server of a pair, or a node of a cluster", "加入双机或集群"),
             Self::Witness => language.t("The witness of a pair", "作为双机的见证节点"),
             Self::Restore => language.t("A server from a backup", "从备份恢复服务器"),
         }

@@ -109,7 +109,7 @@ impl Wizard<'_> {
             Question::Disk => self.disk(ui, &page(ui.t("Disk", "磁盘")))?,
             Question::Role => self.role(ui, page(ui.t("What this machine will be", "本机的角色")))?,
             Question::Invitation => {
-                let page = page(ui.t("Join a pair", "加入双机"));
+                let page = page(ui.t("Join a pair or a cluster", "加入双机或集群"));
                 ask_invitation(ui, &page, (self.machine.steps, self.role, &mut self.invitation))?;
                 Question::Encryption
             }

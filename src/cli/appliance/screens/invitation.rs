@@ -19,9 +19,9 @@ pub(super) fn ask_invitation(ui: &mut Ui, page: &Page, (steps, role, line): (&St
         _ => (PairMemberKind::Data, ui.language()),
     };
     let text = ui.t(
-        "On the server that runs, open the console in the browser, page Pair, and make an invitation. It is one long line, good for \
+        "On the server that runs, open the console in the browser, page Pair or Cluster, and make an invitation. It is one long line, good for \
          15 minutes.",
-        "在正在运行的服务器上，用浏览器打开控制台的“双机”页面，生成邀请。邀请是很长的一行，15 分钟内有效。",
+        "在正在运行的服务器上，用浏览器打开控制台的“双机”或“集群”页面，生成邀请。邀请是很长的一行，15 分钟内有效。",
     );
     let stick_text = ui.t(
         "From a USB stick: save the line as a text file of any name on it, not in a folder, and plug it into this machine.",

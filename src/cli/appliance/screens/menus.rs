@@ -176,10 +176,7 @@ pub(super) fn stop(ui: &mut Ui, steps: &Steps, (step, has_standby): (&str, bool)
     let title =
         if restarts { ui.t("Restart the machine", "重新启动") } else { ui.t("Switch the machine off", "关机") };
     let text = if has_standby {
-        ui.t(
-            "The other machine of the pair takes over: people can go on writing.",
-            "双机中的另一台机器会接管，大家可以继续聊天。",
-        )
+        ui.t("Another machine takes over: people can go on writing.", "另一台机器会接管，大家可以继续聊天。")
     } else {
         ui.t("Nobody can chat until it runs again. No message is lost.", "在重新运行之前无法聊天，不会丢失消息。")
     };

@@ -32,8 +32,8 @@ pub(super) fn menu(ui: &mut Ui, machine: &Machine<'_>, stage: Stage, has_moved: 
     let mut actions = Vec::new();
     if stage == Stage::InUse {
         page = page.say(ui.t(
-            "This machine is in use. To make it a standby, a witness or a restored server, reset it first.",
-            "本机已在使用中。如需改作备节点、见证节点或从备份恢复，请先重置。",
+            "This machine is in use. To make it a standby, a cluster node, a witness or a restored server, reset it first.",
+            "本机已在使用中。如需改作备节点、集群节点、见证节点或从备份恢复，请先重置。",
         ));
     } else {
         page = page.say(ui.t("This machine is not set up yet. What should it be?", "本机尚未设置。请选择它的角色："));

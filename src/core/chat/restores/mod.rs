@@ -71,8 +71,10 @@ pub(crate) fn note(ctx: &mut Context<'_>, command: &NoteRestore) -> Ruled<Reply>
     if pair.is_some() {
         ctx.changes.delete(Key::Pair)?;
     }
-    if ctx.changes.row::<rows::Cluster>(Key::Cluster)?.is_some() {
-        ctx.changes.delete(Key::Cluster)?;
+    for key in [Key::Cluster, Key::ClusterLayout, Key::Rollout] {
+        if crate::view::View::get(&ctx.changes, &key)?.is_some() {
+            ctx.changes.delete(key)?;
+        }
     }
     let after = serde_json::json!({
         "backup": command.backup, "index": command.index.to_string(), "at_ms": command.at_ms,

@@ -36,7 +36,9 @@ fn present() -> String {
 
 fn pairs(unit: UnitKey, rows: &[(u8, Vec<u8>)], old_parts: u16) -> Vec<(String, Option<Vec<u8>>)> {
     let mut batch = Batch::new();
-    Packer::new().unwrap().put(&mut batch, (unit, old_parts), rows).unwrap();
+    let mut packer = Packer::new().unwrap();
+    rows.iter().for_each(|(slot, row)| packer.push(unit, (*slot, row)));
+    packer.put(&mut batch, (unit, old_parts)).unwrap();
     batch.into_iter().map(|(key, value)| (HEXLOWER.encode(&key), value)).collect()
 }
 

@@ -1,12 +1,22 @@
 //! The Raft membership of a cluster: a record of the log, copied into a row. Addresses, certificates and levels stay in the pair's row.
 
+mod layout;
+mod rollout;
+
 use prost::Message as _;
 
+use super::chat::{Context, Reply, Ruled};
+use super::command::facts::facts;
+use super::command::{Facts, Late};
 use super::entry::Entry;
 use super::failover::Member;
 use super::keys::Key;
 use super::machine::ApplyError;
-use super::view::{Changes, View, Write};
+use super::refusal::RefusalCode;
+use super::view::{Changes, View, ViewExt as _, Write};
+
+pub use layout::{COPIES_ALL, ClusterLayout, FileHolder};
+pub use rollout::{Rollout, RolloutPhase};
 
 /// The level of a program that knows clusters.
 pub const LEVEL: u32 = 5;
@@ -23,7 +33,7 @@ pub enum Leaving {
     Removed = 2,
 }
 
-/// A voter or a learner.
+/// A voter, a learner or a read replica.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ClusterSeat {
     /// The member's number.
@@ -44,6 +54,9 @@ pub struct ClusterSeat {
     /// It votes, but leaves the clients and the leadership to the others.
     #[prost(bool, tag = "6")]
     pub drained: bool,
+    /// Of a read replica: the nodes that it takes the log from, in the order of preference. Empty: any voter.
+    #[prost(uint32, repeated, tag = "7")]
+    pub upstreams: Vec<u32>,
 }
 
 /// Nodes of which a majority must agree.
@@ -87,4 +100,40 @@ pub(crate) fn apply(entry: &Entry, view: &dyn View) -> Result<Vec<Write>, ApplyE
     let mut changes = Changes::new(view);
     changes.put(Key::Cluster, Cluster { index: entry.index, epoch: entry.epoch, ..members })?;
     Ok(changes.into_writes())
+}
+
+/// Replace the rows that are given. Each has the version that it is based on. Only nodes ask for it, so it is not audited.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct UpdateCluster {
+    /// The replicas, and where files are kept.
+    #[prost(message, optional, tag = "1")]
+    pub layout: Option<ClusterLayout>,
+    /// The rolling update.
+    #[prost(message, optional, tag = "2")]
+    pub rollout: Option<Rollout>,
+}
+
+impl UpdateCluster {
+    pub(crate) const fn facts(&self) -> Facts {
+        let Self { layout: _, rollout: _ } = self;
+        facts("update_cluster", LEVEL, Late::Overruled("the cluster is what its leader says"))
+    }
+}
+
+pub(crate) fn update(ctx: &mut Context<'_>, UpdateCluster { layout, rollout }: &UpdateCluster) -> Ruled<Reply> {
+    if !ctx.actor.is_system() {
+        return Err(RefusalCode::Forbidden.into());
+    }
+    let next = |stored: Option<u64>, based_on: u64| {
+        (stored.unwrap_or(0) == based_on).then(|| based_on + 1).ok_or(RefusalCode::StaleVersion)
+    };
+    if let Some(new) = layout {
+        let version = next(ctx.changes.row::<ClusterLayout>(Key::ClusterLayout)?.map(|row| row.version), new.version)?;
+        ctx.changes.put(Key::ClusterLayout, ClusterLayout { version, ..new.clone() })?;
+    }
+    if let Some(new) = rollout {
+        let version = next(ctx.changes.row::<Rollout>(Key::Rollout)?.map(|row| row.version), new.version)?;
+        ctx.changes.put(Key::Rollout, Rollout { version, ..new.clone() })?;
+    }
+    Ok(Reply::Done)
 }

@@ -1,0 +1,263 @@
+//! This node's share of a cluster's files. Repair and rebalancing are one paced walk over the contents: the node fetches what the layout
+//! gives it and it lacks.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_base::blobs::BlobHash;
+use holdfast_base::ops::disk::total_bytes;
+use holdfast_base::ops::work::{WorkName, WorkProgress};
+use holdfast_cluster::limits::CLUSTER_HEALTH_MS;
+use holdfast_cluster::{Cluster, FileShare};
+use holdfast_core::chat::contents::{self, Content};
+use holdfast_core::chat::files::{ALL, usage};
+use holdfast_core::cluster::ClusterLayout;
+use holdfast_core::failover::Member;
+use holdfast_core::view::ViewError;
+use holdfast_store::node::Node;
+use parking_lot::Mutex;
+use tokio::time::{Instant, sleep};
+
+use super::files::{Links, sources, while_reached};
+use crate::bootstrap::blocking;
+use crate::context::Context;
+use crate::copies::{LOST_AGAIN, listed};
+use crate::files::fetch_blob;
+use crate::limits;
+
+/// How this node stands with its share.
+#[derive(Default)]
+pub(crate) struct ClusterFiles {
+    state: Mutex<State>,
+    /// Held while a surplus copy is removed, and before this node vouches for a copy.
+    pub(super) removal: Mutex<()>,
+}
+
+#[derive(Default)]
+struct State {
+    /// `missing` counts only what the walk has still before it.
+    counted: FileShare,
+    /// Contents that are new, were reported, or could not be fetched. With whether one is lost: every node that holds files
+    /// lacks it. No copying helps then, so it does not count as missing; the file check reports it.
+    open: BTreeMap<Content, bool>,
+}
+
+impl ClusterFiles {
+    pub(crate) fn share(&self) -> FileShare {
+        let state = self.state.lock();
+        let open = state.open.values().filter(|is_lost| !**is_lost).count() as u64;
+        FileShare { missing: state.counted.missing + open, ..state.counted }
+    }
+
+    /// Has these contents fetched, and gives those that no other node could supply. A walk that is under way comes to them by itself.
+    pub(crate) fn request(&self, missing: &[Content]) -> Vec<Content> {
+        let mut state = self.state.lock();
+        if state.counted.missing == 0 && state.counted.layout > 0 {
+            missing.iter().for_each(|content| _ = state.open.entry(*content).or_default());
+        }
+        missing.iter().filter(|content| state.open.get(content) == Some(&true)).copied().collect()
+    }
+}
+
+/// Keeps this node's share complete, until it is dropped.
+pub(crate) async fn keep_complete(context: Arc<Context>, node: Node, cluster: Cluster) {
+    let mut walk =
+        Walk { layout: Arc::default(), context, node, cluster, links: Links::default(), lost_tried: Instant::now() };
+    let mut walked = None::<Instant>;
+    loop {
+        let is_due = walked.is_none_or(|at| at.elapsed() >= Duration::from_secs(limits::FILE_COMPARE_SECONDS));
+        let done = if !walk.cluster.is_current() {
+            Ok(true)
+        } else if is_due || walk.is_outdated() {
+            walked = Some(Instant::now());
+            walk.all().await
+        } else {
+            walk.open_ones().await
+        };
+        if done.inspect_err(|error| tracing::warn!(%error, "cannot list the files")).is_ok_and(|is_done| is_done) {
+            walk.links = Links::default();
+        } else {
+            walked = None;
+        }
+        sleep(Duration::from_millis(CLUSTER_HEALTH_MS)).await;
+    }
+}
+
+struct Walk {
+    context: Arc<Context>,
+    node: Node,
+    cluster: Cluster,
+    /// The layout by which the share was counted.
+    layout: Arc<ClusterLayout>,
+    links: Links,
+    lost_tried: Instant,
+}
+
+/// Some contents of this node's share.
+#[derive(Default)]
+struct Page {
+    held: Vec<Content>,
+    lacking: Vec<Content>,
+    /// The last content that was looked at.
+    last: Option<Content>,
+}
+
+fn bytes(contents: &[Content]) -> u64 {
+    contents.iter().map(|content| content.bytes).sum()
+}
+
+impl Walk {
+    fn is_outdated(&self) -> bool {
+        self.cluster.layout().version != self.layout.version
+    }
+
+    fn state(&self) -> parking_lot::MutexGuard<'_, State> {
+        self.context.cluster_files.state.lock()
+    }
+
+    /// Sorts the contents that `list` gives.
+    async fn look(
+        &mut self,
+        list: impl FnOnce(&Node) -> Result<Vec<Content>, ViewError> + Send + 'static,
+    ) -> Result<Page, ViewError> {
+        let (node, layout, blobs, me) =
+            (self.node.clone(), self.layout.clone(), self.context.blobs.clone(), self.context.member);
+        blocking(&self.context, move || {
+            let mut held = list(&node)?;
+            let last = held.last().copied();
+            held.retain(|content| layout.holders_of(&content.hash).contains(&me));
+            let lacking =
+                held.iter().filter(|content| !blobs.has(&BlobHash(content.hash), content.bytes)).copied().collect();
+            Ok(Page { held, lacking, last })
+        })
+        .await
+    }
+
+    async fn page(&mut self, after: Option<Content>) -> Result<Page, ViewError> {
+        self.look(move |node| contents::page(node.projection(), after)).await
+    }
+
+    /// Counts the share, then fetches what it lacks. Returns whether that came to its end.
+    async fn all(&mut self) -> Result<bool, ViewError> {
+        self.layout = self.cluster.layout();
+        self.node.take_new_contents();
+        let data = self.context.place.data.clone();
+        let disk_mib =
+            blocking(&self.context, move || total_bytes(&data)).await.map_or(1, |bytes| (bytes >> 20).max(1));
+        let (mut counted, mut total, mut after) =
+            (FileShare { layout: self.layout.version, disk_mib, ..FileShare::default() }, 0, None);
+        while let Page { held, mut lacking, last: last @ Some(_) } = self.page(after).await? {
+            (counted.files, counted.bytes) = (counted.files + held.len() as u64, counted.bytes + bytes(&held));
+            lacking.retain(|content| !self.state().open.contains_key(content));
+            (counted.missing, total, after) = (counted.missing + lacking.len() as u64, total + bytes(&lacking), last);
+        }
+        self.state().counted = counted;
+        if counted.missing == 0 {
+            return Ok(true);
+        }
+        let (at_work, mut after) = (self.context.work.begin(WorkName::PairFiles), None);
+        at_work.tell(WorkProgress { total, ..WorkProgress::default() });
+        while let Page { lacking, last: last @ Some(_), .. } = self.page(after).await? {
+            for content in lacking {
+                if self.is_outdated() || !self.open_ones().await? {
+                    at_work.done(None);
+                    return Ok(false);
+                }
+                if self.state().open.contains_key(&content) {
+                    continue;
+                }
+                self.fetch_and_rest(content).await;
+                at_work.advance(content.bytes);
+                let mut state = self.state();
+                state.counted.missing = state.counted.missing.saturating_sub(1);
+            }
+            after = last;
+        }
+        self.state().counted.missing = 0;
+        at_work.done(None);
+        Ok(true)
+    }
+
+    /// Fetches the contents that are new or still open. Returns false if some new ones were missed.
+    async fn open_ones(&mut self) -> Result<bool, ViewError> {
+        let Some(new) = self.node.take_new_contents() else { return Ok(false) };
+        if !new.is_empty() {
+            let Page { held, lacking, .. } = self.look(move |_| Ok(new)).await?;
+            let all = usage(self.node.projection(), ALL)?;
+            let mut state = self.state();
+            let counted = &mut state.counted;
+            (counted.files, counted.bytes) =
+                ((counted.files + held.len() as u64).min(all.files), (counted.bytes + bytes(&held)).min(all.bytes));
+            lacking.into_iter().for_each(|content| _ = state.open.entry(content).or_default());
+        }
+        let is_walking = self.state().counted.missing > 0;
+        let with_all = self.lost_tried.elapsed() >= LOST_AGAIN;
+        if with_all {
+            self.lost_tried = Instant::now();
+        } else if is_walking {
+            return Ok(true);
+        }
+        let open: Vec<Content> = self
+            .state()
+            .open
+            .iter()
+            .filter(|(_, is_lost)| with_all || !**is_lost)
+            .map(|(content, _)| *content)
+            .collect();
+        if open.is_empty() {
+            return Ok(true);
+        }
+        let asked = open.clone();
+        let referenced = move |node: &Node| {
+            asked
+                .iter()
+                .filter_map(|content| contents::referenced(node.projection(), &content.hash).transpose())
+                .collect()
+        };
+        let lacking = self.look(referenced).await?.lacking;
+        for content in open {
+            if lacking.binary_search(&content).is_ok() {
+                self.fetch_and_rest(content).await;
+            } else {
+                self.state().open.remove(&content);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Fetches a content or notes it as open. While people write, it leaves them most of the time.
+    async fn fetch_and_rest(&mut self, content: Content) {
+        let (begun, applied) = (Instant::now(), self.node.applied_index());
+        match self.fetch(content).await {
+            Ok(()) => _ = self.state().open.remove(&content),
+            Err(is_lost) => _ = self.state().open.insert(content, is_lost),
+        }
+        if self.node.applied_index() != applied {
+            sleep((begun.elapsed() * limits::FILE_REST_FACTOR).min(Duration::from_millis(limits::FILE_REST_MS_MAX)))
+                .await;
+        }
+    }
+
+    /// The error says whether the content is lost.
+    async fn fetch(&mut self, content: Content) -> Result<(), bool> {
+        let (context, links) = (&self.context, &mut self.links);
+        let mut unasked = self.layout.holders.iter().map(|holder| holder.number as Member).collect::<Vec<_>>();
+        unasked.retain(|member| *member != context.member);
+        for member in sources(context, &self.cluster, &BlobHash(content.hash)) {
+            if !self.node.accepting() {
+                return Err(false);
+            }
+            let fetching = async { fetch_blob(context, links.to(context, member).await?, listed(&content)).await };
+            match while_reached(&self.cluster, member, Box::pin(fetching)).await {
+                Some(Ok(true)) => return Ok(()),
+                Some(Ok(false)) => unasked.retain(|other| *other != member),
+                failed => {
+                    tracing::debug!(member, ?failed, "a file could not be fetched");
+                    links.close(member);
+                }
+            }
+        }
+        Err(unasked.is_empty())
+    }
+}
