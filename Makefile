@@ -293,6 +293,7 @@ bench: build ## Run all benchmarks of docs/PERFORMANCE.md at full size (takes ho
 	$(BINARY) bench failover --rounds 20 --fault switchover
 	$(BINARY) bench send --cluster 3
 	$(BINARY) bench failover --cluster 3 --rounds 100
+	$(BINARY) bench grow
 	$(BINARY) bench backup --seconds $(SECONDS_EACH) --messages 10000000 --file-bytes 10000000000
 
 fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo-fuzz)

@@ -150,7 +150,7 @@ impl Load {
                     let (path, body) = (self.request)(next.fetch_add(1, Ordering::Relaxed));
                     let call =
                         Call { method: self.method.clone(), path: &path, token: self.token.as_deref(), body: None };
-                    match http.exchange_bytes(&call, body).await.map(|(status, ..)| status.as_u16()) {
+                    match http.exchange_bytes(&call, &[], body).await.map(|(status, ..)| status.as_u16()) {
                         Ok(200..300) => counts.accepted += 1,
                         Ok(429 | 503) => counts.limited += 1,
                         Ok(400..500) => counts.refused += 1,

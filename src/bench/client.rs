@@ -243,14 +243,14 @@ impl Http {
     /// # Errors
     /// No answer came, or it was too long. Any status is an answer.
     pub async fn exchange(&mut self, request: &Call<'_>) -> Result<(StatusCode, u64, Bytes), BenchError> {
-        let body = request.body.as_ref().map_or_else(Bytes::new, |body| body.to_string().into());
-        self.exchange_bytes(request, body).await
+        self.exchange_bytes(request, &[], request.encoded_body()).await
     }
 
-    /// The same with JSON that is encoded already, in place of the request's own body.
+    /// The same with more headers, and with bytes in place of the request's own body: JSON, unless the headers give a type.
     pub(crate) async fn exchange_bytes(
         &mut self,
         request: &Call<'_>,
+        headers: &[(&str, &str)],
         body: Bytes,
     ) -> Result<(StatusCode, u64, Bytes), BenchError> {
         let failed = |detail: String| BenchError::Protocol { op: request.to_string(), detail };
@@ -259,7 +259,10 @@ impl Http {
         if let Some(token) = request.token {
             builder = builder.header(AUTHORIZATION, format!("Bearer {token}"));
         }
-        if !body.is_empty() {
+        for (name, value) in headers {
+            builder = builder.header(*name, *value);
+        }
+        if !body.is_empty() && builder.headers_ref().is_some_and(|headers| !headers.contains_key(CONTENT_TYPE)) {
             builder = builder.header(CONTENT_TYPE, "application/json");
         }
         let message = builder.body(full_body(body)).map_err(|error| failed(error.to_string()))?;
@@ -277,9 +280,26 @@ impl Http {
     /// # Errors
     /// No answer, a refusal, or a body that is not JSON.
     pub async fn call(&mut self, request: Call<'_>) -> Result<Value, BenchError> {
+        let body = self.call_bytes(&request, &[], request.encoded_body()).await?;
+        if body.is_empty() {
+            return Ok(Value::Null);
+        }
+        serde_json::from_slice(&body).map_err(|error| BenchError::Protocol {
+            op: request.to_string(),
+            detail: format!("the answer is not JSON: {error}"),
+        })
+    }
+
+    /// The same with the headers and bytes of [`Self::exchange_bytes`]; gives the body as it came.
+    pub(crate) async fn call_bytes(
+        &mut self,
+        request: &Call<'_>,
+        headers: &[(&str, &str)],
+        bytes: Bytes,
+    ) -> Result<Bytes, BenchError> {
         let mut retries = 0;
         loop {
-            let (status, retry_after, body) = self.exchange(&request).await?;
+            let (status, retry_after, body) = self.exchange_bytes(request, headers, bytes.clone()).await?;
             let busy = matches!(status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE);
             if busy && retries < BENCH_RETRIES_MAX {
                 retries += 1;
@@ -289,13 +309,8 @@ impl Http {
                 let text = |name: &str| value[name].as_str().unwrap_or_default().to_owned();
                 let (code, detail) = (text("code"), text("detail"));
                 return Err(BenchError::Refused { op: request.to_string(), status: status.as_u16(), code, detail });
-            } else if body.is_empty() {
-                return Ok(Value::Null);
             } else {
-                return serde_json::from_slice(&body).map_err(|error| BenchError::Protocol {
-                    op: request.to_string(),
-                    detail: format!("the answer is not JSON: {error}"),
-                });
+                return Ok(body);
             }
         }
     }
@@ -325,6 +340,10 @@ impl<'a> Call<'a> {
     #[must_use]
     pub const fn post(path: &'a str, token: Option<&'a str>, body: Value) -> Self {
         Self { method: Method::POST, path, token, body: Some(body) }
+    }
+
+    fn encoded_body(&self) -> Bytes {
+        self.body.as_ref().map_or_else(Bytes::new, |body| body.to_string().into())
     }
 }
 

@@ -9,14 +9,16 @@ use std::time::{Duration, Instant};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::BenchOptions;
 use super::client::{Call, Endpoint, Http, Trust, text};
 use super::error::BenchError;
 use super::pair::{Place, environment};
 use super::process::{Launch, Process};
 use super::progress::Progress;
-use super::server::{Scratch, Server, serve_args, set_up};
-use crate::limits::{BENCH_PROTECTED_SECONDS_MAX, BENCH_RETRIES_MAX, BENCH_STATUS_MS, BENCH_TRY_MS_MAX};
+use super::server::{Scratch, Server, serve_args, set_up, unlimited_sends};
+use super::{BenchOptions, Scenario};
+use crate::limits::{
+    BENCH_PROTECTED_SECONDS_MAX, BENCH_REBALANCE_SECONDS_MAX, BENCH_RETRIES_MAX, BENCH_STATUS_MS, BENCH_TRY_MS_MAX,
+};
 
 /// The cluster as one node sees it: a part of `GET /api/v1/admin/cluster`.
 #[derive(Clone, Debug, Deserialize)]
@@ -27,20 +29,58 @@ struct Status {
     serves: bool,
     leader: Option<u64>,
     term: u64,
+    file_copies: usize,
     nodes: Vec<NodeStatus>,
 }
 
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize)]
 struct NodeStatus {
     this: bool,
     voter: bool,
+    replica: bool,
+    trouble: Option<String>,
     applied_index: u64,
+    file_bytes: u64,
 }
 
 impl Status {
     fn applied_index(&self) -> Option<u64> {
         self.nodes.iter().find(|node| node.this).map(|node| node.applied_index)
     }
+
+    fn is_of_replica(&self) -> bool {
+        self.nodes.iter().any(|node| node.this && node.replica)
+    }
+
+    /// Whether there are `count` nodes, as many of them vote as can, and each has its share of the files.
+    fn is_balanced(&self, count: usize) -> bool {
+        let voters = self.nodes.iter().filter(|node| node.voter).count();
+        self.condition == "protected"
+            && self.nodes.len() == count
+            && voters == count - (count + 1) % 2
+            && self.nodes.iter().all(|node| node.trouble.is_none())
+    }
+}
+
+/// How the files are shared.
+#[derive(Clone, Debug)]
+pub(crate) struct Shares {
+    /// The copies of each file.
+    pub copies: usize,
+    /// The bytes in each node's share, in the order of the nodes.
+    pub file_bytes: Vec<u64>,
+}
+
+/// What a node joins as.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Role {
+    /// It votes as soon as that makes three or five.
+    Voter,
+    /// A read replica.
+    Replica {
+        /// The index of the node that it follows.
+        upstream: usize,
+    },
 }
 
 /// Who leads, and in which term.
@@ -52,16 +92,19 @@ pub(crate) struct Leadership {
     pub term: u64,
 }
 
-/// The leadership, if every node votes, serves, agrees on the leader and has applied the same records.
+/// The leadership, if every node serves and has applied the same records, and all but the replicas vote and agree on the
+/// leader.
 fn agreed(statuses: &[Status]) -> Option<Leadership> {
     let node = statuses.iter().position(|status| status.leader == Some(status.member))?;
     let view = |status: &Status| (status.leader, status.term, status.applied_index());
     let in_sync = |status: &Status| {
-        let voters = status.nodes.iter().filter(|node| node.voter).count();
-        status.condition == "protected"
-            && status.serves
-            && voters == statuses.len()
-            && view(status) == view(&statuses[node])
+        let members = status.nodes.iter().filter(|node| node.voter || node.replica).count();
+        let agrees = if status.is_of_replica() {
+            status.applied_index() == statuses[node].applied_index()
+        } else {
+            view(status) == view(&statuses[node])
+        };
+        status.condition == "protected" && status.serves && members == statuses.len() && agrees
     };
     statuses.iter().all(in_sync).then_some(Leadership { node, term: statuses[node].term })
 }
@@ -77,10 +120,13 @@ struct Node {
 pub(crate) struct Cluster {
     nodes: Vec<Node>,
     admin: Rc<str>,
-    _scratch: Scratch,
+    /// The node that was set up; it invites the others.
+    first: NodeLaunch,
+    scratch: Scratch,
 }
 
 /// How one node is started, and how commands are run on it.
+#[derive(Debug)]
 struct NodeLaunch {
     serve: Launch,
     data: PathBuf,
@@ -88,11 +134,16 @@ struct NodeLaunch {
 }
 
 impl NodeLaunch {
-    fn new(options: &BenchOptions, place: Place, data: PathBuf) -> Result<Self, BenchError> {
+    fn new(options: &BenchOptions, data: PathBuf) -> Result<Self, BenchError> {
+        let place = Place::free(1)?[0];
+        let mut env = environment(place, options.no_tls);
+        if options.scenario == Scenario::Grow {
+            env.extend([unlimited_sends(), ("HOLDFAST_FILES_CACHE_MIB".to_owned(), "0".to_owned())]);
+        }
         let serve = Launch {
             program: options.program()?,
             args: serve_args(&data, &place.client.to_string(), options.no_tls),
-            env: environment(place, options.no_tls),
+            env,
             log: data.with_extension("log"),
         };
         Ok(Self { serve, data, url: place.url(options.no_tls) })
@@ -110,6 +161,10 @@ impl NodeLaunch {
     }
 }
 
+fn data_in(scratch: &Scratch, node: usize) -> PathBuf {
+    scratch.path().join(format!("node-{node}"))
+}
+
 impl Cluster {
     /// Sets up one server, makes it a cluster, joins the others and waits until all `count` are in sync. Also returns the
     /// owner's token.
@@ -123,23 +178,39 @@ impl Cluster {
     ) -> Result<(Self, Rc<str>), BenchError> {
         progress.say(|| format!("starting a cluster of {count}"));
         let scratch = Scratch::new()?;
-        let places = Place::free(count)?;
-        let launch = |node: usize| NodeLaunch::new(options, places[node], scratch.path().join(format!("node-{node}")));
-        let first = launch(0)?;
+        let first = NodeLaunch::new(options, data_in(&scratch, 0))?;
         let mut nodes = vec![first.start()?];
         let url = nodes[0].server.ready().await?;
         let admin = set_up(&Endpoint::new(&url, &Trust::AnyCertificate)?, &first.data).await?;
         first.command(&["create"]).await?;
+        let mut cluster = Self { nodes, admin: admin.clone(), first, scratch };
         for node in 1..count {
-            let joining = launch(node)?;
-            let invitation = first.command(&["invite"]).await?;
-            joining.command(&["join", text(&invitation, "/invitation")?, "--yes"]).await?;
-            nodes.push(joining.start()?);
-            nodes[node].server.ready().await?;
+            cluster.add(options, Role::Voter).await?;
+            cluster.nodes[node].server.ready().await?;
         }
-        let mut cluster = Self { nodes, admin: admin.clone(), _scratch: scratch };
         cluster.in_sync(progress).await?;
         Ok((cluster, admin))
+    }
+
+    /// Invites one more node, joins it and starts it. Returns the moment of the start, without waiting for it.
+    ///
+    /// # Errors
+    /// A command failed.
+    pub(crate) async fn add(&mut self, options: &BenchOptions, role: Role) -> Result<Instant, BenchError> {
+        let joining = NodeLaunch::new(options, self.data_of(self.count()))?;
+        let invitation = match role {
+            Role::Voter => self.first.command(&["invite"]).await?,
+            Role::Replica { upstream } => {
+                let status = self.status(upstream).await;
+                let status = status
+                    .map_err(|detail| BenchError::Protocol { op: "ask a node for its number".to_owned(), detail })?;
+                self.first.command(&["invite", "--replica", "--follow", &status.member.to_string()]).await?
+            }
+        };
+        joining.command(&["join", text(&invitation, "/invitation")?, "--yes"]).await?;
+        let started = Instant::now();
+        self.nodes.push(joining.start()?);
+        Ok(started)
     }
 
     /// The number of nodes.
@@ -155,6 +226,11 @@ impl Cluster {
     /// The data directory of a node.
     pub(crate) fn data(&self, node: usize) -> &Path {
         self.nodes[node].server.data()
+    }
+
+    /// The same, also of a node that has yet to be added.
+    pub(crate) fn data_of(&self, node: usize) -> PathBuf {
+        data_in(&self.scratch, node)
     }
 
     /// The process ids, in the order of the nodes.
@@ -178,32 +254,76 @@ impl Cluster {
         serde_json::from_value(answer).map_err(|error| error.to_string())
     }
 
+    /// Waits until `look` finds what is wanted. Until then it says what it sees instead.
+    async fn wait_until<T>(
+        &mut self,
+        (what, seconds_max): (&str, u64),
+        progress: &mut Progress,
+        look: impl AsyncFn(&Self) -> Result<T, String>,
+    ) -> Result<T, BenchError> {
+        let deadline = Instant::now() + Duration::from_secs(seconds_max);
+        loop {
+            (0..self.count()).try_for_each(|node| self.process(node).check_running(&format!("node {}", node + 1)))?;
+            let detail = match look(self).await {
+                Ok(found) => return Ok(found),
+                Err(detail) => detail,
+            };
+            if Instant::now() > deadline {
+                return Err(BenchError::Protocol { op: format!("wait {seconds_max} s until {what}"), detail });
+            }
+            progress.say(|| format!("waiting until {what}; {detail}"));
+            tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
+        }
+    }
+
     /// Waits until the cluster is protected and all nodes have applied the same records. No load may be running.
     ///
     /// # Errors
     /// That did not happen in time, or a node ended.
     pub(crate) async fn in_sync(&mut self, progress: &mut Progress) -> Result<Leadership, BenchError> {
-        let deadline = Instant::now() + Duration::from_secs(BENCH_PROTECTED_SECONDS_MAX);
-        loop {
+        let look = async |cluster: &Self| {
             let (mut summaries, mut statuses) = (Vec::new(), Vec::new());
-            for node in 0..self.count() {
-                let name = format!("node {}", node + 1);
-                self.process(node).check_running(&name)?;
-                let status = self.status(node).await;
-                summaries
-                    .push(format!("{name}: {}", status.as_ref().map_or_else(|error| error, |status| &status.summary)));
+            for node in 0..cluster.count() {
+                let status = cluster.status(node).await;
+                let summary = status.as_ref().map_or_else(|error| error, |status| &status.summary);
+                summaries.push(format!("node {}: {summary}", node + 1));
                 statuses.extend(status);
             }
-            if let Some(leadership) = agreed(&statuses).filter(|_| statuses.len() == self.count()) {
-                return Ok(leadership);
+            agreed(&statuses).filter(|_| statuses.len() == cluster.count()).ok_or_else(|| summaries.join("; "))
+        };
+        self.wait_until(("the cluster is in sync", BENCH_PROTECTED_SECONDS_MAX), progress, look).await
+    }
+
+    /// Waits until every node has its share of the files. Load may be running.
+    ///
+    /// # Errors
+    /// That did not happen in time, or a node ended.
+    pub(crate) async fn balanced(&mut self, progress: &mut Progress) -> Result<Shares, BenchError> {
+        let look = async |cluster: &Self| {
+            let status = cluster.status(0).await?;
+            let file_bytes = status.nodes.iter().map(|node| node.file_bytes).collect();
+            let shares = Shares { copies: status.file_copies, file_bytes };
+            status.is_balanced(cluster.count()).then_some(shares).ok_or(status.summary)
+        };
+        self.wait_until(("every node has its files", BENCH_REBALANCE_SECONDS_MAX), progress, look).await
+    }
+
+    /// Waits until every node's search index is complete.
+    ///
+    /// # Errors
+    /// That did not happen in time, or a node ended.
+    pub(crate) async fn indexed(&mut self, progress: &mut Progress) -> Result<(), BenchError> {
+        let look = async |cluster: &Self| {
+            for node in 0..cluster.count() {
+                let found = cluster.call(node, Call::get("/api/v1/search", &cluster.admin)).await;
+                let index = &found.map_err(|error| error.to_string())?["index"];
+                if index["complete"] != true && index["off"] != true {
+                    return Err(format!("node {}: {index}", node + 1));
+                }
             }
-            if Instant::now() > deadline {
-                let op = format!("wait {BENCH_PROTECTED_SECONDS_MAX} s until the cluster is in sync");
-                return Err(BenchError::Protocol { op, detail: summaries.join("; ") });
-            }
-            progress.say(|| format!("waiting until the cluster is in sync; {}", summaries.join("; ")));
-            tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
-        }
+            Ok(())
+        };
+        self.wait_until(("the search indexes are complete", BENCH_PROTECTED_SECONDS_MAX), progress, look).await
     }
 
     /// Asks `leader` to transfer the leadership until it does, and returns the refusals before that.
@@ -245,8 +365,14 @@ mod tests {
             serves: true,
             leader: Some(2),
             term: 7,
+            file_copies: 2,
             nodes: (1..=3)
-                .map(|number| NodeStatus { this: number == member, voter: true, applied_index: 90 })
+                .map(|number| NodeStatus {
+                    this: number == member,
+                    voter: true,
+                    applied_index: 90,
+                    ..NodeStatus::default()
+                })
                 .collect(),
         };
         (1..=3).map(status).collect()

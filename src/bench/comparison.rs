@@ -164,6 +164,30 @@ pub struct Outcome {
     pub met: Option<bool>,
 }
 
+impl Outcome {
+    /// Holds a value against its target, if it was measured.
+    pub(crate) fn new(name: &'static str, value: Option<f64>, target: Option<Bound>) -> Option<Self> {
+        let value = value?;
+        let met = target.map(|target| match target {
+            Bound::AtLeast(bound) => value >= bound,
+            Bound::AtMost(bound) => value <= bound,
+        });
+        Some(Self { name, value, target, met })
+    }
+}
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let verdict = if self.met == Some(true) { "met" } else { "MISSED" };
+        write!(f, "{:<38}{:>8.3}", self.name, self.value)?;
+        match self.target {
+            Some(Bound::AtLeast(bound)) => write!(f, "  target >= {bound:<5} {verdict}"),
+            Some(Bound::AtMost(bound)) => write!(f, "  target <= {bound:<5} {verdict}"),
+            None => Ok(()),
+        }
+    }
+}
+
 /// What `--cluster` and `--baseline` find. A missed target does not fail the run.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Comparison {
@@ -189,7 +213,8 @@ fn largest(values: &[f64]) -> f64 {
     values.iter().copied().fold(0.0, f64::max)
 }
 
-fn ratio(value: Option<f64>, base: Option<f64>) -> Option<f64> {
+/// `value` divided by `base`, if both were measured.
+pub(crate) fn ratio(value: Option<f64>, base: Option<f64>) -> Option<f64> {
     Some(value? / base.filter(|base| *base > 0.0)?)
 }
 
@@ -255,15 +280,8 @@ impl Comparison {
             ("transfer: longest pause, s", longest(Case::Transfer), Some(AtMost(1.0))),
             ("transfer: failed sends", failed, Some(AtMost(0.0))),
         ];
-        let outcome = |(name, value, target): (_, Option<f64>, Option<Bound>)| {
-            let value = value?;
-            let met = target.map(|target| match target {
-                AtLeast(bound) => value >= bound,
-                AtMost(bound) => value <= bound,
-            });
-            Some(Outcome { name, value, target, met })
-        };
-        self.outcomes = rows.into_iter().filter_map(outcome).collect();
+        self.outcomes =
+            rows.into_iter().filter_map(|(name, value, target)| Outcome::new(name, value, target)).collect();
     }
 
     fn write_sends(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -301,15 +319,7 @@ impl fmt::Display for Comparison {
             self.write_gaps(f)?;
         }
         writeln!(f)?;
-        for Outcome { name, value, target, met } in &self.outcomes {
-            let verdict = if *met == Some(true) { "met" } else { "MISSED" };
-            write!(f, "{name:<38}{value:>8.3}")?;
-            match target {
-                Some(Bound::AtLeast(bound)) => writeln!(f, "  target >= {bound:<5} {verdict}")?,
-                Some(Bound::AtMost(bound)) => writeln!(f, "  target <= {bound:<5} {verdict}")?,
-                None => writeln!(f)?,
-            }
-        }
+        self.outcomes.iter().try_for_each(|outcome| writeln!(f, "{outcome}"))?;
         self.notes.iter().try_for_each(|note| writeln!(f, "note: {note}"))?;
         self.versions.iter().try_for_each(|version| writeln!(f, "{version}"))
     }

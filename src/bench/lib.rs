@@ -18,6 +18,7 @@ pub(crate) mod finding;
 pub(crate) mod follow;
 pub mod forward;
 pub(crate) mod gaps;
+pub(crate) mod growth;
 pub mod limits;
 pub mod machine;
 pub(crate) mod nodes;
@@ -48,7 +49,7 @@ use serde_json::json;
 pub use error::BenchError;
 pub use report::BenchReport;
 
-use crate::limits::{BENCH_BODY_BYTES_MAX, BENCH_COMPARISON_SECONDS, BENCH_SECONDS};
+use crate::limits::{BENCH_BODY_BYTES_MAX, BENCH_COMPARISON_SECONDS, BENCH_GROW_NODES_BEFORE, BENCH_SECONDS};
 
 /// What is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,6 +76,8 @@ pub enum Scenario {
     Import,
     /// The staff directory of a large organisation is opened and searched.
     Directory,
+    /// A cluster grows from three nodes to five under load, and replicas follow one.
+    Grow,
 }
 
 /// What is done to the active node of a pair.
@@ -121,7 +124,7 @@ pub enum System {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -133,6 +136,7 @@ impl Scenario {
         Self::Abuse,
         Self::Import,
         Self::Directory,
+        Self::Grow,
     ];
 
     /// Its name on the command line.
@@ -150,6 +154,7 @@ impl Scenario {
             Self::Abuse => "abuse",
             Self::Import => "import",
             Self::Directory => "directory",
+            Self::Grow => "grow",
         }
     }
 }
@@ -165,7 +170,7 @@ impl FromStr for Scenario {
     fn from_str(text: &str) -> Result<Self, BenchError> {
         Self::ALL.into_iter().find(|scenario| scenario.name() == text).ok_or_else(|| {
             BenchError::options(format!(
-                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search, abuse, import and directory"
+                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search, abuse, import, directory and grow"
             ))
         })
     }
@@ -192,9 +197,9 @@ pub struct BenchOptions {
     pub ca_file: Option<PathBuf>,
     /// Start the server without TLS.
     pub no_tls: bool,
-    /// Messages stored beforehand (`history`, `restart`, `backup`, `search`).
+    /// Messages stored beforehand (`history`, `restart`, `backup`, `search`, `grow`).
     pub messages: Option<u64>,
-    /// Bytes of files stored beforehand (`backup`).
+    /// Bytes of files stored beforehand (`backup`, `grow`).
     pub file_bytes: Option<u64>,
     /// SQLite is measured afterwards (`search`).
     pub sqlite: bool,
@@ -280,9 +285,10 @@ impl BenchOptions {
             Scenario::Search,
             Scenario::Abuse,
             Scenario::Import,
+            Scenario::Grow,
         ];
         if self.rate.is_some() && !paced.contains(&self.scenario) {
-            return wrong("--rate is for the scenarios send, fanout, failover, backup, search, abuse and import");
+            return wrong("--rate is for the scenarios send, fanout, failover, backup, search, abuse, import and grow");
         }
         if self.channels.is_some_and(|count| count == 0 || self.scenario != Scenario::Abuse) {
             return wrong("--channels is for the scenario abuse, and must be at least 1");
@@ -296,21 +302,10 @@ impl BenchOptions {
         if self.sqlite && self.scenario != Scenario::Search {
             return wrong("--sqlite is for the scenario search");
         }
-        if self.file_bytes.is_some() && self.scenario != Scenario::Backup {
-            return wrong("--file-bytes is for the scenario backup");
+        if self.file_bytes.is_some() && !matches!(self.scenario, Scenario::Backup | Scenario::Grow) {
+            return wrong("--file-bytes is for the scenarios backup and grow");
         }
-        if self.scenario == Scenario::Backup && self.url.is_some() {
-            return wrong("backup stops the server, so it only works on one that it starts itself: leave out --url");
-        }
-        if self.scenario == Scenario::Search && self.url.is_some() {
-            return wrong("search stops the server, so it only works on one that it starts itself: leave out --url");
-        }
-        if self.scenario == Scenario::Restart && self.url.is_some() {
-            return wrong("restart kills the server, so it only works on one that it starts itself: leave out --url");
-        }
-        if self.scenario == Scenario::Failover && self.url.is_some() {
-            return wrong("failover breaks the nodes of a pair that it starts itself: leave out --url");
-        }
+        self.check_own_server()?;
         self.check_comparison()?;
         self.check_pair()?;
         self.check_import()?;
@@ -321,6 +316,18 @@ impl BenchOptions {
             return wrong("--url and --token (an administrator's token) belong together");
         }
         Ok(())
+    }
+
+    fn check_own_server(&self) -> Result<(), BenchError> {
+        let why = match self.scenario {
+            Scenario::Backup | Scenario::Search => "stops the server, so it only works on one",
+            Scenario::Restart => "kills the server, so it only works on one",
+            Scenario::Failover => "breaks the nodes of a pair",
+            Scenario::Grow => "adds nodes to a cluster",
+            _ => return Ok(()),
+        };
+        let detail = format!("{} {why} that it starts itself: leave out --url", self.scenario);
+        if self.url.is_some() { Err(BenchError::options(detail)) } else { Ok(()) }
     }
 
     fn check_import(&self) -> Result<(), BenchError> {
@@ -401,6 +408,11 @@ impl BenchOptions {
     /// Whether a cluster of `system` is measured.
     fn measures(&self, system: System) -> bool {
         self.cluster.is_some() && (self.systems.is_empty() || self.systems.contains(&system))
+    }
+
+    /// The nodes of the cluster that is started for it, if one is.
+    fn cluster_nodes(&self) -> Option<usize> {
+        self.cluster.or((self.scenario == Scenario::Grow).then_some(BENCH_GROW_NODES_BEFORE))
     }
 
     /// A pair is started for it.
@@ -505,7 +517,7 @@ mod tests {
             run(options).unwrap_err().to_string()
         };
         assert!(of(Scenario::Failover, |options| options.rounds = Some(0)).contains("--rounds"));
-        for scenario in [Scenario::Failover, Scenario::Backup, Scenario::Abuse, Scenario::Import] {
+        for scenario in [Scenario::Failover, Scenario::Backup, Scenario::Abuse, Scenario::Import, Scenario::Grow] {
             assert!(of(scenario, |options| options.url = Some("http://127.0.0.1:1".to_owned())).contains("--url"));
         }
         assert!(

@@ -171,6 +171,31 @@ pub const BENCH_JETSTREAM_CLUSTERS: u64 = 3;
 /// The HTTP/2 receive window towards etcd: flow control never holds back a response.
 pub const BENCH_GRPC_WINDOW_BYTES: u32 = 16 * 1024 * 1024;
 
+// ---- a cluster that grows ----
+
+/// Nodes at the start of `grow`.
+pub const BENCH_GROW_NODES_BEFORE: usize = 3;
+/// Nodes at its end.
+pub const BENCH_GROW_NODES_AFTER: usize = 5;
+/// Replicas in the chain whose lag is measured.
+pub const BENCH_GROW_REPLICAS: usize = 2;
+/// Messages stored before a node joins.
+pub const BENCH_GROW_MESSAGES: u64 = 1_000_000;
+/// Bytes of files beside them.
+pub const BENCH_GROW_FILE_BYTES: u64 = 1_000_000_000;
+/// Bytes of each file: a photo, and so many of them that the shares are even.
+pub const BENCH_GROW_FILE_SIZE: u64 = 1_000_000;
+/// Sends a second meanwhile: an office of thousands on a busy morning.
+pub const BENCH_GROW_RATE: u64 = 2_000;
+/// People who send them: fifty pairs.
+pub const BENCH_GROW_CLIENTS: usize = 100;
+/// How long files may take to reach their holders: the job is paced, and a run may have hundreds of gigabytes.
+pub const BENCH_REBALANCE_SECONDS_MAX: u64 = 3_600;
+/// The pause between two requests to a new node: the resolution of its first answer and of its gaps.
+pub const BENCH_PROBE_MS: u64 = 20;
+/// The time between two looks at the nodes' files: well below the 10 s for which a node keeps any copy.
+pub const BENCH_DISK_LOOK_MS: u64 = 2_000;
+
 // ---- measuring it ----
 
 /// Messages in the `search` scenario: enough for a first idea within a minute.

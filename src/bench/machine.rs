@@ -82,6 +82,13 @@ pub fn own_bytes(pid: u32) -> Option<u64> {
     bytes_in(&status(pid)?, "RssAnon:")
 }
 
+/// Raises the peak of each process, in MB, to the memory that `bytes` reads now.
+pub(crate) fn raise_peaks(peaks_mb: &mut [f64], pids: &[u32], bytes: fn(u32) -> Option<u64>) {
+    for (peak, pid) in peaks_mb.iter_mut().zip(pids) {
+        *peak = peak.max(bytes(*pid).unwrap_or(0) as f64 / 1e6);
+    }
+}
+
 fn status(pid: u32) -> Option<String> {
     std::fs::read_to_string(format!("/proc/{pid}/status")).ok()
 }

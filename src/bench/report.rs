@@ -11,6 +11,7 @@ use super::comparison::Comparison;
 use super::crew::Usage;
 use super::finding::SearchFigures;
 use super::gaps::FailoverFigures;
+use super::growth::Growth;
 use super::machine::Machine;
 use super::stats::Stats;
 use super::verify::Verdict;
@@ -40,7 +41,7 @@ pub struct ScreenFigures {
 /// What a benchmark found. `null` in JSON: does not apply, or cannot be known.
 #[derive(Clone, Debug, Serialize)]
 pub struct BenchReport {
-    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search`, `abuse`, `import` or `directory`.
+    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search`, `abuse`, `import`, `directory` or `grow`.
     pub scenario: String,
     /// What was counted per second: acknowledged sends, deliveries, pages, connections opened or messages stored.
     pub rate_per_s: Option<f64>,
@@ -86,6 +87,8 @@ pub struct BenchReport {
     pub search: SearchFigures,
     /// What only `--cluster` and `--baseline` find.
     pub comparison: Option<Comparison>,
+    /// What only `grow` finds.
+    pub growth: Option<Growth>,
     /// What only `import` finds.
     pub import: Option<ImportFigures>,
     /// What only `directory` finds.
@@ -147,6 +150,7 @@ impl BenchReport {
             backup: BackupFigures::default(),
             search: SearchFigures::default(),
             comparison: None,
+            growth: None,
             import: None,
             screens: None,
             phases: None,
@@ -291,6 +295,7 @@ impl fmt::Display for BenchReport {
             abuse::write_table(f, phases)?;
         }
         self.comparison.iter().try_for_each(|comparison| comparison.fmt(f))?;
+        self.growth.iter().try_for_each(|growth| growth.fmt(f))?;
         for detail in &self.error_details {
             writeln!(f, "error: {detail}")?;
         }

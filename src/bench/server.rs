@@ -181,11 +181,15 @@ impl Server {
     }
 }
 
+/// The variable that lets a few clients store millions of messages as fast as the server takes them.
+pub(super) fn unlimited_sends() -> (String, String) {
+    ("HOLDFAST_LIMITS_SENDS_PER_SECOND".to_owned(), "0".to_owned())
+}
+
 /// How a server of its own is started on a directory of the scratch directory.
 fn own_launch(options: &BenchOptions, data: &Path) -> Result<Launch, BenchError> {
     let args = serve_args(data, "127.0.0.1:0", options.no_tls);
-    // Eight clients store millions of messages as fast as the server takes them.
-    let env = vec![("HOLDFAST_LIMITS_SENDS_PER_SECOND".to_owned(), "0".to_owned())];
+    let env = vec![unlimited_sends()];
     Ok(Launch { program: options.program()?, args, env, log: data.with_file_name("server.log") })
 }
 
@@ -257,7 +261,7 @@ impl Target {
             let nodes = Nodes::new(url, trust)?;
             return Ok(Self { nodes, admin: token.into(), started: Started::Nothing, run, joined });
         }
-        if let Some(count) = options.cluster {
+        if let Some(count) = options.cluster_nodes() {
             let (cluster, admin) = Cluster::start(options, count, progress).await?;
             let nodes = Nodes::new(cluster.url(0), Trust::AnyCertificate)?;
             nodes.learn((1..count).map(|node| cluster.url(node)));
@@ -306,6 +310,23 @@ impl Target {
             Started::Cluster(cluster) => Some(cluster),
             _ => None,
         }
+    }
+
+    /// Lets connections use the node that was added to the cluster last, and returns how to reach it.
+    ///
+    /// # Errors
+    /// There is no such node.
+    pub(crate) fn learn_node(&self, node: usize) -> Result<Rc<Endpoint>, BenchError> {
+        if let Started::Cluster(cluster) = &self.started {
+            self.nodes.learn([cluster.url(node)]);
+            if self.nodes.index_of(cluster.url(node)) == Some(node) {
+                return Ok(self.nodes.endpoint_of(node));
+            }
+        }
+        Err(BenchError::Protocol {
+            op: format!("use node {}", node + 1),
+            detail: "its address is not known".to_owned(),
+        })
     }
 
     /// The data directory of what the benchmark started; of several nodes, of the node that was set up first.

@@ -34,6 +34,8 @@ pub enum Scenario {
     Import,
     /// The staff directory of a large organisation: how long it takes to open and to search
     Directory,
+    /// A cluster grows from three nodes to five under load: what clients notice, the files that move, and the lag of replicas
+    Grow,
 }
 
 /// What is done to the active node.
@@ -92,6 +94,7 @@ Examples:
   holdfast bench send --cluster 3               beside etcd and JetStream
   holdfast bench send --baseline ./holdfast-old
   holdfast bench failover --cluster 3 --systems holdfast,etcd
+  holdfast bench grow --messages 2000000 --file-bytes 2000000000
   holdfast bench backup --messages 10000000 --file-bytes 10000000000
   holdfast bench search --messages 10000000
   holdfast bench abuse --seconds 5
@@ -104,13 +107,13 @@ pub struct BenchArgs {
     /// Seconds to measure, after a warm-up [default: 10; with --cluster or --baseline: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
-    /// Clients: senders (send, default 200; failover, backup and import, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
+    /// Clients: senders (send, default 200; failover, backup, import and grow, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub clients: Option<u32>,
-    /// Size of each message body in bytes [default: 200; restart, backup and search: 150]
+    /// Size of each message body in bytes [default: 200; restart, backup, search and grow: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: total sends (send, failover, backup, search, import), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search and import: 2000; abuse: 200; failover --cluster: 1000]
+    /// Open loop: total sends (send, failover, backup, search, import, grow), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search, import and grow: 2000; abuse: 200; failover --cluster: 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
     /// A running server to benchmark [default: start one]
@@ -122,10 +125,10 @@ pub struct BenchArgs {
     /// Start the server with plain HTTP
     #[arg(long, conflicts_with = "url")]
     pub no_tls: bool,
-    /// Messages stored before measuring [default: history and backup 1000000, restart 10000000, search 100000]
+    /// Messages stored before measuring [default: history, backup and grow 1000000, restart 10000000, search 100000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     pub messages: Option<u64>,
-    /// Bytes of files stored before measuring (backup) [default: 1000000000]
+    /// Bytes of files stored before measuring (backup, grow) [default: 1000000000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(0..=100_000_000_000_000))]
     pub file_bytes: Option<u64>,
     /// Also measure SQLite's trigram index for comparison; needs sqlite3 (search)
@@ -184,6 +187,7 @@ impl Scenario {
             Self::Abuse => holdfast_bench::Scenario::Abuse,
             Self::Import => holdfast_bench::Scenario::Import,
             Self::Directory => holdfast_bench::Scenario::Directory,
+            Self::Grow => holdfast_bench::Scenario::Grow,
         }
     }
 }

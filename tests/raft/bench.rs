@@ -1,19 +1,25 @@
-//! `holdfast bench --cluster` beside the real etcd and NATS: every case is measured and verified. Speed is not asserted.
+//! `holdfast bench --cluster` beside the real etcd and NATS, and `holdfast bench grow`: every case is measured and
+//! verified. Speed is not asserted.
 
 use serde_json::Value;
 
 use crate::support::server::program;
 
-/// Runs one short round and returns the comparison.
-async fn compare(arguments: &[&str]) -> Value {
+/// Runs a benchmark that must lose nothing, and returns its report.
+async fn bench(arguments: &[&str]) -> Value {
     let mut command = tokio::process::Command::from(program(&[], &[]));
-    command.arg("bench").args(arguments).args(["--rounds", "1", "--no-tls", "--json"]);
+    command.arg("bench").args(arguments).args(["--no-tls", "--json"]);
     let output = command.output().await.unwrap();
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{stdout}\n{stderr}");
-    let mut report: Value = serde_json::from_str(&stdout).unwrap();
+    let report: Value = serde_json::from_str(&stdout).unwrap();
     assert!(report["lost"] == 0 && report["duplicated"] == 0, "{report}");
-    report["comparison"].take()
+    report
+}
+
+/// Runs one short round and returns the comparison.
+async fn compare(arguments: &[&str]) -> Value {
+    bench(&[arguments, &["--rounds", "1"]].concat()).await["comparison"].take()
 }
 
 /// The cases in `table` that acknowledged writes and have a value at the JSON pointer `figure`.
@@ -38,4 +44,29 @@ async fn a_cluster_is_measured_beside_etcd_and_jetstream() {
     assert_eq!(nodes.collect::<Vec<_>>(), [1, 3, 3, 2, 3, 3], "{send}");
     assert_eq!(measured(&failover, "gaps", "/gap_ms_max"), ["kill", "transfer", "etcd", "jetstream"], "{failover}");
     assert_eq!(failover["outcomes"].as_array().unwrap().len(), 5, "{failover}");
+}
+
+#[tokio::test]
+async fn growth_from_three_nodes_to_five_and_a_chain_of_replicas_are_measured() {
+    let line = "grow --messages 500 --file-bytes 12000000 --clients 6 --rate 200 --seconds 1";
+    let report = bench(&line.split(' ').collect::<Vec<_>>()).await;
+    let growth = &report["growth"];
+    for figure in [
+        "/joins/0/first_answer_ms",
+        "/joins/0/first_send_ms",
+        "/joins/0/ready_ms",
+        "/joins/1/ready_ms",
+        "/phases/0/p99_ms",
+        "/phases/1/rss_mb/3",
+        "/phases/4/anonymous_mb/4",
+        "/files/minimum_bytes",
+        "/replica_lag/max_ms",
+    ] {
+        assert!(growth.pointer(figure).and_then(Value::as_f64) > Some(0.0), "{figure}: {growth}");
+    }
+    let phases = growth["phases"].as_array().unwrap().iter().map(|phase| phase["activity"].as_str().unwrap());
+    assert_eq!(phases.collect::<Vec<_>>(), ["at_rest", "filling", "rebalancing", "filling", "rebalancing"]);
+    let files = &growth["files"];
+    assert!(files["files"] == 12 && files["readable"] == 12, "{files}");
+    assert!(files["moved_bytes"].as_u64() >= files["minimum_bytes"].as_u64(), "{files}");
 }

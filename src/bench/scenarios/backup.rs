@@ -14,14 +14,13 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use holdfast_base::blobs::BlobStore;
-use holdfast_base::ops::disk::{DiskReserve, DiskWatch};
 use hyper::Method;
 use serde_json::{Value, json};
 
 use super::send::{Manner, people_in_twos};
 use super::{Filler, Run, restart};
 use crate::BenchOptions;
-use crate::archive::{Noise, differences, file_sizes, forget_cached, mb_per_s, printed, room_bytes};
+use crate::archive::{self, Noise, differences, file_sizes, forget_cached, mb_per_s, printed};
 use crate::check::{self, Watched};
 use crate::client::{Call, Http, text};
 use crate::crew::Crew;
@@ -40,27 +39,12 @@ use crate::verify::Verdict;
 /// The target's name.
 const TARGET: &str = "bench";
 
-/// Refuses a run that would fill the disk.
-pub(super) fn check_room(options: &BenchOptions) -> Result<(), BenchError> {
+/// The disk space that a run needs.
+pub(super) fn room_bytes(options: &BenchOptions) -> u64 {
     let messages = options.messages.unwrap_or(BENCH_BACKUP_MESSAGES);
     let body_bytes = options.body_bytes.unwrap_or(BENCH_RESTART_BODY_BYTES) as u64;
     let file_bytes = options.file_bytes.unwrap_or(BENCH_BACKUP_FILE_BYTES);
-    let place = std::env::temp_dir();
-    let disk =
-        DiskWatch::new(&place, DiskReserve::default()).check().map_err(BenchError::on_path("look at", &place))?;
-    // Below the reserve a server takes no messages.
-    let needed = room_bytes(messages, body_bytes, file_bytes).saturating_add(disk.reserve_bytes);
-    if disk.free_bytes >= needed {
-        return Ok(());
-    }
-    let gb = |bytes: u64| bytes as f64 / 1e9;
-    Err(BenchError::options(format!(
-        "this needs {:.1} GB in {}, where {:.1} GB are free: set TMPDIR to a folder on a larger disk, or lower --messages and \
-         --file-bytes",
-        gb(needed),
-        place.display(),
-        gb(disk.free_bytes)
-    )))
+    archive::room_bytes(messages, body_bytes, file_bytes)
 }
 
 pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {

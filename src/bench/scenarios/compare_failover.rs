@@ -13,9 +13,8 @@ use std::time::{Duration, Instant};
 use futures_util::future::{join_all, try_join_all};
 
 use super::send::{Manner, people_in_twos};
-use super::{Compare, Run};
+use super::{Compare, Run, cluster};
 use crate::check::Watched;
-use crate::cluster::Cluster;
 use crate::comparison::{Case, Writes};
 use crate::crew::Crew;
 use crate::error::BenchError;
@@ -27,7 +26,6 @@ use crate::limits::{
 use crate::nodes::NodeIndex;
 use crate::reference::load::{Load, Shape, count_lost};
 use crate::reference::{Kind, Reference, ReferenceCluster};
-use crate::server::Target;
 use crate::station::Body;
 use crate::stats::{Latency, Phase, Stats};
 use crate::{BenchOptions, Fault, System};
@@ -197,10 +195,6 @@ struct HoldfastSubject<'a> {
     sides: Vec<Rc<Cell<Option<NodeIndex>>>>,
     /// Requests for a transfer that had to be repeated.
     refusals: Vec<BenchError>,
-}
-
-fn cluster(target: &mut Target) -> Result<&mut Cluster, BenchError> {
-    target.cluster().ok_or_else(|| BenchError::options("this measurement needs --cluster"))
 }
 
 impl<'a> HoldfastSubject<'a> {

@@ -153,9 +153,7 @@ async fn observe(stats: &Stats, enter: impl Fn(Phase), pids: &[u32], seconds: u6
     let mut rss_mb = vec![0.0_f64; pids.len()];
     while Instant::now() < end {
         tokio::time::sleep(Duration::from_millis(BENCH_MEMORY_SAMPLE_MS)).await;
-        for (peak, pid) in rss_mb.iter_mut().zip(pids) {
-            *peak = peak.max(machine::rss_bytes(*pid).unwrap_or(0) as f64 / 1e6);
-        }
+        machine::raise_peaks(&mut rss_mb, pids, machine::rss_bytes);
     }
     enter(Phase::Drain);
     let writes = (stats.acknowledged.get() - acknowledged_before).max(1) as f64;

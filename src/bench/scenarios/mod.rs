@@ -7,6 +7,7 @@ mod compare_send;
 mod directory;
 mod failover;
 mod fanout;
+mod grow;
 mod history;
 mod idle;
 mod import;
@@ -18,9 +19,11 @@ mod send;
 use std::cell::Cell;
 use std::rc::Rc;
 
+use holdfast_base::ops::disk::{DiskReserve, DiskWatch};
 use tokio::sync::Notify;
 
 use super::check::{self, Watched};
+use super::cluster::Cluster;
 use super::comparison::Comparison;
 use super::crew::Crew;
 use super::error::BenchError;
@@ -45,8 +48,10 @@ struct Run<'a> {
 /// Runs the scenario of the options.
 pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchError> {
     machine::raise_open_files();
-    if options.scenario == Scenario::Backup {
-        backup::check_room(options)?;
+    match options.scenario {
+        Scenario::Backup => check_room(backup::room_bytes(options))?,
+        Scenario::Grow => check_room(grow::room_bytes(options))?,
+        _ => {}
     }
     if options.is_comparison() {
         return Box::pin(compare(options)).await;
@@ -64,8 +69,33 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         Scenario::Abuse => Box::pin(abuse::run(&mut run)).await?,
         Scenario::Import => Box::pin(import::run(&mut run)).await?,
         Scenario::Directory => Box::pin(directory::run(&mut run)).await?,
+        Scenario::Grow => return Box::pin(grow::run(run)).await,
     }
     Ok(run.finish().await)
+}
+
+/// Refuses a run that would fill the disk.
+fn check_room(bytes: u64) -> Result<(), BenchError> {
+    let place = std::env::temp_dir();
+    let disk =
+        DiskWatch::new(&place, DiskReserve::default()).check().map_err(BenchError::on_path("look at", &place))?;
+    // Below the reserve a server takes no messages.
+    let needed = bytes.saturating_add(disk.reserve_bytes);
+    if disk.free_bytes >= needed {
+        return Ok(());
+    }
+    let gb = |bytes: u64| bytes as f64 / 1e9;
+    Err(BenchError::options(format!(
+        "this needs {:.1} GB in {}, where {:.1} GB are free: set TMPDIR to a folder on a larger disk, or lower --messages and \
+         --file-bytes",
+        gb(needed),
+        place.display(),
+        gb(disk.free_bytes)
+    )))
+}
+
+fn cluster(target: &mut Target) -> Result<&mut Cluster, BenchError> {
+    target.cluster().ok_or_else(|| BenchError::options("this measurement needs --cluster"))
 }
 
 /// What a comparison works with. Each of its cases starts its own servers.
@@ -115,7 +145,8 @@ struct Filler {
 impl Filler {
     /// Stores `messages` messages: `people` send, each to its own channels of `channels`, or all to the only one.
     async fn fill(run: &mut Run<'_>, people: Vec<Person>, channels: usize, messages: u64) -> Result<Self, BenchError> {
-        let much = matches!(run.options.scenario, Scenario::Restart | Scenario::Backup | Scenario::Search);
+        let much =
+            matches!(run.options.scenario, Scenario::Restart | Scenario::Backup | Scenario::Search | Scenario::Grow);
         let body = run.body(if much { BENCH_RESTART_BODY_BYTES } else { BENCH_BODY_BYTES });
         let mut http = run.target.http().await?;
         let mut own: Vec<Vec<u64>> = vec![Vec::new(); people.len()];
