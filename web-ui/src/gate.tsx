@@ -3,7 +3,9 @@
 import { type ComponentType, lazy, Suspense, useCallback, useEffect, useState, useSyncExternalStore } from "react";
 import * as calls from "./api/calls";
 import { PATIENCE_MS } from "./api/client";
-import { findReadable } from "./api/nodes";
+import { noteBranch } from "./api/node-rank";
+import { findReadable } from "./api/node-search";
+import { here } from "./api/nodes";
 import { FACTOR_NEEDED, getToken, setToken, subscribeToken } from "./api/session";
 import type { Me, ServerInfo, SignedIn } from "./api/types";
 import { loadEntry } from "./entry/load";
@@ -41,6 +43,7 @@ export function Gate({ inside, home = "/" }: { inside: Inside; home?: string }) 
     calls
       .server()
       .then(async (info) => {
+        noteBranch(here(), info.node.branch);
         // A standby shows what it has, but only the active node knows who is signed in at this moment.
         if (info.node.role !== "active") await findReadable({ forMs: PATIENCE_MS });
         setServer(info);

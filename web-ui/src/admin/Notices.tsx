@@ -3,7 +3,8 @@ import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { NETWORK_ERROR, toApiError } from "../api/errors";
-import { find, here, MOVED } from "../api/nodes";
+import { find } from "../api/node-search";
+import { here, MOVED } from "../api/nodes";
 import { timeOfDay } from "../i18n/format";
 import { useAccess } from "./access";
 import { useRead } from "./reading";
@@ -17,12 +18,15 @@ export function Notices() {
   const [moved, setMoved] = useState<{ from: string; atMs: number } | null>(null);
   const now = useRead(["server"], calls.server, { everyMs: LOOK_MS });
   useEffect(() => {
-    const note = (event: Event) => setMoved({ from: String((event as CustomEvent).detail), atMs: Date.now() });
+    const note = (event: Event) => {
+      const from = (event as CustomEvent<string | null>).detail;
+      setMoved(from === null ? null : { from, atMs: Date.now() });
+    };
     window.addEventListener(MOVED, note);
     return () => window.removeEventListener(MOVED, note);
   }, []);
   const unreachable = now.error && toApiError(now.error).code === NETWORK_ERROR;
-  const role = (now.data ?? server).node.role;
+  const { role, passes_through } = (now.data ?? server).node;
   // A standby answers whoever reads, so nothing else would lead this page to the active server before somebody acts.
   useEffect(() => {
     if (role !== "active") void find({ forMs: LOOK_MS });
@@ -35,7 +39,7 @@ export function Notices() {
         </div>
       ) : role !== "active" ? (
         <div className="hf-note" data-tone="warn">
-          {t("console.standby")}
+          {t(passes_through ? "console.passing_through" : "console.standby")}
         </div>
       ) : moved ? (
         <div className="hf-note">

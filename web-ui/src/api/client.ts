@@ -4,7 +4,8 @@
 // In a cluster it does the same with any node that serves, and asks for session consistency.
 import type { Client } from "openapi-fetch";
 import { ApiError, NETWORK_ERROR, networkError, problemToError } from "./errors";
-import { backoffMs, departure, find, findReadable, here, isReadOnly, learn, paired } from "./nodes";
+import { find, findReadable } from "./node-search";
+import { backoffMs, departure, here, isReadOnly, learn, paired, pin } from "./nodes";
 import { noteAnswer, position } from "./position";
 import type { paths } from "./schema";
 import { demandFactor, FACTOR_NEEDED, getToken, setToken } from "./session";
@@ -107,6 +108,7 @@ async function once(node: string, path: string, init: RequestInit): Promise<Answ
   // A read succeeds without a majority, so only a search notices that it is back.
   if (isReadOnly()) void find({ forMs: SLOW_MS });
   const slow = paired() ? setInterval(() => void find({ forMs: SLOW_MS }), SLOW_MS) : undefined;
+  const unpin = pin();
   try {
     const response = await fetch(node + path, { ...init, headers, signal: departure() });
     noteAnswer(response, after);
@@ -118,6 +120,7 @@ async function once(node: string, path: string, init: RequestInit): Promise<Answ
     return networkError(cause);
   } finally {
     clearInterval(slow);
+    unpin();
   }
 }
 

@@ -6,9 +6,8 @@ const A = OWN;
 const B = `${SCHEME}//b.test:8443`;
 const KEY = "holdfast.nodes";
 
-type Nodes = typeof import("./nodes");
 /** What each address answers: a role, or nothing (`null`: refused at once, `undefined`: silent for ever). */
-let roles: Record<string, "active" | "standby" | null | undefined>;
+let roles: Record<string, "active" | "standby" | "passing" | null | undefined>;
 let asked: { node: string; atMs: number }[];
 let addresses: string[];
 
@@ -19,14 +18,15 @@ function stubFetch(): void {
     const role = roles[node];
     if (role === undefined) return new Promise(() => undefined);
     if (role === null) return Promise.reject(new TypeError("refused"));
-    return Promise.resolve(new Response(JSON.stringify({ node: { role }, addresses })));
+    const said = role === "passing" ? { role: "standby", passes_through: true } : { role };
+    return Promise.resolve(new Response(JSON.stringify({ node: said, addresses })));
   });
 }
 
 /** The module as a page that was just loaded has it. */
-async function fresh(): Promise<Nodes> {
+async function fresh() {
   vi.resetModules();
-  return import("./nodes");
+  return { ...(await import("./nodes")), ...(await import("./node-probe")), ...(await import("./node-search")) };
 }
 
 beforeEach(() => {
@@ -75,7 +75,7 @@ describe("the addresses", () => {
     expect(nodes.paired()).toBe(false);
     nodes.learn("nonsense");
     nodes.learn(Array.from({ length: 100 }, (_, index) => `${SCHEME}//n${index}.test`));
-    expect(JSON.parse(localStorage.getItem(KEY) ?? "").length).toBeLessThan(12);
+    expect(JSON.parse(localStorage.getItem(KEY) ?? "").length).toBeLessThan(18);
   });
 
   test("that another page left damaged do no harm", async () => {
@@ -87,8 +87,8 @@ describe("the addresses", () => {
     const nodes = await fresh();
     nodes.learn([A, B]);
     const departed = nodes.departure();
-    localStorage.setItem(KEY, JSON.stringify([B, A]));
-    window.dispatchEvent(new StorageEvent("storage", { key: KEY, newValue: localStorage.getItem(KEY) }));
+    localStorage.setItem("holdfast.failover", JSON.stringify([A, B, 1]));
+    window.dispatchEvent(new StorageEvent("storage", { key: "holdfast.failover" }));
     expect([nodes.here(), departed.aborted]).toEqual([B, true]);
   });
 });
@@ -221,5 +221,52 @@ describe("a search", () => {
     answerLate(new Response(JSON.stringify({ node: { role: "active" }, addresses })));
     await vi.advanceTimersByTimeAsync(10);
     expect(nodes.here()).toBe(A);
+  });
+});
+
+describe("a standby that passes requests on", () => {
+  /** A page that was loaded from it, and cannot reach the active node. */
+  async function onStandby() {
+    const nodes = await fresh();
+    nodes.learn([A, B]);
+    roles = { [A]: "passing", [B]: null };
+    const found = vi.fn();
+    void nodes.find({ forMs: 15_000 }).then(found);
+    await vi.advanceTimersByTimeAsync(2_900);
+    expect(found).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(700);
+    expect([found.mock.calls, nodes.here()]).toEqual([[[true]], A]);
+    return nodes;
+  }
+
+  test("is not used while the active node answers", async () => {
+    const nodes = await fresh();
+    nodes.learn([A, B]);
+    roles = { [A]: "passing", [B]: "active" };
+    void nodes.find({ forMs: 15_000 });
+    await vi.advanceTimersByTimeAsync(300);
+    expect(nodes.here()).toBe(B);
+  });
+
+  test("is used after a few seconds, and by the next search at once", async () => {
+    const nodes = await onStandby();
+    expect([await nodes.find({ forMs: 15_000 }), nodes.here()]).toEqual([true, A]);
+  });
+
+  test("is left when the active node is reachable, and nothing is aborted", async () => {
+    const nodes = await onStandby();
+    const departed = nodes.departure();
+    await vi.advanceTimersByTimeAsync(600_000);
+    roles[B] = "active";
+    await vi.advanceTimersByTimeAsync(6_000);
+    expect([nodes.here(), departed.aborted]).toEqual([B, false]);
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
+  test("is kept when it becomes active", async () => {
+    const nodes = await onStandby();
+    roles[A] = "active";
+    await vi.advanceTimersByTimeAsync(6_000);
+    expect([nodes.here(), vi.getTimerCount()]).toEqual([A, 0]);
   });
 });

@@ -9,6 +9,7 @@ import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { RouterProvider } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
 import { toApiError } from "../api/errors";
+import { spread } from "../api/node-return";
 import { learn } from "../api/nodes";
 import type { Me, ServerInfo } from "../api/types";
 import { LiveContext, LiveStore } from "../store/live";
@@ -35,6 +36,7 @@ export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) 
         },
       }),
   );
+  useEffect(() => spread(server.addresses), [server.addresses]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `attempt` starts it again, what the server says of itself does not
   useEffect(() => {
     const starting = new LiveStore(me);

@@ -1,6 +1,7 @@
 // The files that somebody sends, from choosing them until their message is confirmed. Each is uploaded as soon as it is added. Which
 // there are says the live state (the trays of the conversations, and the outbox): an upload whose file is in neither is given up.
 import { ApiError, toApiError } from "../api/errors";
+import { pin } from "../api/nodes";
 import { newClientId } from "../store/sender";
 import type { Attachment, LiveState, OutboxItem, Progress } from "../store/state";
 import * as calls from "./calls";
@@ -39,6 +40,8 @@ interface Task {
   end: AbortController;
   /** Lets other tabs have the file. */
   release: () => void;
+  /** An upload exists only on the node where it began, so the page stays there until this is called. */
+  unpin: () => void;
 }
 
 /** What is shown of pictures before they are sent. */
@@ -161,7 +164,7 @@ export class Uploads {
 
   private hold(key: string, file: File, release: () => void): Task {
     const state = { upload: null, arrived: false, fresh: false, running: null };
-    const task: Task = { key, file, ...state, end: new AbortController(), release };
+    const task: Task = { key, file, ...state, end: new AbortController(), release, unpin: pin() };
     this.tasks.set(key, task);
     if (file.type.startsWith("image/")) pictures.set(key, URL.createObjectURL(file));
     this.progress(key, { kept: file.size <= shelf.KEPT_BYTES_MAX });
@@ -282,6 +285,7 @@ export class Uploads {
     this.tasks.delete(task.key);
     task.end.abort();
     task.release();
+    task.unpin();
     const picture = pictures.get(task.key);
     if (picture) URL.revokeObjectURL(picture);
     pictures.delete(task.key);

@@ -4,7 +4,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
-import { find } from "../api/nodes";
+import { find } from "../api/node-search";
 import type { ForceReport } from "../api/types";
 import { ErrorNote } from "../ui/feedback";
 import { useSubmit } from "./fields";

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { backoffMs, here, learn, settle } from "../api/nodes";
+import { backoffMs, here, learn, moveIfIdle, settle } from "../api/nodes";
 import { comparePos } from "../api/position";
 import type { LiveEvent } from "./events";
 import { LiveSocket } from "./socket";
@@ -202,6 +202,15 @@ describe("the socket", () => {
       settle(other);
       await vi.advanceTimersByTimeAsync(200);
       expect([last().url, asked]).toEqual([`${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true`, []]);
+    });
+
+    test("follows a voluntary move without a gap or a change of status", () => {
+      const before = last();
+      statuses = [];
+      moveIfIdle(other);
+      expect([last().url.includes("b.test"), before.readyState]).toEqual([true, 1]);
+      welcome(true);
+      expect([last().sent[0]?.pos, before.readyState, statuses]).toEqual(["12", 3, ["online"]]);
     });
 
     test("that says it is active and takes no connection is tried in growing pauses", async () => {

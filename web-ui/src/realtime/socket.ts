@@ -1,7 +1,8 @@
 // One WebSocket to the server: hello, resume from the last position, heartbeat, reconnect with growing pauses. With a
 // pair or a cluster it goes to a node that is active. It only carries events; everything that changes something goes over
 // HTTP, where it can be repeated safely.
-import { backoffMs, departure, find, here, hurry, learn, paired, settle } from "../api/nodes";
+import { find, hurry } from "../api/node-search";
+import { backoffMs, departure, here, learn, MOVED, paired, settle } from "../api/nodes";
 import { demandFactor, FACTOR_NEEDED } from "../api/session";
 import type { LiveEvent } from "./events";
 
@@ -41,8 +42,16 @@ interface Frame {
   error?: { code: string; active?: unknown; addresses?: unknown };
 }
 
+function close(socket: WebSocket | null): void {
+  // Closing before the handshake is done is legal and only makes the browser log a warning; wait for it instead.
+  if (socket?.readyState === WebSocket.CONNECTING) socket.onopen = () => socket.close();
+  else socket?.close();
+}
+
 export class LiveSocket {
   private socket: WebSocket | null = null;
+  /** After a voluntary move, the old socket stays open until the new one is ready, so that the person stays online. */
+  private previous: WebSocket | null = null;
   private attempt = 0;
   private requests = 0;
   private retryTimer: ReturnType<typeof setTimeout> | undefined;
@@ -60,6 +69,7 @@ export class LiveSocket {
 
   constructor(private readonly options: SocketOptions) {
     window.addEventListener("online", this.retryNow);
+    window.addEventListener(MOVED, this.follow);
   }
 
   start(): void {
@@ -70,6 +80,7 @@ export class LiveSocket {
   stop(): void {
     this.stopped = true;
     window.removeEventListener("online", this.retryNow);
+    window.removeEventListener(MOVED, this.follow);
     this.clearTimers();
     this.detach();
   }
@@ -80,6 +91,15 @@ export class LiveSocket {
     clearTimeout(this.retryTimer);
     if (this.seeking) hurry();
     else this.next();
+  };
+
+  /** Follows a voluntary move, and reports no change of status. After a failure there is no socket: `departure()` has ended it. */
+  private readonly follow = (): void => {
+    if (!this.socket || this.node === here()) return;
+    this.clearTimers();
+    this.closePrevious();
+    this.previous = this.release();
+    this.open();
   };
 
   /** Connects, to the active node if there are two. */
@@ -107,6 +127,10 @@ export class LiveSocket {
 
   private connect(): void {
     this.options.onStatus("connecting", null);
+    this.open();
+  }
+
+  private open(): void {
     this.node = here();
     let socket: WebSocket;
     try {
@@ -124,7 +148,7 @@ export class LiveSocket {
       this.send({ op: "hello", token: this.options.token(), ...(pos === null ? {} : { pos }) });
     };
     socket.onmessage = (message) => this.receive(String(message.data));
-    socket.onclose = (close) => this.lost(close.code);
+    socket.onclose = ({ code }) => this.lost(code);
   }
 
   private send(frame: Record<string, unknown>): void {
@@ -166,6 +190,7 @@ export class LiveSocket {
 
   private welcomed(pos: string, resumed: boolean): void {
     clearTimeout(this.helloTimer);
+    this.closePrevious();
     this.attempt = 0;
     settle(this.node);
     this.options.onHello({ pos, resumed });
@@ -208,15 +233,21 @@ export class LiveSocket {
   }
 
   private detach(): void {
+    this.closePrevious();
+    close(this.release());
+  }
+
+  private closePrevious(): void {
+    close(this.previous);
+    this.previous = null;
+  }
+
+  /** Stops listening to the socket, and returns it. */
+  private release(): WebSocket | null {
     const socket = this.socket;
     this.socket = null;
-    if (!socket) return;
-    socket.onopen = null;
-    socket.onmessage = null;
-    socket.onclose = null;
-    // Closing before the handshake is done is legal and only makes the browser log a warning; wait for it instead.
-    if (socket.readyState === WebSocket.CONNECTING) socket.onopen = () => socket.close();
-    else socket.close();
+    if (socket) socket.onopen = socket.onmessage = socket.onclose = null;
+    return socket;
   }
 
   private clearTimers(): void {

@@ -1,17 +1,16 @@
 // A page may only connect to the nodes that existed when it was loaded: its Content Security Policy lists them.
 import { useEffect } from "react";
-import { STUCK } from "../api/nodes";
+import { PROBE_TIMEOUT_MS, STUCK } from "../api/node-probe";
 import { clustered } from "../api/position";
 import type { ServerInfo } from "../api/types";
 
 /** A page in a cluster that has been hidden for this long checks whether nodes were added. */
 const HIDDEN_MS = 120_000;
-const ASK_TIMEOUT_MS = 4_000;
 
 /** Whether the page's own node serves, and lists a node that is not in `allowed`. */
 export async function hasNewNodes(allowed: readonly string[]): Promise<boolean> {
   try {
-    const answer = await fetch("/api/v1/server", { signal: AbortSignal.timeout(ASK_TIMEOUT_MS) });
+    const answer = await fetch("/api/v1/server", { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
     const { node, addresses }: ServerInfo = await answer.json();
     return node.role === "active" && addresses.some((address) => !allowed.includes(address));
   } catch {

@@ -2,7 +2,7 @@
 import { Modal } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { find } from "../../../api/nodes";
+import { find } from "../../../api/node-search";
 import { number } from "../../../i18n/format";
 import { ErrorNote, Loading } from "../../../ui/feedback";
 import { ago } from "../../format";

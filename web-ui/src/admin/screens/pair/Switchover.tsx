@@ -2,7 +2,7 @@
 import { CloseButton } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { find } from "../../../api/nodes";
+import { find } from "../../../api/node-search";
 import { number, timeOfDay } from "../../../i18n/format";
 import { Confirm } from "../../../ui/Confirm";
 import type { PairStatus } from "./calls";

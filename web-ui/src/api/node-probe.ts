@@ -1,0 +1,29 @@
+// Asks a node whether it serves. That needs no token.
+import { noteBranch } from "./node-rank";
+import { learn, own } from "./nodes";
+import type { ServerInfo } from "./types";
+
+export const PROBE_TIMEOUT_MS = 4_000;
+
+/** Told when the page cannot go where it has to: it was loaded before the pair existed, and its policy forbids it. */
+export const STUCK = "holdfast:stuck";
+/** A page that is younger has the policy of now: loading it again would not help. */
+const STUCK_AFTER_MS = 60_000;
+let forbidden = false;
+window.addEventListener("securitypolicyviolation", (event) => {
+  if (event.effectiveDirective === "connect-src") forbidden = true;
+});
+
+/** What a node says about itself, if it answers. An active node's answer updates the addresses too. */
+export async function probe(node: string): Promise<ServerInfo["node"] | undefined> {
+  const info: Partial<ServerInfo> | undefined = await fetch(`${node}/api/v1/server`, {
+    signal: AbortSignal.timeout(PROBE_TIMEOUT_MS),
+  })
+    .then((answer) => answer.json())
+    .catch(() => undefined);
+  if (!info?.node?.role) return undefined;
+  noteBranch(node, info.node.branch);
+  if (info.node.role === "active") learn(info.addresses);
+  else if (forbidden && node === own && performance.now() > STUCK_AFTER_MS) window.dispatchEvent(new Event(STUCK));
+  return info.node;
+}
