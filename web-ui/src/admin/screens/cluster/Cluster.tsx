@@ -6,8 +6,9 @@ import { hasNewNodes } from "../../../ui/fresh-page";
 import { useAccess } from "../../access";
 import { Page } from "../../ui/Page";
 import { Conflicts } from "../pair/Conflicts";
+import { Copies } from "./Copies";
 import { useCluster } from "./calls";
-import { Dialog, type Request } from "./Dialog";
+import { type ClusterAction, Dialog, type Request } from "./Dialog";
 import { NodeMenu } from "./NodeMenu";
 import { StatusCards } from "./StatusCards";
 import { lacksMajority } from "./status";
@@ -23,7 +24,7 @@ export function Cluster() {
   useEffect(() => {
     if (needsReload) void hasNewNodes(server.addresses).then((found) => found && window.location.reload());
   }, [needsReload, server]);
-  const button = (action: "add" | "dissolve" | "recover") => (
+  const button = (action: ClusterAction) => (
     <Button variant={action === "add" ? "filled" : "default"} onClick={() => setRequest({ action })}>
       {t(`cluster.action.${action}`)}
     </Button>
@@ -32,6 +33,7 @@ export function Cluster() {
     status && canChange ? (
       <>
         {status.serves && status.nodes.length === 1 ? button("dissolve") : null}
+        {lacksMajority(status) ? null : button("add_replica")}
         {lacksMajority(status) ? button("recover") : button("add")}
       </>
     ) : null;
@@ -40,6 +42,7 @@ export function Cluster() {
       <StatusCards
         menu={canChange && status ? (node) => <NodeMenu node={node} status={status} onAsk={setRequest} /> : undefined}
       />
+      {status ? <Copies status={status} action={canChange ? button("copies") : null} /> : null}
       {/* A node that joins again after a forced recovery may bring conflicting changes. */}
       <Conflicts />
       {request && status ? <Dialog request={request} status={status} onClose={() => setRequest(null)} /> : null}

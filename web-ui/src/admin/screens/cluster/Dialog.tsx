@@ -3,17 +3,20 @@ import { useQueryClient } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { Confirm } from "../../../ui/Confirm";
 import { offerErrorTexts } from "../../../ui/error-text";
+import { CopiesDialog } from "./Copies";
 import type { ClusterNode, ClusterStatus } from "./calls";
 import * as calls from "./calls";
 import { InviteNode } from "./InviteNode";
 import { Recovery } from "./Recovery";
 import { RemoveNodes } from "./RemoveNodes";
+import { UpstreamsDialog } from "./Upstreams";
 import { ZoneDialog } from "./ZoneDialog";
 
 offerErrorTexts("cluster.errors");
 
-export type NodeAction = "transfer" | "drain" | "undrain" | "zone" | "replace" | "remove";
-export type Request = { action: NodeAction; node: ClusterNode } | { action: "add" | "dissolve" | "recover" };
+export type NodeAction = "transfer" | "drain" | "undrain" | "zone" | "upstreams" | "replace" | "remove";
+export type ClusterAction = "add" | "add_replica" | "copies" | "dissolve" | "recover";
+export type Request = { action: NodeAction; node: ClusterNode } | { action: ClusterAction };
 
 export function Dialog({ request, status, onClose }: { request: Request; status: ClusterStatus; onClose: () => void }) {
   const { t } = useTranslation();
@@ -35,13 +38,20 @@ export function Dialog({ request, status, onClose }: { request: Request; status:
   );
   switch (request.action) {
     case "add":
-      return <InviteNode status={status} replace={null} onClose={close} />;
+    case "add_replica":
+      return <InviteNode status={status} request={{ action: request.action }} onClose={close} />;
     case "replace":
-      return <InviteNode status={status} replace={request.node.number} onClose={close} />;
+      return (
+        <InviteNode status={status} request={{ action: "replace", number: request.node.number }} onClose={close} />
+      );
     case "remove":
-      return <RemoveNodes status={status} first={request.node.number} onClose={close} />;
+      return <RemoveNodes status={status} first={request.node} onClose={close} />;
     case "zone":
       return <ZoneDialog status={status} node={request.node} onClose={close} />;
+    case "upstreams":
+      return <UpstreamsDialog status={status} replica={request.node} onClose={close} />;
+    case "copies":
+      return <CopiesDialog status={status} onClose={close} />;
     case "recover":
       return <Recovery status={status} onClose={close} />;
     case "dissolve":

@@ -1,33 +1,40 @@
-// Adding or replacing a node: the invitation for the new machine, then its progress.
+// Adding a node or a read replica, or replacing a node: the invitation for the new machine, then its progress.
 import { Button, Modal } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { useAct } from "../../reading";
 import { State } from "../../ui/State";
+import type { Invitation } from "../pair/calls";
 import { Instructions, Requirements } from "../pair/Invite";
 import { type ClusterStatus, invite } from "./calls";
+import { UpstreamsField } from "./Upstreams";
 
 export function InviteNode({
   status,
-  replace,
+  request,
   onClose,
 }: {
   status: ClusterStatus;
-  /** The number of the node that the new one replaces. */
-  replace: number | null;
+  request: { action: "add" | "add_replica" } | { action: "replace"; number: number };
   onClose: () => void;
 }) {
   const { t } = useTranslation();
   const [known] = useState(() => status.nodes.map((node) => node.number));
-  const make = useAct(invite, [["cluster"]]);
+  const [upstreams, setUpstreams] = useState<number[]>([]);
+  const { action } = request;
+  const replaced = action === "replace" ? request.number : undefined;
+  const replica = action === "add_replica";
+  const make = useAct<void, Invitation>(
+    () => invite(replaced === undefined ? { replica, upstreams } : { replace: replaced }),
+    [["cluster"]],
+  );
   const joined = status.nodes.find((node) => !known.includes(node.number));
-  const action = replace === null ? "add" : "replace";
   return (
     <Modal
       opened
       onClose={onClose}
       size="lg"
-      title={t(`cluster.ask.${action}.title`, { number: replace })}
+      title={t(`cluster.ask.${action}.title`, { number: replaced })}
       closeButtonProps={{ "aria-label": t("common.close") }}
     >
       {joined ? (
@@ -41,14 +48,16 @@ export function InviteNode({
           </div>
         </div>
       ) : make.data ? (
-        <Instructions kind="node" made={make.data} onAgain={() => make.mutate(replace)} />
+        <Instructions kind="node" made={make.data} onAgain={() => make.mutate()} />
       ) : (
         <Requirements
           intro={t(`cluster.ask.${action}.text`)}
           making={make}
-          onMake={() => make.mutate(replace)}
+          onMake={() => make.mutate()}
           onClose={onClose}
-        />
+        >
+          {replica ? <UpstreamsField nodes={status.nodes} value={upstreams} onChange={setUpstreams} /> : null}
+        </Requirements>
       )}
     </Modal>
   );

@@ -33,7 +33,7 @@ export function NodeMenu({
         {canLead(node, status) ? item("transfer") : null}
         {hasOthers ? item(node.drained ? "undrain" : "drain") : null}
         {item("zone")}
-        {item("replace")}
+        {item(node.replica ? "upstreams" : "replace")}
         {hasOthers ? item("remove") : null}
       </Menu.Dropdown>
     </Menu>

@@ -3,7 +3,7 @@ import "./cluster.css";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { number } from "../../../i18n/format";
-import { ago } from "../../format";
+import { ago, bytes } from "../../format";
 import { Card } from "../../ui/Page";
 import { State, type Tone } from "../../ui/State";
 import { type Column, Table } from "../../ui/Table";
@@ -35,8 +35,15 @@ export function Nodes({ status, menu }: { status: ClusterStatus; menu: NodeMenuO
   };
   const files = (node: ClusterNode) => {
     if (!isCurrent(node)) return t("console.unknown");
-    const missing = node.files_missing;
-    return missing === 0 ? t("cluster.files_complete") : t("cluster.files_missing", { number: number(missing) });
+    if (node.replica) return t("cluster.files_cached");
+    return (
+      <span className="cl-lines">
+        {t("cluster.files", { count: node.files, number: number(node.files), size: bytes(node.file_bytes) })}
+        {node.files_missing > 0 ? (
+          <small className="hf-dim">{t("cluster.files_missing", { number: number(node.files_missing) })}</small>
+        ) : null}
+      </span>
+    );
   };
   const columns: Column<ClusterNode>[] = [
     { name: t("cluster.column.node"), cell: (node) => <Name node={node} /> },
@@ -45,6 +52,11 @@ export function Nodes({ status, menu }: { status: ClusterStatus; menu: NodeMenuO
       cell: (node) => (
         <span className="cl-lines">
           {t(`cluster.role.${roleOf(node, status)}`)}
+          {node.replica && isCurrent(node) ? (
+            <small className="hf-dim">
+              {node.upstream === null ? t("cluster.no_upstream") : t("cluster.follows", { number: node.upstream })}
+            </small>
+          ) : null}
           {node.drained ? <small className="hf-dim">{t("cluster.drained")}</small> : null}
           {node.leaving ? <small className="hf-dim">{t("cluster.leaving")}</small> : null}
         </span>

@@ -1,13 +1,22 @@
 // Removing nodes permanently. Voters leave two at a time, so the dialog lets the admin choose more than one.
+// A read replica leaves alone.
 import { Checkbox } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { TypedConfirm } from "../../ui/TypedConfirm";
-import { type ClusterStatus, remove } from "./calls";
+import { type ClusterNode, type ClusterStatus, remove } from "./calls";
 
-export function RemoveNodes({ status, first, onClose }: { status: ClusterStatus; first: number; onClose: () => void }) {
+export function RemoveNodes({
+  status,
+  first,
+  onClose,
+}: {
+  status: ClusterStatus;
+  first: ClusterNode;
+  onClose: () => void;
+}) {
   const { t } = useTranslation();
-  const [chosen, setChosen] = useState([String(first)]);
+  const [chosen, setChosen] = useState([String(first.number)]);
   return (
     <TypedConfirm
       opened
@@ -17,19 +26,25 @@ export function RemoveNodes({ status, first, onClose }: { status: ClusterStatus;
       onConfirm={() => remove(chosen.map(Number))}
       onClose={onClose}
     >
-      <Checkbox.Group label={t("cluster.ask.remove.text")} value={chosen} onChange={setChosen}>
-        <div className="hf-stack cl-choices">
-          {status.nodes.map(({ number, name }) => (
-            <Checkbox
-              key={number}
-              value={String(number)}
-              label={t("cluster.node", { number })}
-              description={name}
-              disabled={number === first}
-            />
-          ))}
-        </div>
-      </Checkbox.Group>
+      {first.replica ? (
+        <p className="pr-text">{t("cluster.ask.remove.replica", { number: first.number })}</p>
+      ) : (
+        <Checkbox.Group label={t("cluster.ask.remove.text")} value={chosen} onChange={setChosen}>
+          <div className="hf-stack cl-choices">
+            {status.nodes
+              .filter(({ replica }) => !replica)
+              .map(({ number, name }) => (
+                <Checkbox
+                  key={number}
+                  value={String(number)}
+                  label={t("cluster.node", { number })}
+                  description={name}
+                  disabled={number === first.number}
+                />
+              ))}
+          </div>
+        </Checkbox.Group>
+      )}
     </TypedConfirm>
   );
 }

@@ -20,7 +20,11 @@ const PATIENCE_MS = 10_000;
 export const create = () => unwrap(http.POST(PATH));
 export const convertPair = () => unwrap(http.POST(`${PATH}/conversion`));
 export const dissolve = () => unwrap(http.DELETE(PATH));
-export const invite = (replace: number | null) => unwrap(http.POST(`${PATH}/invitations`, { body: { replace } }));
+export const invite = (body: { replace?: number; replica?: boolean; upstreams?: number[] }) =>
+  unwrap(http.POST(`${PATH}/invitations`, { body }));
+export const setUpstreams = (node: number, upstreams: number[]) =>
+  unwrap(http.POST(`${PATH}/upstreams`, { body: { node, upstreams } }));
+export const setCopies = (copies: string) => unwrap(http.POST(`${PATH}/copies`, { body: { copies } }));
 export const transfer = (to: number) => unwrap(http.POST(`${PATH}/transfer`, { body: { to } }));
 export const remove = (nodes: number[]) => unwrap(http.POST(`${PATH}/remove`, { body: { nodes } }));
 export const setZone = (node: number, zone: string) =>

@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import { needTexts, setLocale, startI18n } from "../../../i18n";
 import "../../texts";
 import type { ClusterNode, ClusterStatus } from "./calls";
-import { lagOf, roleOf, sentence } from "./status";
+import { isSameZone, lagOf, roleOf, sentence } from "./status";
 
 /** A cluster of `count` voters in sync, but for the changes to some nodes, by number. */
 function cluster(count: number, more: Partial<ClusterStatus>, changes: Record<number, Partial<ClusterNode>> = {}) {
@@ -57,7 +57,7 @@ test.each([
     "This node cannot reach a leader that has a majority, so messages cannot be sent here.",
   ],
   [
-    cluster(3, { condition: "read_only" }, { 1: { trouble: "disk_full" }, 3: { trouble: "disk_full" } }),
+    cluster(3, { condition: "read_only", disks_full: true }),
     "The disks of a majority of the voters are full, so messages cannot be sent.",
   ],
 ])("the status in one sentence, case %#", async (status, expected) => {
@@ -74,10 +74,24 @@ test("the sentence in Chinese", async () => {
 
 test("lag is measured against the most advanced node, and is unknown for a node that has not reported", () => {
   const never = { voter: false, heard_ms_ago: null, applied_index: 0 };
-  const status = cluster(3, { leader: 2 }, { 1: { applied_index: 97, heard_ms_ago: null }, 3: never });
+  const status = cluster(
+    4,
+    { leader: 2 },
+    { 1: { applied_index: 97, heard_ms_ago: null }, 3: never, 4: { voter: false, replica: true } },
+  );
   expect(status.nodes.map((node) => [roleOf(node, status), lagOf(node, status)])).toEqual([
     ["follower", 3],
     ["leader", 0],
     ["learner", null],
+    ["replica", 0],
   ]);
+});
+
+test("zone names are compared as on the server", () => {
+  expect([
+    isSameZone("ＥＡＳＴ", "East"),
+    isSameZone("华东\u3000一区", "华东一区"),
+    isSameZone("Zürich", "zurich"),
+  ]).toEqual([true, true, true]);
+  expect([isSameZone("华东一区", "华东二区"), isSameZone("🚀", "🙂")]).toEqual([false, false]);
 });

@@ -20,6 +20,16 @@ export const canLead = (node: ClusterNode, { leader }: ClusterStatus): boolean =
 export const byZone = (nodes: readonly ClusterNode[]): ClusterNode[] =>
   [...nodes].sort((a, b) => (a.zone ?? "").localeCompare(b.zone ?? "") || a.number - b.number);
 
+/** Whether the server takes two names for one zone: it ignores case, width, accents and spaces. */
+export function isSameZone(one: string, other: string): boolean {
+  const key = (name: string) =>
+    name
+      .normalize("NFKD")
+      .toLowerCase()
+      .replace(/[\u0300-\u036f]|[\s·・]/gu, "");
+  return key(one) === key(other);
+}
+
 /** The status in one sentence. The server's own `summary` is in English only. */
 export function sentence(status: ClusterStatus, t: TFunction): string {
   const voters = status.nodes.filter((node) => node.voter);
@@ -34,8 +44,7 @@ export function sentence(status: ClusterStatus, t: TFunction): string {
     }
     case "read_only": {
       const { reachable, needed } = quorum(status);
-      const full = voters.filter(({ trouble }) => trouble === "disk_full").length;
-      if (full >= needed) return t("cluster.sentence.disks_full");
+      if (status.disks_full) return t("cluster.sentence.disks_full");
       if (reachable >= needed) return t("cluster.sentence.no_leader");
       return t("cluster.sentence.no_majority", { count: reachable, voters: voters.length, needed });
     }
@@ -53,7 +62,8 @@ function cause({ nodes, changing }: ClusterStatus, t: TFunction): string {
   return t("cluster.cause.several", { numbers: troubled.map((node) => node.number).join(t("common.list_separator")) });
 }
 
-export function roleOf(node: ClusterNode, { leader }: ClusterStatus): "leader" | "follower" | "learner" {
+export function roleOf(node: ClusterNode, { leader }: ClusterStatus): "leader" | "follower" | "learner" | "replica" {
+  if (node.replica) return "replica";
   if (node.number === leader) return "leader";
   return node.voter ? "follower" : "learner";
 }

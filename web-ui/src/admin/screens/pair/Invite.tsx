@@ -1,6 +1,6 @@
 // Adding a standby or a witness: the invitation for the other machine, the fingerprint to compare, then the page watches it come.
 import { Button, Modal, SegmentedControl } from "@mantine/core";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { timeOfDay } from "../../../i18n/format";
 import { CopyButton, ErrorNote, useSecondsLeft } from "../../../ui/feedback";
@@ -77,11 +77,14 @@ export function Requirements({
   making,
   onMake,
   onClose,
+  children,
 }: {
   intro: string;
   making: { isPending: boolean; error: unknown };
   onMake: () => void;
   onClose: () => void;
+  /** Fields for the invitation. */
+  children?: ReactNode;
 }) {
   const { t } = useTranslation();
   return (
@@ -92,6 +95,7 @@ export function Requirements({
           <li key={need}>{t(`pairing.invite.need_${need}`)}</li>
         ))}
       </ul>
+      {children}
       <ErrorNote error={making.error} />
       <div className="hf-row" data-end>
         <Button variant="default" onClick={onClose}>

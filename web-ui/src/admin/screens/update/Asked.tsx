@@ -10,6 +10,7 @@ import * as calls from "./calls";
 import type { Goal } from "./drive";
 import { useNameOf } from "./machines";
 import { inOrder, type Machine, PASSABLE } from "./plan";
+import { isRunning } from "./rollout";
 import type { Offered } from "./types";
 
 interface Dialog {
@@ -100,7 +101,10 @@ export function Begin({
 
 export function Back({ opened, machines, onBegin, onClose }: Dialog & { onBegin: (goal: Goal) => Promise<void> }) {
   const { t } = useTranslation();
-  const version = machines.find(({ update }) => update?.before)?.update?.before ?? "";
+  const rollout = machines[0]?.update?.rollout;
+  const version = isRunning(rollout)
+    ? rollout.from
+    : (machines.find(({ update }) => update?.before)?.update?.before ?? "");
   return (
     <Confirm
       opened={opened && version !== ""}

@@ -1,6 +1,7 @@
 // For a program that was copied by hand or came from a package: what to type on the machine instead.
 import { useTranslation } from "react-i18next";
 import { CopyButton } from "../../../ui/feedback";
+import { useAccess } from "../../access";
 import { Card } from "../../ui/Page";
 import { useNameOf } from "./machines";
 import type { Machine } from "./plan";
@@ -26,6 +27,7 @@ const COMMANDS = {
 type Kind = keyof typeof COMMANDS;
 
 export function ByHand({ machines, version }: { machines: readonly Machine[]; version: string }) {
+  const { isCluster } = useAccess();
   const { t } = useTranslation();
   const nameOf = useNameOf();
   return (["package", "by_hand"] as const satisfies readonly Kind[]).map((kind) => {
@@ -49,7 +51,7 @@ export function ByHand({ machines, version }: { machines: readonly Machine[]; ve
             </div>
           </div>
         ))}
-        {machines.length > 1 ? <p className="ad-note">{t("update.elsewhere.pair")}</p> : null}
+        {machines.length > 1 || isCluster ? <p className="ad-note">{t("update.elsewhere.pair")}</p> : null}
       </Card>
     );
   });

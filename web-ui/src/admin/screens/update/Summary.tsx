@@ -2,8 +2,8 @@
 import { Button } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { useAccess } from "../../access";
-import { Icon } from "../../ui/icons";
-import { State, type Tone } from "../../ui/State";
+import type { Tone } from "../../ui/State";
+import { Headline } from "./Headline";
 import { useNameOf } from "./machines";
 import { isHalfWay, type Machine, type Next } from "./plan";
 
@@ -55,24 +55,21 @@ export function Summary({
   const isElsewhere = said === "idle" && machines.every(({ update }) => update?.installed !== "managed");
   const isLast = machines.every((machine) => machine === named || machine.update?.version === words.version);
   const begins = now.step === "begin" || now.step === "mend";
+  const advice = t(
+    isGoingOn && now.step !== "mend"
+      ? "update.by_itself"
+      : isElsewhere
+        ? "update.now.by_hand.act"
+        : `update.now.${said}.act`,
+    words,
+  );
   return (
-    <div className="up-summary" role="status">
-      <State tone={TONES[said]}>{t(`update.now.${said}.name`)}</State>
-      <p className="up-sentence">{t(`update.now.${said}.${text}` as "update.now.idle.text", words)}</p>
-      <p className="up-act">
-        <Icon name="play" size={14} />
-        <span>
-          {t(
-            isGoingOn && now.step !== "mend"
-              ? "update.by_itself"
-              : isElsewhere
-                ? "update.now.by_hand.act"
-                : `update.now.${said}.act`,
-            words,
-          )}
-          {now.step === "watch" && !isGoingOn && !isLast ? ` ${t("update.then")}` : ""}
-        </span>
-      </p>
+    <Headline
+      tone={TONES[said]}
+      name={t(`update.now.${said}.name`)}
+      sentence={t(`update.now.${said}.${text}` as "update.now.idle.text", words)}
+      advice={now.step === "watch" && !isGoingOn && !isLast ? `${advice} ${t("update.then")}` : advice}
+    >
       {onAsk && !isGoingOn && now.step !== "watch" ? (
         <div className="hf-row up-wrap">
           {begins ? (
@@ -92,6 +89,6 @@ export function Summary({
           ) : null}
         </div>
       ) : null}
-    </div>
+    </Headline>
   );
 }

@@ -1,5 +1,6 @@
 // What the page asks about updates. Each machine is updated by itself, so what changes something goes to its own address; how it stands
 // is asked through the one that answers, because a browser may reach only that one.
+import { http, unwrap } from "../../../api/client";
 import { askNode, sendFile } from "../../node";
 import type { Update } from "./types";
 
@@ -13,6 +14,9 @@ const ACT_MS = 20_000;
 /** How it stands on machine `number` of a pair, or on the one that is asked. */
 export const look = (node: string, number?: number) =>
   askNode<Update>(node, number === undefined ? ROUTE : `${ROUTE}?node=${number}`, { waitMs: LOOK_MS });
+
+/** The same on whichever node of a cluster serves. */
+export const lookAnywhere = async () => (await unwrap(http.GET(`/api/v1${ROUTE}`))) as Update;
 
 const post = (path: string, waitMs: number) => (node: string) =>
   askNode<Update>(node, `${ROUTE}${path}`, { method: "POST", waitMs });

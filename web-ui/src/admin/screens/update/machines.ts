@@ -3,10 +3,11 @@ import { useQueries, useQueryClient } from "@tanstack/react-query";
 import { useCallback } from "react";
 import { useTranslation } from "react-i18next";
 import { toApiError } from "../../../api/errors";
+import { here } from "../../../api/nodes";
 import { useAccess } from "../../access";
 import { useRead } from "../../reading";
 import { pair } from "../pair/calls";
-import { look } from "./calls";
+import { look, lookAnywhere } from "./calls";
 import type { Machine } from "./plan";
 import type { Update } from "./types";
 
@@ -60,6 +61,14 @@ export function useUpdates() {
     error: reading.data ? null : reading.error,
     refetch: reading.refetch,
   };
+}
+
+/** In a cluster, the node in use stands for all nodes. The page moves to another one while it restarts. */
+export function useClusterUpdate() {
+  const number = 0;
+  const { data: update, error, refetch } = useRead(keyOf(number), lookAnywhere, { everyMs: QUICK_MS });
+  const machine: Machine = { number, name: "", url: here(), isActive: true, update: update ?? null, trouble: null };
+  return { machine, error, refetch };
 }
 
 /** Takes over what a machine has answered to an act, before it is asked again. */

@@ -8,3 +8,4 @@ export type Offered = Whole<Schemas["UpdateOffered"]>;
 export type Check = Whole<Schemas["UpdateCheck"]>;
 export type Run = Whole<Schemas["UpdateRun"]>;
 export type Step = Schemas["UpdateStep"];
+export type Rollout = NonNullable<Update["rollout"]>;

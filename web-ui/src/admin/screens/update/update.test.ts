@@ -30,6 +30,7 @@ const says = (more: Partial<Update> = {}): Update => ({
   run: null,
   before: null,
   accepted: true,
+  rollout: null,
   ...more,
 });
 const machine = (number: number, update: Partial<Update>, more: Partial<Machine> = {}): Machine => ({
