@@ -39,6 +39,12 @@ export async function screen(page, name) {
   if (process.env.HOLDFAST_SCREENS) await page.screenshot({ path: join(process.env.HOLDFAST_SCREENS, `${name}.png`) });
 }
 
+/** Attaches a file, `{ name, mimeType, buffer }`, to the message that is being written. */
+export async function attach(page, file) {
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.locator(".ch-attach button").first().click()]);
+  await chooser.setFiles(file);
+}
+
 /** Gives the page another client than the one that the program has. */
 export async function replaceClient(page, client) {
   await page.route(

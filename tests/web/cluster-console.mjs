@@ -8,8 +8,9 @@
 import assert from "node:assert/strict";
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { after, before } from "node:test";
-import { audit, fits } from "./audit.mjs";
+import { audit } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
+import { checkPage, clusterPage } from "./cluster-page.mjs";
 import { ask, call, http, signedIn } from "./people.mjs";
 
 const { HOLDFAST_URL: ORIGIN = "", HOLDFAST_TOKEN: TOKEN = "", HOLDFAST_CLUSTER_FILE: CLUSTER_FILE = "" } = process.env;
@@ -36,20 +37,7 @@ async function order(text) {
   await until(text.slice(0, 10), () => !existsSync(CLUSTER_FILE));
 }
 
-const dialog = () => page.getByRole("dialog");
-const press = (name, within = dialog()) => within.getByRole("button", { name, exact: true }).click();
-const row = (number) => page.getByRole("row", { name: new RegExp(`^Node ${number}\\b`) });
-const isProtected = () => page.getByText(fill(words.sentence.protected_one, { voters: 3 })).waitFor();
-
-async function choose(number, action, on = page, t = words) {
-  await press(fill(t.action.menu, { number }), on);
-  await on.getByRole("menuitem", { name: t.action[action] }).click();
-}
-
-async function confirm(name) {
-  await press(name);
-  await dialog().waitFor({ state: "detached" });
-}
+const { dialog, press, row, isProtected, choose, confirm } = clusterPage(() => page, words);
 
 /** Joins a new machine with the open dialog's invitation. The page then reloads, to be able to reach it. */
 async function joinNode(number) {
@@ -109,14 +97,9 @@ test("a node is drained and returned to service", async () => {
     [chinese, zh.cluster, "zh-CN"],
   ]) {
     await on.getByText(t.drained, { exact: true }).waitFor();
-    for (const width of [390, 1440]) {
-      await on.setViewportSize({ width, height: width === 390 ? 1700 : 900 });
-      await fits(on, "the nodes", until);
-      await screen(on, `cluster-console.zones.${locale}.${width}`);
-    }
-    await audit(on, `cluster-console.zones.${locale}`, until);
+    await checkPage(on, `cluster-console.zones.${locale}`, until);
   }
-  await choose(3, "zone", chinese, zh.cluster);
+  await clusterPage(() => chinese, zh.cluster).choose(3, "zone");
   await screen(chinese, "cluster-console.zone.zh-CN");
   await chinese.context().close();
   await choose(2, "undrain");
@@ -132,6 +115,45 @@ test("a dead node is replaced by one in its zone", async () => {
   await isProtected();
   await row(3).waitFor({ state: "detached" });
   await row(4).getByText("west", { exact: true }).waitFor();
+});
+
+test("a read replica joins, follows another node and is removed", async () => {
+  const upstream = (number) => dialog().getByLabel(fill(words.node, { number }));
+  const follows = (number) => row(5).getByText(fill(words.follows, { number })).waitFor();
+  await press(words.action.add_replica, page);
+  await upstream(4).check();
+  await upstream(1).check();
+  await screen(page, "cluster-console.replica-invitation");
+  await joinNode(5);
+  await row(5).getByText(words.role.replica).waitFor();
+  await follows(4);
+  await choose(5, "upstreams");
+  await upstream(4).uncheck();
+  await audit(page, "cluster-console.upstreams", until);
+  await confirm(en.common.save);
+  await follows(1);
+  const chinese = await open("zh-CN");
+  await chinese.getByText(fill(zh.cluster.follows, { number: 1 })).waitFor();
+  await checkPage(page, "cluster-console.replica.en", until);
+  await checkPage(chinese, "cluster-console.replica.zh-CN", until);
+  await chinese.context().close();
+  await choose(5, "remove");
+  await dialog().getByRole("textbox").fill(words.ask.remove.word);
+  await confirm(words.action.remove);
+  await row(5).waitFor({ state: "detached" });
+});
+
+test("the number of file copies is set", async () => {
+  for (const [name, copies] of [
+    [words.copies.all, 3],
+    [fill(words.copies.fixed, { number: 2 }), 2],
+  ]) {
+    await press(words.action.copies, page);
+    await dialog().getByRole("radio", { name }).check();
+    await screen(page, "cluster-console.copies");
+    await confirm(en.common.save);
+    for (const text of [name, String(copies)]) await page.getByRole("definition").getByText(text, { exact: true }).waitFor();
+  }
 });
 
 test("two nodes are removed together, and the last becomes a single server", async () => {
@@ -152,13 +174,13 @@ test("two nodes are removed together, and the last becomes a single server", asy
 test("a cluster that has lost its majority is recovered", async () => {
   await press(words.convert.action, page);
   await press(words.convert.action);
-  for (const number of [5, 6]) {
+  for (const number of [6, 7]) {
     await press(words.action.add, page);
     await joinNode(number);
   }
   await isProtected();
-  await order("kill 5");
   await order("kill 6");
+  await order("kill 7");
   await press(words.action.recover, page);
   await dialog().getByRole("textbox").fill(words.ask.recover.word);
   await screen(page, "cluster-console.recovery");

@@ -13,7 +13,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { audit, fits } from "./audit.mjs";
-import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
+import { attach, fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { ask, call, http, signedIn } from "./people.mjs";
 
 const NODES = (process.env.HOLDFAST_URLS ?? "").split(" ");
@@ -137,8 +137,12 @@ test("the console shows a protected cluster, and nothing of a pair", async () =>
 });
 
 test("requests carry the position of what the page has seen", async () => {
-  chat = await open(`${NODES[0]}/c/${channels.north}`);
-  await composer().waitFor();
+  chat = await open(`${NODES[0]}/c/${channels.south}`);
+  // A file that is never sent keeps the page from moving to its best-ranked node: it moves only when its node fails.
+  const uploaded = chat.waitForResponse((response) => response.request().method() === "PATCH" && response.url().includes("/uploads/"));
+  await attach(chat, { name: "anchor.txt", mimeType: "text/plain", buffer: Buffer.from("anchor") });
+  await uploaded;
+  await goTo("north");
   chat.on("request", (request) => {
     const { origin: node, pathname: path } = new URL(request.url());
     const isCall = ["fetch", "xhr"].includes(request.resourceType()) && path.startsWith("/api/") && path !== "/api/v1/server";
@@ -163,8 +167,7 @@ test("a page whose node is killed continues on another, with its outbox, its upl
   const held = new Promise((resolve) => {
     chat.route(`${NODES[0]}/api/v1/files/uploads/*`, (route) => (route.request().method() === "PATCH" ? resolve() : route.continue()));
   });
-  const [chooser] = await Promise.all([chat.waitForEvent("filechooser"), chat.locator(".ch-attach button").first().click()]);
-  await chooser.setFiles({ name: "photo.png", mimeType: "image/png", buffer: photo });
+  await attach(chat, { name: "photo.png", mimeType: "image/png", buffer: photo });
   await held;
   await say("with a photo");
   let killed;

@@ -1,9 +1,14 @@
 //! The console runs a cluster, while messages are sent.
 
-use super::run_script;
+use super::{run_script, with_own_servers};
 use crate::raft::SENDERS;
 use crate::support::raft::{join_with, with_fixed_port};
 use crate::support::{Load, Options, Pair, PairOptions, Server};
+
+#[test]
+fn one_server_grows_into_a_cluster_and_is_updated_while_people_chat() {
+    with_own_servers("cluster-growth.mjs", 8);
+}
 
 #[test]
 fn a_cluster_is_run_from_the_console() {

@@ -72,6 +72,8 @@ export class Machine {
   /** Its power is gone. */
   kill = () => stop(this.child);
 
+  setupCode = () => /setup code (\S+)/.exec(this.said(Number.POSITIVE_INFINITY))[1];
+
   setupLink() {
     const told = execFileSync("./holdfast", ["init", "--link", "--json"], { cwd: this.folder, env, encoding: "utf8" });
     return JSON.parse(told).setup_link;

@@ -1,6 +1,6 @@
 //! Runs the browser scripts of this folder against the program; the head of each says what it tries. Most get a server that is not set
 //! up yet, which is restarted when they ask. `failover.mjs` and `smoke.mjs` get a pair, whose nodes are killed, started and switched over.
-//! `cluster.mjs` gets three nodes. `console.mjs` and `data-safety.mjs` start their machines themselves.
+//! `cluster.mjs` gets three nodes. `console.mjs`, `cluster-growth.mjs` and `data-safety.mjs` start their machines themselves.
 
 mod cluster_console;
 

@@ -3,8 +3,14 @@ import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { request } from "./browser.mjs";
 
-export const URL_BASE = (process.env.HOLDFAST_URL ?? "").replace(/\/$/, "");
-const SETUP_LINK = process.env.HOLDFAST_SETUP_LINK ?? "";
+export let URL_BASE = (process.env.HOLDFAST_URL ?? "").replace(/\/$/, "");
+let SETUP_LINK = process.env.HOLDFAST_SETUP_LINK ?? "";
+
+/** For a script that starts its server itself. */
+export function useServer(url, setupLink) {
+  [URL_BASE, SETUP_LINK] = [url, setupLink];
+}
+
 export const http = await request.newContext({ ignoreHTTPSErrors: true });
 
 /** A request to the API, and whatever is answered. */

@@ -82,7 +82,7 @@ async function join({ kind, machine, locale, width }) {
   const page = await newPage(locale, width);
   await page.goto(machine.url);
   await page.getByRole("link", { name: t.login.set_up }).click();
-  const code = /setup code (\S+)/.exec(machine.said(Number.POSITIVE_INFINITY))[1];
+  const code = machine.setupCode();
   const enter = async (label, text) => {
     await page.getByLabel(label, { exact: true }).fill(text);
     await button(page, t.common.next).click();
