@@ -38,8 +38,23 @@ let page;
 let chatters = [];
 const { dialog, press, row, isProtected, choose, confirm } = clusterPage(() => page, en.cluster);
 
+/** A chat from this node with the nodes that it has connected to. `prepare` gets the page before it loads. */
+async function watchedChat({ url }, prepare) {
+  const chat = await (await signedIn(browser, token, { patienceMs: WAIT_MS })).newPage();
+  const sockets = [];
+  chat.on("websocket", (socket) => sockets.push(new URL(socket.url()).host));
+  await prepare(chat);
+  await chat.goto(`${url}/c/${channel}`);
+  const isOn = (machine) => sockets.at(-1) === new URL(machine.url).host;
+  /** Waits for a message that the page can only learn of through its socket. */
+  const isLive = () => chatters[0].shows(chatters[0].upcoming(), chat);
+  return { chat, isOn, isLive };
+}
+
 const step = steps(async (t) => {
-  t.diagnostic(`the console says:\n${await page.locator("body").innerText()}`);
+  for (const opened of browser.contexts().flatMap((context) => context.pages())) {
+    t.diagnostic(`${opened.url()} says:\n${(await opened.locator("body").innerText()).slice(-2_000)}`);
+  }
   for (const machine of machines.filter(({ child }) => child)) t.diagnostic(`${machine.url} says:\n${machine.said()}`);
 });
 
@@ -114,6 +129,16 @@ test("one server becomes a pair", async () => {
   await confirm(en.console.done);
 });
 
+test("a page that reaches only the standby works, and moves to the active node when it can", async () => {
+  const { chat, isOn, isLive } = await watchedChat(second, (opened) => opened.route(`${first.url}/**`, (route) => route.abort()));
+  await until("a socket to the standby", () => isOn(second));
+  await isLive();
+  await chat.unrouteAll();
+  await until("a socket to the active node", () => isOn(first));
+  await isLive();
+  await chat.context().close();
+});
+
 test("the pair becomes a cluster of three", async () => {
   await press(en.cluster.convert.action, page);
   await press(en.cluster.convert.action);
@@ -122,6 +147,17 @@ test("the pair becomes a cluster of three", async () => {
   await joinCluster(third);
   await chatters[0].visit(`${first.url}/c/${channel}`);
   await chatters[1].visit(`${third.url}/c/${channel}`);
+});
+
+test("pages of one browser from different nodes move to the same node", async () => {
+  const sameBrowser = (opened) => opened.addInitScript(() => localStorage.setItem("holdfast.browser", "one"));
+  const pages = [await watchedChat(first, sameBrowser), await watchedChat(second, sameBrowser)];
+  await until("the same node", () => machines.some((machine) => pages.every(({ isOn }) => isOn(machine))));
+  for (const { chat, isLive } of pages) {
+    assert.equal(await chat.locator('.ch-banner:not([data-phase="fine"])').count(), 0);
+    await isLive();
+    await chat.context().close();
+  }
 });
 
 test("a node dies and is replaced", async () => {
