@@ -17,7 +17,7 @@ import { ask, call, gather, http, signedIn, useServer } from "./people.mjs";
 
 const { HOLDFAST_PROGRAM: PROGRAM, HOLDFAST_SCRATCH: SCRATCH, HOLDFAST_PORTS = "" } = process.env;
 const WAIT_MS = 120_000;
-const NEXT_VERSION = "0.2.0";
+const NEXT_VERSION = "9.0.0";
 const until = patience(WAIT_MS);
 const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "console", "cluster", "pairing", "setup", "update"));
 
@@ -97,6 +97,19 @@ async function joinCluster(machine) {
   await isProtected();
 }
 
+const versions = () => new Set([first, second, fourth].map((machine) => machine.version()));
+
+async function beginUpdate() {
+  await page.goto(`${first.url}/admin/updates`);
+  const uploaded = page.waitForResponse(/\/update\/bundle$/);
+  await page.locator('input[type="file"]').setInputFiles(bundle);
+  await uploaded;
+  await press(fill(en.update.begin, { version: NEXT_VERSION }), page);
+  await dialog().getByLabel(en.update.agree.backup.label).check();
+  await screen(page, "cluster-growth.plan");
+  await confirm(en.update.begin_now);
+}
+
 before(async () => {
   browser = await launch();
   await first.serve();
@@ -168,17 +181,21 @@ test("a node dies and is replaced", async () => {
   await row(3).waitFor({ state: "detached" });
 });
 
+test("a rolling update is cancelled", async () => {
+  await beginUpdate();
+  await press(en.update.rollout.cancel, page);
+  await confirm(en.update.back.confirm);
+  await page.getByText(fill(en.update.rollout.text.rolled_back, { from: FIRST_VERSION, to: NEXT_VERSION })).waitFor();
+  assert.deepEqual(versions(), new Set([FIRST_VERSION]));
+  await isProtected();
+});
+
 test("one bundle updates every node, also the one that the console talks to", async () => {
   const values = { version: NEXT_VERSION, before: FIRST_VERSION };
-  await page.goto(`${first.url}/admin/updates`);
-  await page.getByLabel(en.update.choose.title).and(page.locator("input")).setInputFiles(bundle);
-  await press(fill(en.update.begin, values), page);
-  await dialog().getByLabel(en.update.agree.backup.label).check();
-  await screen(page, "cluster-growth.plan");
-  await confirm(en.update.begin_now);
+  await beginUpdate();
   await page.getByRole("list", { name: en.update.rollout.progress }).getByText(en.update.rollout.node.updated).first().waitFor();
   await screen(page, "cluster-growth.rollout");
-  for (const number of [1, 2, 4]) await row(number).getByText(NEXT_VERSION).waitFor();
+  await until("the last node", () => !versions().has(FIRST_VERSION));
   await page.getByText(fill(en.update.now.accept.text, values)).waitFor();
   const chinese = await open(token, `${second.url}/admin/updates`, "zh-CN");
   await chinese.getByText(fill(zh.update.now.accept.text, values)).waitFor();

@@ -1,6 +1,6 @@
 // Machines as the installer leaves them, which can be updated from the console, and signed releases of the program under test.
 import { execFileSync } from "node:child_process";
-import { linkSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { linkSync, mkdirSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { Machine } from "./machines.mjs";
 
 export const FIRST_VERSION = "0.1.0";
@@ -56,6 +56,8 @@ export class Installation extends Machine {
     writeFileSync(`${folder}/restart`, restartScript(folder), { mode: 0o755 });
     this.configure();
   }
+
+  version = () => readlinkSync(`${this.folder}/opt/holdfast/current`);
 
   async serve() {
     this.run(SERVICE_MANAGER);
