@@ -31,6 +31,7 @@ const says = (more: Partial<Update> = {}): Update => ({
   before: null,
   accepted: true,
   rollout: null,
+  prepared: null,
   ...more,
 });
 const machine = (number: number, update: Partial<Update>, more: Partial<Machine> = {}): Machine => ({
