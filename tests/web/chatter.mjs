@@ -24,6 +24,7 @@ export class Chatter {
   static async start(page, name) {
     const chatter = Object.assign(new Chatter(), { page, name });
     page.on("pageerror", (error) => chatter.problems.push(String(error)));
+    page.on("load", () => chatter.#stopped || chatter.problems.push("the page has reloaded itself"));
     await page.exposeFunction("noteProblem", (text) => chatter.problems.push(text));
     await page.addInitScript(watchFailures);
     await chatter.visit(page.url());

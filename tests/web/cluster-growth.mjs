@@ -140,6 +140,8 @@ test("one server becomes a pair", async () => {
   await page.getByRole("button", { name: en.pairing.add.standby, exact: true }).first().click();
   await join(second, "standby");
   await confirm(en.console.done);
+  // A page from before the pair may not connect to the standby, and would reload itself in the middle of a message.
+  for (const chatter of chatters) await chatter.visit(`${first.url}/c/${channel}`);
 });
 
 test("a page that reaches only the standby works, and moves to the active node when it can", async () => {

@@ -175,6 +175,19 @@ describe("a page", () => {
     expect(visited).toEqual([OWN, OWN, LAST]);
   });
 
+  test("is not reloaded for a node that its policy forbids while it reaches another", async () => {
+    const { calls } = await open();
+    const { probe, STUCK } = await import("./node-probe");
+    const stuck = vi.fn();
+    window.addEventListener(STUCK, stuck);
+    vi.spyOn(performance, "now").mockReturnValue(90_000);
+    behaviour[OWN] = "no_majority";
+    await within(1_000, calls.markRead("7", 1));
+    window.dispatchEvent(Object.assign(new Event("securitypolicyviolation"), { effectiveDirective: "connect-src" }));
+    await probe(OWN);
+    expect(stuck).not.toHaveBeenCalled();
+  });
+
   test("ends its session at the word of one node", async () => {
     const { calls, session } = await open();
     session.setToken("hf_t");

@@ -1,6 +1,7 @@
 // Asks a node whether it serves. That needs no token.
 import { noteBranch } from "./node-rank";
 import { learn, own } from "./nodes";
+import { clustered } from "./position";
 import type { ServerInfo } from "./types";
 
 export const PROBE_TIMEOUT_MS = 4_000;
@@ -10,9 +11,13 @@ export const STUCK = "holdfast:stuck";
 /** A page that is younger has the policy of now: loading it again would not help. */
 const STUCK_AFTER_MS = 60_000;
 let forbidden = false;
+/** Whether a node other than the page's own has served it. In a cluster, one is enough. */
+let reachesOthers = false;
 window.addEventListener("securitypolicyviolation", (event) => {
   if (event.effectiveDirective === "connect-src") forbidden = true;
 });
+
+const isStuck = () => forbidden && !(clustered() && reachesOthers) && performance.now() > STUCK_AFTER_MS;
 
 /** What a node says about itself, if it answers. An active node's answer updates the addresses too. */
 export async function probe(node: string): Promise<ServerInfo["node"] | undefined> {
@@ -23,7 +28,9 @@ export async function probe(node: string): Promise<ServerInfo["node"] | undefine
     .catch(() => undefined);
   if (!info?.node?.role) return undefined;
   noteBranch(node, info.node.branch);
-  if (info.node.role === "active") learn(info.addresses);
-  else if (forbidden && node === own && performance.now() > STUCK_AFTER_MS) window.dispatchEvent(new Event(STUCK));
+  if (info.node.role === "active") {
+    reachesOthers ||= node !== own;
+    learn(info.addresses);
+  } else if (node === own && isStuck()) window.dispatchEvent(new Event(STUCK));
   return info.node;
 }
