@@ -44,10 +44,7 @@ export class Chatter {
     await this.#running;
   }
 
-  /** How a message begins that has not been typed yet. */
-  upcoming = () => `${this.name} says ${this.sent.length + 2},`;
-
-  shows = (body, page = this.page) => page.getByRole("log").locator("article[data-seq]").filter({ hasText: body }).waitFor();
+  shows = (body) => this.page.getByRole("log").locator("article[data-seq]").filter({ hasText: body }).waitFor();
 
   /** Waits until more messages, one of them with a file, are confirmed. */
   async sendsMore(until) {

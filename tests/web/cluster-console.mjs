@@ -16,7 +16,7 @@ import { ask, call, http, signedIn } from "./people.mjs";
 const { HOLDFAST_URL: ORIGIN = "", HOLDFAST_TOKEN: TOKEN = "", HOLDFAST_CLUSTER_FILE: CLUSTER_FILE = "" } = process.env;
 const WAIT_MS = 60_000;
 const until = patience(WAIT_MS);
-const test = steps();
+const test = steps(async (t) => t.diagnostic(await page.locator("body").innerText()));
 const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "chat", "console", "cluster", "pairing"));
 const words = en.cluster;
 

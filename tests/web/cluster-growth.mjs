@@ -42,12 +42,12 @@ const { dialog, press, row, isProtected, choose, confirm } = clusterPage(() => p
 async function watchedChat({ url }, prepare) {
   const chat = await (await signedIn(browser, token, { patienceMs: WAIT_MS })).newPage();
   const sockets = [];
-  chat.on("websocket", (socket) => sockets.push(new URL(socket.url()).host));
+  chat.on("websocket", (socket) => sockets.push(socket));
   await prepare(chat);
   await chat.goto(`${url}/c/${channel}`);
-  const isOn = (machine) => sockets.at(-1) === new URL(machine.url).host;
-  /** Waits for a message that the page can only learn of through its socket. */
-  const isLive = () => chatters[0].shows(chatters[0].upcoming(), chat);
+  const isOn = (machine) => sockets.at(-1)?.url().includes(`:${machine.port}/`);
+  /** Waits for a message on the latest socket. The page may be scrolled up to the first unread one, and not show it. */
+  const isLive = () => sockets.at(-1).waitForEvent("framereceived", ({ payload }) => payload.includes(" says "));
   return { chat, isOn, isLive };
 }
 
