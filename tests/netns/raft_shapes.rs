@@ -17,7 +17,7 @@ fn voters(status: &Value) -> usize {
 
 /// Waits for a step, or one after it, then kills the leader or cuts it off until the others have replaced it.
 async fn interrupt(rig: &mut Rig, lan: &Lan, kills: bool, is_reached: impl Fn(&Value) -> bool) {
-    let leader = rig.leader_among(&[0, 1, 2]).await;
+    let leader = rig.cluster.leader().await;
     rig.cluster.until_status(leader, "the step has come", is_reached).await;
     let others: Vec<usize> = (0..rig.cluster.nodes.len()).filter(|index| *index != leader).collect();
     if kills {
@@ -33,7 +33,7 @@ fn grows_and_shrinks(kills: bool) {
     on_machines(5, async move |lan| {
         let mut rig = Rig::start(&lan, 3).await;
         for index in 3..5 {
-            let leader = rig.leader_among(&[0, 1, 2]).await;
+            let leader = rig.cluster.leader().await;
             let new = raft::join(&rig.cluster.nodes[leader], options(&lan, index)).await;
             rig.cluster.nodes.push(new);
             interrupt(&mut rig, &lan, kills, |status| listed(status).len() > index).await;
@@ -92,7 +92,7 @@ fn a_conversion_that_is_partitioned_at_any_step_completes_or_leaves_a_pair() {
             load.until_more(5).await;
             lan.heal();
             let book = load.stop().await;
-            if pair.nodes[1].data().join("pair/vote").exists() {
+            if step != "before" {
                 let Pair { nodes, owner, channel, .. } = pair;
                 let cluster = raft::Cluster { nodes: nodes.into(), owner, channel };
                 cluster.until_status(1, "the learner serves", |status| status["serves"] == true).await;
@@ -100,7 +100,7 @@ fn a_conversion_that_is_partitioned_at_any_step_completes_or_leaves_a_pair() {
                 book.check(&cluster.person(1, &cluster.owner), &cluster.channel).await;
                 cluster.assert_same().await;
             } else {
-                assert_eq!((step, converted.code), ("before", Some(1)), "{converted:?}");
+                converted.expect(1);
                 let active = pair.protected().await;
                 let owner = pair.person(active, &pair.owner);
                 until("a diverged tail is merged", async || {

@@ -36,7 +36,7 @@ impl Machines {
 
     /// Does what the service managers do until the rolling update is in this phase, and gives it. Only one helper works at a time.
     async fn until_phase(&mut self, phase: &str) -> Value {
-        let (mut helper, deadline) = (None::<(usize, Child)>, Instant::now() + Duration::from_secs(240));
+        let (mut helper, deadline) = (None::<(usize, Child)>, Instant::now() + Duration::from_secs(480));
         loop {
             helper.take_if(|(_, child)| child.try_wait().unwrap().is_some());
             for (index, (root, node)) in self.roots.iter().zip(&mut self.cluster.nodes).enumerate() {

@@ -26,6 +26,8 @@ use crate::copies::{LOST_AGAIN, listed};
 use crate::files::fetch_blob;
 use crate::limits;
 
+const REST_MAX: Duration = Duration::from_millis(limits::FILE_REST_MS_MAX);
+
 /// How this node stands with its share.
 #[derive(Default)]
 pub(crate) struct ClusterFiles {
@@ -66,6 +68,7 @@ pub(crate) async fn keep_complete(context: Arc<Context>, node: Node, cluster: Cl
         Walk { layout: Arc::default(), context, node, cluster, links: Links::default(), lost_tried: Instant::now() };
     let mut walked = None::<Instant>;
     loop {
+        let begun = Instant::now();
         let is_due = walked.is_none_or(|at| at.elapsed() >= Duration::from_secs(limits::FILE_COMPARE_SECONDS));
         let done = if !walk.cluster.is_current() {
             Ok(true)
@@ -80,7 +83,9 @@ pub(crate) async fn keep_complete(context: Arc<Context>, node: Node, cluster: Cl
         } else {
             walked = None;
         }
-        sleep(Duration::from_millis(CLUSTER_HEALTH_MS)).await;
+        // Contents that cannot be fetched now must not keep it busy.
+        sleep((begun.elapsed() * limits::FILE_REST_FACTOR).clamp(Duration::from_millis(CLUSTER_HEALTH_MS), REST_MAX))
+            .await;
     }
 }
 
@@ -234,8 +239,7 @@ impl Walk {
             Err(is_lost) => _ = self.state().open.insert(content, is_lost),
         }
         if self.node.applied_index() != applied {
-            sleep((begun.elapsed() * limits::FILE_REST_FACTOR).min(Duration::from_millis(limits::FILE_REST_MS_MAX)))
-                .await;
+            sleep((begun.elapsed() * limits::FILE_REST_FACTOR).min(REST_MAX)).await;
         }
     }
 
