@@ -51,7 +51,7 @@ enum ClusterCommand {
         #[arg(long)]
         replica: bool,
         /// A node that the replica follows; repeat it in the order of preference [default: any voter]
-        #[arg(long, value_name = "NODE", requires = "replica")]
+        #[arg(long, value_name = "NODE", value_parser = node_number, requires = "replica")]
         follow: Vec<u16>,
     },
     /// Join a cluster, with a data directory that is empty, was never set up, or belonged to this cluster
@@ -61,11 +61,13 @@ enum ClusterCommand {
     /// Transfer the leadership to another voter
     Transfer {
         /// The number of the new leader [default: any other voter that is in sync]
+        #[arg(value_parser = node_number)]
         node: Option<u16>,
     },
     /// Create an invitation for a node that replaces another, once it is in sync
     Replace {
         /// The number of the node to replace, as shown by `holdfast cluster status`
+        #[arg(value_parser = node_number)]
         node: u16,
     },
     /// Remove nodes permanently; one, three or five voters must remain
@@ -75,15 +77,16 @@ enum ClusterCommand {
         /// The zone's name; "" takes the nodes out of their zones
         zone: String,
         /// The node numbers, as shown by `holdfast cluster status`
-        #[arg(required = true, value_name = "NODE")]
+        #[arg(required = true, value_name = "NODE", value_parser = node_number)]
         nodes: Vec<u16>,
     },
     /// Set the nodes that a read replica follows
     Follow {
         /// The replica's number, as shown by `holdfast cluster status`
+        #[arg(value_parser = node_number)]
         replica: u16,
         /// Node numbers in the order of preference [default: any voter]
-        #[arg(value_name = "UPSTREAM")]
+        #[arg(value_name = "UPSTREAM", value_parser = node_number)]
         upstreams: Vec<u16>,
     },
     /// Set how many nodes hold each file
@@ -99,11 +102,13 @@ enum ClusterCommand {
     /// Move a node's users and leadership to the other nodes before maintenance; it still votes
     Drain {
         /// The node number, as shown by `holdfast cluster status`
+        #[arg(value_parser = node_number)]
         node: u16,
     },
     /// Return a drained node to service
     Undrain {
         /// The node number, as shown by `holdfast cluster status`
+        #[arg(value_parser = node_number)]
         node: u16,
     },
     /// Make this node the only voter after the majority is permanently lost; first shows what may be lost
@@ -113,8 +118,11 @@ enum ClusterCommand {
 #[derive(Clone, Debug, Args)]
 struct RemoveArgs {
     /// The node numbers, as shown by `holdfast cluster status`
-    #[arg(required = true, value_name = "NODE")]
+    #[arg(required = true, value_name = "NODE", value_parser = node_number)]
     nodes: Vec<u16>,
+    /// Remove nodes that do not respond even if they may hold the only copies of files
+    #[arg(long)]
+    force: bool,
     /// Do not ask for confirmation on a terminal
     #[arg(long)]
     yes: bool,
@@ -128,6 +136,11 @@ struct RecoverArgs {
     /// Do not ask for confirmation on a terminal
     #[arg(long, requires = "force")]
     yes: bool,
+}
+
+fn node_number(typed: &str) -> Result<u16, &'static str> {
+    let number = holdfast_core::text::search_form(typed).trim().parse();
+    number.map_err(|_| "expected a node's number, as shown by `holdfast cluster status`")
 }
 
 /// Runs it.
@@ -235,7 +248,7 @@ fn remove(client: &AdminClient, args: &RemoveArgs, output: &Output) -> Result<()
     let numbers: Vec<String> = args.nodes.iter().map(ToString::to_string).collect();
     let nodes = format!("{} {}", if numbers.len() == 1 { "node" } else { "nodes" }, numbers.join(", "));
     confirm(&format!("Permanently remove {nodes} from the cluster?"), args.yes)?;
-    let answer = post(client, "remove", &json!({ "nodes": args.nodes }))?;
+    let answer = post(client, "remove", &json!({ "nodes": args.nodes, "force": args.force }))?;
     let text = format!("Removing {nodes}. Stop a server only when `holdfast cluster status` no longer lists it.");
     output.show(&answer, &text)
 }

@@ -117,6 +117,13 @@ pub(crate) fn fitted(layout: &ClusterLayout, facts: &Facts, disks: &Disks) -> Cl
     new
 }
 
+/// Whether some path of upstreams leads from a replica to a voter or learner.
+fn is_fed(layout: &ClusterLayout, seat: &ClusterSeat, seen: &mut BTreeSet<u32>) -> bool {
+    let is_new = seen.insert(seat.number);
+    let feeds = |number: &u32| layout.replica(*number as Member).is_none_or(|next| is_fed(layout, next, seen));
+    is_new && (seat.upstreams.is_empty() || seat.upstreams.iter().any(feeds))
+}
+
 /// Gives a read replica these upstreams, and adds it if it is new.
 pub(crate) fn set_upstreams(
     layout: &mut ClusterLayout,
@@ -133,6 +140,9 @@ pub(crate) fn set_upstreams(
         } else if !seat.upstreams.contains(upstream) {
             seat.upstreams.push(*upstream);
         }
+    }
+    if !is_fed(layout, &seat, &mut BTreeSet::new()) {
+        return Err(OrderRefusal::OwnUpstream);
     }
     layout.replicas.retain(|other| other.number != seat.number);
     layout.replicas.push(seat);
@@ -192,6 +202,7 @@ mod tests {
         let mut set = |replica, upstreams: &[u32]| set_upstreams(&mut layout, (replica, upstreams), |node| node <= 5);
         assert_eq!((set(4, &[4]), set(4, &[9])), (Err(OrderRefusal::OwnUpstream), Err(OrderRefusal::NotFound)));
         assert_eq!((set(5, &[4, 1, 4]), set(4, &[])), (Ok(()), Ok(())));
+        assert_eq!((set(4, &[5]), set(5, &[4])), (Ok(()), Err(OrderRefusal::OwnUpstream)), "a loop needs a voter");
         assert_eq!(layout.replica(5).unwrap().upstreams, [4, 1]);
         let after = fitted(&layout, &Facts { retired: [4].into(), ..facts(3, 3) }, &Disks::default());
         assert_eq!(after.replicas, [ClusterSeat { number: 5, upstreams: vec![1], ..ClusterSeat::default() }]);

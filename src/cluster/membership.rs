@@ -37,7 +37,7 @@ pub enum OrderRefusal {
     NoReplica = 9,
     /// A read replica cannot be replaced.
     Replica = 10,
-    /// A read replica cannot follow itself.
+    /// A read replica cannot follow itself, or only replicas that depend on it.
     OwnUpstream = 11,
 }
 

@@ -58,6 +58,14 @@ impl Shared {
         voting
     }
 
+    /// Nodes with a later layout. It may name other upstreams, which a replica that is cut off could not learn from its own.
+    fn better_informed(&self) -> Vec<Member> {
+        let version = self.layout().version;
+        let others =
+            self.host.members().iter().map(|one| one.number).filter(|node| *node != self.me).collect::<Vec<_>>();
+        others.into_iter().filter(|node| self.peers.get(*node).report.layout > version).collect()
+    }
+
     /// Chooses the upstream anew.
     fn choose_upstream(&self) -> Option<Member> {
         let candidate = |node: Member| {
@@ -66,7 +74,9 @@ impl Shared {
             let path = std::iter::once(node.into()).chain(peer.report.path.iter().copied());
             Candidate { trouble: peer.trouble(), path: if is_fed { path.collect() } else { Vec::new() } }
         };
-        let path = choose(self.me, &self.upstreams().into_iter().map(candidate).collect::<Vec<_>>());
+        let among = |nodes: Vec<Member>| choose(self.me, &nodes.into_iter().map(&candidate).collect::<Vec<_>>());
+        let listed = Some(among(self.upstreams())).filter(|path| !path.is_empty());
+        let path = listed.unwrap_or_else(|| among(self.better_informed()));
         self.health.lock().path = path;
         self.upstream()
     }

@@ -475,7 +475,14 @@ impl Cluster {
         if let Some(engine) = self.0.engine.get().filter(|_| leader == self.0.me) {
             return Box::pin(steward::carry_out(&self.0, engine, &order)).await;
         }
+        let changes_layout = order.copies.is_some() || order.follows || order.zone.is_some();
         match self.0.peers.call(leader, Body::Order(order), ms(2 * limits::CLUSTER_CHANGE_MS_MAX)).await {
+            // The next status on this node shows the change.
+            Some(Body::Outcome(0)) if changes_layout => {
+                self.barrier().await;
+                self.0.refresh().await;
+                Ok(())
+            }
             Some(Body::Outcome(0)) => Ok(()),
             Some(Body::Outcome(code)) => Err(OrderRefusal::try_from(code).unwrap_or(OrderRefusal::NoLeader)),
             _ => Err(OrderRefusal::NoLeader),

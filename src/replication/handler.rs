@@ -52,8 +52,7 @@ impl LinkHandler for Handler {
 
     fn serve(&self, peer: PeerHello, link: Link) -> BoxFuture<'static, ()> {
         let (context, node) = (self.context.clone(), self.node.clone());
-        let member = peer.hello.member;
-        let class = link.class();
+        let (member, class) = (peer.hello.member, link.class());
         if class != Class::Join && !self.may_be_clone(member) {
             context.note_hello(&peer.hello);
         }

@@ -78,7 +78,7 @@ impl Service {
         let pair_thread = runtime.spawn().map_err(failed)?;
         wait_until_ready(&node, lone).await?;
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined));
-        let (site, admission) = (options.dir.identity().site, admission(&options));
+        let (site, admission, socket) = (options.dir.identity().site, admission(&options), options.dir.admin_socket());
         let (updates, gossip) = (updates(&options, (&node, &group, &backups)), Gossip::new(&group));
         let app = App::new(AppParts {
             phones: told.phones,
@@ -129,8 +129,7 @@ impl Service {
             app,
         });
         watch_disk(&app);
-        let local = bind_socket(&options.dir.admin_socket())?;
-        Ok(Self { app, listen, local, data, site, admission, pair_thread, _lock: options.lock })
+        Ok(Self { app, listen, local: bind_socket(&socket)?, data, site, admission, pair_thread, _lock: options.lock })
     }
 }
 

@@ -76,10 +76,7 @@ impl Service {
         if tokio::time::timeout(patience, tasks.wait()).await.is_err() {
             tracing::warn!(connections = tasks.len(), "some connections did not close in time");
         }
-        chores.abort();
-        truth.abort();
-        answering.abort();
-        files.abort();
+        [chores, truth, answering, files].iter().for_each(tokio::task::JoinHandle::abort);
         figures.await.map_err(failed)?;
         search.await.map_err(failed)?;
         backups.await.map_err(failed)?;

@@ -636,9 +636,14 @@ fn cluster() -> Vec<Route> {
         with_body("POST", "/admin/cluster/drain", Admin, json!({"node": 9, "drained": true})),
         with_body("POST", "/admin/cluster/upstreams", Admin, json!({"node": 9, "upstreams": [1]})),
         with_body("POST", "/admin/cluster/copies", Admin, json!({"copies": "majority"})),
-        with_body("POST", "/admin/cluster/invitations", Admin, json!({"replace": 9})),
+        with_body(
+            "POST",
+            "/admin/cluster/invitations",
+            Admin,
+            json!({"replace": 9, "replica": false, "upstreams": []}),
+        ),
         with_body("POST", "/admin/cluster/transfer", Admin, json!({"to": 9})),
-        with_body("POST", "/admin/cluster/remove", Admin, json!({"nodes": [9]})),
+        with_body("POST", "/admin/cluster/remove", Admin, json!({"nodes": [9], "force": false})),
         route("GET", "/admin/cluster/recovery", Admin),
         with_body("POST", "/admin/cluster/recovery", Admin, json!({"force": true})),
     ]

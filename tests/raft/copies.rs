@@ -120,6 +120,14 @@ async fn rebalancing_follows_the_nodes_and_the_setting_and_keeps_a_copy_that_is_
 
     // Some files are only on the two nodes that leave.
     cluster.protected().await;
+    cluster.nodes[3..].iter_mut().for_each(crate::support::Server::kill9);
+    let down = |status: &Value| listed(status).iter().filter(|node| node["trouble"] == "unreachable").count();
+    cluster.until_status(0, "both are down", |status| down(status) == 2 && status["serves"] == true).await;
+    refuse(&cluster.nodes[0], &["cluster", "remove", "４", "5"], "cluster_last_copy").await;
+    for node in &mut cluster.nodes[3..] {
+        node.start_again().await;
+    }
+    cluster.protected().await;
     cluster.nodes[0].command(&["cluster", "remove", "4", "5"]).run().await.expect(0);
     cluster.until_status(0, "three nodes are left", |status| listed(status).len() == 3).await;
     cluster.nodes.truncate(3);

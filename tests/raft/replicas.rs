@@ -46,6 +46,7 @@ async fn a_chain_of_replicas_serves_without_voting() {
     }
 
     refuse(&cluster.nodes[0], &["cluster", "follow", "3", "3"], "cluster_own_upstream").await;
+    refuse(&cluster.nodes[0], &["cluster", "follow", "2", "3"], "cluster_own_upstream").await;
     refuse(&cluster.nodes[0], &["cluster", "follow", "1", "2"], "cluster_not_replica").await;
     refuse(&cluster.nodes[0], &["cluster", "follow", "3", "9"], "cluster_node_not_found").await;
     refuse(&cluster.nodes[0], &["cluster", "replace", "3"], "cluster_replica_not_replaced").await;
@@ -55,6 +56,16 @@ async fn a_chain_of_replicas_serves_without_voting() {
         (far.api.get("/server").await.json()["node"]["branch"] == json!("branch")).then_some(())
     })
     .await;
+
+    // A replica whose upstream is down learns of a new one.
+    cluster.nodes[1].kill9();
+    cluster.nodes[0].command(&["cluster", "follow", "3", "1"]).run().await.expect(0);
+    cluster.until_status(2, "it has the new upstream", |status| listed(status)[2]["upstreams"] == json!([1])).await;
+    cluster.nodes[1].start_again().await;
+    cluster.until_status(1, "it is back", |status| status["serves"] == true).await;
+    cluster.until_status(2, "it serves", |status| status["serves"] == true).await;
+    let shown = cluster.nodes[2].command(&["cluster", "follow", "3", "2", "--json"]).run().await;
+    assert_eq!(listed(&shown.expect(0).json())[2]["upstreams"], json!([2]));
 
     // The far one loses its only upstream, follows any voter, and continues after a restart.
     cluster.nodes[0].command(&["cluster", "remove", "2"]).run().await.expect(0);

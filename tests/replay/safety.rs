@@ -61,6 +61,7 @@ pub(crate) fn new_fields(id: u64) -> [(&'static str, Command); 2] {
 
 /// One of them, now and then by the node.
 pub(crate) fn command(step: Step, actor: Actor, about: (u64, u64)) -> Envelope {
-    let command = samples(about, u64::from(step.a % 2) + 1).into_iter().nth(usize::from(step.c % 6));
+    let samples = samples(about, u64::from(step.a % 2) + 1);
+    let command = samples.get(usize::from(step.c) % samples.len()).cloned();
     Envelope { actor: Some(if step.b < 80 { Actor::system() } else { actor }), command }
 }

@@ -65,9 +65,10 @@ impl From<OrderRefusal> for DeskError {
                 "cluster_replica_not_replaced",
                 "a read replica is not replaced: remove it, and add a new one with `holdfast cluster invite --replica`",
             ),
-            OrderRefusal::OwnUpstream => {
-                ("cluster_own_upstream", "a read replica cannot follow itself: name other nodes")
-            }
+            OrderRefusal::OwnUpstream => (
+                "cluster_own_upstream",
+                "a read replica cannot follow itself, or only replicas that depend on it: name other nodes",
+            ),
             OrderRefusal::ZoneNotFound => {
                 ("cluster_zone_not_found", "no node is in this zone: see `holdfast cluster status`")
             }
@@ -172,12 +173,24 @@ impl Group {
         self.invite(PairMemberKind::Data, actor).await
     }
 
-    /// Marks nodes to be removed. The leader changes the voters a moment later.
+    /// Marks nodes to be removed. The leader changes the voters a moment later. `force` accepts the loss of files.
     ///
     /// # Errors
     /// [`DeskError`] with why not; nothing has changed then.
-    pub async fn remove_nodes(&self, members: &[Member]) -> Result<(), DeskError> {
-        Ok(self.require_cluster()?.mark(members, Leaving::Removed).await?)
+    pub async fn remove_nodes(&self, members: &[Member], force: bool) -> Result<(), DeskError> {
+        let cluster = self.require_cluster()?;
+        let (layout, mut down) = (cluster.layout(), self.peers());
+        down.retain(|node| !cluster.is_reached(*node) && layout.replica(*node).is_none());
+        let may_lose = down.len() >= layout.copies.max(2) as usize && members.iter().any(|node| down.contains(node));
+        if may_lose && !force && self.node.serves() {
+            let down = down.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+            let text = format!(
+                "nodes {down} do not respond, and may hold the only copies of some files: start one of them first, or accept the \
+                 loss with `holdfast cluster remove --force`"
+            );
+            return Err(DeskError::new("cluster_last_copy", text));
+        }
+        Ok(cluster.mark(members, Leaving::Removed).await?)
     }
 
     /// Puts an operator's order about a node (0: none) into the audit trail, as soon as this node serves.

@@ -35,7 +35,8 @@ pub(super) async fn keep(files: Files, bytes_max: u64) {
 
 /// The oldest copies beyond `bytes_max`. Contents that nothing refers to are the sweep's.
 fn excess(files: &Files, bytes_max: u64) -> Result<Vec<ListedBlob>, FileError> {
-    let old = SystemTime::now() - Duration::from_secs(limits::FILE_CACHE_AGE_SECONDS_MIN);
+    let now = SystemTime::UNIX_EPOCH + Duration::from_millis(holdfast_base::clock::now_ms());
+    let old = now - Duration::from_secs(limits::FILE_CACHE_AGE_SECONDS_MIN);
     let mut oldest = BinaryHeap::new();
     let cached = sweep::count(files, |blob| {
         let is_cached = !files.group.holds(&blob.hash) && sweep::is_referenced(files, &blob.hash)?;

@@ -468,7 +468,7 @@ export interface paths {
         put?: never;
         /**
          * Removes nodes permanently. Responds when they are marked as leaving; the status shows when they have left. Refused with
-         *     `cluster_even_voters` if an even number of voters would remain.
+         *     `cluster_even_voters` if an even number of voters would remain, and with `cluster_last_copy` if files may be lost.
          */
         post: operations["post_admin_cluster_remove"];
         delete?: never;
@@ -4894,6 +4894,8 @@ export interface components {
         };
         /** @description Nodes to remove. */
         ClusterRemoval: {
+            /** @description Remove them even if they do not respond and may hold the only copies of files. */
+            force?: boolean;
             /** @description Their numbers. */
             nodes: number[];
         };

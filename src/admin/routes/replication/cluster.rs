@@ -48,6 +48,9 @@ pub(crate) struct ClusterRemoval {
     /// Their numbers.
     #[schema(min_items = 1)]
     nodes: Vec<u16>,
+    /// Remove them even if they do not respond and may hold the only copies of files.
+    #[serde(default)]
+    force: bool,
 }
 
 /// Confirms a forced recovery.
@@ -151,7 +154,7 @@ pub(crate) async fn transfer(
 }
 
 /// Removes nodes permanently. Responds when they are marked as leaving; the status shows when they have left. Refused with
-/// `cluster_even_voters` if an even number of voters would remain.
+/// `cluster_even_voters` if an even number of voters would remain, and with `cluster_last_copy` if files may be lost.
 #[utoipa::path(post, path = "/admin/cluster/remove", tag = "cluster", request_body = ClusterRemoval,
     security(("bearer" = [])), responses((status = 200, body = ClusterRemoval), (status = "4XX", body = Problem)))]
 pub(crate) async fn remove(
@@ -160,7 +163,7 @@ pub(crate) async fn remove(
     Json(mut body): Json<ClusterRemoval>,
 ) -> Result<axum::Json<ClusterRemoval>, ApiError> {
     body.nodes = node_list(body.nodes)?;
-    app.group.remove_nodes(&body.nodes).await.map_err(refused)?;
+    app.group.remove_nodes(&body.nodes, body.force).await.map_err(refused)?;
     // The leader's own record, once a node has left, does not say who ordered it.
     for member in &body.nodes {
         audit(&app, caller, PairEvent::Left, (*member, "its removal was ordered".to_owned())).await;
