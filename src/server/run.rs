@@ -13,6 +13,7 @@ use holdfast_api::{App, answer_questions, audit_notes};
 use holdfast_base::ops::durable_file::write_private;
 use holdfast_services::realtime::CloseReason;
 use holdfast_store::node::Role;
+use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use super::chores::chores;
@@ -72,16 +73,17 @@ impl Service {
         self.app.hub.close_all(CloseReason::ShuttingDown);
         tasks.close();
         operator_tasks.close();
-        let patience = Duration::from_secs(limits::SHUTDOWN_CONNECTIONS_SECONDS_MAX);
-        if tokio::time::timeout(patience, tasks.wait()).await.is_err() {
+        let deadline = tokio::time::Instant::now() + Duration::from_secs(limits::SHUTDOWN_CONNECTIONS_SECONDS_MAX);
+        if tokio::time::timeout_at(deadline, tasks.wait()).await.is_err() {
             tracing::warn!(connections = tasks.len(), "some connections did not close in time");
         }
-        [chores, truth, answering, files].iter().for_each(tokio::task::JoinHandle::abort);
+        [chores, truth, answering, files].iter().for_each(JoinHandle::abort);
         figures.await.map_err(failed)?;
-        search.await.map_err(failed)?;
+        // The indexer has the lowest priority, so a busy machine can starve it. It resumes at the next start.
+        tokio::time::timeout_at(deadline, search).await.unwrap_or(Ok(())).map_err(failed)?;
         backups.await.map_err(failed)?;
         upkeep.await.map_err(failed)?;
-        accepting.iter().for_each(tokio::task::JoinHandle::abort);
+        accepting.iter().for_each(JoinHandle::abort);
         self.app.read_marks.flush(&self.app.node);
         self.app.group.drain().await;
         let node = self.app.node.clone();

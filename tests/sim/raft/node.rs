@@ -52,6 +52,7 @@ pub(crate) enum Order {
 pub(crate) struct Running {
     pub(crate) node: Node,
     pub(crate) group: Group,
+    pub(crate) runtime: tokio::runtime::Handle,
     pub(crate) orders: tokio::sync::mpsc::UnboundedSender<Order>,
 }
 
@@ -154,7 +155,7 @@ pub(crate) async fn live(world: Arc<World>, me: usize) -> turmoil::Result {
     })?;
     let (runtime, group) = service.with_node(node.clone())?;
     let (orders, mut ordered) = tokio::sync::mpsc::unbounded_channel();
-    let running = Running { node, group: group.clone(), orders };
+    let running = Running { node, group: group.clone(), runtime: tokio::runtime::Handle::current(), orders };
     world.slots[me].lock().running = Some(running.clone());
     spawn_local(runtime.run());
     for client in 0..2 {
@@ -217,17 +218,18 @@ impl Client {
             let path = stored_at(&world.dirs[self.me], &blob.hash);
             std::fs::create_dir_all(path.parent().unwrap()).unwrap();
             std::fs::write(path, content).unwrap();
+            let voters = || self.at.group.cluster_status().unwrap().nodes.iter().filter(|one| one.voter).count();
+            let voters_before = voters();
             if self.at.group.both_have(&[blob]).await.is_err() {
                 return;
             }
-            let status = self.at.group.cluster_status().unwrap();
-            let voters: Vec<usize> =
-                status.nodes.iter().filter(|one| one.voter).map(|one| usize::from(one.number) - 1).collect();
-            let holders = voters.iter().filter(|voter| stored_at(&world.dirs[**voter], &blob.hash).exists()).count();
+            // Learners hold files too.
+            let holders = world.dirs.iter().filter(|dir| stored_at(dir, &blob.hash).exists()).count();
+            let voters = voters_before.min(voters());
             world
                 .history
                 .lock()
-                .require(2 * holders > voters.len(), || format!("a file is on {holders} of the voters {voters:?}"));
+                .require(2 * holders > voters, || format!("a file has {holders} copies with {voters} voters"));
             files.push(File {
                 hash: blob.hash.0.to_vec().into(),
                 name: "a".to_owned(),

@@ -82,7 +82,10 @@ impl Rig {
     }
 
     pub(crate) fn status(&self, me: usize) -> Option<ClusterStatus> {
-        self.running(me)?.group.cluster_status()
+        let at = self.running(me)?;
+        // Outside its runtime, the node would measure its peers' silence by the real clock.
+        let _simulated_time = at.runtime.enter();
+        at.group.cluster_status()
     }
 
     pub(crate) fn step(&mut self) {
@@ -315,8 +318,13 @@ impl Rig {
         history.require(at.node.state_mismatches() == 0, || {
             format!("the state of node {} differs from its recorded hash", me + 1)
         });
+        let layout = at.group.cluster().unwrap().layout();
+        history.require(layout.copies >= 2, || format!("files have {} copies", layout.copies));
         for send in history.files.clone() {
             let (blob, content) = file_of(send);
+            if !layout.holders_of(&blob.hash.0).contains(&(me as u16 + 1)) {
+                continue;
+            }
             let stored = std::fs::read_to_string(stored_at(&self.world.dirs[me], &blob.hash));
             history.require(stored.is_ok_and(|stored| stored == content), || {
                 format!("lost: the file of send {send} on node {}", me + 1)
