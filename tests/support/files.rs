@@ -165,6 +165,9 @@ pub(crate) fn stored_at(data: &std::path::Path, message: &Value) -> std::path::P
 
 /// Deletes the first file of a message from the disks of all of a server's nodes.
 pub(crate) async fn lose(server: &Server, message: &Value) {
+    if server.is_follower() {
+        server.command(&["cluster", "copies", "all"]).run().await.expect(0);
+    }
     let paths: Vec<_> = server.nodes().map(|node| stored_at(node.data(), message)).collect();
     until("every node has the file", async || paths.iter().all(|path| path.exists()).then_some(())).await;
     paths.iter().for_each(|path| std::fs::remove_file(path).unwrap());
