@@ -202,12 +202,21 @@ NEXTEST := cargo nextest run --locked --workspace --no-fail-fast
 # These need the binary of a released version: see `test-release`.
 ROLLING := test(/^upgrade::rolling::/)
 # These take minutes: see `test-cluster`.
-CLUSTER_FAULTS := test(/^(netns::raft_|raft::(balancers|interrupted|copies::rebalancing|bench::growth)|update::cluster::|web::cluster_console::)/)
+CLUSTER_FAULTS := test(/^(netns::raft_|raft::(balancers|interrupted|copies::(rebalancing|last_copies)|bench::growth)|update::cluster::|web::cluster_console::)/)
 # The part of `test-follower` that `test-full` runs.
 FOLLOWER_SAMPLE := test(/^api::(smoke|threads|addresses)::/) or test(the_server_is_set_up_once) or test(a_removal_takes_a_file_off)
 FOLLOWER := HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) --profile follower
-# These are part of `verify`.
+# These are part of `lint`.
 LINTS := (binary(tidy) and test(/^dependencies::/))
+FULL_TIER := not default() and not $(ROLLING) and not $(LINTS) and not $(CLUSTER_FAULTS)
+FULL := HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
+  $(NEXTEST) --profile quick --ignore-default-filter
+# The slowest tests of the full tier, and those of them that `test-ci` runs all the same.
+SLOW := (kind(test) and test(/^(model|install|update|netns|web|raft::bench|cluster::(backups|trimmed))::/))
+SLOW_SAMPLE := test(/^model::(a_pair_with_a_witness|a_pair_without_a_witness|promotion_by_force)$$/) \
+  or test(install::life::debian_12) or test(/^update::(pair::|a_wrong_file)/) or test(/^netns::(raft|hooks|names)::/) \
+  or test(/^web::(two_browsers_|pages_|notifications_|people_(reply|sign_in)_|the_(search|smoke_test|first_day_on_a_phone)_)/) \
+  or test(the_keyboard_alone_does_it_all_in_english)
 
 test: ui nextest ## Run the quick tests (no root or system packages needed)
 	@command -v python3 >/dev/null || { echo "python3 is missing: some tests run it"; exit 1; }
@@ -216,8 +225,12 @@ test: ui nextest ## Run the quick tests (no root or system packages needed)
 	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked"; exit 1; }
 
 test-full: root test test-packages ## Run all tests, including browser, network and installer tests (needs root; installs Debian packages)
-	HOLDFAST_BACKUP_SERVERS=$(abspath $(SERVERS)) HOLDFAST_INSTALL_ROOTS=$(abspath $(INSTALL_ROOTS)) \
-	  $(NEXTEST) --profile quick --ignore-default-filter -E 'not default() and not $(ROLLING) and not $(LINTS) and not $(CLUSTER_FAULTS)'
+	$(FULL) -E '$(FULL_TIER)'
+	$(FOLLOWER) -E '$(FOLLOWER_SAMPLE)'
+
+.PHONY: test-ci
+test-ci: root ui nextest test-packages ## Run what test-full adds to test, with samples of the slowest suites (needs root; installs Debian packages)
+	HOLDFAST_CRASH_ROUNDS=30 HOLDFAST_SIM_SEEDS=60 $(FULL) -E '$(FULL_TIER) and (not $(SLOW) or $(SLOW_SAMPLE))'
 	$(FOLLOWER) -E '$(FOLLOWER_SAMPLE)'
 
 .PHONY: test-follower test-cluster
@@ -240,10 +253,13 @@ test-packages: root chromium other-browsers network archivers backup-servers ben
 root:
 	@[ "$$(id -u)" = 0 ] || { echo "this needs root: it mounts disks, makes network namespaces and installs packages"; exit 1; }
 
-verify: ui ## Check formatting, lints, rustdoc, dependencies and TypeScript types
+verify: lint ## Run the linters, and check the Rust documentation
+	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
+
+.PHONY: lint
+lint: ui ## Check formatting, lints, dependencies and TypeScript types
 	cargo fmt --all --check
 	cargo clippy --locked --workspace --all-targets -- -D warnings
-	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
 	cargo test --locked --workspace --quiet --test tidy dependencies::
 	cd web-ui && npm run check
 	cd tests/web && ../../web-ui/node_modules/.bin/biome lint --error-on-warnings .
