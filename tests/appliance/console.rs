@@ -4,6 +4,7 @@ use serde_json::json;
 
 use super::{Machine, to_network};
 use crate::support::people::log_in;
+use crate::support::raft::{self, Cluster, with_fixed_port};
 use crate::support::totp::App;
 use crate::support::{Options, PASSWORD, Server};
 
@@ -145,4 +146,36 @@ async fn a_machine_that_could_not_join_takes_another_invitation() {
     });
     joined.await.unwrap();
     server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_machine_joins_a_cluster_from_its_menu() {
+    let mut cluster = Cluster::start(2).await;
+    let invitation = raft::invite(&cluster.nodes[0]).await;
+    let answers = tokio::task::spawn_blocking(move || {
+        let machine = Machine::new();
+        std::fs::write(machine.path("role"), "join\nThis machine could not join yet\n").unwrap();
+        let data = machine.path("none").display().to_string();
+        let mut screen = machine.line(&["console", "--language", "en", "--data", &data]);
+        screen.answer("could not join yet", "5\r");
+        screen.answer("Read it from a USB stick", "2\r");
+        screen.answer("Invitation:", &format!("{invitation}\r"));
+        screen.answer("The first page shows the progress.", "\r\x03");
+        machine.said("role-answers")
+    });
+    let answers = answers.await.unwrap();
+
+    // As the appliance's `first-start` does.
+    let mut node = Server::prepare(with_fixed_port(Options::plain()));
+    let typed = answers.lines().find_map(|line| line.strip_prefix("join=")).unwrap();
+    node.command(&["pair", "join", "--yes", typed]).run().await.expect(0);
+    node.start_again().await;
+    let data = node.data().display().to_string();
+    cluster.nodes.push(node);
+    cluster.protected().await;
+    let shown = tokio::task::spawn_blocking(move || {
+        let machine = Machine::new();
+        machine.line(&["console", "--language", "en", "--data", &data]).sees(&["Protected: 3 of 3 nodes"])
+    });
+    shown.await.unwrap();
 }
