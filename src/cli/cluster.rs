@@ -89,10 +89,10 @@ enum ClusterCommand {
         #[arg(value_name = "UPSTREAM", value_parser = node_number)]
         upstreams: Vec<u16>,
     },
-    /// Set how many nodes hold each file
+    /// Show or set how many nodes hold each file
     Copies {
         /// majority (of the voters; the default), all, or a number of at least 2
-        copies: String,
+        copies: Option<String>,
     },
     /// Name the zone that the leader returns to
     Prefer {
@@ -159,12 +159,14 @@ pub(crate) fn run(global: &Global, args: &ClusterArgs, output: &Output) -> Resul
         ClusterCommand::Follow { replica, upstreams } => {
             place(&client, "upstreams", &json!({ "node": replica, "upstreams": upstreams }), output)
         }
-        ClusterCommand::Copies { copies } => place(&client, "copies", &json!({ "copies": copies }), output),
+        ClusterCommand::Copies { copies: Some(copies) } => {
+            place(&client, "copies", &json!({ "copies": copies }), output)
+        }
         ClusterCommand::Invite { replica, follow } => {
             invite(&client, &json!({ "replica": replica, "upstreams": follow }), output)
         }
         ClusterCommand::Join(join) => join_data_node(global, join, output),
-        ClusterCommand::Status => show_status(&client, output),
+        ClusterCommand::Status | ClusterCommand::Copies { copies: None } => show_status(&client, output),
         ClusterCommand::Transfer { node } => {
             let answer = post(&client, "transfer", &json!({ "to": node }))?;
             output.show(&answer, &format!("Node {} is the leader now.", answer["leader"]))

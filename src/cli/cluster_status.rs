@@ -7,21 +7,28 @@ use super::output::{counted, table};
 
 /// The sentence and the table.
 pub(super) fn text(status: &Value) -> String {
-    let warning = status["majority_zone"].as_str().map(|zone| {
-        format!("\nWarning: zone {zone} has a majority of the voters, so the cluster does not survive its loss.")
-    });
-    format!(
-        "{}{}\nCopies of each file: {} ({}).\n\n{}",
-        status["summary"].as_str().unwrap_or_default(),
-        warning.unwrap_or_default(),
-        status["file_copies"],
-        status["file_copies_wanted"].as_str().map_or("set", |wanted| if wanted.parse::<u32>().is_ok() {
-            "as set"
-        } else {
-            wanted
-        }),
-        node_table(status)
-    )
+    let summary = status["summary"].as_str().unwrap_or_default();
+    let warnings: String = warnings(status).flat_map(|warning| ["\nWarning: ".to_owned(), warning]).collect();
+    let (copies, wanted) = (&status["file_copies"], status["file_copies_wanted"].as_str().unwrap_or_default());
+    let setting = match wanted.parse::<u64>() {
+        Ok(number) if *copies == number => "as set".to_owned(),
+        Ok(number) => format!("{number} are set, but fewer nodes hold files"),
+        Err(_) => wanted.to_owned(),
+    };
+    format!("{summary}{warnings}\nCopies of each file: {copies} ({setting}).\n\n{}", node_table(status))
+}
+
+fn warnings(status: &Value) -> impl Iterator<Item = String> {
+    let zone = status["majority_zone"]
+        .as_str()
+        .map(|zone| format!("zone {zone} has a majority of the voters, so the cluster does not survive its loss."));
+    let lost = status["files_lost"]
+        .as_u64()
+        .filter(|count| *count > 0)
+        .map(|count| format!("all copies of {} are lost. Only a backup can bring them back.", counted(count, "file")));
+    let unavailable = (status["files_unavailable"] == true)
+        .then(|| "some files may be only on the nodes that are down, and cannot be opened meanwhile.".to_owned());
+    [zone, lost, unavailable].into_iter().flatten()
 }
 
 /// One row per node.
@@ -110,5 +117,13 @@ NODE      NAME  ROLE               STATE                 APPLIED  CLIENTS  FILES
 5         e     replica of 4       in sync               89       7        -        -        -
 ";
         assert_eq!(text(&status), expected);
+    }
+
+    #[test]
+    fn lost_files_and_too_few_copies_are_named() {
+        let status = json!({ "summary": "Protected.", "file_copies": 3, "file_copies_wanted": "4", "files_lost": 1 });
+        let expected = "Protected.\nWarning: all copies of 1 file are lost. Only a backup can bring them back.\n\
+                        Copies of each file: 3 (4 are set, but fewer nodes hold files).\n";
+        assert!(text(&status).starts_with(expected), "{}", text(&status));
     }
 }

@@ -148,6 +148,7 @@ impl Shared {
             applied: self.relay.published_index(),
             trouble: self.own_trouble().map(i32::from),
             files_missing: share.missing,
+            files_lost: share.lost,
             is_full: !self.node.accepting(),
             chain_index,
             chain,

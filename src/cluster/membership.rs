@@ -29,7 +29,7 @@ pub enum OrderRefusal {
     TransferFailed = 5,
     /// No voter would be left to serve.
     AllDrained = 6,
-    /// No node is in this zone.
+    /// No voter or learner is in this zone.
     ZoneNotFound = 7,
     /// The node that was asked takes no part in the cluster.
     Refused = 8,

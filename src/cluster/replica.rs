@@ -45,9 +45,7 @@ impl Shared {
     /// Without a list: the voters, those of its own zone first. Before its state has the layout: anybody.
     fn upstreams(&self) -> Vec<Member> {
         let (layout, members) = (self.layout(), self.view().members);
-        let Some(own) = layout.replica(self.me) else {
-            return self.host.members().iter().map(|one| one.number).filter(|node| *node != self.me).collect();
-        };
+        let Some(own) = layout.replica(self.me) else { return self.others().collect() };
         if !own.upstreams.is_empty() {
             return own.upstreams.iter().map(|node| *node as Member).collect();
         }
@@ -61,9 +59,7 @@ impl Shared {
     /// Nodes with a later layout. It may name other upstreams, which a replica that is cut off could not learn from its own.
     fn better_informed(&self) -> Vec<Member> {
         let version = self.layout().version;
-        let others =
-            self.host.members().iter().map(|one| one.number).filter(|node| *node != self.me).collect::<Vec<_>>();
-        others.into_iter().filter(|node| self.peers.get(*node).report.layout > version).collect()
+        self.others().filter(|node| self.peers.get(*node).report.layout > version).collect()
     }
 
     /// Chooses the upstream anew.

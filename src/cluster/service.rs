@@ -144,6 +144,11 @@ impl Shared {
         EngineView { members: layout::with_replicas(view.members, &layout), ..view }
     }
 
+    /// All members but this one.
+    pub(crate) fn others(&self) -> impl Iterator<Item = Member> {
+        self.host.members().into_iter().map(|one| one.number).filter(|node| *node != self.me)
+    }
+
     /// Whom this node asks for what only this leader can do.
     pub(crate) fn next_hop(&self, leader: Option<Member>) -> Option<Member> {
         if self.is_replica { self.upstream() } else { leader }
@@ -299,8 +304,7 @@ impl Cluster {
     /// leader, so each keeps its log from there on.
     #[must_use]
     pub fn slowest_index(&self) -> Option<u64> {
-        let others = self.0.host.members().into_iter().filter(|one| one.number != self.0.me);
-        let peers = others.map(|one| self.0.peers.get(one.number));
+        let peers = self.0.others().map(|node| self.0.peers.get(node));
         let expected =
             peers.filter(|peer| peer.heard.unwrap_or(self.0.started).elapsed() < ms(limits::CLUSTER_AWAY_MS_MAX));
         expected.map(|peer| peer.report.applied).min()
@@ -475,15 +479,13 @@ impl Cluster {
         if let Some(engine) = self.0.engine.get().filter(|_| leader == self.0.me) {
             return Box::pin(steward::carry_out(&self.0, engine, &order)).await;
         }
-        let changes_layout = order.copies.is_some() || order.follows || order.zone.is_some();
         match self.0.peers.call(leader, Body::Order(order), ms(2 * limits::CLUSTER_CHANGE_MS_MAX)).await {
             // The next status on this node shows the change.
-            Some(Body::Outcome(0)) if changes_layout => {
+            Some(Body::Outcome(0)) => {
                 self.barrier().await;
                 self.0.refresh().await;
                 Ok(())
             }
-            Some(Body::Outcome(0)) => Ok(()),
             Some(Body::Outcome(code)) => Err(OrderRefusal::try_from(code).unwrap_or(OrderRefusal::NoLeader)),
             _ => Err(OrderRefusal::NoLeader),
         }

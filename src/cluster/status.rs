@@ -8,7 +8,7 @@ use utoipa::ToSchema;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ClusterCondition {
-    /// Three or five voters are in sync, and every file has all its copies.
+    /// Three or five voters are in sync, and no file waits to be copied.
     Protected,
     /// Writes are accepted, but a voter is missing, behind or lacks files, or there is only one voter.
     Exposed,
@@ -79,6 +79,10 @@ pub struct ClusterStatus {
     pub file_copies: u32,
     /// The copies that an admin has asked for: `majority`, `all` or a number.
     pub file_copies_wanted: String,
+    /// Files that no node has. Only a backup can bring them back.
+    pub files_lost: u64,
+    /// As many nodes are down as a file has copies, so some files may not be readable.
+    pub files_unavailable: bool,
     /// All nodes, in the order of their numbers.
     pub nodes: Vec<ClusterNode>,
 }

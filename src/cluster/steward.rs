@@ -132,7 +132,11 @@ pub(crate) async fn carry_out(shared: &Shared, engine: &Engine, order: &Order) -
         nodes.iter().partition(|node| current.replica(**node).is_some());
     let change = match order {
         Order { zone: Some(zone), .. } => placement::set_zone(&all, &nodes, zone)?,
-        Order { preferred_zone: Some(zone), .. } => placement::prefer_zone(&all, zone)?,
+        Order { preferred_zone: Some(zone), .. } => {
+            // A zone of replicas alone can never lead.
+            placement::prefer_zone(&facts.members, zone)?;
+            placement::prefer_zone(&all, zone)?
+        }
         Order { drained: Some(drained), .. } => {
             placement::set_drained(&all, &nodes, *drained, |node| shared.can_serve(&all, node))?
         }

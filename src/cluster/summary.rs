@@ -1,6 +1,6 @@
 //! The status of the cluster, and its one sentence.
 
-use holdfast_core::cluster::COPIES_ALL;
+use holdfast_core::cluster::{COPIES_ALL, ClusterLayout};
 use holdfast_core::failover::{Epoch, Member};
 
 use crate::engine::EngineView;
@@ -15,6 +15,8 @@ impl Shared {
     pub(crate) fn status(&self, view: &EngineView) -> ClusterStatus {
         let (nodes, layout) = (self.nodes(view), self.layout());
         let voting = voters(&view.members).len();
+        let is_down = |node: &&ClusterNode| !is_reachable(node.trouble);
+        let holders_down = nodes.iter().filter(is_down).filter(|node| layout.holder(node.number).is_some()).count();
         let mut status = ClusterStatus {
             condition: ClusterCondition::Exposed,
             summary: String::new(),
@@ -34,12 +36,23 @@ impl Shared {
                 COPIES_ALL => "all".to_owned(),
                 number => number.to_string(),
             },
+            files_lost: self.files_lost(&layout),
+            files_unavailable: holders_down >= layout.copies.max(1) as usize,
             nodes,
         };
         (status.condition, status.summary) = self.condition(view, &status);
         let since_ms = self.health.lock().exposed_since_ms.unwrap_or_else(|| self.host.now_ms());
         status.exposed_since_ms = (status.condition != ClusterCondition::Protected).then_some(since_ms);
         status
+    }
+
+    /// Each holder of a lost file counts it.
+    fn files_lost(&self, layout: &ClusterLayout) -> u64 {
+        let lost = |node: Member| {
+            if node == self.me { self.host.file_share().lost } else { self.peers.get(node).report.files_lost }
+        };
+        let counted: u64 = layout.holders.iter().map(|holder| lost(holder.number as Member)).sum();
+        counted.div_ceil(layout.copies.max(1).into())
     }
 
     /// A read replica needs only its upstream.

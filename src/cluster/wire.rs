@@ -250,6 +250,8 @@ pub(crate) struct Report {
     pub(crate) file_bytes: u64,
     #[prost(bool, tag = "13")]
     pub(crate) is_replica: bool,
+    #[prost(uint64, tag = "14")]
+    pub(crate) files_lost: u64,
 }
 
 /// What an operator asks of the leader: the first of the optional fields that is set, or else to mark `nodes` as leaving.

@@ -134,3 +134,32 @@ async fn rebalancing_follows_the_nodes_and_the_setting_and_keeps_a_copy_that_is_
     until_copies(&cluster, &files, 2).await;
     all_are_readable(&cluster, 2, &files).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn last_copies_go_only_by_force_and_the_status_counts_the_lost_files() {
+    let mut cluster = Cluster::start_with(vec![without_cache(); 3]).await;
+    for _ in 0..2 {
+        let new = raft::join(&cluster.nodes[0], without_cache()).await;
+        cluster.nodes.push(new);
+    }
+    cluster.until_status(0, "five nodes vote", |status| status["tolerated_failures"] == 2).await;
+    cluster.nodes[0].command(&["cluster", "copies", "2"]).run().await.expect(0);
+    let files = send_files(&cluster).await;
+    until_copies(&cluster, &files, 2).await;
+    let places: Vec<Vec<usize>> = files.iter().map(|file| holders(&cluster, file)).collect();
+    let doomed = places.iter().find(|place| !place.contains(&0)).unwrap();
+    doomed.iter().for_each(|index| cluster.nodes[*index].kill9());
+    let is_settled = |status: &Value| status["files_unavailable"] == true && status["serves"] == true;
+    cluster.until_status(0, "files are unavailable", is_settled).await;
+
+    let [first, second] = [0, 1].map(|place| (doomed[place] + 1).to_string());
+    refuse(&cluster.nodes[0], &["cluster", "replace", &first], "cluster_last_copy").await;
+    until("the removal is accepted", async || {
+        let body = json!({"nodes": [doomed[0] + 1, doomed[1] + 1], "force": true});
+        cluster.owner.api.post("/admin/cluster/remove", body).await.status.eq(&200).then_some(())
+    })
+    .await;
+    let lost = places.iter().filter(|place| *place == doomed).count();
+    let is_counted = |status: &Value| status["condition"] == "protected" && status["files_lost"] == lost;
+    cluster.until_status(0, &format!("nodes {first} and {second} are gone, with {lost} files"), is_counted).await;
+}

@@ -52,6 +52,7 @@ async fn a_chain_of_replicas_serves_without_voting() {
     refuse(&cluster.nodes[0], &["cluster", "replace", "3"], "cluster_replica_not_replaced").await;
     refuse(&cluster.nodes[0], &["cluster", "transfer", "3"], "cluster_node_not_ready").await;
     cluster.nodes[2].command(&["cluster", "zone", "branch", "3"]).run().await.expect(0);
+    refuse(&cluster.nodes[0], &["cluster", "prefer", "branch"], "cluster_zone_not_found").await;
     crate::support::until("it is a branch", async || {
         (far.api.get("/server").await.json()["node"]["branch"] == json!("branch")).then_some(())
     })

@@ -6,6 +6,13 @@ use holdfast_replication::{ClusterCondition, ClusterNode, ClusterStatus, NodeTro
 use super::finding::{Finding, FindingCode, sentence};
 use crate::limits::CATCH_UP_SECONDS_MAX;
 
+const CUT_OFF_ADVICE: &str = "Repair the link, or name another upstream with `holdfast cluster follow`.";
+
+/// Whether this is a read replica that runs, but has no upstream.
+fn is_cut_off(node: &ClusterNode) -> bool {
+    node.replica && node.upstream.is_none() && node.trouble == Some(NodeTrouble::Behind)
+}
+
 /// The findings of the cluster.
 pub(super) fn findings(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
     let with_advice = |code, advice: &str| {
@@ -24,6 +31,9 @@ pub(super) fn findings(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
                           `holdfast cluster recover` on the remaining node with the most records.";
             let silent = names(cluster, |node| node.trouble == Some(NodeTrouble::Unreachable));
             vec![with_advice(FindingCode::ClusterReadOnly, advice).about(silent)]
+        }
+        ClusterCondition::Joining if cluster.nodes.iter().any(|node| node.this && is_cut_off(node)) => {
+            vec![with_advice(FindingCode::ClusterNodeBehind, CUT_OFF_ADVICE).about(names(cluster, |node| node.this))]
         }
         ClusterCondition::Joining => {
             vec![
@@ -44,12 +54,11 @@ fn names(cluster: &ClusterStatus, is_wanted: impl Fn(&ClusterNode) -> bool) -> V
 fn of_nodes(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
     let exposed_ms = cluster.exposed_since_ms.map_or(0, |since| now_ms.saturating_sub(since));
     let is_overdue = exposed_ms >= CATCH_UP_SECONDS_MAX * 1_000;
-    let mut kinds: Vec<Problem> =
-        cluster.nodes.iter().filter_map(|node| Some(Problem::of(node.trouble?, is_overdue))).collect();
-    kinds.sort_by_key(|problem| problem.code);
+    let mut kinds: Vec<Problem> = cluster.nodes.iter().filter_map(|node| Problem::of(node, is_overdue)).collect();
+    kinds.sort_by_key(|problem| (problem.code, problem.what));
     kinds.dedup();
     let finding = |problem: Problem| {
-        let names = names(cluster, |node| node.trouble.is_some_and(|it| Problem::of(it, is_overdue) == problem));
+        let names = names(cluster, |node| Problem::of(node, is_overdue) == Some(problem));
         let text = format!("{}: {}. {}", problem.what, names.join(", "), problem.advice);
         Finding::new(problem.code, text).about(names).since(cluster.exposed_since_ms)
     };
@@ -86,8 +95,11 @@ struct Problem {
 
 impl Problem {
     /// `is_overdue`: the cluster has been exposed for longer than catching up should take.
-    const fn of(trouble: NodeTrouble, is_overdue: bool) -> Self {
-        match trouble {
+    fn of(node: &ClusterNode, is_overdue: bool) -> Option<Self> {
+        Some(match node.trouble? {
+            _ if is_cut_off(node) => {
+                Self { code: FindingCode::ClusterNodeBehind, what: "No upstream responds", advice: CUT_OFF_ADVICE }
+            }
             NodeTrouble::Unreachable => Self {
                 code: FindingCode::ClusterNodeDown,
                 what: "Not responding",
@@ -118,7 +130,7 @@ impl Problem {
                 what: "Copying messages or files from the other nodes",
                 advice: "No action is needed.",
             },
-        }
+        })
     }
 }
 
@@ -166,6 +178,8 @@ mod tests {
             disks_full: false,
             file_copies: 2,
             file_copies_wanted: "majority".to_owned(),
+            files_lost: 0,
+            files_unavailable: false,
             nodes: troubles.iter().zip(1..).map(node).collect(),
         }
     }
@@ -206,6 +220,19 @@ mod tests {
             found(&ClusterStatus { disks_full: true, ..status }, NOW),
             [(FindingCode::ClusterNodeDisk, "n (2), n (3)".to_owned())]
         );
+    }
+
+    #[test]
+    fn a_replica_without_an_upstream_is_a_warning_at_once() {
+        for (condition, index) in [(ClusterCondition::Protected, 3), (ClusterCondition::Joining, 0)] {
+            let mut status = cluster(condition, &[None; 4]);
+            let node = &mut status.nodes[index];
+            (node.replica, node.voter, node.trouble) = (true, false, Some(NodeTrouble::Behind));
+            let name = format!("n ({})", node.number);
+            assert_eq!(found(&status, NOW), [(FindingCode::ClusterNodeBehind, name.clone())]);
+            status.nodes[index].upstream = Some(2);
+            assert_eq!(found(&status, NOW), [(FindingCode::ClusterSyncing, name)]);
+        }
     }
 
     #[test]

@@ -124,6 +124,10 @@ impl Group {
     /// # Errors
     /// [`DeskError`] with what to do. Nothing has changed then, except possibly after `cluster_conversion_unknown`.
     pub async fn convert_pair(&self, actor: Actor) -> Result<(), DeskError> {
+        if let Some(other) = self.other_data().filter(|_| self.cluster().is_none() && !self.node.serves()) {
+            let text = format!("this node is not the active one: convert the pair on node {other}");
+            return Err(DeskError::new("not_active", text));
+        }
         self.check_founding()?;
         let standby = self.other_data().ok_or_else(|| {
             DeskError::new("pair_no_peer", "this server has no standby: run `holdfast cluster create` without options")

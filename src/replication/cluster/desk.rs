@@ -70,7 +70,7 @@ impl From<OrderRefusal> for DeskError {
                 "a read replica cannot follow itself, or only replicas that depend on it: name other nodes",
             ),
             OrderRefusal::ZoneNotFound => {
-                ("cluster_zone_not_found", "no node is in this zone: see `holdfast cluster status`")
+                ("cluster_zone_not_found", "no voter or learner is in this zone: see `holdfast cluster status`")
             }
         };
         Self::new(code, text)
@@ -164,6 +164,7 @@ impl Group {
     /// [`DeskError`] with why not.
     pub async fn replace_node(&self, member: Member, actor: Actor) -> Result<Invitation, DeskError> {
         self.check_invitation(PairMemberKind::Data)?;
+        self.check_last_copies(&[member])?;
         self.require_cluster()?.mark(&[member], Leaving::Replaced).await?;
         self.audit_order(
             actor.clone(),
@@ -178,11 +179,19 @@ impl Group {
     /// # Errors
     /// [`DeskError`] with why not; nothing has changed then.
     pub async fn remove_nodes(&self, members: &[Member], force: bool) -> Result<(), DeskError> {
+        if !force {
+            self.check_last_copies(members)?;
+        }
+        Ok(self.require_cluster()?.mark(members, Leaving::Removed).await?)
+    }
+
+    /// Refuses to let nodes go that are down, while those that are down may have the only copies of a file.
+    fn check_last_copies(&self, members: &[Member]) -> Result<(), DeskError> {
         let cluster = self.require_cluster()?;
         let (layout, mut down) = (cluster.layout(), self.peers());
         down.retain(|node| !cluster.is_reached(*node) && layout.replica(*node).is_none());
         let may_lose = down.len() >= layout.copies.max(2) as usize && members.iter().any(|node| down.contains(node));
-        if may_lose && !force && self.node.serves() {
+        if may_lose && self.node.serves() {
             let down = down.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
             let text = format!(
                 "nodes {down} do not respond, and may hold the only copies of some files: start one of them first, or accept the \
@@ -190,7 +199,7 @@ impl Group {
             );
             return Err(DeskError::new("cluster_last_copy", text));
         }
-        Ok(cluster.mark(members, Leaving::Removed).await?)
+        Ok(())
     }
 
     /// Puts an operator's order about a node (0: none) into the audit trail, as soon as this node serves.

@@ -41,15 +41,15 @@ struct State {
     /// `missing` counts only what the walk has still before it.
     counted: FileShare,
     /// Contents that are new, were reported, or could not be fetched. With whether one is lost: every node that holds files
-    /// lacks it. No copying helps then, so it does not count as missing; the file check reports it.
+    /// lacks it. No copying helps then, so it does not count as missing.
     open: BTreeMap<Content, bool>,
 }
 
 impl ClusterFiles {
     pub(crate) fn share(&self) -> FileShare {
         let state = self.state.lock();
-        let open = state.open.values().filter(|is_lost| !**is_lost).count() as u64;
-        FileShare { missing: state.counted.missing + open, ..state.counted }
+        let lost = state.open.values().filter(|is_lost| **is_lost).count() as u64;
+        FileShare { missing: state.counted.missing + state.open.len() as u64 - lost, lost, ..state.counted }
     }
 
     /// Has these contents fetched, and gives those that no other node could supply. A walk that is under way comes to them by itself.

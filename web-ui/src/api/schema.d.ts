@@ -4919,6 +4919,13 @@ export interface components {
             file_copies: number;
             /** @description The copies that an admin has asked for: `majority`, `all` or a number. */
             file_copies_wanted: string;
+            /**
+             * Format: int64
+             * @description Files that no node has. Only a backup can bring them back.
+             */
+            files_lost: number;
+            /** @description As many nodes are down as a file has copies, so some files may not be readable. */
+            files_unavailable: boolean;
             leader?: null | components["schemas"]["u16"];
             /** @description The zone that has a majority of the voters: the cluster does not survive its loss. */
             majority_zone?: string | null;

@@ -7,7 +7,7 @@ import { Card } from "../../ui/Page";
 import { State, type Tone } from "../../ui/State";
 import { type ClusterStatus, useCluster } from "./calls";
 import { type NodeMenuOf, Nodes } from "./Nodes";
-import { sentence } from "./status";
+import { sentence, warnings } from "./status";
 
 const TONES: Record<ClusterStatus["condition"], Tone> = {
   protected: "good",
@@ -50,11 +50,11 @@ function Summary({ status }: { status: ClusterStatus }) {
       <p className="cl-sentence" role="status">
         {sentence(status, t)}
       </p>
-      {status.majority_zone ? (
-        <div className="hf-note" data-tone="warn">
-          {t("cluster.majority_zone", { zone: status.majority_zone })}
+      {warnings(status, t).map((warning) => (
+        <div key={warning} className="hf-note" data-tone="warn">
+          {warning}
         </div>
-      ) : null}
+      ))}
     </Card>
   );
 }

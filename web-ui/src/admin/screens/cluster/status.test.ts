@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import { needTexts, setLocale, startI18n } from "../../../i18n";
 import "../../texts";
 import type { ClusterNode, ClusterStatus } from "./calls";
-import { isSameZone, lagOf, roleOf, sentence } from "./status";
+import { isSameZone, lagOf, roleOf, sentence, warnings } from "./status";
 
 /** A cluster of `count` voters in sync, but for the changes to some nodes, by number. */
 function cluster(count: number, more: Partial<ClusterStatus>, changes: Record<number, Partial<ClusterNode>> = {}) {
@@ -63,6 +63,14 @@ test.each([
 ])("the status in one sentence, case %#", async (status, expected) => {
   await setLocale("en", false);
   expect(sentence(status, i18next.t)).toBe(expected);
+});
+
+test("lost files are a warning, also in a protected cluster", async () => {
+  await setLocale("en", false);
+  expect(warnings(cluster(3, { condition: "protected", files_lost: 0 }), i18next.t)).toEqual([]);
+  expect(warnings(cluster(3, { condition: "protected", files_lost: 2 }), i18next.t)).toEqual([
+    "All copies of 2 files are lost. Only a backup can bring them back.",
+  ]);
 });
 
 test("the sentence in Chinese", async () => {

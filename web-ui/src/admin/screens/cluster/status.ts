@@ -53,6 +53,13 @@ export function sentence(status: ClusterStatus, t: TFunction): string {
   }
 }
 
+/** What the sentence does not say. */
+export const warnings = (status: ClusterStatus, t: TFunction): string[] => [
+  ...(status.majority_zone ? [t("cluster.majority_zone", { zone: status.majority_zone })] : []),
+  ...(status.files_lost > 0 ? [t("cluster.files_lost", { count: status.files_lost })] : []),
+  ...(status.files_unavailable ? [t("cluster.files_unavailable")] : []),
+];
+
 /** Why a cluster with several voters is exposed. A learner's trouble does not count. */
 function cause({ nodes, changing }: ClusterStatus, t: TFunction): string {
   const troubled = nodes.filter((node) => node.voter && node.trouble !== null);
