@@ -46,6 +46,7 @@ fn a_leader_with_a_flipped_bit_in_its_log_gives_way_when_a_node_joins_and_is_fil
 fn flipped_bits_in_the_files_log_and_snapshots_of_one_node_lose_nothing() {
     on_machines(4, async |lan| {
         let mut rig = Rig::start(&lan, 3).await;
+        rig.node(0).command(&["cluster", "copies", "all"]).run().await.expect(0);
         rig.goes_on(&[0, 1, 2]).await;
         let data = rig.node(2).data().to_owned();
         let files = rig.files.iter().filter(|file| !file.content.is_empty());

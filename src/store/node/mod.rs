@@ -324,9 +324,10 @@ impl Node {
             return Err(ProposeError::NotActive);
         }
         let consensus = self.shared.consensus.as_deref();
-        let has_room = self.accepting() && consensus.is_none_or(Consensus::has_room);
-        if !has_room && !fits_the_reserve(envelope) {
-            return Err(ProposeError::DiskFull);
+        let majority_has_room = consensus.map(Consensus::has_room);
+        if (!self.accepting() || majority_has_room == Some(false)) && !fits_the_reserve(envelope) {
+            // While a cluster has room, another node takes the write.
+            return Err(if majority_has_room == Some(true) { ProposeError::NotActive } else { ProposeError::DiskFull });
         }
         if let Some(command) = &envelope.command {
             let level = self.shared.level.load(Ordering::Relaxed);
