@@ -19,7 +19,7 @@ use super::contacts::Contacts;
 use super::control::{Dialling, Dials};
 use super::driver::DriverHandle;
 use super::face::Face;
-use super::files::Followers;
+use super::files::{Followers, Transfers};
 use super::jobs::TellJobs;
 use super::link::{self, Link, LinkError, Target};
 use super::net::Net;
@@ -141,6 +141,7 @@ pub(super) struct Context {
     pub(super) blobs: BlobStore,
     /// Who follows this node's log and is asked to take files.
     pub(super) followers: Followers,
+    pub(super) transfers: Transfers,
     /// The names of the uploads that other nodes have changed since the last look.
     pub(super) uploads_changed: Mutex<BTreeSet<String>>,
     /// Keeps the records of uploads in order on their way to each other node. One that hangs must not hold up the rest.

@@ -2,10 +2,11 @@
 //! follows, the active asks it to take the content before the message is logged. Whatever one of them missed while it was away, it
 //! fetches from the other one: see `copies`.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::ops::Range;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
@@ -16,6 +17,7 @@ use holdfast_core::entry::Digest;
 use holdfast_core::failover::Member;
 use holdfast_core::view::View as _;
 use holdfast_store::node::{Node, Role};
+use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use super::bootstrap::{Failed, blocking, here, in_parallel};
 use super::cluster::files::{on_holders, on_majority};
@@ -59,6 +61,21 @@ impl Followers {
 impl Drop for Follows<'_> {
     fn drop(&mut self) {
         self.0.now.fetch_sub(1, Ordering::SeqCst);
+    }
+}
+
+/// One lock for each content that is being taken from a node. A node may offer the same content twice, as an upload and in its
+/// background sync; the second request waits for the first transfer.
+#[derive(Debug, Default)]
+pub(super) struct Transfers(parking_lot::Mutex<BTreeMap<(Member, BlobHash), Weak<Mutex<()>>>>);
+
+impl Transfers {
+    fn lock(&self, from: Member, hash: BlobHash) -> impl Future<Output = OwnedMutexGuard<()>> + use<> {
+        let mut locks = self.0.lock();
+        locks.retain(|_, lock| lock.strong_count() > 0);
+        let lock = locks.get(&(from, hash)).and_then(Weak::upgrade).unwrap_or_default();
+        locks.insert((from, hash), Arc::downgrade(&lock));
+        lock.lock_owned()
     }
 }
 
@@ -185,6 +202,7 @@ fn note_shared(context: &Context, blob: ListedBlob) {
 
 /// Has a content of the node that asks for it, if it is not here yet.
 async fn take(context: &Arc<Context>, from: Member, blob: ListedBlob) -> Result<(), Failed> {
+    let _transfer = context.transfers.lock(from, blob.hash).await;
     if context.blobs.bytes(&blob.hash).map_err(here)? == Some(blob.size) {
         return Ok(());
     }
@@ -384,5 +402,23 @@ pub(super) async fn send_parts(
             return Ok(());
         }
         offset += count;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt as _;
+
+    use super::*;
+
+    #[test]
+    fn a_content_is_taken_from_a_node_once_at_a_time() {
+        let (transfers, one, other) = (Transfers::default(), BlobHash([1; 32]), BlobHash([2; 32]));
+        let is_free = |from: Member, hash: BlobHash| transfers.lock(from, hash).now_or_never().is_some();
+        let running = transfers.lock(1, one).now_or_never().unwrap();
+        assert_eq!((is_free(1, one), is_free(1, other), is_free(2, one)), (false, true, true));
+        drop(running);
+        assert!(is_free(1, one));
+        assert_eq!(transfers.0.lock().len(), 1);
     }
 }

@@ -191,6 +191,7 @@ impl PairService {
             archive_from: parking_lot::Mutex::new(None),
             blobs: self.blobs,
             followers: Followers::default(),
+            transfers: Default::default(),
             uploads_changed: Default::default(),
             upload_order: Default::default(),
             copies: Copies::default(),
@@ -206,11 +207,10 @@ impl PairService {
         // A node from before there were pairs: its log says in which epochs it was active.
         let durable = self.state.unwrap_or(Durable { epoch: Epoch(end.epoch), was_active: true, ..Durable::default() });
         let (log, (enable, enabled)) = (LogEnd { epoch: Epoch(end.epoch), index: end.index }, mpsc::channel(1));
-        let core = DataMember::new(context.member, durable, log, context.settings.latest().protocol());
         let desk = Desk { context: context.clone(), node: node.clone(), invites: Arc::new(Invites::default()) };
         let handle = Group { context: context.clone(), node: node.clone(), desk, enable };
         let parts = DriverParts {
-            core,
+            core: DataMember::new(context.member, durable, log, context.settings.latest().protocol()),
             context: context.clone(),
             node: node.clone(),
             durable: self.durable,

@@ -100,14 +100,16 @@ async fn a_deletion_cures_the_full_disks_of_both_nodes() {
         PairOptions::alone().server(node).config("[storage]\ndisk_reserve_mib = 64\n").data(&disk.path().join("data"))
     };
     let (mut active, owner) = Server::start_set_up(options(0, &one)).await;
+    let channel = owner.channel("private", &[]).await;
+    // Before the standby joins: its copy of an unfinished upload would free space after the disk was filled.
+    let film = send_file(&owner, &channel, "film", &vec![1; 20 << 20]).await;
     let mut standby = join(&active, options(1, &two)).await;
     let is = async |field: &str, value: bool| {
         until(field, async || (owner.api.get("/admin/pair").await.expect(200)["status"][field] == value).then_some(()))
             .await;
     };
     is("protected", true).await;
-    let channel = owner.channel("private", &[]).await;
-    let film = send_file(&owner, &channel, "film", &vec![1; 20 << 20]).await;
+    until("the standby has the file", async || stored_at(standby.data(), &film).exists().then_some(())).await;
     two.leave(60);
     is("peer_takes_records", false).await;
     one.leave(60);
