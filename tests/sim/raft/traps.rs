@@ -16,7 +16,10 @@ fn write_within(rig: &mut Rig, nodes: &[usize], ms: u64) -> bool {
 }
 
 fn assert_noticed(mut rig: Rig, expected: &[&str]) {
-    let found = rig.conclude();
+    assert_found(&rig.conclude(), expected);
+}
+
+fn assert_found(found: &[String], expected: &[&str]) {
     assert!(found.iter().any(|one| expected.iter().any(|start| one.starts_with(start))), "{expected:?} in {found:?}");
 }
 
@@ -242,5 +245,7 @@ fn a_vote_is_remembered_over_a_restart() {
 
 #[test]
 fn the_checker_notices_a_forgotten_vote() {
-    assert_noticed(vote_and_restart(Some(Mutant::ForgottenVote)), &["lost", "the logs fork", "node"]);
+    // Election timeouts are random: in about one run of eight the forgotten vote does no harm, so there is nothing to find.
+    let mut runs = (0..10).map(|_| vote_and_restart(Some(Mutant::ForgottenVote)).conclude());
+    assert_found(&runs.find(|found| !found.is_empty()).unwrap_or_default(), &["lost", "the logs fork", "node"]);
 }
