@@ -11,7 +11,7 @@ use holdfast_core::view::{ViewError, ViewExt as _};
 use holdfast_store::node::Node;
 use tokio::time::{sleep, timeout};
 
-use crate::limits::{self, ms};
+use crate::limits::{self, CLUSTER_VOTERS_MAX, ms};
 use crate::membership::{Facts, OrderRefusal, majority, voters};
 use crate::service::Shared;
 
@@ -78,9 +78,13 @@ pub(crate) fn with_replicas(mut members: Cluster, layout: &ClusterLayout) -> Clu
     members
 }
 
-/// The copies of each file that a layout should have with these voters.
+/// The copies of each file that a layout should have with these members. Learners that are about to vote count already: otherwise
+/// the nodes would remove copies that they need again a moment later.
 pub(crate) fn copies(layout: &ClusterLayout, members: &Cluster) -> u32 {
-    let wanted = if layout.copies_wanted == 0 { majority(voters(members).len()) as u32 } else { layout.copies_wanted };
+    let stays = |seat: &&ClusterSeat| seat.leaving() == Leaving::No && layout.holder(seat.number as Member).is_some();
+    let staying = members.seats.iter().filter(stays).count();
+    let voting = if staying >= CLUSTER_VOTERS_MAX { CLUSTER_VOTERS_MAX } else { voters(members).len() };
+    let wanted = if layout.copies_wanted == 0 { majority(voting) as u32 } else { layout.copies_wanted };
     wanted.max(limits::CLUSTER_COPIES_MIN).min(layout.holders.len() as u32)
 }
 
@@ -178,8 +182,8 @@ mod tests {
                 .copies
         };
         assert_eq!(
-            [(1, 1), (1, 2), (3, 3), (3, 4), (5, 5)].map(|(voting, nodes)| copies(0, voting, nodes)),
-            [1, 2, 2, 2, 3]
+            [(1, 1), (1, 2), (3, 3), (3, 4), (3, 5), (5, 5)].map(|(voting, nodes)| copies(0, voting, nodes)),
+            [1, 2, 2, 2, 3, 3]
         );
         assert_eq!((copies(2, 5, 5), copies(COPIES_ALL, 3, 4)), (2, 4));
     }
