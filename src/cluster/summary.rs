@@ -172,6 +172,7 @@ fn exposure<'a>(status: &ClusterStatus, troubled: impl Iterator<Item = &'a Clust
     }
     let is_only_files = nodes.iter().all(|node| !node.voter || is_fit(node.trouble));
     let outlook = match tolerated {
+        _ if is_only_files && nodes.iter().all(|node| node.files_missing == 0) => "all messages are safe",
         _ if is_only_files => "all messages are safe, but some files have too few copies",
         0 => "one more failure stops writing",
         _ => "one more node may fail",

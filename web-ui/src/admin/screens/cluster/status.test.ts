@@ -73,6 +73,14 @@ test("lost files are a warning, also in a protected cluster", async () => {
   ]);
 });
 
+test("two copies are a warning only if two nodes may fail", async () => {
+  await setLocale("en", false);
+  expect(warnings(cluster(3, { file_copies: 2, tolerated_failures: 1 }), i18next.t)).toEqual([]);
+  expect(warnings(cluster(5, { file_copies: 2, tolerated_failures: 2 }), i18next.t)).toEqual([
+    "Files have only two copies, so some cannot be opened while two nodes are down.",
+  ]);
+});
+
 test("the sentence in Chinese", async () => {
   await setLocale("zh-CN", false);
   expect(sentence(cluster(3, {}, { 3: { trouble: "disk_full" } }), i18next.t)).toBe(

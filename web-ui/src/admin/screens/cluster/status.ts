@@ -56,6 +56,7 @@ export function sentence(status: ClusterStatus, t: TFunction): string {
 /** What the sentence does not say. */
 export const warnings = (status: ClusterStatus, t: TFunction): string[] => [
   ...(status.majority_zone ? [t("cluster.majority_zone", { zone: status.majority_zone })] : []),
+  ...(status.file_copies <= status.tolerated_failures ? [t("cluster.few_copies")] : []),
   ...(status.files_lost > 0 ? [t("cluster.files_lost", { count: status.files_lost })] : []),
   ...(status.files_unavailable ? [t("cluster.files_unavailable")] : []),
 ];
