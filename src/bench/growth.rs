@@ -16,8 +16,10 @@ pub enum Activity {
     AtRest,
     /// The newest node receives the data.
     Filling,
-    /// Files move to the newest node.
+    /// Files move to the new nodes.
     Rebalancing,
+    /// Nothing but the load, with all five nodes.
+    Grown,
 }
 
 impl fmt::Display for Activity {
@@ -26,6 +28,7 @@ impl fmt::Display for Activity {
             Self::AtRest => "at rest",
             Self::Filling => "filling",
             Self::Rebalancing => "rebalancing",
+            Self::Grown => "grown",
         })
     }
 }
@@ -123,6 +126,8 @@ impl Growth {
         ];
         let outcome = |(name, value, bound)| Outcome::new(name, value, Some(Bound::AtMost(bound)));
         self.outcomes = rows.into_iter().filter_map(outcome).collect();
+        // On one machine, five nodes share the cores that three had.
+        self.outcomes.extend(Outcome::new("p99: grown / at rest", slowdown(Activity::Grown), None));
     }
 
     fn write_joins(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

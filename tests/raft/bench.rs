@@ -65,7 +65,7 @@ async fn growth_from_three_nodes_to_five_and_a_chain_of_replicas_are_measured() 
         assert!(growth.pointer(figure).and_then(Value::as_f64) > Some(0.0), "{figure}: {growth}");
     }
     let phases = growth["phases"].as_array().unwrap().iter().map(|phase| phase["activity"].as_str().unwrap());
-    assert_eq!(phases.collect::<Vec<_>>(), ["at_rest", "filling", "rebalancing", "filling", "rebalancing"]);
+    assert_eq!(phases.collect::<Vec<_>>(), ["at_rest", "filling", "filling", "rebalancing", "grown"]);
     let files = &growth["files"];
     assert!(files["files"] == 12 && files["readable"] == 12, "{files}");
     assert!(files["moved_bytes"].as_u64() >= files["minimum_bytes"].as_u64(), "{files}");

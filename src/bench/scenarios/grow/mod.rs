@@ -114,24 +114,25 @@ async fn grow(run: &mut Run<'_>, growth: &mut Growth) -> Result<(), BenchError> 
     Ok(())
 }
 
-/// Measures the load at rest, and while one node after the other joins. Returns the bytes of each node's share then.
+/// Measures the load at rest, while one node after the other joins, while the files move, and at rest again. Returns the bytes of
+/// each node's share then.
 async fn add_nodes(run: &mut Run<'_>, crew: &Crew, growth: &mut Growth) -> Result<Vec<u64>, BenchError> {
     crew.enter(Phase::Load);
     tokio::time::sleep(Duration::from_millis(BENCH_WARMUP_MS)).await;
     crew.enter(Phase::Measure);
-    let rest = tokio::time::sleep(Duration::from_secs(run.options.seconds()));
-    growth.phases.push(observe(Activity::AtRest, &crew.stats, run.target.pids(), rest).await.0);
-    let mut shares = Vec::new();
+    let rest = Duration::from_secs(run.options.seconds());
+    growth.phases.push(observe(Activity::AtRest, &crew.stats, run.target.pids(), tokio::time::sleep(rest)).await.0);
     for node in BENCH_GROW_NODES_BEFORE..BENCH_GROW_NODES_AFTER {
         let join = fill_node(run, node, &crew.stats, growth).await?;
         growth.joins.push(join);
-        let cluster = cluster(&mut run.target)?;
-        let pids = cluster.pids();
-        let (phase, balanced) =
-            observe(Activity::Rebalancing, &crew.stats, pids, cluster.balanced(&mut run.progress)).await;
-        growth.phases.push(phase);
-        shares = balanced?.file_bytes;
     }
+    let cluster = cluster(&mut run.target)?;
+    let (phase, balanced) =
+        observe(Activity::Rebalancing, &crew.stats, cluster.pids(), cluster.balanced(&mut run.progress)).await;
+    growth.phases.push(phase);
+    let shares = balanced?.file_bytes;
+    cluster.indexed(&mut run.progress).await?;
+    growth.phases.push(observe(Activity::Grown, &crew.stats, cluster.pids(), tokio::time::sleep(rest)).await.0);
     Ok(shares)
 }
 
