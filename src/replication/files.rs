@@ -67,7 +67,9 @@ impl Drop for Follows<'_> {
 /// One lock for each content that is being taken from a node. A node may offer the same content twice, as an upload and in its
 /// background sync; the second request waits for the first transfer.
 #[derive(Debug, Default)]
-pub(super) struct Transfers(parking_lot::Mutex<BTreeMap<(Member, BlobHash), Weak<Mutex<()>>>>);
+pub(super) struct Transfers(parking_lot::Mutex<BTreeMap<(Member, BlobHash), TransferLock>>);
+
+type TransferLock = Weak<Mutex<()>>;
 
 impl Transfers {
     fn lock(&self, from: Member, hash: BlobHash) -> impl Future<Output = OwnedMutexGuard<()>> + use<> {
