@@ -69,10 +69,10 @@ async fn every_administrative_act_leaves_a_trace() {
     assert!(!trail.to_string().contains("argon2"), "no secrets in the trail");
     server.kill9();
     server.restart().await;
-    let again = server.api().with_token(member.token()).get("/audit?limit=200").await.expect(200);
-    let again = again["items"].as_array().unwrap();
-    let (newer, kept) = again.split_at(again.len() - items.len());
-    assert_eq!(kept, items, "the trail is derived from the log");
+    let mut again = server.api().with_token(member.token()).get("/audit?limit=200").await.expect(200);
+    let count = again["items"].as_array().unwrap().len() - items.len();
+    let newer: Vec<Value> = again["items"].as_array_mut().unwrap().drain(..count).collect();
+    assert_eq!(again, trail, "the trail is derived from the log");
     // A cluster's leader records the nodes' new addresses in the background.
     let is_upkeep = |act: &Value| server.is_follower() && act["action"] == "pair.update" && act["address"] == "system";
     assert!(newer.iter().all(is_upkeep), "{newer:?}");
