@@ -419,6 +419,13 @@ impl Cluster {
         (self.layout().copies as usize).min(majority(voters(&self.0.view().members).len()))
     }
 
+    /// The same once the learners vote. They may do so before they have heard of a file.
+    #[must_use]
+    pub fn copies_needed_with_learners(&self) -> usize {
+        let layout = self.layout();
+        (layout.copies as usize).min(majority(layout.holders.len().min(limits::CLUSTER_VOTERS_MAX)))
+    }
+
     /// Whether the layout has caught up with the voters that respond. For a moment after a change of the membership it has not.
     #[must_use]
     pub fn has_placed_voters(&self) -> bool {

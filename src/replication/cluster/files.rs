@@ -137,10 +137,10 @@ pub(crate) async fn on_majority<F: Future<Output = Result<(), LinkError>> + Send
 }
 
 /// Gives a content that is here to its holders, and waits until enough nodes have it, in two zones if a second one responds. This node
-/// and the next in rank stand in for holders that are away or slow.
+/// and the next in rank stand in for holders that are away or slow. Learners are waited for only while they are fit.
 pub(crate) async fn on_holders(context: &Arc<Context>, cluster: &Cluster, blob: ListedBlob) -> Result<(), String> {
     let ask = move |context: Arc<Context>, member| async move { ask_to_take(&context, member, &[blob]).await };
-    let (layout, needed) = (cluster.layout(), cluster.copies_needed());
+    let (layout, needed, wanted) = (cluster.layout(), cluster.copies_needed(), cluster.copies_needed_with_learners());
     if !cluster.has_placed_voters() {
         return on_majority(context, cluster, ask).await;
     }
@@ -157,10 +157,11 @@ pub(crate) async fn on_holders(context: &Arc<Context>, cluster: &Cluster, blob: 
         let (have, lack): (Vec<&FileHolder>, Vec<&FileHolder>) =
             ranking.iter().partition(|holder| stored.contains(&node(holder)));
         let is_apart = |other: &FileHolder| have.first().is_some_and(|first| !first.fails_with(other));
-        let is_spread = needed < 2
+        let enough = needed.max(wanted.min(have.len() + lack.iter().filter(|one| is_usable(one)).count()));
+        let is_spread = enough < 2
             || have.iter().any(|one| is_apart(one))
             || !lack.iter().any(|one| is_apart(one) && is_usable(one));
-        let is_safe = have.len() >= needed && is_spread;
+        let is_safe = have.len() >= enough && is_spread;
         for holder in first.chain(ranking.iter().take(if is_safe { 0 } else { stand_ins })) {
             if node(holder) != context.member && asked.insert(node(holder)) {
                 keep_asking((context, cluster), (node(holder), done.clone()), ask);

@@ -43,6 +43,14 @@ pub(crate) struct Rig {
 impl Rig {
     /// A single server that has become a protected cluster, with clients at work.
     pub(crate) fn start(seed: u64, voters: usize, mutant: Option<Mutant>) -> Self {
+        let mut rig = Self::start_alone(seed, mutant);
+        (1..voters).for_each(|_| rig.add_node());
+        rig.until_protected();
+        rig
+    }
+
+    /// A cluster of one node, with clients at work.
+    pub(crate) fn start_alone(seed: u64, mutant: Option<Mutant>) -> Self {
         clock::reset();
         let place = run::scratch();
         let dirs: Vec<_> = (0..NODES).map(|me| place.path().join(name(me))).collect();
@@ -66,11 +74,7 @@ impl Rig {
         }
         (1..NODES).for_each(|me| sim.crash(name(me)));
         let (down, cuts, trace) = ((1..NODES).collect(), BTreeSet::new(), Vec::new());
-        let mut rig =
-            Self { sim, world, used: 1, members: [0].into(), down, cuts, checked: [0; NODES], trace, _place: place };
-        (1..voters).for_each(|_| rig.add_node());
-        rig.until_protected();
-        rig
+        Self { sim, world, used: 1, members: [0].into(), down, cuts, checked: [0; NODES], trace, _place: place }
     }
 
     pub(crate) fn note(&mut self, what: impl std::fmt::Display) {

@@ -4,10 +4,11 @@ use holdfast::oplog::{LogOptions, LogWriter, cut_after, read_last_position};
 use holdfast_cluster::VoteFile;
 
 use super::faults;
-use super::node::Mutant;
+use super::node::{Mutant, file_of};
 use super::rig::Rig;
 use crate::sim::clock;
 use crate::sim::founding::CLUSTER;
+use crate::sim::invariants::files::stored_at;
 
 /// These nodes acknowledge writes within `ms`.
 fn write_within(rig: &mut Rig, nodes: &[usize], ms: u64) -> bool {
@@ -120,6 +121,20 @@ fn a_change_of_members_survives_a_partition_and_a_kill_at_each_step() {
     }
     assert!(interrupted >= 2, "{interrupted}");
     rig.assert_sound();
+}
+
+#[test]
+fn a_file_is_on_a_learner_that_may_vote_next_before_its_message_is_acknowledged() {
+    let mut rig = Rig::start_alone(12, None);
+    rig.add_node();
+    rig.until("the learner is in sync", |rig| rig.status(0)?.nodes.get(1)?.trouble.is_none().then_some(()));
+    rig.run_for(1_000);
+    for _ in 0..10 {
+        let before = rig.world.history.lock().files.clone();
+        let send =
+            rig.until("a file is sent", |rig| rig.world.history.lock().files.difference(&before).next().copied());
+        assert!(rig.world.dirs[..2].iter().all(|dir| stored_at(dir, &file_of(send).0.hash).exists()), "send {send}");
+    }
 }
 
 #[test]
