@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Boots the ISO in virtual machines: installs without questions, restarts, chats, updates the system, makes a pair.
 
-usage: appliance.py ISO [bios] [efi] [secure] [asked] [slots] [tpm] [pair] [menus] [restore] [clone]
+usage: appliance.py ISO [bios] [efi] [secure] [asked] [slots] [tpm] [pair] [menus] [restore] [clone] [cluster]
        without names: all of them
 
 Needs root, qemu-system-x86, ovmf, swtpm, mtools, dosfstools, and the servers of services.py.
@@ -155,6 +155,7 @@ PARTS: dict[str, Callable[[Lab], None]] = {
     "menus": maintenance.menus,
     "restore": maintenance.restore,
     "clone": maintenance.clone,
+    "cluster": maintenance.cluster,
 }
 
 

@@ -1,4 +1,4 @@
-"""An installed machine, run from its screen: the menus, a restore from a USB drive, a clone. The shell only checks the results."""
+"""An installed machine, run from its screen: the menus, a restore, a clone, joining a cluster. The shell only checks the results."""
 
 import re
 import subprocess
@@ -274,3 +274,31 @@ def clone(lab: Lab) -> None:
             run(first, f"until ping -c 1 -I vlan10 {SECOND} && ping -c 1 {VIRTUAL}; do sleep 1; done")
             run(first, f"until {HOLDFAST} status --json | grep -q '\"protected\": true'; do sleep 1; done")
             step("clone: the pair is protected on VLAN 10, with one cable of the bond pulled")
+
+
+def nodes_in_sync(server: Server) -> list[str]:
+    """The names of those nodes of the cluster; none while the server restarts."""
+    try:
+        return [node["name"] for node in server.ask("GET", "/api/v1/admin/cluster")["nodes"] if node["trouble"] is None]
+    except OSError:
+        return []
+
+
+def cluster(lab: Lab) -> None:
+    """A server becomes a cluster, and a new machine joins it from its menu."""
+    server = copy_original(lab, "first")
+    with closing(lab.install("node", "bios", tap("second"), network="static", address=f"{SECOND}/24", hostname="second")) as second:
+        second.console.expect("Setup code", PATIENCE)
+        with closing(Vm(lab.folder, "first", "bios", tap("first"))):
+            server.wait_ready(PATIENCE)
+            server.ask("POST", "/api/v1/admin/cluster")
+            until("the cluster", lambda: nodes_in_sync(server) == ["first"])
+            line = server.ask("POST", "/api/v1/admin/cluster/invitations", {})["invitation"]
+            open_menu(second, 10)
+            converse(second, ("node of a cluster", "2"), ("Type or paste", "2"), ("Invitation:", line), ("Started", ""))
+            until("the new node to be in sync", lambda: nodes_in_sync(server) == ["first", "second"])
+            node = Server(SECOND)
+            node.token = server.token
+            node.wait_ready(PATIENCE)
+            node.check_first_message(original(lab)[2])
+            step("cluster: the machine joined from its menu, and serves the message")
