@@ -80,9 +80,12 @@ test("nodes get zones, and the leader moves to the preferred one", async () => {
   ]) {
     await choose(number, "zone");
     await dialog().getByLabel(words.column.zone, { exact: true }).fill(zone);
-    if (number === 2) await dialog().getByLabel(words.ask.zone.prefer).check();
     await confirm(en.common.save);
   }
+  await press(words.action.prefer, page);
+  await dialog().getByRole("radio", { name: "二号机房" }).check();
+  await screen(page, "cluster-console.preferred-zone");
+  await confirm(en.common.save);
   await page.getByText(fill(words.majority_zone, { zone: "west" })).waitFor();
   await row(2).getByText(words.role.leader).waitFor();
 });
@@ -171,16 +174,28 @@ test("two nodes are removed together, and the last becomes a single server", asy
   await page.getByRole("button", { name: words.convert.action }).waitFor();
 });
 
-test("a cluster that has lost its majority is recovered", async () => {
+test("a node that may have the last copy of a file is removed only by force", async () => {
   await press(words.convert.action, page);
   await press(words.convert.action);
-  for (const number of [6, 7]) {
+  for (const number of [6, 7, 8]) {
     await press(words.action.add, page);
     await joinNode(number);
   }
   await isProtected();
+  for (const number of [7, 8]) await order(`kill ${number}`);
+  for (const number of [7, 8]) await row(number).getByText(words.state.unreachable).waitFor();
+  await choose(8, "remove");
+  await dialog().getByRole("textbox").fill(words.ask.remove.word);
+  await press(words.action.remove);
+  await dialog().getByText(words.errors.cluster_last_copy).waitFor();
+  await dialog().getByLabel(words.ask.remove.force).check();
+  await screen(page, "cluster-console.forced-removal");
+  await confirm(words.action.remove);
+  await row(8).waitFor({ state: "detached" });
+});
+
+test("a cluster that has lost its majority is recovered", async () => {
   await order("kill 6");
-  await order("kill 7");
   await press(words.action.recover, page);
   await dialog().getByRole("textbox").fill(words.ask.recover.word);
   await screen(page, "cluster-console.recovery");

@@ -12,6 +12,7 @@ import { type ClusterAction, Dialog, type Request } from "./Dialog";
 import { NodeMenu } from "./NodeMenu";
 import { StatusCards } from "./StatusCards";
 import { lacksMajority } from "./status";
+import { PreferredZone } from "./Zones";
 
 export function Cluster() {
   const { t } = useTranslation();
@@ -42,6 +43,7 @@ export function Cluster() {
       <StatusCards
         menu={canChange && status ? (node) => <NodeMenu node={node} status={status} onAsk={setRequest} /> : undefined}
       />
+      {status ? <PreferredZone status={status} action={canChange ? button("prefer") : null} /> : null}
       {status ? <Copies status={status} action={canChange ? button("copies") : null} /> : null}
       {/* A node that joins again after a forced recovery may bring conflicting changes. */}
       <Conflicts />

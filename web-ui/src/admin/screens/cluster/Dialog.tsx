@@ -10,12 +10,12 @@ import { InviteNode } from "./InviteNode";
 import { Recovery } from "./Recovery";
 import { RemoveNodes } from "./RemoveNodes";
 import { UpstreamsDialog } from "./Upstreams";
-import { ZoneDialog } from "./ZoneDialog";
+import { PreferredZoneDialog, ZoneDialog } from "./Zones";
 
 offerErrorTexts("cluster.errors");
 
 export type NodeAction = "transfer" | "drain" | "undrain" | "zone" | "upstreams" | "replace" | "remove";
-export type ClusterAction = "add" | "add_replica" | "copies" | "dissolve" | "recover";
+export type ClusterAction = "add" | "add_replica" | "copies" | "prefer" | "dissolve" | "recover";
 export type Request = { action: NodeAction; node: ClusterNode } | { action: ClusterAction };
 
 export function Dialog({ request, status, onClose }: { request: Request; status: ClusterStatus; onClose: () => void }) {
@@ -52,6 +52,8 @@ export function Dialog({ request, status, onClose }: { request: Request; status:
       return <UpstreamsDialog status={status} replica={request.node} onClose={close} />;
     case "copies":
       return <CopiesDialog status={status} onClose={close} />;
+    case "prefer":
+      return <PreferredZoneDialog status={status} onClose={close} />;
     case "recover":
       return <Recovery status={status} onClose={close} />;
     case "dissolve":

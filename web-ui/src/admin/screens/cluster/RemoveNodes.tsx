@@ -3,6 +3,7 @@
 import { Checkbox } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
+import { ApiError } from "../../../api/errors";
 import { TypedConfirm } from "../../ui/TypedConfirm";
 import { type ClusterNode, type ClusterStatus, remove } from "./calls";
 
@@ -17,13 +18,20 @@ export function RemoveNodes({
 }) {
   const { t } = useTranslation();
   const [chosen, setChosen] = useState([String(first.number)]);
+  // Null until the server has refused because files may be lost.
+  const [acceptsLoss, setAcceptsLoss] = useState<boolean | null>(null);
+  const removeChosen = () =>
+    remove(chosen.map(Number), acceptsLoss === true).catch((error: unknown) => {
+      if (error instanceof ApiError && error.code === "cluster_last_copy") setAcceptsLoss(false);
+      throw error;
+    });
   return (
     <TypedConfirm
       opened
       title={t("cluster.ask.remove.title")}
       word={t("cluster.ask.remove.word")}
       confirm={t("cluster.action.remove")}
-      onConfirm={() => remove(chosen.map(Number))}
+      onConfirm={removeChosen}
       onClose={onClose}
     >
       {first.replica ? (
@@ -44,6 +52,16 @@ export function RemoveNodes({
               ))}
           </div>
         </Checkbox.Group>
+      )}
+      {acceptsLoss === null ? null : (
+        <Checkbox
+          mt="lg"
+          color="red"
+          label={t("cluster.ask.remove.force")}
+          description={t("cluster.ask.remove.force_text")}
+          checked={acceptsLoss}
+          onChange={(event) => setAcceptsLoss(event.currentTarget.checked)}
+        />
       )}
     </TypedConfirm>
   );

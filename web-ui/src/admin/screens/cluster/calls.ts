@@ -26,7 +26,8 @@ export const setUpstreams = (node: number, upstreams: number[]) =>
   unwrap(http.POST(`${PATH}/upstreams`, { body: { node, upstreams } }));
 export const setCopies = (copies: string) => unwrap(http.POST(`${PATH}/copies`, { body: { copies } }));
 export const transfer = (to: number) => unwrap(http.POST(`${PATH}/transfer`, { body: { to } }));
-export const remove = (nodes: number[]) => unwrap(http.POST(`${PATH}/remove`, { body: { nodes } }));
+export const remove = (nodes: number[], force: boolean) =>
+  unwrap(http.POST(`${PATH}/remove`, { body: { nodes, force } }));
 export const setZone = (node: number, zone: string) =>
   unwrap(http.POST(`${PATH}/zone`, { body: { nodes: [node], zone } }));
 export const preferZone = (zone: string) => unwrap(http.POST(`${PATH}/preferred-zone`, { body: { zone } }));

@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import { needTexts, setLocale, startI18n } from "../../../i18n";
 import "../../texts";
 import type { ClusterNode, ClusterStatus } from "./calls";
-import { isSameZone, lagOf, roleOf, sentence, warnings } from "./status";
+import { lagOf, roleOf, sentence, warnings } from "./status";
 
 /** A cluster of `count` voters in sync, but for the changes to some nodes, by number. */
 function cluster(count: number, more: Partial<ClusterStatus>, changes: Record<number, Partial<ClusterNode>> = {}) {
@@ -101,13 +101,4 @@ test("lag is measured against the most advanced node, and is unknown for a node 
     ["learner", null],
     ["replica", 0],
   ]);
-});
-
-test("zone names are compared as on the server", () => {
-  expect([
-    isSameZone("ＥＡＳＴ", "East"),
-    isSameZone("华东\u3000一区", "华东一区"),
-    isSameZone("Zürich", "zurich"),
-  ]).toEqual([true, true, true]);
-  expect([isSameZone("华东一区", "华东二区"), isSameZone("🚀", "🙂")]).toEqual([false, false]);
 });

@@ -20,16 +20,6 @@ export const canLead = (node: ClusterNode, { leader }: ClusterStatus): boolean =
 export const byZone = (nodes: readonly ClusterNode[]): ClusterNode[] =>
   [...nodes].sort((a, b) => (a.zone ?? "").localeCompare(b.zone ?? "") || a.number - b.number);
 
-/** Whether the server takes two names for one zone: it ignores case, width, accents and spaces. */
-export function isSameZone(one: string, other: string): boolean {
-  const key = (name: string) =>
-    name
-      .normalize("NFKD")
-      .toLowerCase()
-      .replace(/[\u0300-\u036f]|[\s·・]/gu, "");
-  return key(one) === key(other);
-}
-
 /** The status in one sentence. The server's own `summary` is in English only. */
 export function sentence(status: ClusterStatus, t: TFunction): string {
   const voters = status.nodes.filter((node) => node.voter);
