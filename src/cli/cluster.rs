@@ -75,6 +75,7 @@ enum ClusterCommand {
     /// Put nodes into a zone, such as a data centre or a rack
     Zone {
         /// The zone's name; "" takes the nodes out of their zones
+        #[arg(value_parser = zone_name)]
         zone: String,
         /// The node numbers, as shown by `holdfast cluster status`
         #[arg(required = true, value_name = "NODE", value_parser = node_number)]
@@ -141,6 +142,12 @@ struct RecoverArgs {
 fn node_number(typed: &str) -> Result<u16, &'static str> {
     let number = holdfast_core::text::search_form(typed).trim().parse();
     number.map_err(|_| "expected a node's number, as shown by `holdfast cluster status`")
+}
+
+/// A number here is a node whose zone was left out, or comes last.
+fn zone_name(typed: &str) -> Result<String, &'static str> {
+    let advice = "the zone's name comes first and is not a number, as in `holdfast cluster zone east 1 2`";
+    node_number(typed).map_or_else(|_| Ok(typed.to_owned()), |_| Err(advice))
 }
 
 /// Runs it.

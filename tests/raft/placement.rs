@@ -51,7 +51,13 @@ async fn zones_are_set_on_any_node(cluster: &Cluster) {
     assert_eq!(until_finding(&cluster.owner, "cluster_zone_majority").await["names"], json!(["East"]));
     run(cluster, 0, &["zone", "west", "2"]).await;
     run(cluster, 0, &["zone", "二号机房", "3"]).await;
-    refuse(&cluster.nodes[0], &["cluster", "zone", "west", "9"], "cluster_node_not_found").await;
+    for wrong in
+        [&["zone", "west", "1", "9"][..], &["drain", "9"], &["replace", "9"], &["remove", "3", "9"], &["transfer", "9"]]
+    {
+        refuse(&cluster.nodes[0], &[&["cluster"], wrong].concat(), "there is no node 9").await;
+    }
+    let unnamed = cluster.nodes[0].command(&["cluster", "zone", "1", "2"]).run().await;
+    assert!(unnamed.expect(2).stderr.contains("the zone's name comes first"), "{unnamed:?}");
     refuse(&cluster.nodes[0], &["cluster", "zone", &"x".repeat(41), "1"], "invalid_body").await;
     refuse(&cluster.nodes[0], &["cluster", "prefer", "north"], "cluster_zone_not_found").await;
     let shown = run(cluster, 0, &["prefer", "二号机房"]).await;

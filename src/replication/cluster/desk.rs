@@ -107,6 +107,18 @@ impl Group {
         self.cluster().map_or(Ok(()), |_| Err(DeskError::new("cluster_not_pair", text)))
     }
 
+    /// The error for a refused order about these nodes. It names the one that does not exist.
+    #[must_use]
+    pub fn explain(&self, refusal: OrderRefusal, nodes: &[Member]) -> DeskError {
+        let (settings, error) = (self.settings(), DeskError::from(refusal));
+        match nodes.iter().find(|node| settings.member(**node).is_none()) {
+            Some(node) if refusal == OrderRefusal::NotFound => {
+                DeskError::new(error.code, format!("there is no node {node}: see `holdfast cluster status`"))
+            }
+            _ => error,
+        }
+    }
+
     /// Refuses an invitation that a cluster cannot honour.
     pub(crate) fn check_invitation(&self, kind: PairMemberKind) -> Result<(), DeskError> {
         match self.cluster() {
@@ -124,7 +136,7 @@ impl Group {
     /// # Errors
     /// [`DeskError`] with why not.
     pub async fn transfer_leadership(&self, to: Option<Member>, actor: Actor) -> Result<Member, DeskError> {
-        let leader = self.require_cluster()?.transfer(to).await?;
+        let leader = self.require_cluster()?.transfer(to).await.map_err(|why| self.explain(why, to.as_slice()))?;
         self.audit_order(actor, PairEvent::Switchover, (leader, format!("node {leader} leads by an operator's order")));
         Ok(leader)
     }
@@ -151,7 +163,7 @@ impl Group {
     pub async fn add_replica(&self, upstreams: Vec<Member>, actor: Actor) -> Result<Invitation, DeskError> {
         self.require_cluster()?;
         if upstreams.iter().any(|node| self.settings().member(*node).is_none()) {
-            return Err(OrderRefusal::NotFound.into());
+            return Err(self.explain(OrderRefusal::NotFound, &upstreams));
         }
         let invitation = self.invite(PairMemberKind::Data, actor).await?;
         self.desk.invites.reserve_for_replica(&invitation, upstreams);
@@ -165,7 +177,7 @@ impl Group {
     pub async fn replace_node(&self, member: Member, actor: Actor) -> Result<Invitation, DeskError> {
         self.check_invitation(PairMemberKind::Data)?;
         self.check_last_copies(&[member])?;
-        self.require_cluster()?.mark(&[member], Leaving::Replaced).await?;
+        self.require_cluster()?.mark(&[member], Leaving::Replaced).await.map_err(|why| self.explain(why, &[member]))?;
         self.audit_order(
             actor.clone(),
             PairEvent::ClusterChanged,
@@ -182,7 +194,7 @@ impl Group {
         if !force {
             self.check_last_copies(members)?;
         }
-        Ok(self.require_cluster()?.mark(members, Leaving::Removed).await?)
+        self.require_cluster()?.mark(members, Leaving::Removed).await.map_err(|why| self.explain(why, members))
     }
 
     /// Refuses to let nodes go that are down, while those that are down may have the only copies of a file.

@@ -79,7 +79,7 @@ pub(crate) async fn set_zone(
 ) -> Result<StatusCode, ApiError> {
     let nodes = node_list(body.nodes)?;
     let (zone, cluster) = (zone_name(&body.zone)?, app.group.require_cluster().map_err(refused)?);
-    cluster.set_zone(&nodes, &zone).await.map_err(|refusal| refused(refusal.into()))?;
+    cluster.set_zone(&nodes, &zone).await.map_err(|refusal| refused(app.group.explain(refusal, &nodes)))?;
     for node in nodes {
         let text =
             if zone.is_empty() { format!("node {node} has no zone") } else { format!("node {node} is in zone {zone}") };
@@ -113,7 +113,7 @@ pub(crate) async fn drain(
     Json(ClusterDrainRequest { node, drained }): Json<ClusterDrainRequest>,
 ) -> Result<StatusCode, ApiError> {
     let cluster = app.group.require_cluster().map_err(refused)?;
-    cluster.set_drained(&[node], drained).await.map_err(|refusal| refused(refusal.into()))?;
+    cluster.set_drained(&[node], drained).await.map_err(|refusal| refused(app.group.explain(refusal, &[node])))?;
     let text = format!("node {node} is {}", if drained { "drained" } else { "back in service" });
     audit(&app, caller, ClusterChanged, (node, text)).await;
     Ok(StatusCode::NO_CONTENT)
@@ -128,7 +128,8 @@ pub(crate) async fn set_upstreams(
     Json(ClusterUpstreamsRequest { node, upstreams }): Json<ClusterUpstreamsRequest>,
 ) -> Result<StatusCode, ApiError> {
     let cluster = app.group.require_cluster().map_err(refused)?;
-    cluster.set_upstreams(node, &upstreams).await.map_err(|refusal| refused(refusal.into()))?;
+    let explain = |refusal| refused(app.group.explain(refusal, &[&[node], &upstreams[..]].concat()));
+    cluster.set_upstreams(node, &upstreams).await.map_err(explain)?;
     let named: Vec<String> = upstreams.iter().take(CLUSTER_NODES_MAX).map(|node| format!("node {node}")).collect();
     let text = format!(
         "node {node} follows {}",
