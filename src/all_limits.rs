@@ -35,6 +35,11 @@ pub const HTTP_HEADER_SECONDS_MAX: u64 = 15;
 pub const TLS_HANDSHAKE_SECONDS_MAX: u64 = 15;
 /// Handshakes at once: each costs about 1 ms of CPU and 20 KiB, so a storm of them must queue at the kernel instead.
 pub const TLS_HANDSHAKES_MAX: usize = 512;
+/// Connections that the kernel queues until they are accepted. After a failover all clients connect at once, and a dropped
+/// attempt is retried only after a second or more.
+pub const LISTEN_BACKLOG: u32 = 65_535;
+/// The least time between two warnings that `limits.connections_max` is reached, in seconds.
+pub const CONNECTIONS_WARNING_SECONDS: u64 = 60;
 /// How long the standby may take at a shutdown to confirm what was written last, in milliseconds.
 pub const SHUTDOWN_COMMIT_MS: u64 = 2_000;
 /// How long open connections may take to end at a shutdown; in all it takes at most 10 seconds.

@@ -7,6 +7,7 @@ pub mod config;
 pub mod http;
 pub mod input;
 pub mod limits;
+pub mod net;
 pub mod ops;
 pub mod rate_limit;
 pub mod tls;

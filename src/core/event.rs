@@ -432,7 +432,7 @@ fn uuid_text<S: serde::Serializer>(bytes: &bytes::Bytes, serializer: S) -> Resul
 }
 
 /// Who gets an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Audience {
     /// Every member of a channel.
     Channel(ChannelId),

@@ -4,8 +4,10 @@ pub use holdfast_limits::*;
 
 // ---- chat ----
 
-/// Senders whose ring is kept in memory (about 10 KiB each); others are read from the state when they send.
+/// Senders whose latest `Sent` rows are kept in memory (up to 30 KiB each). A send by anyone else reads one row from the state.
 pub const SENT_RINGS_CACHED: usize = 4_096;
+/// Senders whose client ID tags are kept in memory (up to 1 KiB each). A send by anyone else reads all their `Sent` rows.
+pub const SENT_TAGS_CACHED: usize = 131_072;
 /// Devices a user may be signed in on; signing in on one more ends the oldest session.
 pub const SESSIONS_PER_USER_MAX: usize = 100;
 /// What a device calls itself.

@@ -67,8 +67,8 @@ pub const WS_PING_SECONDS: u64 = 30;
 pub const HTTP_URI_BYTES_MAX: usize = 2_048;
 /// All headers of a request, with its first line.
 pub const HTTP_HEADER_BYTES_MAX: usize = 16 << 10;
-/// Connections at once. What the kernel's open-file limit allows is usually less.
-pub const CONNECTIONS_MAX: usize = 100_000;
+/// The default of `limits.connections_max`: a WebSocket and an HTTP connection for each of 100,000 people, and a reserve.
+pub const CONNECTIONS_MAX: usize = 250_000;
 /// Items of a page at most.
 pub const PAGE_ITEMS_MAX: usize = 200;
 /// Rows that one page of a filtered list looks at before it hands out what it has found, with a cursor to go on.

@@ -7,9 +7,10 @@ use std::net::SocketAddr;
 use std::pin::Pin;
 use std::time::Duration;
 
+use holdfast_base::net::listen;
 use rustix::net::sockopt;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpListener, TcpSocket, TcpStream, lookup_host};
+use tokio::net::{TcpListener, TcpStream, lookup_host};
 
 use crate::limits;
 
@@ -65,7 +66,7 @@ impl Net for TcpNet {
         Box::pin(async move {
             let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
             for candidate in lookup_host(address).await? {
-                match listen(candidate) {
+                match listen(candidate, limits::PEER_BACKLOG) {
                     Ok(listener) => return Ok(Box::new(TcpAcceptor(listener)) as Box<dyn Acceptor>),
                     Err(error) => last = error,
                 }
@@ -88,14 +89,6 @@ impl Acceptor for TcpAcceptor {
     fn local_address(&self) -> io::Result<SocketAddr> {
         self.0.local_addr()
     }
-}
-
-fn listen(address: SocketAddr) -> io::Result<TcpListener> {
-    let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
-    // A restarted node must not wait for the connections of its last life to be forgotten.
-    socket.set_reuseaddr(true)?;
-    socket.bind(address)?;
-    socket.listen(limits::PEER_BACKLOG)
 }
 
 /// A connection that sends at once and that the system gives up when the other machine has vanished.

@@ -78,9 +78,7 @@ async fn every_second(app: AdminState) {
         app.read_marks.flush(&app.node);
         app.hub.tick_presence();
         watch_disk(&app);
-        if ticks.is_multiple_of(limits::WS_PING_SECONDS) {
-            app.hub.tick_pings(Instant::now(), now_ms());
-        }
+        app.hub.tick_pings(Instant::now(), now_ms());
         if ticks.is_multiple_of(METRICS_UPKEEP_SECONDS) {
             app.metrics.run_upkeep();
         }

@@ -4,7 +4,7 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use axum::Router;
 use axum::extract::Request;
@@ -23,11 +23,12 @@ use hyper::upgrade::OnUpgrade;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream, UnixListener};
-use tokio::sync::Semaphore;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tower::ServiceExt as _;
 
+use super::counted::Counted;
 use super::{ServiceError, failed};
 use crate::limits;
 
@@ -70,7 +71,7 @@ impl Listener {
             tls: None,
             shutdown,
             trusted_proxies: admission.trusted_proxies.clone(),
-            connections: Arc::new(Semaphore::new(admission.connections_max.min(limits::CONNECTIONS_MAX))),
+            connections: Arc::new(Semaphore::new(admission.connections_max.min(Semaphore::MAX_PERMITS))),
             handshakes: Arc::new(Semaphore::new(limits::TLS_HANDSHAKES_MAX)),
             shares: Shares::default(),
             tasks: TaskTracker::new(),
@@ -91,20 +92,18 @@ impl Listener {
 
     /// Accepts TCP connections until shutdown.
     pub(super) async fn run(self, listener: TcpListener) {
+        let mut warned: Option<Instant> = None;
         loop {
-            let Ok(permit) = self.connections.clone().acquire_owned().await else { return };
-            let accepted = tokio::select! {
-                accepted = listener.accept() => accepted,
-                () = self.shutdown.cancelled() => return,
-            };
+            if self.connections.available_permits() == 0
+                && warned.is_none_or(|at| at.elapsed().as_secs() >= limits::CONNECTIONS_WARNING_SECONDS)
+            {
+                warned = Some(Instant::now());
+                tracing::warn!("limits.connections_max is reached: new connections wait");
+            }
+            let next = async { (self.connections.clone().acquire_owned().await, listener.accept().await) };
+            let Some((Ok(permit), accepted)) = self.shutdown.run_until_cancelled(next).await else { return };
             match accepted {
-                Ok((stream, peer)) => {
-                    let connection = self.clone();
-                    self.tasks.spawn(async move {
-                        connection.serve_tcp(stream, peer).await;
-                        drop(permit);
-                    });
-                }
+                Ok((stream, peer)) => drop(self.tasks.spawn(self.clone().serve_tcp(stream, peer, permit))),
                 Err(error) => rest(&error).await,
             }
         }
@@ -136,20 +135,19 @@ impl Listener {
         let connection = Self { tunnelled: Some(proxied), ..self.clone() };
         self.tasks.spawn(async move {
             if let Ok(stream) = stream.await {
-                connection.serve_http(TokioIo::new(stream), client).await;
+                connection.serve_http(Counted::new(TokioIo::new(stream), permit), client).await;
             }
-            drop(permit);
         });
         true
     }
 
-    async fn serve_tcp(self, stream: TcpStream, peer: SocketAddr) {
+    async fn serve_tcp(self, stream: TcpStream, peer: SocketAddr, counted: OwnedSemaphorePermit) {
         // A small frame must not wait for the answer to the one before.
         if stream.set_nodelay(true).is_err() {
             return; // the peer is gone already
         }
         let Some(tls) = self.tls.clone() else {
-            return self.serve_http(stream, peer.ip()).await;
+            return self.serve_http(Counted::new(stream, counted), peer.ip()).await;
         };
         let turn = self.shares.of(Party::at(peer.ip())).enter(Pool::Handshakes).await;
         let Ok(place) = self.handshakes.clone().acquire_owned().await else { return };
@@ -158,14 +156,14 @@ impl Listener {
         if let Ok(true) = tokio::time::timeout(patience, speaks_http(&stream)).await {
             drop(permit);
             let elsewhere = Self { router: Router::new().fallback(to_https), ..self };
-            return elsewhere.serve_http(stream, peer.ip()).await;
+            return elsewhere.serve_http(Counted::new(stream, counted), peer.ip()).await;
         }
         let handshake = tls.acceptor().accept_with(stream, ServerTls::bound_buffers);
         let Ok(Ok(stream)) = tokio::time::timeout(patience, handshake).await else {
             return; // no TLS, no trust in our certificate, or too slow: nothing to say and nobody to say it to
         };
         drop(permit);
-        self.serve_http(stream, peer.ip()).await;
+        self.serve_http(Counted::new(stream, counted), peer.ip()).await;
     }
 
     async fn serve_http<S>(self, stream: S, address: IpAddr)

@@ -3,6 +3,7 @@
 
 mod addresses;
 mod chores;
+mod counted;
 mod fatal;
 mod gossip;
 mod listener;

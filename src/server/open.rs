@@ -63,7 +63,7 @@ impl Service {
     /// [`ServiceError`], with what to do about it.
     pub(crate) async fn open(options: ServiceOptions) -> Result<Self, ServiceError> {
         let (data, metrics) = (options.dir.root().to_owned(), Metrics::install().map_err(failed)?);
-        let listen = listen(&options).await?;
+        let listen = listen(&options)?;
         let (reach, place) = (reach_of(&options, listen.local_addr().map_err(failed)?), place_of(&options.dir)?);
         let (cluster, rejoined) = (place.cluster, settle_log(place.clone()).await?);
         let (client_url, hub) = (reach.of_node().to_string(), Hub::default());
@@ -197,9 +197,9 @@ fn open_backups(
     .map_err(failed)
 }
 
-async fn listen(options: &ServiceOptions) -> Result<TcpListener, ServiceError> {
+fn listen(options: &ServiceOptions) -> Result<TcpListener, ServiceError> {
     let taken = |e| ServiceError(format!("cannot listen on {}: {e}; is the port already in use?", options.listen));
-    TcpListener::bind(options.listen).await.map_err(taken)
+    holdfast_base::net::listen(options.listen, crate::limits::LISTEN_BACKLOG).map_err(taken)
 }
 
 /// Who is told what happens.

@@ -64,7 +64,7 @@ config_section! {
 config_section! {
     /// Configurable limits. All other limits are fixed.
     pub struct LimitsConfig in "limits" {
-        /// Maximum concurrent connections; further ones wait to be accepted.
+        /// Maximum concurrent connections, including WebSockets; further ones wait to be accepted.
         connections_max: usize = CONNECTIONS_MAX,
         /// Messages, edits and other changes per second for each user or bot, with bursts of 30 times as many. Above it the
         /// response is 429 `rate_limited`. 0: no limit.

@@ -55,7 +55,7 @@ pub(super) fn shown(view: &(impl View + ?Sized), place: Place) -> Result<Option<
 pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendMessage) -> Ruled<Reply> {
     let stream = stream(&ctx.changes, ChannelId(command.channel))?;
     // The copy is a post in the channel. A resend is answered whatever has changed since.
-    if rings.ring(&ctx.changes, UserId(ctx.actor.user))?.find(&command.client_id).is_none() {
+    if rings.ring(&ctx.changes, UserId(ctx.actor.user))?.find(&ctx.changes, &command.client_id)?.is_none() {
         ctx.acting_seat(&stream.channel)?.write()?;
     }
     if stream.thread.is_none() {

@@ -136,7 +136,7 @@ fn send(
     let beside = beside(machine, ctx, (item, command))?;
     let mut new_head = (*head(&ctx.changes, id)?).clone();
     let ring = machine.sent.ring(&ctx.changes, sender)?;
-    let remembered = ring.find(&command.client_id).map(|sent| (ChannelId(sent.channel), sent.seq));
+    let remembered = ring.find(&ctx.changes, &command.client_id)?.map(|sent| (ChannelId(sent.channel), sent.seq));
     let between = (item.seq_at_fork, new_head.last_seq);
     let sought = Sought { channel: id, sender, client_id: &command.client_id, between };
     let arrived = machine.arrived.find(&ctx.changes, &sought)?.map(|seq| (id, seq));
@@ -183,7 +183,7 @@ fn send(
         threads::answered(ctx, (id, thread), sender, seq)?;
     }
     if remembered.is_none() {
-        messages::remember(ctx, ring, Origin { sender, client_id, channel: id, seq });
+        messages::remember(ctx, ring, Origin { sender, client_id, channel: id, seq })?;
     }
     Ok(Reply::Sent(Sent { id: MessageId(ctx.id), channel: id, seq, created_ms: ctx.now_ms, duplicate: false }))
 }

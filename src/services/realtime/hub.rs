@@ -32,6 +32,7 @@ use super::outbox::CloseReason;
 use super::ring::Subject;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
+use super::subscribers::{PingWheel, Subscribers};
 use crate::gossip::{self, Gossip, Typing};
 use crate::limits;
 
@@ -48,8 +49,9 @@ pub struct HubStats {
 
 #[derive(Default)]
 struct State {
-    channels: HashMap<ChannelId, Vec<Arc<Session>>>,
+    channels: HashMap<ChannelId, Subscribers>,
     users: HashMap<UserId, Vec<Arc<Session>>>,
+    pings: PingWheel,
     /// The users who are connected to the other nodes of a cluster.
     elsewhere: BTreeSet<UserId>,
     ring: Ring,
@@ -118,8 +120,9 @@ impl Hub {
         }
         session.subscribe_all(channels);
         for channel in channels {
-            state.channels.entry(*channel).or_default().push(session.clone());
+            state.channels.entry(*channel).or_default().insert(session);
         }
+        state.pings.slot(session).insert(session);
         state.notified += usize::from(session.notified);
         if !state.is_online(session.user) {
             state.presence_before.entry(session.user).or_insert(false);
@@ -140,11 +143,12 @@ impl Hub {
     }
 
     /// Disconnects a session.
-    pub(super) fn leave(&self, session: &Arc<Session>, channels: impl IntoIterator<Item = ChannelId>) {
+    pub(super) fn leave(&self, session: &Arc<Session>) {
         let mut state = self.state.lock();
-        for channel in channels {
-            state.unsubscribe(channel, |other| Arc::ptr_eq(other, session));
+        for channel in session.unsubscribe_all() {
+            state.unsubscribe(channel, session);
         }
+        state.pings.slot(session).remove(session);
         state.notified -= usize::from(session.notified);
         let Some(devices) = state.users.get_mut(&session.user) else { return };
         devices.retain(|other| !Arc::ptr_eq(other, session));
@@ -176,7 +180,7 @@ impl Hub {
         if *count > limits::TYPING_PER_SECOND_MAX {
             return false;
         }
-        let others = state.channels.get(&channel).into_iter().flatten().filter(|session| session.user != user);
+        let others = state.subscribers(channel).filter(|session| session.user != user);
         let wakes: Vec<Waker> = others.filter_map(|session| session.outbox.push(bytes.clone())).collect();
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
@@ -207,7 +211,7 @@ impl Hub {
     /// The members of a channel who have a session that gets `notification` events.
     pub(crate) fn notified_members(&self, channel: ChannelId) -> Vec<UserId> {
         let state = self.state.lock();
-        let sessions = state.channels.get(&channel).into_iter().flatten();
+        let sessions = state.subscribers(channel);
         let mut users: Vec<_> = sessions.filter(|session| session.notified).map(|session| session.user).collect();
         drop(state);
         users.sort_unstable();
@@ -310,13 +314,13 @@ impl Hub {
         wakes.into_iter().for_each(Waker::wake);
     }
 
-    /// Pings every session, and closes those that have expired or have been silent for too long. Called every
-    /// [`limits::WS_PING_SECONDS`]; one shared frame, no timer per connection.
+    /// Pings the sessions that are due, each once in [`limits::WS_PING_SECONDS`], and closes those of them that have expired or
+    /// have been silent for too long. Called every second; one shared frame, no timer per connection.
     pub fn tick_pings(&self, now: Instant, now_ms: u64) {
         let mut ping = BytesMut::new();
         websocket_frame::encode_ping(&mut ping, b"");
         let ping = ping.freeze();
-        let sessions: Vec<Arc<Session>> = self.state.lock().users.values().flatten().cloned().collect();
+        let sessions = self.state.lock().pings.due(now);
         for session in sessions {
             if session.silent_seconds(now) >= limits::WS_SILENT_SECONDS_MAX {
                 session.outbox.close(CloseReason::Silent);
@@ -368,14 +372,13 @@ impl Hub {
 /// The frames that a session missed, or `None` when some are gone.
 fn missed(ring: &mut Ring, pos: u64, who: (&Session, &[ChannelId])) -> Option<Vec<Bytes>> {
     let (session, channels) = who;
-    let mine = |audience: &Audience| match audience {
-        Audience::Channel(channel) => channels.binary_search(channel).is_ok(),
-        Audience::User(user) => *user == session.user,
-        Audience::Everyone => !session.is_guest(),
-        Audience::Admins => session.is_admin(),
-        Audience::Node => false,
-    };
-    let frames = ring.after(pos, mine)?;
+    let others = [
+        Some(Audience::User(session.user)),
+        (!session.is_guest()).then_some(Audience::Everyone),
+        session.is_admin().then_some(Audience::Admins),
+    ];
+    let frames =
+        ring.after(pos, channels.iter().copied().map(Audience::Channel).chain(others.into_iter().flatten()))?;
     // More than the session's queue takes would only close it again: a fresh page is the shorter way.
     let bytes: usize = frames.iter().map(|frame| frame.len() + limits::SESSION_FRAME_OVERHEAD_BYTES).sum();
     (bytes <= limits::SESSION_QUEUE_BYTES_MAX / 2).then_some(frames)
@@ -393,8 +396,7 @@ impl State {
     /// Notes whom `@online` means in a message that was written at `at_ms`.
     fn note_online_mention(&mut self, message: &Message, at_ms: u64) {
         let channel = message.heard_in();
-        let sessions = self.channels.get(&channel).into_iter().flatten();
-        let mut users: Vec<UserId> = sessions.map(|session| session.user).collect();
+        let mut users: Vec<UserId> = self.subscribers(channel).map(|session| session.user).collect();
         if !self.elsewhere.is_empty() && now_ms().saturating_sub(at_ms) < limits::ONLINE_MENTION_AGE_MS_MAX {
             users.extend(&self.elsewhere);
             self.online_mentions.too_wide.push((message.id.0, channel));
@@ -402,9 +404,13 @@ impl State {
         self.online_mentions.note(message.id.0, users);
     }
 
-    fn unsubscribe(&mut self, channel: ChannelId, matches: impl Fn(&Arc<Session>) -> bool) {
+    fn subscribers(&self, channel: ChannelId) -> impl Iterator<Item = &Arc<Session>> {
+        self.channels.get(&channel).into_iter().flat_map(Subscribers::iter)
+    }
+
+    fn unsubscribe(&mut self, channel: ChannelId, session: &Session) {
         if let Some(sessions) = self.channels.get_mut(&channel) {
-            sessions.retain(|session| !matches(session));
+            sessions.remove(session);
             if sessions.is_empty() {
                 self.channels.remove(&channel);
             }
@@ -419,7 +425,7 @@ impl State {
             wakes.extend(session.outbox.push(frame.clone()));
         };
         match audience {
-            Audience::Channel(channel) => self.channels.get(&channel).into_iter().flatten().for_each(&mut push),
+            Audience::Channel(channel) => self.subscribers(channel).for_each(&mut push),
             Audience::User(user) => self.users.get(&user).into_iter().flatten().for_each(&mut push),
             Audience::Everyone => self.users.values().flatten().filter(|s| !s.is_guest()).for_each(&mut push),
             Audience::Admins => self.users.values().flatten().filter(|s| s.is_admin()).for_each(&mut push),
@@ -463,7 +469,7 @@ impl State {
     /// Tells the others in a small channel how far somebody has read. Not durable, not kept.
     fn tell_read(&self, event: &Event, wakes: &mut Vec<Waker>) {
         let Event::Read { channel_id, user_id, read_seq } = *event else { return };
-        let sessions = self.channels.get(&channel_id).map_or(&[][..], |sessions| &sessions[..]);
+        let Some(sessions) = self.channels.get(&channel_id) else { return };
         if self.read_marks_hidden || sessions.len() > limits::READ_BY_TOLD_SESSIONS_MAX {
             return;
         }
@@ -487,14 +493,14 @@ impl State {
                 let sessions = self.users.get(&member.user_id).cloned().unwrap_or_default();
                 for session in sessions {
                     if session.subscribe(*channel_id) {
-                        self.channels.entry(*channel_id).or_default().push(session);
+                        self.channels.entry(*channel_id).or_default().insert(&session);
                     }
                 }
             }
             Event::MemberRemoved { channel_id, user_id } => {
                 self.moves += 1;
-                self.unsubscribe(*channel_id, |session| session.user == *user_id);
-                for session in self.users.get(user_id).into_iter().flatten() {
+                for session in self.users.get(user_id).cloned().unwrap_or_default() {
+                    self.unsubscribe(*channel_id, &session);
                     session.unsubscribe(*channel_id);
                 }
             }

@@ -14,6 +14,7 @@ mod read_marks;
 mod ring;
 mod session;
 mod socket;
+mod subscribers;
 pub mod takeover;
 
 pub(crate) use changes::Change;

@@ -126,9 +126,15 @@ impl Kept {
 /// The ring.
 ///
 /// - It holds *every* event with a position above `complete_from`, in order.
+/// - Events are numbered consecutively, and those of one audience are linked, so a resume visits only its own.
 #[derive(Default)]
 pub(super) struct Ring {
-    kept: VecDeque<Kept>,
+    /// Each event, with the number of the previous one of its audience.
+    kept: VecDeque<(Kept, Option<usize>)>,
+    /// The number of the oldest event.
+    first: usize,
+    /// The number of each audience's newest event.
+    newest: HashMap<Audience, usize>,
     bytes: usize,
     complete_from: u64,
     deletions: Deletions,
@@ -149,24 +155,41 @@ impl Ring {
 
     pub(super) fn push(&mut self, kept: Kept) {
         self.bytes += kept.bytes();
-        self.kept.push_back(kept);
+        let previous = self.newest.insert(kept.audience, self.first + self.kept.len());
+        self.kept.push_back((kept, previous));
         while self.bytes > limits::EVENT_RING_BYTES_MAX {
-            let Some(oldest) = self.kept.pop_front() else { break };
+            let Some((oldest, _)) = self.kept.pop_front() else { break };
+            if self.newest.get(&oldest.audience) == Some(&self.first) {
+                self.newest.remove(&oldest.audience);
+            }
+            self.first += 1;
             self.bytes -= oldest.bytes();
             self.complete_from = oldest.pos;
             self.deletions.forget_until(oldest.pos);
         }
     }
 
-    /// The frames of the events after `pos` that are for `mine`, or `None` when some events are gone. What becomes a frame
-    /// stays one: after a failover many ask for the same.
-    pub(super) fn after(&mut self, pos: u64, mine: impl Fn(&Audience) -> bool) -> Option<Vec<Bytes>> {
+    /// The indexes in `kept` of an audience's events after `pos`, newest first.
+    fn indexes(&self, audience: Audience, pos: u64) -> impl Iterator<Item = usize> {
+        let mut next = self.newest.get(&audience).copied();
+        std::iter::from_fn(move || {
+            let index = next?.checked_sub(self.first)?;
+            next = self.kept.get(index).filter(|(kept, _)| kept.pos > pos)?.1;
+            Some(index)
+        })
+    }
+
+    /// The frames of the events after `pos` for these distinct audiences, or `None` when some events are gone. What becomes a
+    /// frame stays one: after a failover many ask for the same.
+    pub(super) fn after(&mut self, pos: u64, audiences: impl IntoIterator<Item = Audience>) -> Option<Vec<Bytes>> {
         if pos < self.complete_from {
             return None;
         }
-        let start = self.kept.partition_point(|kept| kept.pos <= pos);
-        let mut frames = Vec::new();
-        for kept in self.kept.range_mut(start..).filter(|kept| mine(&kept.audience)) {
+        let mut indexes: Vec<usize> = audiences.into_iter().flat_map(|audience| self.indexes(audience, pos)).collect();
+        indexes.sort_unstable();
+        let mut frames = Vec::with_capacity(indexes.len());
+        for index in indexes {
+            let (kept, _) = self.kept.get_mut(index)?;
             let frame = match &kept.content {
                 Content::Frame(frame) => frame.clone(),
                 Content::Message(message) => {
@@ -217,13 +240,32 @@ mod tests {
         for pos in [11, 12, 12, 15] {
             ring.push(kept(pos, 10));
         }
-        let after =
-            |ring: &mut Ring, pos| ring.after(pos, |_| true).map(|kept| kept.iter().map(|k| k[0]).collect::<Vec<_>>());
+        let after = |ring: &mut Ring, pos| {
+            ring.after(pos, [Audience::Everyone]).map(|kept| kept.iter().map(|k| k[0]).collect::<Vec<_>>())
+        };
         assert_eq!(after(&mut ring, 9), None);
         assert_eq!(after(&mut ring, 10), Some(vec![11, 12, 12, 15]));
         assert_eq!(after(&mut ring, 12), Some(vec![15]));
         assert_eq!(after(&mut ring, 99), Some(vec![]));
-        assert_eq!(ring.after(10, |_| false), Some(vec![]), "nothing that is for others");
+        assert_eq!(ring.after(10, [Audience::Admins]), Some(vec![]), "nothing that is for others");
+    }
+
+    #[test]
+    fn the_links_of_audiences_give_what_a_scan_gives_while_events_are_evicted() {
+        let audience = |number: u64| Audience::Channel(ChannelId(number));
+        let mut ring = Ring::new(0);
+        for pos in 1..=200 {
+            // Channel 99 has only the first event. The others recur at irregular distances.
+            let channel = if pos == 1 { 99 } else { pos * pos % 11 };
+            ring.push(Kept { audience: audience(channel), ..kept(pos, limits::EVENT_RING_BYTES_MAX / 20) });
+            let mine = [audience(4), audience(99), audience(1), audience(0)];
+            for since in ring.complete_from..=pos {
+                let scan = ring.kept.iter().filter(|(kept, _)| kept.pos > since && mine.contains(&kept.audience));
+                let expected: Vec<u8> = scan.map(|(kept, _)| kept.pos as u8).collect();
+                assert_eq!(ring.after(since, mine).unwrap().iter().map(|frame| frame[0]).collect::<Vec<_>>(), expected);
+            }
+        }
+        assert!(!ring.newest.contains_key(&audience(99)));
     }
 
     #[test]
@@ -234,8 +276,8 @@ mod tests {
             ring.push(kept(pos, size));
         }
         assert!(ring.bytes <= limits::EVENT_RING_BYTES_MAX);
-        assert!(ring.after(1, |_| true).is_none());
-        assert_eq!(ring.after(5, |_| true).unwrap()[0][0], 6);
+        assert!(ring.after(1, [Audience::Everyone]).is_none());
+        assert_eq!(ring.after(5, [Audience::Everyone]).unwrap()[0][0], 6);
     }
 
     #[test]
@@ -245,7 +287,7 @@ mod tests {
         ring.push(kept(2, 10));
         ring.push(unheard(3, "third"));
         let before = ring.bytes;
-        let frames = ring.after(0, |audience| *audience == Audience::Channel(ChannelId(7))).unwrap();
+        let frames = ring.after(0, [Audience::Channel(ChannelId(7))]).unwrap();
         let [Event::MessageCreated { message }, _] = [1, 3].map(|pos| match unheard(pos, "first").content {
             Content::Message(kept) => kept.0,
             Content::Frame(_) => unreachable!(),
@@ -253,9 +295,9 @@ mod tests {
             unreachable!()
         };
         assert_eq!(frames[0], encode_event(&Event::MessageCreated { message }, 1));
-        assert_eq!(frames, ring.after(0, |audience| *audience == Audience::Channel(ChannelId(7))).unwrap());
+        assert_eq!(frames, ring.after(0, [Audience::Channel(ChannelId(7))]).unwrap());
         assert_ne!(ring.bytes, before);
-        assert_eq!(ring.bytes, ring.kept.iter().map(Kept::bytes).sum::<usize>());
+        assert_eq!(ring.bytes, ring.kept.iter().map(|(kept, _)| kept.bytes()).sum::<usize>());
     }
 
     #[test]
@@ -264,6 +306,6 @@ mod tests {
         let text = "x".repeat(limits::EVENT_RING_BYTES_MAX / 4);
         (1..=8).for_each(|pos| ring.push(unheard(pos, &text)));
         assert!(ring.bytes <= limits::EVENT_RING_BYTES_MAX);
-        assert!(ring.after(1, |_| true).is_none());
+        assert!(ring.after(1, [Audience::Everyone]).is_none());
     }
 }

@@ -69,6 +69,8 @@ pub struct Arrival {
 
 /// The part of a session that the hub and the node's threads see.
 pub(super) struct Session {
+    /// Unique in this process.
+    pub(super) number: u64,
     /// Of a bot with a token: the admin who issued it.
     pub(super) sponsor: Option<UserId>,
     /// The user's share of the server.
@@ -95,7 +97,9 @@ pub(super) struct Session {
 
 impl Session {
     fn new(identity: &Identity, arrival: &Arrival, (share, sponsor): (Arc<Share>, Option<UserId>)) -> Self {
+        static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);
         Self {
+            number: NEXT_NUMBER.fetch_add(1, Ordering::Relaxed),
             share,
             sponsor,
             user: UserId(identity.user.id),
@@ -134,6 +138,11 @@ impl Session {
     /// Notes the first channels, in order.
     pub(super) fn subscribe_all(&self, channels: &[ChannelId]) {
         channels.clone_into(&mut self.channels.lock());
+    }
+
+    /// Forgets all channels, and returns them.
+    pub(super) fn unsubscribe_all(&self) -> Vec<ChannelId> {
+        std::mem::take(&mut *self.channels.lock())
     }
 
     /// Notes a channel; false when it was known.
@@ -184,8 +193,7 @@ pub async fn serve<S: AsyncRead + AsyncWrite + Unpin>(context: SessionContext, s
     match greeted {
         Ok(session) => {
             let reason = converse(&context, &mut socket, &session).await;
-            let channels = std::mem::take(&mut *session.channels.lock());
-            context.hub.leave(&session, channels);
+            context.hub.leave(&session);
             socket.close(reason).await;
         }
         Err(reason) => socket.close(reason).await,

@@ -6,9 +6,12 @@
 //! - Edits and deletions name the version they are based on.
 
 pub(crate) mod commands;
+mod sent;
 
-use std::collections::HashMap;
 use std::sync::Arc;
+
+pub use sent::{SentRing, SentRings};
+pub(crate) use sent::{client_number, remember};
 
 use super::{
     Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, marks, slow_mode, threads, transcripts,
@@ -24,85 +27,6 @@ use crate::limits;
 use crate::refusal::{Current, Refusal, RefusalCode};
 use crate::rows::{self, Value};
 use crate::view::{Direction, View, ViewExt};
-
-/// The latest sends of the senders that were active lately: a cache of the `Sent` rows, so that a send need not scan
-/// them. Deriving it again gives the same, so it may be dropped at any time.
-#[derive(Default)]
-pub struct SentRings {
-    rings: HashMap<UserId, SentRing>,
-}
-
-/// One sender's ring.
-#[derive(Default)]
-pub struct SentRing {
-    /// How many messages the sender has sent.
-    count: u64,
-    /// Client ids by slot.
-    client_ids: Vec<u128>,
-    /// Their tags by slot: what a search looks at first.
-    tags: Vec<u32>,
-    /// The rows by slot.
-    rows: Vec<Option<Arc<rows::Sent>>>,
-}
-
-impl SentRing {
-    fn load(view: &dyn View, user: UserId) -> Ruled<Self> {
-        let slots = usize::from(limits::SENT_RING);
-        let mut ring = Self { count: 0, client_ids: vec![0; slots], tags: vec![0; slots], rows: vec![None; slots] };
-        let range = Key::Sent(user, 0)..=Key::Sent(user, limits::SENT_RING - 1);
-        for (key, row) in view.rows::<rows::Sent>(range, Direction::Up, slots)? {
-            if let Key::Sent(_, slot) = key {
-                ring.count = ring.count.max(row.number);
-                ring.set(slot, row);
-            }
-        }
-        Ok(ring)
-    }
-
-    fn set(&mut self, slot: u16, row: Arc<rows::Sent>) {
-        let at = usize::from(slot);
-        let places = (self.client_ids.get_mut(at), self.tags.get_mut(at), self.rows.get_mut(at));
-        if let (Some(id), Some(tag), Some(place)) = places {
-            *id = client_number(&row.client_id);
-            *tag = client_tag(*id);
-            *place = Some(row);
-        }
-    }
-
-    pub(crate) fn find(&self, client_id: &[u8]) -> Option<&Arc<rows::Sent>> {
-        /// Tags compared at once, without a branch for each: a send is nearly always a new one, so all are looked at.
-        const AT_ONCE: usize = 32;
-        let wanted = client_number(client_id);
-        let tag = client_tag(wanted);
-        let maybe = self.tags.chunks(AT_ONCE).zip(self.client_ids.chunks(AT_ONCE)).zip(self.rows.chunks(AT_ONCE));
-        let maybe = maybe.filter(|((tags, _), _)| tags.iter().fold(false, |found, other| found | (*other == tag)));
-        let mut found = maybe.flat_map(|((_, ids), rows)| ids.iter().zip(rows)).filter(|(id, _)| **id == wanted);
-        found.next()?.1.as_ref()
-    }
-}
-
-/// A few bits of a client id in which most differ.
-const fn client_tag(id: u128) -> u32 {
-    let half = id as u64 ^ (id >> 64) as u64;
-    half as u32 ^ (half >> 32) as u32
-}
-
-/// A client id as a number; one of the wrong length is 0, which no valid one is.
-pub(crate) fn client_number(bytes: &[u8]) -> u128 {
-    bytes.try_into().map_or(0, u128::from_be_bytes)
-}
-
-impl SentRings {
-    pub(crate) fn ring(&mut self, view: &dyn View, user: UserId) -> Ruled<&mut SentRing> {
-        if !self.rings.contains_key(&user) {
-            if self.rings.len() >= limits::SENT_RINGS_CACHED {
-                self.rings.clear();
-            }
-            self.rings.insert(user, SentRing::load(view, user)?);
-        }
-        self.rings.get_mut(&user).ok_or_else(|| RefusalCode::InvalidCommand.into())
-    }
-}
 
 /// Whether this is a resend of one of the sender's latest messages.
 ///
@@ -189,7 +113,7 @@ pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendM
 
 /// The reply to a resend; `None`: the client id is new.
 pub(super) fn resent(ctx: &Context<'_>, ring: &SentRing, client_id: &[u8]) -> Ruled<Option<Reply>> {
-    let Some(sent) = ring.find(client_id) else { return Ok(None) };
+    let Some(sent) = ring.find(&ctx.changes, client_id)? else { return Ok(None) };
     let found = Key::Message(ChannelId(sent.channel), sent.seq);
     let message = ctx.changes.row::<rows::Message>(found)?.ok_or(RefusalCode::MessageNotFound)?;
     Ok(Some(Reply::Sent(Sent {
@@ -250,7 +174,7 @@ pub(super) fn post(ctx: &mut Context<'_>, ring: &mut SentRing, checked: Checked<
     if let Some(thread) = &stream.thread {
         threads::answered(ctx, (id, thread), sender, seq)?;
     }
-    remember(ctx, ring, Origin { sender, client_id, channel: id, seq });
+    remember(ctx, ring, Origin { sender, client_id, channel: id, seq })?;
     ctx.events.push(Event::MessageCreated { message: view });
     Ok(Reply::Sent(Sent { id: MessageId(ctx.id), channel: id, seq, created_ms: ctx.now_ms, duplicate: false }))
 }
@@ -261,21 +185,6 @@ pub struct Origin {
     pub(crate) client_id: bytes::Bytes,
     pub(crate) channel: ChannelId,
     pub(crate) seq: u64,
-}
-
-/// Notes a send in its sender's ring. Nothing may be refused after it: the cache would know of a send that the state has not.
-pub(crate) fn remember(ctx: &mut Context<'_>, ring: &mut SentRing, origin: Origin) {
-    ring.count += 1;
-    let slot = (ring.count % u64::from(limits::SENT_RING)) as u16;
-    let row = Arc::new(rows::Sent {
-        number: ring.count,
-        client_id: origin.client_id,
-        channel: origin.channel.0,
-        seq: origin.seq,
-    });
-    let before = ring.rows.get(usize::from(slot)).cloned().flatten().map(Value::Sent);
-    ring.set(slot, row.clone());
-    ctx.changes.replace(Key::Sent(origin.sender, slot), before, Value::Sent(row));
 }
 
 /// The message to change and the actor's place before its channel, when the actor may change messages there and named its

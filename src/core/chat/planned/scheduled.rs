@@ -136,7 +136,7 @@ pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendP
     let (user, plan) = (UserId(ctx.actor.user), command.plan);
     let message = SendMessage { channel: command.channel, client_id: client_id(plan), ..SendMessage::default() };
     let Some(row) = ctx.changes.row::<rows::Planned>(Key::Planned(user, plan))? else {
-        if rings.ring(&ctx.changes, user)?.find(&message.client_id).is_none() {
+        if rings.ring(&ctx.changes, user)?.find(&ctx.changes, &message.client_id)?.is_none() {
             return Err(RefusalCode::PlanNotFound.into());
         }
         return messages::send(ctx, rings, &message);

@@ -1,0 +1,105 @@
+//! Sets of sessions. Joining and leaving take logarithmic time, because both happen under the hub's lock.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::session::Session;
+use crate::limits::WS_PING_SECONDS;
+
+/// The sessions of a set that are kept in a vector.
+const FEW: usize = 32;
+
+/// A set of sessions. Most sets are small, and a tree node would take several times the memory of their vector.
+#[derive(Default)]
+pub(super) struct Subscribers {
+    few: Vec<Arc<Session>>,
+    /// The others, by number.
+    more: BTreeMap<u64, Arc<Session>>,
+}
+
+impl Subscribers {
+    /// Adds a session that is not in the set.
+    pub(super) fn insert(&mut self, session: &Arc<Session>) {
+        if self.few.len() < FEW {
+            self.few.push(session.clone());
+        } else {
+            self.more.insert(session.number, session.clone());
+        }
+    }
+
+    pub(super) fn remove(&mut self, session: &Session) {
+        if self.more.remove(&session.number).is_none() {
+            self.few.retain(|other| other.number != session.number);
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.few.len() + self.more.len()
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Arc<Session>> {
+        self.few.iter().chain(self.more.values())
+    }
+}
+
+/// All sessions, spread evenly over the seconds of the ping interval.
+#[derive(Default)]
+pub(super) struct PingWheel {
+    slots: BTreeMap<u64, Subscribers>,
+    clock: WheelClock,
+}
+
+impl PingWheel {
+    /// The slot of a session.
+    pub(super) fn slot(&mut self, session: &Session) -> &mut Subscribers {
+        self.slots.entry(session.number % WS_PING_SECONDS).or_default()
+    }
+
+    /// The sessions whose second has come since the last call.
+    pub(super) fn due(&mut self, now: Instant) -> Vec<Arc<Session>> {
+        let slots = self.clock.advance(now).filter_map(|slot| self.slots.get(&slot));
+        slots.flat_map(Subscribers::iter).cloned().collect()
+    }
+}
+
+#[derive(Default)]
+struct WheelClock {
+    started: Option<Instant>,
+    /// The first second after `started` that was not handled yet.
+    next: u64,
+}
+
+impl WheelClock {
+    /// The slots that are due, each at most once.
+    fn advance(&mut self, now: Instant) -> impl Iterator<Item = u64> + use<> {
+        // Rounded, so that a timer that fires slightly early or late does not skip a tick.
+        let elapsed = now.saturating_duration_since(*self.started.get_or_insert(now)).as_secs_f64().round() as u64;
+        let seconds = self.next..elapsed + 1;
+        self.next = self.next.max(seconds.end);
+        seconds.take(WS_PING_SECONDS as usize).map(|second| second % WS_PING_SECONDS)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn one_slot_is_due_each_second_and_none_is_skipped_after_a_stall() {
+        let (mut clock, start) = (WheelClock::default(), Instant::now());
+        let mut due = |ms| clock.advance(start + Duration::from_millis(ms)).collect::<Vec<_>>();
+        assert_eq!([0, 998, 2_003, 2_100].map(&mut due), [vec![0], vec![1], vec![2], vec![]]);
+        assert_eq!(due(5_000), [3, 4, 5]);
+        let mut after_a_long_stall = due(600_000);
+        after_a_long_stall.sort_unstable();
+        assert_eq!(after_a_long_stall, (0..30).collect::<Vec<_>>());
+        assert_eq!(due(601_000), [1]);
+    }
+}
