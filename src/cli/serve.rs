@@ -216,7 +216,7 @@ fn announce(service: &Service, output: &Output) -> Result<(), CliError> {
     let code = token.as_deref().map(SetupLink::code);
     if let (Some(link), Some(code)) = (&setup, &code) {
         text.push_str(&format!(
-            "\nOpen this link to create your organisation, restore a backup or join a pair:\n\n  {link}\n\n{}{}\n\
+            "\nOpen this link to create your organisation, restore a backup, or join a pair or cluster:\n\n  {link}\n\n{}{}\n\
              `holdfast init --link` prints both again.\n",
             code_hint(url, code),
             other_ways(&urls)
