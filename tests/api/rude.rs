@@ -344,3 +344,24 @@ async fn who_floods_the_server_is_told_to_wait_and_nobody_else_is() {
     until("as told, it goes on after a second", async || ws.try_ask(send_op(&channel, "on")).await.ok()).await;
     server.stop().await;
 }
+
+#[tokio::test]
+async fn websockets_count_against_the_connection_limit_and_further_connections_wait() {
+    let mut server = Server::start(Options::plain().config("[limits]\nconnections_max = 10\n")).await;
+    let mut open = Vec::new();
+    for _ in 0..10 {
+        open.push(upgraded(&server).await);
+    }
+    // More than the 128 that a listener queues by default.
+    let mut waiting = Vec::new();
+    for _ in 0..300 {
+        waiting.push(within("the connection is queued", tcp(&server)).await);
+    }
+    waiting[0].write_all(b"GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n").await.unwrap();
+    let early = tokio::time::timeout(std::time::Duration::from_millis(300), waiting[0].read_u8()).await;
+    assert!(early.is_err(), "the eleventh connection was served");
+    open.pop();
+    assert_eq!(within("it is served", waiting[0].read_u8()).await.unwrap(), b'H');
+    assert!(server.stderr().contains("limits.connections_max is reached"), "{}", server.stderr());
+    server.stop().await;
+}

@@ -87,7 +87,7 @@ fn sixteen(number: u64) -> Bytes {
     Bytes::copy_from_slice(&bytes)
 }
 
-fn new_user(name: String, role: i32) -> NewUser {
+pub(crate) fn new_user(name: String, role: i32) -> NewUser {
     let display_name = name.to_uppercase();
     NewUser { username: name, display_name, role, password_hash: "hash".to_owned(), ..NewUser::default() }
 }

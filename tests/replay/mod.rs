@@ -17,6 +17,7 @@ mod payloads;
 mod properties;
 mod safety;
 mod scheduled;
+mod send_cache;
 mod sign_in;
 
 use std::path::{Path, PathBuf};
