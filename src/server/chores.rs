@@ -77,6 +77,9 @@ async fn every_second(app: AdminState) {
         ticks += 1;
         app.read_marks.flush(&app.node);
         app.hub.tick_presence();
+        if ticks.is_multiple_of(limits::COUNTS_SECONDS) {
+            app.hub.tick_counts();
+        }
         watch_disk(&app);
         app.hub.tick_pings(Instant::now(), now_ms());
         if ticks.is_multiple_of(METRICS_UPKEEP_SECONDS) {

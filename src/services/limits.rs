@@ -127,6 +127,12 @@ pub const ONLINE_MENTION_AGE_MS_MAX: u64 = 60_000;
 
 /// Sessions in a channel that are told at once how far somebody has read: in larger ones whoever wants to know asks.
 pub const READ_BY_TOLD_SESSIONS_MAX: usize = 50;
+/// Sessions in a channel up to which selective ones get every reaction and confirmation. Above it they get the counts.
+pub const COUNTS_LIVE_SESSIONS_MAX: usize = 50;
+/// Seconds between two `message.counts` events for one message.
+pub const COUNTS_SECONDS: u64 = 2;
+/// People that one session can watch.
+pub const WATCHED_PEOPLE_MAX: usize = 500;
 
 // ---- notifications ----
 

@@ -67,6 +67,20 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
     frames
 }
 
+/// What only selective connections get. So many of them make the channel a large one.
+async fn selective(owner: &Person, channel: &str) -> [Value; 2] {
+    let mut pages = Vec::new();
+    for _ in 0..=50 {
+        pages.push(Ws::selective(&owner.api, None).await);
+    }
+    let ws = &mut pages[0];
+    ws.ask(json!({"op": "watch", "user_ids": [owner.id]})).await;
+    owner.api.put(&format!("/channels/{channel}/messages/2/reactions/%F0%9F%91%8D"), json!({})).await.expect(200);
+    let (watched, mut counts) = (ws.event("watched").await, ws.event("message.counts").await);
+    assert_eq!(std::mem::replace(&mut counts["confirmed"], json!(1)), Value::Null);
+    [watched, counts]
+}
+
 /// Following a thread, a pinned reply, and replies to announcements.
 async fn replies(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) -> Vec<Value> {
     let thread = owner.thread(channel, 1).await;
@@ -138,6 +152,7 @@ async fn the_examples_are_what_the_server_sends() {
     frames.push(ws.event("moderation.changed").await);
     let _third = Ws::connect(&third.api).await;
     frames.push(ws.event("presence").await);
+    frames.extend(selective(&owner, &channel).await);
 
     let examples = examples();
     let sent: BTreeSet<&str> = frames.iter().map(|frame| frame["event"].as_str().unwrap()).collect();

@@ -42,6 +42,7 @@ mod rude;
 
 mod scheduled;
 mod search;
+mod selective;
 mod setup_join;
 mod shares;
 mod sidebar;

@@ -44,6 +44,15 @@ impl Ws {
         ws
     }
 
+    /// Connects with `?selective=true`, and says hello.
+    pub(crate) async fn selective(api: &Api, pos: Option<u64>) -> Self {
+        let mut ws = Self::open_at(api.endpoint(), Some(api.token()), "?selective=true").await.unwrap();
+        let hello = ws.ask(json!({"op": "hello", "pos": pos.map(|pos| pos.to_string()).unwrap_or_default()})).await;
+        assert_eq!((&hello["selective"], &hello["resumed"]), (&json!(true), &json!(pos.is_some())));
+        ws.pos = number(&hello["pos"]);
+        ws
+    }
+
     async fn open_at(endpoint: &Endpoint, token: Option<&str>, query: &str) -> Result<Self, String> {
         let stream = endpoint.connect(None).await.map_err(|error| error.to_string())?;
         let mut request = format!("ws://{}/api/v1/ws{query}", endpoint.authority()).into_client_request().unwrap();

@@ -2,7 +2,7 @@
 
 use bytes::{BufMut, Bytes, BytesMut};
 use holdfast_base::websocket_frame;
-use holdfast_core::event::Event;
+use holdfast_core::event::{Event, Status};
 use holdfast_core::ids::{ChannelId, UserId};
 use serde::Serialize;
 use utoipa::openapi::schema::{OneOfBuilder, Schema};
@@ -81,6 +81,47 @@ pub(super) enum PassingEvent {
         #[schema(value_type = Vec<String>)]
         offline: Vec<UserId>,
     },
+    /// The presence and status of the people that a `watch` request has named.
+    #[serde(rename = "watched")]
+    Watched {
+        /// Each of them once.
+        people: Vec<WatchedPerson>,
+    },
+    /// The counts of a message in a large channel that have changed. Sent only to a connection that was opened with `?selective=true`.
+    #[serde(rename = "message.counts")]
+    Counts {
+        /// The channel or thread.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// The message.
+        seq: u64,
+        /// The reactions whose count has changed.
+        reactions: Vec<ReactionCount>,
+        /// How many people have confirmed it; null: unchanged.
+        confirmed: Option<u32>,
+    },
+}
+
+/// A person's presence and status.
+#[derive(Serialize, ToSchema)]
+pub(super) struct WatchedPerson {
+    /// The person.
+    #[schema(value_type = String)]
+    pub(super) user_id: UserId,
+    /// Whether the person is connected.
+    pub(super) online: bool,
+    /// Absent: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) status: Option<Status>,
+}
+
+/// How many people have reacted with an emoji.
+#[derive(Serialize, ToSchema)]
+pub(super) struct ReactionCount {
+    /// The emoji.
+    pub(super) emoji: String,
+    /// 0: nobody any more.
+    pub(super) count: u32,
 }
 
 /// The description of all that a WebSocket carries beside answers.

@@ -14,7 +14,7 @@ use bytes::{Bytes, BytesMut};
 use holdfast_base::clock::now_ms;
 use holdfast_base::websocket_frame;
 use holdfast_core::chat::factors;
-use holdfast_core::event::{Audience, ChatRules, Event, Message};
+use holdfast_core::event::{Audience, ChatRules, Event, Message, Status};
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
@@ -25,7 +25,8 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::changes::{Change, Changes};
-use super::events::{DurableEvent, PassingEvent, encode, encode_event, write_json};
+use super::counts::PendingCounts;
+use super::events::{DurableEvent, PassingEvent, WatchedPerson, encode, encode_event, write_json};
 use super::notification::Notification;
 use super::online::OnlineMentions;
 use super::outbox::CloseReason;
@@ -33,6 +34,7 @@ use super::ring::Subject;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
 use super::subscribers::{PingWheel, Subscribers};
+use super::watch::Watchers;
 use crate::gossip::{self, Gossip, Typing};
 use crate::limits;
 
@@ -52,6 +54,10 @@ struct State {
     channels: HashMap<ChannelId, Subscribers>,
     users: HashMap<UserId, Vec<Arc<Session>>>,
     pings: PingWheel,
+    watchers: Watchers,
+    /// How often a status has changed.
+    status_changes: u64,
+    counts: PendingCounts,
     /// The users who are connected to the other nodes of a cluster.
     elsewhere: BTreeSet<UserId>,
     ring: Ring,
@@ -123,6 +129,7 @@ impl Hub {
             state.channels.entry(*channel).or_default().insert(session);
         }
         state.pings.slot(session).insert(session);
+        state.watchers.join(session);
         state.notified += usize::from(session.notified);
         if !state.is_online(session.user) {
             state.presence_before.entry(session.user).or_insert(false);
@@ -149,6 +156,7 @@ impl Hub {
             state.unsubscribe(channel, session);
         }
         state.pings.slot(session).remove(session);
+        state.watchers.leave(session);
         state.notified -= usize::from(session.notified);
         let Some(devices) = state.users.get_mut(&session.user) else { return };
         devices.retain(|other| !Arc::ptr_eq(other, session));
@@ -156,6 +164,44 @@ impl Hub {
             state.users.remove(&session.user);
             state.presence_before.entry(session.user).or_insert(true);
         }
+    }
+
+    /// Has a selective session hear of these distinct people from now on, and sends it their presence and status.
+    pub(super) fn watch(
+        &self,
+        session: &Arc<Session>,
+        people: &[UserId],
+        status_of: impl Fn(UserId) -> Result<Option<Status>, ViewError>,
+    ) -> Result<(), ViewError> {
+        let people = if session.is_guest() { &[] } else { people };
+        let read = || people.iter().map(|person| status_of(*person)).collect::<Result<Vec<_>, _>>();
+        let changes = self.state.lock().status_changes;
+        let statuses = read()?;
+        let mut state = self.state.lock();
+        // What was read must not be older than an event that the session has already got.
+        let statuses = if state.status_changes == changes { statuses } else { read()? };
+        state.watchers.watch(session, people);
+        let described = people.iter().zip(statuses).map(|(user, status)| {
+            // As of the last tick, because the next one tells only what differs from that.
+            let online = state.presence_before.get(user).copied().unwrap_or_else(|| state.is_online(*user));
+            WatchedPerson { user_id: *user, online, status }
+        });
+        // The connection's own task asks, so nobody needs to be woken.
+        drop(session.outbox.push(encode(&PassingEvent::Watched { people: described.collect() })));
+        Ok(())
+    }
+
+    /// Sends selective sessions the counts that were held back. Called every [`limits::COUNTS_SECONDS`].
+    pub fn tick_counts(&self) {
+        let (mut state, mut wakes) = (self.state.lock(), Vec::new());
+        for (channel, frame) in state.counts.take() {
+            wakes.extend(state.selective(channel, true).filter_map(|session| session.outbox.push(frame.clone())));
+            // A client that is away may have passed the position of the events that it was spared.
+            let (pos, audience) = (state.pos + 1, Audience::Channel(channel));
+            state.ring.push(Kept { pos, audience, content: Content::Counts(frame), subject: None });
+        }
+        drop(state);
+        wakes.into_iter().for_each(Waker::wake);
     }
 
     /// The log position up to which everything was published.
@@ -296,20 +342,12 @@ impl Hub {
         let mut state = self.state.lock();
         state.typed.clear();
         let before = std::mem::take(&mut state.presence_before);
-        let (mut online, mut offline) = (Vec::new(), Vec::new());
-        for (user, was_online) in before {
-            match (was_online, state.is_online(user)) {
-                (false, true) => online.push(user),
-                (true, false) => offline.push(user),
-                _ => {}
-            }
-        }
-        if online.is_empty() && offline.is_empty() {
+        let changed = before.into_iter().filter(|(user, was_online)| *was_online != state.is_online(*user));
+        let changes: Vec<(UserId, bool)> = changed.map(|(user, was_online)| (user, !was_online)).collect();
+        if changes.is_empty() {
             return;
         }
-        let bytes = encode(&PassingEvent::Presence { online, offline });
-        let insiders = state.users.values().flatten().filter(|session| !session.is_guest());
-        let wakes: Vec<Waker> = insiders.filter_map(|session| session.outbox.push(bytes.clone())).collect();
+        let wakes = state.watchers.tell_presence(&changes);
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
     }
@@ -377,8 +415,8 @@ fn missed(ring: &mut Ring, pos: u64, who: (&Session, &[ChannelId])) -> Option<Ve
         (!session.is_guest()).then_some(Audience::Everyone),
         session.is_admin().then_some(Audience::Admins),
     ];
-    let frames =
-        ring.after(pos, channels.iter().copied().map(Audience::Channel).chain(others.into_iter().flatten()))?;
+    let audiences = channels.iter().copied().map(Audience::Channel).chain(others.into_iter().flatten());
+    let frames = ring.after(pos, audiences, session.selective)?;
     // More than the session's queue takes would only close it again: a fresh page is the shorter way.
     let bytes: usize = frames.iter().map(|frame| frame.len() + limits::SESSION_FRAME_OVERHEAD_BYTES).sum();
     (bytes <= limits::SESSION_QUEUE_BYTES_MAX / 2).then_some(frames)
@@ -408,6 +446,10 @@ impl State {
         self.channels.get(&channel).into_iter().flat_map(Subscribers::iter)
     }
 
+    fn selective(&self, channel: ChannelId, wanted: bool) -> impl Iterator<Item = &Arc<Session>> {
+        self.channels.get(&channel).into_iter().flat_map(move |sessions| sessions.selective(wanted))
+    }
+
     fn unsubscribe(&mut self, channel: ChannelId, session: &Session) {
         if let Some(sessions) = self.channels.get_mut(&channel) {
             sessions.remove(session);
@@ -417,14 +459,25 @@ impl State {
         }
     }
 
-    /// Hands a frame to everybody in the audience; returns how many that were.
-    fn deliver(&self, audience: Audience, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
+    /// Hands an event's frame to its audience, as far as that wants it; returns how many sessions that were.
+    fn deliver(&mut self, event: &Event, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
+        if let Event::StatusUpdated { user_id, .. } = event {
+            self.status_changes += 1;
+            return self.watchers.tell_status(*user_id, frame, wakes);
+        }
         let mut count = 0;
         let mut push = |session: &Arc<Session>| {
             count += 1;
             wakes.extend(session.outbox.push(frame.clone()));
         };
-        match audience {
+        let is_large =
+            |channel| self.channels.get(&channel).is_some_and(|it| it.len() > limits::COUNTS_LIVE_SESSIONS_MAX);
+        if let Some((channel, actor)) = self.counts.hold(event, is_large) {
+            let own = self.users.get(&actor).into_iter().flatten().filter(|session| session.selective);
+            self.selective(channel, false).chain(own).for_each(push);
+            return count;
+        }
+        match event.audience() {
             Audience::Channel(channel) => self.subscribers(channel).for_each(&mut push),
             Audience::User(user) => self.users.get(&user).into_iter().flatten().for_each(&mut push),
             Audience::Everyone => self.users.values().flatten().filter(|s| !s.is_guest()).for_each(&mut push),
@@ -558,7 +611,7 @@ impl EventSink for Hub {
             let frame = frame.unwrap_or_else(|| encode_event(event, told_pos(events, at)));
             count += state.deliver_to_guest(event, &frame, wakes);
             // Whoever is removed still learns of it; whoever is added hears of it by `channel.created`.
-            count += state.deliver(event.audience(), &frame, wakes);
+            count += state.deliver(event, &frame, wakes);
             state.tell_read(event, wakes);
             if state.notified > 0
                 && let Some(change) = Change::of(event)

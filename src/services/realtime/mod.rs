@@ -4,6 +4,7 @@
 //! queue holds are references. A session that does not read is closed with `resync` when its queue is full.
 
 mod changes;
+mod counts;
 mod events;
 mod hub;
 mod notification;
@@ -16,6 +17,7 @@ mod session;
 mod socket;
 mod subscribers;
 pub mod takeover;
+mod watch;
 
 pub(crate) use changes::Change;
 pub use events::LiveEvent;

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use bytes::Bytes;
 use holdfast_core::chat::{Reply, Sent};
-use holdfast_core::ids::{ChannelId, MessageId};
+use holdfast_core::ids::{ChannelId, MessageId, UserId};
 use holdfast_store::node::{Answer, ProposeError};
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +12,7 @@ use super::events::{encode, position_text};
 use crate::actions::ApiError;
 use crate::actions::mentions::ChosenMention;
 use crate::actions::messages::client_id;
+use crate::limits::WATCHED_PEOPLE_MAX;
 
 /// The value of `Sec-WebSocket-Accept` for a client's key (RFC 6455, 4.2.2). The protocol asks for SHA-1; nothing rests
 /// on its strength.
@@ -44,6 +45,7 @@ struct Raw<'a> {
     seq: Option<u64>,
     version: Option<u32>,
     mentions: Option<Vec<ChosenMention>>,
+    user_ids: Option<Vec<String>>,
 }
 
 /// What a client asks for.
@@ -61,6 +63,8 @@ pub(super) enum Op {
     Read { channel: ChannelId, seq: u64 },
     /// Tell that one types.
     Typing { channel: ChannelId },
+    /// Hear of the presence and status of these distinct people.
+    Watch { people: Vec<UserId> },
     /// Ask whether the server is there.
     Ping,
 }
@@ -100,6 +104,7 @@ impl Raw<'_> {
             "delete" => &["channel_id", "seq", "version"],
             "read" => &["channel_id", "seq"],
             "typing" => &["channel_id"],
+            "watch" => &["user_ids"],
             "ping" => &[],
             other => return Err(ApiError::invalid_body(format!("unknown op `{}`", other.escape_debug()))),
         };
@@ -133,12 +138,13 @@ impl Raw<'_> {
                 Ok(Op::Read { channel: channel(&self.channel_id)?, seq: self.seq.ok_or_else(|| missing("seq"))? })
             }
             "typing" => Ok(Op::Typing { channel: channel(&self.channel_id)? }),
+            "watch" => Ok(Op::Watch { people: people(&self.user_ids.ok_or_else(|| missing("user_ids"))?)? }),
             _ => Ok(Op::Ping),
         }
     }
 
     /// The names of the optional fields that were given.
-    fn present(&self) -> [Option<&'static str>; 8] {
+    fn present(&self) -> [Option<&'static str>; 9] {
         [
             (!self.token.is_empty()).then_some("token"),
             (!self.pos.is_empty()).then_some("pos"),
@@ -148,6 +154,7 @@ impl Raw<'_> {
             self.seq.is_some().then_some("seq"),
             self.version.is_some().then_some("version"),
             self.mentions.is_some().then_some("mentions"),
+            self.user_ids.is_some().then_some("user_ids"),
         ]
     }
 }
@@ -158,6 +165,14 @@ fn missing(field: &str) -> ApiError {
 
 fn channel(text: &str) -> Result<ChannelId, ApiError> {
     text.parse().map_err(|_| ApiError::invalid_body("channel_id must be an id: a string of decimal digits".to_owned()))
+}
+
+fn people(ids: &[String]) -> Result<Vec<UserId>, ApiError> {
+    let wrong = || ApiError::invalid_body(format!("user_ids must be at most {WATCHED_PEOPLE_MAX} ids"));
+    let mut people: Vec<UserId> = ids.iter().map(|id| id.parse()).collect::<Result<_, _>>().map_err(|_| wrong())?;
+    people.sort_unstable();
+    people.dedup();
+    if people.len() > WATCHED_PEOPLE_MAX { Err(wrong()) } else { Ok(people) }
 }
 
 fn position(text: &str) -> Result<Option<u64>, ApiError> {
@@ -208,12 +223,14 @@ struct SentBody {
 /// The answer to `hello`.
 #[derive(Serialize)]
 pub(super) struct HelloBody<'a> {
-    pub(super) user_id: holdfast_core::ids::UserId,
+    pub(super) user_id: UserId,
     pub(super) session_id: holdfast_core::ids::SessionId,
     #[serde(serialize_with = "position_text")]
     pub(super) pos: u64,
     pub(super) resumed: bool,
     pub(super) addresses: &'a [String],
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) selective: bool,
 }
 
 /// A positive answer as a frame.

@@ -22,13 +22,15 @@ pub(super) enum Content {
     Frame(Bytes),
     /// A message that nobody heard, with the position that its frame tells.
     Message(Box<(Event, u64)>),
+    /// A `message.counts` frame, which only selective sessions get.
+    Counts(Bytes),
 }
 
 impl Content {
     /// The memory it takes, about, in bytes.
     fn bytes(&self) -> usize {
         match self {
-            Self::Frame(frame) => frame.len(),
+            Self::Frame(frame) | Self::Counts(frame) => frame.len(),
             Self::Message(kept) => {
                 let text = match &kept.0 {
                     Event::MessageCreated { message } | Event::MessageUpdated { message } => message.body.len(),
@@ -181,7 +183,12 @@ impl Ring {
 
     /// The frames of the events after `pos` for these distinct audiences, or `None` when some events are gone. What becomes a
     /// frame stays one: after a failover many ask for the same.
-    pub(super) fn after(&mut self, pos: u64, audiences: impl IntoIterator<Item = Audience>) -> Option<Vec<Bytes>> {
+    pub(super) fn after(
+        &mut self,
+        pos: u64,
+        audiences: impl IntoIterator<Item = Audience>,
+        selective: bool,
+    ) -> Option<Vec<Bytes>> {
         if pos < self.complete_from {
             return None;
         }
@@ -191,7 +198,8 @@ impl Ring {
         for index in indexes {
             let (kept, _) = self.kept.get_mut(index)?;
             let frame = match &kept.content {
-                Content::Frame(frame) => frame.clone(),
+                Content::Counts(_) if !selective => continue,
+                Content::Frame(frame) | Content::Counts(frame) => frame.clone(),
                 Content::Message(message) => {
                     let frame = encode_event(&message.0, message.1);
                     let before = kept.bytes();
@@ -241,13 +249,13 @@ mod tests {
             ring.push(kept(pos, 10));
         }
         let after = |ring: &mut Ring, pos| {
-            ring.after(pos, [Audience::Everyone]).map(|kept| kept.iter().map(|k| k[0]).collect::<Vec<_>>())
+            ring.after(pos, [Audience::Everyone], false).map(|kept| kept.iter().map(|k| k[0]).collect::<Vec<_>>())
         };
         assert_eq!(after(&mut ring, 9), None);
         assert_eq!(after(&mut ring, 10), Some(vec![11, 12, 12, 15]));
         assert_eq!(after(&mut ring, 12), Some(vec![15]));
         assert_eq!(after(&mut ring, 99), Some(vec![]));
-        assert_eq!(ring.after(10, [Audience::Admins]), Some(vec![]), "nothing that is for others");
+        assert_eq!(ring.after(10, [Audience::Admins], false), Some(vec![]), "nothing that is for others");
     }
 
     #[test]
@@ -262,7 +270,10 @@ mod tests {
             for since in ring.complete_from..=pos {
                 let scan = ring.kept.iter().filter(|(kept, _)| kept.pos > since && mine.contains(&kept.audience));
                 let expected: Vec<u8> = scan.map(|(kept, _)| kept.pos as u8).collect();
-                assert_eq!(ring.after(since, mine).unwrap().iter().map(|frame| frame[0]).collect::<Vec<_>>(), expected);
+                assert_eq!(
+                    ring.after(since, mine, false).unwrap().iter().map(|frame| frame[0]).collect::<Vec<_>>(),
+                    expected
+                );
             }
         }
         assert!(!ring.newest.contains_key(&audience(99)));
@@ -276,8 +287,8 @@ mod tests {
             ring.push(kept(pos, size));
         }
         assert!(ring.bytes <= limits::EVENT_RING_BYTES_MAX);
-        assert!(ring.after(1, [Audience::Everyone]).is_none());
-        assert_eq!(ring.after(5, [Audience::Everyone]).unwrap()[0][0], 6);
+        assert!(ring.after(1, [Audience::Everyone], false).is_none());
+        assert_eq!(ring.after(5, [Audience::Everyone], false).unwrap()[0][0], 6);
     }
 
     #[test]
@@ -287,15 +298,15 @@ mod tests {
         ring.push(kept(2, 10));
         ring.push(unheard(3, "third"));
         let before = ring.bytes;
-        let frames = ring.after(0, [Audience::Channel(ChannelId(7))]).unwrap();
+        let frames = ring.after(0, [Audience::Channel(ChannelId(7))], false).unwrap();
         let [Event::MessageCreated { message }, _] = [1, 3].map(|pos| match unheard(pos, "first").content {
             Content::Message(kept) => kept.0,
-            Content::Frame(_) => unreachable!(),
+            Content::Frame(_) | Content::Counts(_) => unreachable!(),
         }) else {
             unreachable!()
         };
         assert_eq!(frames[0], encode_event(&Event::MessageCreated { message }, 1));
-        assert_eq!(frames, ring.after(0, [Audience::Channel(ChannelId(7))]).unwrap());
+        assert_eq!(frames, ring.after(0, [Audience::Channel(ChannelId(7))], false).unwrap());
         assert_ne!(ring.bytes, before);
         assert_eq!(ring.bytes, ring.kept.iter().map(|(kept, _)| kept.bytes()).sum::<usize>());
     }
@@ -306,6 +317,6 @@ mod tests {
         let text = "x".repeat(limits::EVENT_RING_BYTES_MAX / 4);
         (1..=8).for_each(|pos| ring.push(unheard(pos, &text)));
         assert!(ring.bytes <= limits::EVENT_RING_BYTES_MAX);
-        assert!(ring.after(1, [Audience::Everyone]).is_none());
+        assert!(ring.after(1, [Audience::Everyone], false).is_none());
     }
 }

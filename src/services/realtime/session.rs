@@ -11,7 +11,9 @@ use holdfast_base::clock::now_ms;
 use holdfast_base::websocket_frame::{self, Incoming};
 use holdfast_core::access;
 use holdfast_core::chat::bots::NEVER_MS;
+use holdfast_core::chat::statuses;
 use holdfast_core::command::Command;
+use holdfast_core::event::Status;
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Role};
@@ -65,6 +67,8 @@ pub struct Arrival {
     pub address: IpAddr,
     /// It asked for `notification` events.
     pub notified: bool,
+    /// It asked for the presence and status of only the people that it watches, and for counts in large channels.
+    pub selective: bool,
 }
 
 /// The part of a session that the hub and the node's threads see.
@@ -80,6 +84,8 @@ pub(super) struct Session {
     address: IpAddr,
     /// Gets `notification` events.
     pub(super) notified: bool,
+    /// See [`Arrival::selective`].
+    pub(super) selective: bool,
     /// When the session ends, in Unix milliseconds.
     pub(super) expires_ms: u64,
     /// Sees only what concerns its channels; follows the user's role.
@@ -106,6 +112,7 @@ impl Session {
             session: SessionId(identity.session.id),
             address: arrival.address,
             notified: arrival.notified,
+            selective: arrival.selective,
             expires_ms: identity.session.expires_ms,
             guest: AtomicBool::new(identity.user.role() == Role::Guest),
             admin: AtomicBool::new(identity.user.role() >= Role::Admin),
@@ -267,8 +274,8 @@ async fn join(context: &SessionContext, session: &Arc<Session>, hello: (&str, Op
         channels = all.map_err(|error| ViewError(error.to_string()))??;
     }
     let greeting = |pos, resumed| {
-        let (user_id, session_id) = (session.user, session.session);
-        protocol::ok(id, HelloBody { user_id, session_id, pos, resumed, addresses: &context.face.nodes() })
+        let (user_id, session_id, selective) = (session.user, session.session, session.selective);
+        protocol::ok(id, HelloBody { user_id, session_id, pos, resumed, addresses: &context.face.nodes(), selective })
     };
     let read_again = || own_channels(context.node.projection(), user, usize::MAX);
     context.hub.join(&Joining {
@@ -379,6 +386,10 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
             }
             say(protocol::ok(&id, Empty {}));
         }
+        Op::Watch { people } => say(match watch(context, session, &people) {
+            Ok(()) => protocol::ok(&id, Empty {}),
+            Err(error) => protocol::error(Some(&id), &error),
+        }),
         Op::Send { channel, client_id, body, mentions } => {
             let text = Text { channel, writer: Some(session.user), body: &body, chosen: &mentions };
             let extras = messages::calling(messages::calls(&context.names, &context.node, text));
@@ -393,6 +404,20 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
             propose(context, session, (id, messages::delete(channel, seq, version)));
         }
     }
+}
+
+fn watch(context: &SessionContext, session: &Arc<Session>, people: &[UserId]) -> Result<(), ApiError> {
+    if !session.selective {
+        return Err(ApiError::invalid_body(
+            "`watch` needs a connection that was opened with ?selective=true".to_owned(),
+        ));
+    }
+    let (view, now) = (context.node.projection(), now_ms());
+    let status_of = |person: UserId| {
+        let row = view.row::<rows::Status>(Key::Status(person))?;
+        Ok(row.filter(|row| !statuses::is_over(row, now)).and_then(|row| Status::of(&row)))
+    };
+    Ok(context.hub.watch(session, people, status_of)?)
 }
 
 /// Proposes a change; the answer comes through the session's queue.

@@ -14,8 +14,8 @@ const FEW: usize = 32;
 #[derive(Default)]
 pub(super) struct Subscribers {
     few: Vec<Arc<Session>>,
-    /// The others, by number.
-    more: BTreeMap<u64, Arc<Session>>,
+    /// The others, by whether they are selective, and by number.
+    more: BTreeMap<(bool, u64), Arc<Session>>,
 }
 
 impl Subscribers {
@@ -24,12 +24,12 @@ impl Subscribers {
         if self.few.len() < FEW {
             self.few.push(session.clone());
         } else {
-            self.more.insert(session.number, session.clone());
+            self.more.insert((session.selective, session.number), session.clone());
         }
     }
 
     pub(super) fn remove(&mut self, session: &Session) {
-        if self.more.remove(&session.number).is_none() {
+        if self.more.remove(&(session.selective, session.number)).is_none() {
             self.few.retain(|other| other.number != session.number);
         }
     }
@@ -44,6 +44,12 @@ impl Subscribers {
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &Arc<Session>> {
         self.few.iter().chain(self.more.values())
+    }
+
+    /// The sessions that are selective, or those that are not, without a scan of the others.
+    pub(super) fn selective(&self, wanted: bool) -> impl Iterator<Item = &Arc<Session>> {
+        let more = self.more.range((wanted, 0)..=(wanted, u64::MAX)).map(|(_, session)| session);
+        self.few.iter().filter(move |session| session.selective == wanted).chain(more)
     }
 }
 

@@ -54,6 +54,9 @@ const EVENTS: &[(&str, Audience)] = &[
     ("moderation.changed", Audience::Deciders),
 ];
 
+/// Events that only a selective connection gets. `api::selective` checks who does.
+const SELECTIVE: [&str; 2] = ["watched", "message.counts"];
+
 /// Events that are not kept, so a resume does not have them.
 const PASSING: [&str; 5] = ["notification", "typing", "read_by", "presence", "command.answered"];
 
@@ -143,7 +146,8 @@ async fn cause_all(world: &World) {
 #[test]
 fn every_event_has_a_row() {
     let described = crate::api::events::described(&serde_json::to_value(holdfast::api::openapi()).unwrap());
-    assert_eq!(EVENTS.iter().map(|(name, _)| (*name).to_owned()).collect::<BTreeSet<_>>(), described);
+    let rows = EVENTS.iter().map(|(name, _)| *name).chain(SELECTIVE);
+    assert_eq!(rows.map(str::to_owned).collect::<BTreeSet<_>>(), described);
 }
 
 #[tokio::test]

@@ -7201,6 +7201,32 @@ export interface components {
          *       },
          *       "quiet": false
          *     }
+         * @example {
+         *       "event": "watched",
+         *       "people": [
+         *         {
+         *           "online": true,
+         *           "status": {
+         *             "emoji": "📅",
+         *             "text": "In a meeting",
+         *             "until_ms": 1764320400000
+         *           },
+         *           "user_id": "1764314100000002048"
+         *         }
+         *       ]
+         *     }
+         * @example {
+         *       "channel_id": "1764316800000001024",
+         *       "confirmed": 840,
+         *       "event": "message.counts",
+         *       "reactions": [
+         *         {
+         *           "count": 212,
+         *           "emoji": "👍"
+         *         }
+         *       ],
+         *       "seq": 2
+         *     }
          */
         LiveEvent: components["schemas"]["DurableEvent"] | components["schemas"]["PassingEvent"];
         /** @description The last reading of the whole log that somebody asked for. */
@@ -9029,6 +9055,28 @@ export interface components {
             offline: string[];
             /** @description Who came. */
             online: string[];
+        } | {
+            /** @enum {string} */
+            event: "watched";
+            /** @description Each of them once. */
+            people: components["schemas"]["WatchedPerson"][];
+        } | {
+            /** @description The channel or thread. */
+            channel_id: string;
+            /**
+             * Format: int32
+             * @description How many people have confirmed it; null: unchanged.
+             */
+            confirmed?: number | null;
+            /** @enum {string} */
+            event: "message.counts";
+            /** @description The reactions whose count has changed. */
+            reactions: components["schemas"]["ReactionCount"][];
+            /**
+             * Format: int64
+             * @description The message.
+             */
+            seq: number;
         };
         /** @description A password chosen by an admin. */
         PasswordBody: {
@@ -9475,6 +9523,16 @@ export interface components {
             emoji: string;
             /** @description Whoever asks is among them. Absent: no. */
             mine?: boolean;
+        };
+        /** @description How many people have reacted with an emoji. */
+        ReactionCount: {
+            /**
+             * Format: int32
+             * @description 0: nobody any more.
+             */
+            count: number;
+            /** @description The emoji. */
+            emoji: string;
         };
         /** @description Somebody who reacted to a message. */
         Reactor: {
@@ -10991,6 +11049,14 @@ export interface components {
             /** @description `en`, `zh-CN` or empty for the organisation's. */
             locale?: string | null;
             role?: null | components["schemas"]["Role"];
+        };
+        /** @description A person's presence and status. */
+        WatchedPerson: {
+            /** @description Whether the person is connected. */
+            online: boolean;
+            status?: null | components["schemas"]["Status"];
+            /** @description The person. */
+            user_id: string;
         };
         /** @description A webhook: what programs post to its address is a message in one channel. */
         Webhook: {

@@ -13,7 +13,7 @@ import { useSubmit } from "../login/fields";
 import { useMarks } from "../marks/load";
 import { usePlanned } from "../planned/load";
 import { ShownHit } from "../search/ShownHit";
-import { useLive, useStore } from "../store/live";
+import { useLive, useOnline, useStore } from "../store/live";
 import { directPeer, isAmongPeople, isEditable, may } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { ErrorNote, Loading } from "../ui/feedback";
@@ -142,7 +142,7 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
   const me = useLive((state) => state.me);
   const direct = entry.channel.kind === "direct";
   const peer = directPeer(entry, me.id);
-  const online = useLive((state) => state.online.has(peer));
+  const online = useOnline(peer);
   const marks = useMarks();
   useMemberCount(entry.channel.id);
   const shown = panel !== undefined && !panel.startsWith("thread-");

@@ -6,7 +6,7 @@ import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { lately, number } from "../i18n/format";
 import { usePeople } from "../people/load";
-import { useLive, useStore } from "../store/live";
+import { useLive, useOnline, useStore } from "../store/live";
 import { callCount, directPeer, isAmongPeople, unreadCount } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { Icon } from "../ui/icons";
@@ -31,7 +31,8 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
   const { t } = useTranslation();
   const meId = useLive((state) => state.me.id);
   const peer = entry.channel.kind === "direct" ? directPeer(entry, meId) : null;
-  const online = useLive((state) => (peer === null ? undefined : state.online.has(peer)));
+  const isOnline = useOnline(peer);
+  const online = peer === null ? undefined : isOnline;
   const calls = useLive((state) => callCount(state, entry));
   const among = isAmongPeople(entry);
   const mentions = among ? 0 : calls;

@@ -8,7 +8,7 @@ import * as calls from "../api/calls";
 import type { ChannelEntry, Member, User } from "../api/types";
 import { useModeration } from "../moderation/load";
 import { useStaff } from "../staff/load";
-import { useLive, useStore } from "../store/live";
+import { useLive, useOnline, useStore } from "../store/live";
 import { putUsers } from "../store/reduce";
 import { may } from "../store/state";
 import { Confirm } from "../ui/Confirm";
@@ -114,7 +114,7 @@ function MemberLine({ entry, member, manage, onRemove, onSuspend }: Props & { me
   const { t } = useTranslation();
   const name = useNames()(member.user_id);
   const me = useLive((state) => state.me);
-  const online = useLive((state) => state.online.has(member.user_id));
+  const online = useOnline(member.user_id);
   const [failure, setFailure] = useState<unknown>(null);
   const own = member.user_id === me.id;
   const moderation = useModeration();

@@ -6,6 +6,7 @@ import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { useLive } from "../store/live";
 import { isAdmin } from "../store/state";
+import { useWatched } from "../store/watched";
 import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import mark from "../ui/mark.svg";
@@ -17,6 +18,8 @@ import { useGo } from "./router";
 
 /** How many channels and people are offered; everybody else is found by the search. */
 const OFFERED = 5;
+/** People among whom those who are online are offered first. */
+const CANDIDATES_MAX = 200;
 
 /** The way back to the list of conversations, where the list is a page of its own. */
 export function BackButton() {
@@ -122,9 +125,11 @@ function Colleagues() {
   const meId = useLive((state) => state.me.id);
   const online = useLive((state) => state.online);
   const users = useLive((state) => state.users);
-  const people = Object.values(users)
-    // A webhook has no account.
-    .filter((user) => user.id !== meId && !user.disabled && user.username !== "")
+  // A webhook has no account.
+  const known = Object.values(users).filter((user) => user.id !== meId && !user.disabled && user.username !== "");
+  const candidates = known.slice(0, CANDIDATES_MAX);
+  useWatched(...candidates.map((user) => user.id));
+  const people = candidates
     .sort((a, b) => Number(online.has(b.id)) - Number(online.has(a.id)) || a.created_ms - b.created_ms)
     .slice(0, OFFERED);
   if (people.length === 0) return null;

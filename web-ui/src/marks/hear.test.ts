@@ -57,3 +57,20 @@ test("an edit keeps what is on the message, a deletion takes it off", () => {
   const deleted = { ...plain, body: "", version: 2, deleted_ms: 6 };
   expect(applyUpdated(timeline, deleted).messages[0]).toEqual(deleted);
 });
+
+test("the counts of a large channel replace those that changed, and keep what is one's own", () => {
+  const reactions = [
+    { emoji: "👍", count: 2, mine: true },
+    { emoji: "🎉", count: 1, mine: false },
+    { emoji: "❤", count: 3, mine: false },
+  ];
+  const held = stateWith({ ...plain, reactions, receipt: { confirmed: 1, mine: true } });
+  const changed = [
+    { emoji: "👍", count: 90 },
+    { emoji: "🎉", count: 0 },
+  ];
+  const after = (confirmed: number | null) =>
+    hear(held, { ...place, event: "message.counts", reactions: changed, confirmed }).timelines["7"]?.messages[0];
+  expect(after(70)?.reactions).toEqual([{ emoji: "👍", count: 90, mine: true }, reactions[2]]);
+  expect([after(70)?.receipt, after(null)?.receipt?.confirmed]).toEqual([{ confirmed: 70, mine: true }, 1]);
+});

@@ -30,6 +30,8 @@ export function hear(state: LiveState, event: LiveEvent): LiveState {
         ...message,
         receipt: { confirmed: event.confirmed, mine: message.receipt?.mine === true || event.user_id === state.me.id },
       }));
+    case "message.counts":
+      return withMessage(state, event, (message) => counted(message, event));
     case "read_by":
       hasRead(event.channel_id, event.user_id, event.read_seq);
       return state;
@@ -55,6 +57,11 @@ export function reacted(
   const next = { emoji: known?.emoji ?? emoji, count, mine: own ? added : known?.mine === true };
   const reactions = known ? held.map((one) => (one === known ? next : one)) : [...held, next];
   return { ...message, reactions: reactions.filter((one) => one.count > 0) };
+}
+
+function counted(message: Message, { reactions, confirmed }: Extract<LiveEvent, { event: "message.counts" }>): Message {
+  const next = reactions.reduce((held, reaction) => reacted(held, { ...reaction, added: false }, false), message);
+  return confirmed == null ? next : { ...next, receipt: { confirmed, mine: message.receipt?.mine === true } };
 }
 
 function withMessage(

@@ -10,7 +10,7 @@ import { useGo } from "../chat/router";
 import { number } from "../i18n/format";
 import { useSubmit } from "../login/fields";
 import { write } from "../search/language";
-import { useLive, useStore } from "../store/live";
+import { useLive, useOnline, useStore } from "../store/live";
 import { putEntry } from "../store/reduce";
 import { ErrorNote, Loading } from "../ui/feedback";
 import * as calls from "./calls";
@@ -35,7 +35,7 @@ export function Card({ id }: { id: string }) {
 
 function Who({ user }: { user: User }) {
   const { t } = useTranslation();
-  const online = useLive((state) => state.online.has(user.id));
+  const online = useOnline(user.id);
   const name = user.display_name || user.username;
   return (
     <div className="pp-who">

@@ -1,5 +1,6 @@
 // What people do just now, as far as one may know. It ends by itself and nobody is told, so the next end is waited for here.
 import type { LiveEvent } from "../realtime/events";
+import { useWatched } from "../store/watched";
 import { shared } from "../ui/shared";
 import { type Status, statuses } from "./calls";
 
@@ -27,11 +28,16 @@ export async function refresh(): Promise<void> {
 }
 
 export function hear(event: LiveEvent): void {
-  if (event.event !== "status.updated") return;
+  const told = event.event === "watched" ? event.people : event.event === "status.updated" ? [event] : [];
   const next = new Map(held.get());
-  next.delete(event.user_id);
-  if (event.status) next.set(event.user_id, event.status);
+  for (const { user_id, status } of told) {
+    if (status) next.set(user_id, status);
+    else next.delete(user_id);
+  }
   take(next);
 }
 
-export const useStatus = (id: string): Status | undefined => held.usePart((all) => all.get(id));
+export function useStatus(id: string): Status | undefined {
+  useWatched(id);
+  return held.usePart((all) => all.get(id));
+}

@@ -48,8 +48,9 @@ class Channel {
 }
 
 let sockets = 0;
+let watched: string[][] = [];
 let newest: Answering;
-let hello: { pos: string; resumed: boolean };
+let hello: { pos: string; resumed: boolean; selective?: boolean };
 
 /** A connection to a server that welcomes everybody and answers every ping. */
 class Answering {
@@ -63,8 +64,10 @@ class Answering {
     queueMicrotask(() => this.onopen?.());
   }
   send(text: string) {
-    const ok = { session_id: "2", ...hello };
-    queueMicrotask(() => this.onmessage?.({ data: JSON.stringify({ id: JSON.parse(text).id, ok }) }));
+    const { id, op, user_ids } = JSON.parse(text);
+    if (op === "watch") watched.push(user_ids);
+    const ok = op === "watch" ? {} : { session_id: "2", ...hello };
+    queueMicrotask(() => this.onmessage?.({ data: JSON.stringify({ id, ok }) }));
   }
   close() {}
 }
@@ -88,7 +91,7 @@ const tab = (more: Partial<HubOptions> = {}): Channel => {
 
 beforeEach(() => {
   vi.useFakeTimers();
-  [sockets, Channel.all] = [0, []];
+  [sockets, Channel.all, watched] = [0, [], []];
   hello = { pos: "1", resumed: true };
   vi.stubGlobal("BroadcastChannel", Channel);
   vi.stubGlobal("WebSocket", Answering);
@@ -149,4 +152,23 @@ test("every tab takes events again after the log went back", async () => {
   await vi.advanceTimersByTimeAsync(0);
   emit("41");
   expect(heard).toMatchObject([{ pos: "41" }, { pos: "41" }]);
+});
+
+test("the people of every tab are watched on each new connection, unless the server is too old for that", async () => {
+  hello.selective = true;
+  for (const id of ["7", "8", "9"]) {
+    tab();
+    hubs.at(-1)?.watch([id]);
+  }
+  await vi.advanceTimersByTimeAsync(0);
+  expect(watched.splice(0).sort()).toEqual([["7"], ["8"], ["9"]]);
+  hubs[1]?.watch(["8", "5"]);
+  expect(watched.splice(0)).toEqual([["8", "5"]]);
+  hubs[0]?.stop();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(watched.splice(0).sort()).toEqual([["8", "5"], ["9"]]);
+  hello.selective = false;
+  hubs[1]?.stop();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([sockets, watched]).toEqual([3, []]);
 });

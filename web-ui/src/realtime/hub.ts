@@ -31,6 +31,8 @@ type TabMessage =
   | { type: "event"; prev: string; event: LiveEvent }
   | { type: "status"; status: LinkStatus; retryAtMs: number | null; pos: string }
   | { type: "resync"; pos: string }
+  | { type: "hello" }
+  | { type: "watch"; ids: readonly string[] }
   | { type: "who" }
   | { type: "retry" }
   | { type: "over" };
@@ -49,6 +51,7 @@ export class Hub {
   private stopped = false;
   private name = "";
   private pos: string;
+  private watched: readonly string[] = [];
 
   constructor(private readonly options: HubOptions) {
     this.pos = options.startPos;
@@ -143,12 +146,21 @@ export class Hub {
     else this.tell({ type: "retry" });
   }
 
+  /** Asks for the presence and status of these people, now and on every new connection. */
+  watch(ids: readonly string[]): void {
+    this.watched = ids;
+    if (this.socket) this.socket.watch(ids);
+    else this.tell({ type: "watch", ids });
+  }
+
   private lead(): void {
     this.socket = new LiveSocket({
       token: this.options.token,
       pos: () => this.pos,
       onEvent: (event) => this.leadEvent(event),
       onHello: ({ pos, resumed }) => {
+        this.tell({ type: "hello" });
+        this.watch(this.watched);
         if (resumed) return;
         this.tell({ type: "resync", pos });
         this.restartAt(pos);
@@ -169,7 +181,7 @@ export class Hub {
 
   private hear(message: TabMessage): void {
     if (this.stopped) return;
-    if (message.type !== "who" && message.type !== "retry") this.asked = 0;
+    if (message.type !== "who" && message.type !== "retry" && message.type !== "watch") this.asked = 0;
     switch (message.type) {
       case "event":
         if (eventPos(message.event) !== null && comparePos(message.prev, this.pos) > 0) this.resync();
@@ -185,6 +197,12 @@ export class Hub {
         return;
       case "resync":
         this.restartAt(message.pos);
+        return;
+      case "hello":
+        this.watch(this.watched);
+        return;
+      case "watch":
+        this.socket?.watch(message.ids);
         return;
       case "who":
         if (this.socket) this.tellStatus();

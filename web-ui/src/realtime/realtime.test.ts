@@ -163,7 +163,10 @@ describe("the socket", () => {
     test("goes to the other node with the same token and position", async () => {
       last().onclose?.({ code: 1006 });
       await vi.advanceTimersByTimeAsync(500);
-      expect([last().url, here()]).toEqual([`${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true`, other]);
+      expect([last().url, here()]).toEqual([
+        `${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true&selective=true`,
+        other,
+      ]);
       welcome(true);
       expect(last().sent[0]).toMatchObject({ op: "hello", token: "hf_t", pos: "12" });
       expect([statuses.at(-1), TestSocket.all.length, over]).toEqual(["online", 2, 0]);
@@ -178,7 +181,10 @@ describe("the socket", () => {
       asked = [];
       last().says({ id: "1", error: { code: "not_active", active: other, addresses: [own, other] } });
       await vi.advanceTimersByTimeAsync(200);
-      expect([asked, last().url]).toEqual([[other], `${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true`]);
+      expect([asked, last().url]).toEqual([
+        [other],
+        `${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true&selective=true`,
+      ]);
     });
 
     test("looks until one is active, and says that it waits", async () => {
@@ -201,7 +207,10 @@ describe("the socket", () => {
     test("follows when a request found the other node first", async () => {
       settle(other);
       await vi.advanceTimersByTimeAsync(200);
-      expect([last().url, asked]).toEqual([`${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true`, []]);
+      expect([last().url, asked]).toEqual([
+        `${other.replace(/^http/, "ws")}/api/v1/ws?notifications=true&selective=true`,
+        [],
+      ]);
     });
 
     test("follows a voluntary move without a gap or a change of status", () => {

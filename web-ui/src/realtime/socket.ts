@@ -38,7 +38,7 @@ const PAIR_QUICK_TRIES = 2;
 const SEARCH_MS = 10 * 60_000;
 
 interface Frame {
-  ok?: { pos?: string; resumed?: boolean; session_id?: string; addresses?: unknown };
+  ok?: { pos?: string; resumed?: boolean; session_id?: string; addresses?: unknown; selective?: boolean };
   error?: { code: string; active?: unknown; addresses?: unknown };
 }
 
@@ -66,6 +66,8 @@ export class LiveSocket {
   /** The last node closed the connection because it does not serve. */
   private refused = false;
   private seeking = false;
+  /** The server has welcomed this socket, and knows `watch`. An older one would close the connection. */
+  private canWatch = false;
 
   constructor(private readonly options: SocketOptions) {
     window.addEventListener("online", this.retryNow);
@@ -83,6 +85,11 @@ export class LiveSocket {
     window.removeEventListener(MOVED, this.follow);
     this.clearTimers();
     this.detach();
+  }
+
+  /** Asks for the presence and status of these people, on this connection. */
+  watch(ids: readonly string[]): void {
+    if (this.canWatch && ids.length > 0) this.send({ op: "watch", user_ids: ids });
   }
 
   /** Ends the pause between two tries, if there is one. */
@@ -134,7 +141,7 @@ export class LiveSocket {
     this.node = here();
     let socket: WebSocket;
     try {
-      socket = new WebSocket(`${this.node.replace(/^http/, "ws")}/api/v1/ws?notifications=true`);
+      socket = new WebSocket(`${this.node.replace(/^http/, "ws")}/api/v1/ws?notifications=true&selective=true`);
     } catch {
       // A page that was loaded before the pair existed may not go to the other node.
       this.lost(0);
@@ -184,6 +191,7 @@ export class LiveSocket {
       this.lost(CLOSE_NOT_ACTIVE);
     } else if (ok?.session_id !== undefined) {
       learn(ok.addresses);
+      this.canWatch = ok.selective === true;
       this.welcomed(ok.pos ?? "0", ok.resumed === true);
     }
   }
@@ -246,6 +254,7 @@ export class LiveSocket {
   private release(): WebSocket | null {
     const socket = this.socket;
     this.socket = null;
+    this.canWatch = false;
     if (socket) socket.onopen = socket.onmessage = socket.onclose = null;
     return socket;
   }

@@ -3,7 +3,7 @@ import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { channelIcon, useNames, useTitles } from "../chat/names";
 import { fullDate, number } from "../i18n/format";
-import { useLive } from "../store/live";
+import { useLive, useOnline } from "../store/live";
 import { channelOf } from "../store/place";
 import { directPeer, unreadCount } from "../store/state";
 import { Avatar } from "../ui/Avatar";
@@ -20,7 +20,7 @@ const publicIcon = (kind: Hit["channel_kind"]): IconName => (kind === "announcem
 
 export function OptionContent({ option }: { option: Option }) {
   const { t } = useTranslation();
-  const online = useLive((state) => state.online);
+  const online = useOnline(option.kind === "person" ? option.user.id : null);
   switch (option.kind) {
     case "hit":
       return <HitContent hit={option.hit} />;
@@ -28,7 +28,7 @@ export function OptionContent({ option }: { option: Option }) {
       return <EntryContent entry={option.entry} />;
     case "person": {
       const name = option.user.display_name || option.user.username;
-      const avatar = <Avatar id={option.user.id} name={name} size={24} online={online.has(option.user.id)} />;
+      const avatar = <Avatar id={option.user.id} name={name} size={24} online={online} />;
       return <Line icon={avatar} text={name} hint={option.user.username} />;
     }
     case "channel": {
@@ -76,7 +76,7 @@ function EntryContent({ entry }: { entry: ChannelEntry }) {
   const title = useTitles()(entry);
   const meId = useLive((state) => state.me.id);
   const peer = entry.channel.kind === "direct" ? directPeer(entry, meId) : null;
-  const online = useLive((state) => peer !== null && state.online.has(peer));
+  const online = useOnline(peer);
   const unread = unreadCount(entry);
   return (
     <>

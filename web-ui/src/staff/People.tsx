@@ -1,7 +1,7 @@
 // People of the staff directory. A row opens the profile, and a phone number dials.
 import { useTranslation } from "react-i18next";
 import { PersonName } from "../chat/names";
-import { useLive } from "../store/live";
+import { useOnline } from "../store/live";
 import { Avatar } from "../ui/Avatar";
 import type { StaffEntry } from "./calls";
 
@@ -23,7 +23,7 @@ export function People({ people }: { people: readonly StaffEntry[] }) {
 /** Picture, name, title and department. */
 export function Summary({ entry: { user, title, department } }: { entry: StaffEntry }) {
   const { t } = useTranslation();
-  const online = useLive((state) => state.online.has(user.id));
+  const online = useOnline(user.id);
   const facts = [user.role === "guest" ? t("role.guest") : "", title, department].filter(Boolean);
   return (
     <>

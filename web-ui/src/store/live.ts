@@ -37,6 +37,7 @@ import {
   type Thread,
 } from "./state";
 import { firstSeq, lastSeq } from "./timeline";
+import { nameWatched, onWatched, useWatched } from "./watched";
 
 /** Messages per fetch. */
 const PAGE_ROWS = 60;
@@ -102,7 +103,8 @@ export class LiveStore {
         if (event.event === "moderation.changed") withPart(loadModeration, ({ refresh }) => refresh());
         if (event.event === "command.answered") withPart(loadSlash, ({ heardOf }) => heardOf(event));
         if (event.event === "sidebar.updated") withPart(loadSidebar, ({ hear }) => hear(this, event.sidebar));
-        if (event.event === "status.updated") withPart(loadPeople, ({ hear }) => hear(event));
+        if (event.event === "status.updated" || event.event === "watched")
+          withPart(loadPeople, ({ hear }) => hear(event));
         if (event.event === "channel.created") this.needUsers(event.entry.channel.group?.user_ids ?? []);
         if (event.event === "channel.updated") this.needUsers(event.channel.group?.user_ids ?? []);
         if (event.event === "user.created" || event.event === "user.updated")
@@ -123,12 +125,16 @@ export class LiveStore {
       onSessionOver: () => setToken(null, "expired"),
     });
     this.hub.start();
+    onWatched((ids) => this.hub?.watch(ids));
+    document.addEventListener("visibilitychange", nameWatched);
     this.ticker = setInterval(() => this.tick(), 1_000);
   }
 
   stop(): void {
     clearInterval(this.ticker);
     for (const timer of this.readTimers.values()) clearTimeout(timer);
+    onWatched(undefined);
+    document.removeEventListener("visibilitychange", nameWatched);
     this.hub?.stop();
     this.notifications.stop();
     this.uploader?.then((uploads) => uploads.stop());
@@ -474,11 +480,13 @@ export class LiveStore {
 
   private fetchPresence(): void {
     this.notifications.catchUp();
-    withPart(loadPeople, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadPlanned, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadModeration, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadDrafts, ({ refresh }) => refresh(this).catch(() => undefined));
     withPart(loadLinks, ({ refresh }) => refresh(this).catch(() => undefined));
+    // Guests get no events about people; their lists have only those who share a channel with them.
+    if (this.state.me.role !== "guest") return;
+    withPart(loadPeople, ({ refresh }) => refresh().catch(() => undefined));
     calls.presence().then(
       ({ online }) => this.set({ ...this.state, online: new Set(online) }),
       () => undefined,
@@ -522,4 +530,10 @@ export function useLive<T>(select: (state: LiveState) => T, same: (a: T, b: T) =
     return value;
   };
   return useSyncExternalStore(store.subscribe, read);
+}
+
+/** Whether a person is online; false for nobody. */
+export function useOnline(id: string | null): boolean {
+  useWatched(id);
+  return useLive((state) => id !== null && state.online.has(id));
 }

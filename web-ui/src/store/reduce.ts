@@ -70,6 +70,10 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
       return typingSeen(state, event.channel_id, event.user_id, nowMs);
     case "presence":
       return presenceChanged(state, event.online, event.offline);
+    case "watched": {
+      const those = (online: boolean) => event.people.filter((one) => one.online === online).map((one) => one.user_id);
+      return presenceChanged(state, those(true), those(false));
+    }
     default:
       return state;
   }

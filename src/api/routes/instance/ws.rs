@@ -27,8 +27,9 @@ pub(crate) async fn upgrade(
     if app.node.is_clustered() && !app.node.serves() && request.extensions().get::<ThroughProxy>().is_some() {
         return Err(ApiError::from(&ProposeError::NotActive));
     }
-    let notified = request.uri().query().is_some_and(|query| query.split('&').any(|pair| pair == "notifications=true"));
-    let arrival = Arrival { token: bearer(headers).map(str::to_owned), address, notified };
+    let has = |option| request.uri().query().is_some_and(|query| query.split('&').any(|pair| pair == option));
+    let (notified, selective) = (has("notifications=true"), has("selective=true"));
+    let arrival = Arrival { token: bearer(headers).map(str::to_owned), address, notified, selective };
     let on_upgrade = hyper::upgrade::on(&mut request);
     let context = app.session_context();
     tokio::spawn(async move {

@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import * as calls from "../../api/calls";
 import type { User } from "../../api/types";
-import { useLive } from "../../store/live";
+import { useOnline } from "../../store/live";
 import { Avatar } from "../../ui/Avatar";
 import { PersonName } from "../names";
 import { useSearchText } from "./search";
@@ -29,7 +29,7 @@ export function usePeople(notIn?: string) {
 
 export function PersonLine({ user }: { user: User }) {
   const { t } = useTranslation();
-  const online = useLive((state) => state.online.has(user.id));
+  const online = useOnline(user.id);
   return (
     <>
       <Avatar id={user.id} name={user.display_name || user.username} size={30} online={online} picture={user.picture} />

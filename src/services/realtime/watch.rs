@@ -1,0 +1,92 @@
+//! Who hears of whose presence and status. A selective session hears of the people that it watches, any other session of everybody.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use std::task::Waker;
+
+use bytes::Bytes;
+use holdfast_core::ids::UserId;
+
+use super::events::{PassingEvent, encode};
+use super::session::Session;
+use super::subscribers::Subscribers;
+use crate::limits::WATCHED_PEOPLE_MAX;
+
+/// The sessions that hear of each person. Guests hear of nobody; their role can change, so it is checked on delivery.
+#[derive(Default)]
+pub(super) struct Watchers {
+    of_everybody: Subscribers,
+    of_person: HashMap<UserId, Subscribers>,
+    /// Whom each session watches, by its number; the most recently named first.
+    watched: HashMap<u64, Vec<UserId>>,
+}
+
+impl Watchers {
+    pub(super) fn join(&mut self, session: &Arc<Session>) {
+        if !session.selective {
+            self.of_everybody.insert(session);
+        }
+    }
+
+    pub(super) fn leave(&mut self, session: &Session) {
+        self.of_everybody.remove(session);
+        for person in self.watched.remove(&session.number).unwrap_or_default() {
+            self.forget(person, session);
+        }
+    }
+
+    /// Adds distinct people to those that a selective session watches. Above the limit, those it named longest ago are dropped.
+    pub(super) fn watch(&mut self, session: &Arc<Session>, people: &[UserId]) {
+        let mut new: HashSet<UserId> = people.iter().copied().collect();
+        let mut earlier = self.watched.remove(&session.number).unwrap_or_default();
+        earlier.retain(|person| !new.remove(person));
+        for person in new {
+            self.of_person.entry(person).or_default().insert(session);
+        }
+        for person in earlier.split_off(earlier.len().min(WATCHED_PEOPLE_MAX.saturating_sub(people.len()))) {
+            self.forget(person, session);
+        }
+        self.watched.insert(session.number, [people, &earlier].concat());
+    }
+
+    fn forget(&mut self, person: UserId, session: &Session) {
+        if let Some(sessions) = self.of_person.get_mut(&person) {
+            sessions.remove(session);
+            if sessions.is_empty() {
+                self.of_person.remove(&person);
+            }
+        }
+    }
+
+    fn of(&self, person: UserId) -> impl Iterator<Item = &Arc<Session>> {
+        self.of_person.get(&person).into_iter().flat_map(Subscribers::iter)
+    }
+
+    /// Delivers a person's new status, and returns to how many sessions.
+    pub(super) fn tell_status(&self, person: UserId, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
+        let sessions = self.of_everybody.iter().chain(self.of(person)).filter(|session| !session.is_guest());
+        sessions.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
+    }
+
+    /// Delivers changes of presence, at most one frame to each session.
+    pub(super) fn tell_presence(&self, changes: &[(UserId, bool)]) -> Vec<Waker> {
+        let mut parts: HashMap<u64, (&Session, Vec<(UserId, bool)>)> = HashMap::new();
+        for change in changes {
+            for session in self.of(change.0) {
+                parts.entry(session.number).or_insert_with(|| (session, Vec::new())).1.push(*change);
+            }
+        }
+        let whole = presence_frame(changes);
+        let frames = self.of_everybody.iter().map(|session| (&**session, whole.clone()));
+        let frames = frames.chain(parts.into_values().map(|(session, part)| (session, presence_frame(&part))));
+        frames
+            .filter(|(session, _)| !session.is_guest())
+            .filter_map(|(session, frame)| session.outbox.push(frame))
+            .collect()
+    }
+}
+
+fn presence_frame(changes: &[(UserId, bool)]) -> Bytes {
+    let those = |wanted| changes.iter().filter(|(_, is_online)| *is_online == wanted).map(|(user, _)| *user).collect();
+    encode(&PassingEvent::Presence { online: those(true), offline: those(false) })
+}

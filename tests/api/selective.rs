@@ -1,0 +1,110 @@
+//! Selective connections: they hear only of the people that they watch, and get counts in large channels. Others get every event.
+
+use serde_json::{Value, json};
+
+use crate::support::people::client_id;
+use crate::support::{Frame, Options, Person, Server, Ws};
+
+async fn watch(ws: &mut Ws, ids: &[&str]) -> Value {
+    ws.ask(json!({"op": "watch", "user_ids": ids})).await;
+    ws.event("watched").await["people"].take()
+}
+
+async fn set_status(person: &Person, text: &str) {
+    person.api.put("/me/status", json!({"text": text})).await.expect(204);
+}
+
+/// A field of each event of this kind that has come.
+async fn heard(ws: &mut Ws, kind: &str, field: &str) -> Value {
+    ws.drain().await.into_iter().filter(|frame| frame["event"] == kind).map(|frame| frame[field].clone()).collect()
+}
+
+async fn until_presence(ws: &mut Ws, (list, person): (&str, &Person)) {
+    while !ws.event("presence").await[list].as_array().unwrap().contains(&json!(person.id)) {}
+}
+
+#[tokio::test]
+async fn a_selective_connection_hears_only_of_the_people_that_it_watches() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (shown, other) = (owner.invite("member", &[]).await, owner.invite("member", &[]).await);
+    let guest = owner.invite("guest", &[&owner.channel("private", &[]).await]).await;
+    set_status(&shown, "At lunch").await;
+    let (mut plain, mut page) = (Ws::connect(&owner.api).await, Ws::selective(&owner.api, None).await);
+    let mut outsider = Ws::selective(&guest.api, None).await;
+    let people = watch(&mut page, &[&shown.id, &shown.id]).await;
+    assert_eq!(people.as_array().unwrap().len(), 1);
+    assert_eq!((&people[0]["user_id"], &people[0]["online"]), (&json!(shown.id), &json!(false)));
+    assert_eq!(people[0]["status"]["text"], "At lunch");
+    assert_eq!(watch(&mut outsider, &[&shown.id]).await, json!([]));
+
+    let _other = Ws::connect(&other.api).await;
+    until_presence(&mut plain, ("online", &other)).await;
+    let connected = Ws::connect(&shown.api).await;
+    assert_eq!(page.event("presence").await, json!({"event": "presence", "online": [shown.id], "offline": []}));
+    connected.close().await;
+    assert_eq!(page.event("presence").await, json!({"event": "presence", "online": [], "offline": [shown.id]}));
+    until_presence(&mut plain, ("offline", &shown)).await;
+    set_status(&other, "Away").await;
+    set_status(&shown, "Back").await;
+    assert_eq!(heard(&mut plain, "status.updated", "user_id").await, json!([other.id, shown.id]));
+    assert_eq!(heard(&mut page, "status.updated", "user_id").await, json!([shown.id]));
+    assert_eq!(outsider.drain().await, Vec::<Value>::new());
+
+    // Above the limit, whoever was named longest ago is dropped.
+    let ids: Vec<String> = (1..=501).map(|id| id.to_string()).collect();
+    page.refused(json!({"op": "watch", "user_ids": ids}), "invalid_body").await;
+    assert_eq!(watch(&mut page, &[&other.id]).await[0]["online"], true);
+    page.ask(json!({"op": "watch", "user_ids": ids[..499]})).await;
+    set_status(&other, "Here").await;
+    set_status(&shown, "Gone").await;
+    assert_eq!(heard(&mut page, "status.updated", "user_id").await, json!([other.id]));
+    page.refused(json!({"op": "watch", "user_ids": ["Lin"]}), "invalid_body").await;
+    plain.refused(json!({"op": "watch", "user_ids": []}), "invalid_body").await;
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_selective_connection_gets_the_counts_of_a_large_channel_and_its_own_reactions() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (member, stranger) = (owner.invite("member", &[]).await, owner.invite("member", &[]).await);
+    let channel = owner.channel("private", &[&member]).await;
+    let drill = json!({"client_id": client_id(), "body": "Fire drill at four.", "receipt": true});
+    owner.api.post(&format!("/channels/{channel}/messages"), drill).await.expect(201);
+    let at = |what: &str| format!("/channels/{channel}/messages/1/{what}");
+    let (mut plain, mut page) = (Ws::connect(&owner.api).await, Ws::selective(&owner.api, None).await);
+    let (mut actor, mut outside) = (Ws::selective(&member.api, None).await, Ws::selective(&stranger.api, None).await);
+    owner.api.put(&at("reactions/%F0%9F%91%8D"), json!({})).await.expect(200);
+    for ws in [&mut plain, &mut page, &mut actor] {
+        assert_eq!(heard(ws, "message.reacted", "count").await, json!([1]), "a small channel gets every event");
+    }
+
+    let mut crowd = Vec::new();
+    for _ in 0..48 {
+        crowd.push(Ws::selective(&owner.api, None).await);
+    }
+    member.api.put(&at("reactions/%F0%9F%91%8D"), json!({})).await.expect(200);
+    // The ping moves its position past the event that it was spared.
+    let mut away = crowd.pop().unwrap();
+    let before_leaving = away.drain().await;
+    let counts = json!({"event": "message.counts", "channel_id": channel, "seq": 1,
+        "reactions": [{"emoji": "👍", "count": 2}], "confirmed": null});
+    assert_eq!(page.next().await, Frame::Json(counts.clone()));
+    let resumed = Ws::selective(&owner.api, Some(away.pos)).await.drain().await;
+    let seen = [before_leaving, resumed].concat();
+    assert!(!seen.is_empty() && seen.iter().all(|frame| *frame == counts), "{seen:?}");
+    member.api.put(&at("receipt"), json!({})).await.expect(204);
+    let confirmed =
+        json!({"event": "message.counts", "channel_id": channel, "seq": 1, "reactions": [], "confirmed": 1});
+    assert_eq!(page.next().await, Frame::Json(confirmed));
+
+    let kinds = |frames: Vec<Value>| -> Vec<Value> {
+        frames.into_iter().map(|frame| frame["event"].clone()).filter(|kind| kind != "presence").collect()
+    };
+    assert_eq!(kinds(plain.drain().await), ["message.reacted", "message.confirmed"]);
+    assert_eq!(kinds(Ws::hello(&owner.api, Some(away.pos)).await.0.drain().await), ["message.confirmed"]);
+    let own = ["message.reacted", "message.counts", "message.confirmed", "message.counts"];
+    assert_eq!(kinds(actor.drain().await), own);
+    assert_eq!(outside.drain().await, Vec::<Value>::new());
+    assert_eq!(Ws::selective(&stranger.api, Some(away.pos)).await.drain().await, Vec::<Value>::new());
+    server.stop().await;
+}
