@@ -202,3 +202,24 @@ for (const kind of PLACES) {
     );
   });
 }
+
+step("in a channel with many open pages, the counts follow, and one's own reaction stays pressed", async () => {
+  place = await createPlace(PLACES[0], people.olivia.token, { name: "hall", member_ids: [people.xiaoyu.user.id] });
+  const { seq } = await place.say(people.olivia.token, "Party on Friday");
+  await place.open(olivia);
+  await row(olivia, "Party").waitFor();
+  await xiaoyu.evaluate(async (token) => {
+    const connect = (resolve) => {
+      const socket = new WebSocket(`${location.origin.replace(/^http/, "ws")}/api/v1/ws`);
+      socket.onopen = () => socket.send(JSON.stringify({ id: "1", op: "hello", token }));
+      socket.onmessage = () => resolve(socket);
+    };
+    window.crowd = await Promise.all(Array.from({ length: 50 }, () => new Promise(connect)));
+  }, people.xiaoyu.token);
+  const react = (who, method) => call(people[who].token, method, `/channels/${place.id}/messages/${seq}/reactions/%F0%9F%8E%89`);
+  await react("olivia", "PUT");
+  await react("xiaoyu", "PUT");
+  assert.equal(await chip(olivia, "Party", en, "🎉", 2).getAttribute("aria-pressed"), "true");
+  await react("xiaoyu", "DELETE");
+  assert.equal(await chip(olivia, "Party", en, "🎉", 1).getAttribute("aria-pressed"), "true");
+});

@@ -12,6 +12,9 @@ use super::session::Session;
 use super::subscribers::Subscribers;
 use crate::limits::WATCHED_PEOPLE_MAX;
 
+/// A person, and whether they are online now.
+type Presence = (UserId, bool);
+
 /// The sessions that hear of each person. Guests hear of nobody; their role can change, so it is checked on delivery.
 #[derive(Default)]
 pub(super) struct Watchers {
@@ -69,8 +72,8 @@ impl Watchers {
     }
 
     /// Delivers changes of presence, at most one frame to each session.
-    pub(super) fn tell_presence(&self, changes: &[(UserId, bool)]) -> Vec<Waker> {
-        let mut parts: HashMap<u64, (&Session, Vec<(UserId, bool)>)> = HashMap::new();
+    pub(super) fn tell_presence(&self, changes: &[Presence]) -> Vec<Waker> {
+        let mut parts: HashMap<u64, (&Session, Vec<Presence>)> = HashMap::new();
         for change in changes {
             for session in self.of(change.0) {
                 parts.entry(session.number).or_insert_with(|| (session, Vec::new())).1.push(*change);
@@ -86,7 +89,7 @@ impl Watchers {
     }
 }
 
-fn presence_frame(changes: &[(UserId, bool)]) -> Bytes {
+fn presence_frame(changes: &[Presence]) -> Bytes {
     let those = |wanted| changes.iter().filter(|(_, is_online)| *is_online == wanted).map(|(user, _)| *user).collect();
     encode(&PassingEvent::Presence { online: those(true), offline: those(false) })
 }
