@@ -175,7 +175,7 @@ describe("a page", () => {
     expect(visited).toEqual([OWN, OWN, LAST]);
   });
 
-  test("is not reloaded for a node that its policy forbids while it reaches another", async () => {
+  test("is reloaded for a node that its policy forbids only when it reaches no other", async () => {
     const { calls } = await open();
     const { probe, STUCK } = await import("./node-probe");
     const stuck = vi.fn();
@@ -186,6 +186,10 @@ describe("a page", () => {
     window.dispatchEvent(Object.assign(new Event("securitypolicyviolation"), { effectiveDirective: "connect-src" }));
     await probe(OWN);
     expect(stuck).not.toHaveBeenCalled();
+    behaviour = everyNode("no_majority");
+    const { find } = await import("./node-search");
+    await within(30_000, find({ forMs: 25_000 }));
+    expect(stuck).toHaveBeenCalled();
   });
 
   test("ends its session at the word of one node", async () => {

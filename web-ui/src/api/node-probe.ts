@@ -11,13 +11,18 @@ export const STUCK = "holdfast:stuck";
 /** A page that is younger has the policy of now: loading it again would not help. */
 const STUCK_AFTER_MS = 60_000;
 let forbidden = false;
-/** Whether a node other than the page's own has served it. In a cluster, one is enough. */
+/** Whether a node other than the page's own has served it since the last long search. In a cluster, one is enough. */
 let reachesOthers = false;
 window.addEventListener("securitypolicyviolation", (event) => {
   if (event.effectiveDirective === "connect-src") forbidden = true;
 });
 
 const isStuck = () => forbidden && !(clustered() && reachesOthers) && performance.now() > STUCK_AFTER_MS;
+
+/** None of the nodes that the page may use has served for a while. */
+export function noteLongSearch(): void {
+  reachesOthers = false;
+}
 
 /** What a node says about itself, if it answers. An active node's answer updates the addresses too. */
 export async function probe(node: string): Promise<ServerInfo["node"] | undefined> {

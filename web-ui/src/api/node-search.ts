@@ -1,6 +1,6 @@
 // Finds a node that serves when the one in use is gone: the active node of a pair, or else a standby that passes requests on to it.
 // In a cluster every node that serves is active. The page stays on its node while that serves, and otherwise takes the best-ranked.
-import { PROBE_TIMEOUT_MS, probe } from "./node-probe";
+import { noteLongSearch, PROBE_TIMEOUT_MS, probe } from "./node-probe";
 import { isInOtherBranch, ranked } from "./node-rank";
 import { isPassingThrough, setPassingThrough } from "./node-return";
 import { backoffMs, candidates, clean, here, isReadOnly, paired, pin, settle } from "./nodes";
@@ -138,6 +138,7 @@ function run(): Promise<boolean> {
       if (!asked.has(node)) void ask(node);
       let pause = QUICK_PAUSE_MS + QUICK_JITTER_MS * Math.random();
       if (round.length === 0 && now > startMs + QUICK_MS) {
+        noteLongSearch();
         pause = backoffMs(pauses, Math.random);
         pauses += 1;
         pausing?.(now + pause);
