@@ -149,6 +149,7 @@ impl Shared {
             trouble: self.own_trouble().map(i32::from),
             files_missing: share.missing,
             files_lost: share.lost,
+            files_unavailable: share.unavailable,
             is_full: !self.node.accepting(),
             chain_index,
             chain,

@@ -29,6 +29,8 @@ pub struct FileShare {
     pub bytes: u64,
     /// Those of them that it has yet to fetch.
     pub missing: u64,
+    /// Those of the missing ones that no responding node has.
+    pub unavailable: u64,
     /// Those of them that no node has.
     pub lost: u64,
     /// The size of its disk in MiB; 0: not known yet.

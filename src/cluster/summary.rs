@@ -37,13 +37,20 @@ impl Shared {
                 number => number.to_string(),
             },
             files_lost: self.files_lost(&layout),
-            files_unavailable: holders_down >= layout.copies.max(1) as usize,
+            files_unavailable: holders_down >= layout.copies.max(1) as usize || self.misses_last_copy(&layout),
             nodes,
         };
         (status.condition, status.summary) = self.condition(view, &status);
         let since_ms = self.health.lock().exposed_since_ms.unwrap_or_else(|| self.host.now_ms());
         status.exposed_since_ms = (status.condition != ClusterCondition::Protected).then_some(since_ms);
         status
+    }
+
+    /// Whether a holder that responds lacks a file which only nodes that are down may have.
+    fn misses_last_copy(&self, layout: &ClusterLayout) -> bool {
+        let mut others = layout.holders.iter().map(|holder| self.peers.get(holder.number as Member));
+        self.host.file_share().unavailable > 0
+            || others.any(|peer| peer.is_reached() && peer.report.files_unavailable > 0)
     }
 
     /// Each holder of a lost file counts it.

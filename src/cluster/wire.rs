@@ -252,6 +252,8 @@ pub(crate) struct Report {
     pub(crate) is_replica: bool,
     #[prost(uint64, tag = "14")]
     pub(crate) files_lost: u64,
+    #[prost(uint64, tag = "15")]
+    pub(crate) files_unavailable: u64,
 }
 
 /// What an operator asks of the leader: the first of the optional fields that is set, or else to mark `nodes` as leaving.

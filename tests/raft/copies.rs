@@ -163,3 +163,25 @@ async fn last_copies_go_only_by_force_and_the_status_counts_the_lost_files() {
     let is_counted = |status: &Value| status["condition"] == "protected" && status["files_lost"] == lost;
     cluster.until_status(0, &format!("nodes {first} and {second} are gone, with {lost} files"), is_counted).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_file_that_only_a_dead_node_has_is_reported_until_that_returns() {
+    let mut cluster = Cluster::start_with(vec![without_cache(); 3]).await;
+    let files = send_files(&cluster).await;
+    until_copies(&cluster, &files, 2).await;
+    let file = files.iter().find(|file| holders(&cluster, file).contains(&0)).unwrap();
+    let other = holders(&cluster, file)[1];
+    cluster.nodes[other].kill9();
+    std::fs::remove_file(stored_at(cluster.nodes[0].data(), file)).unwrap();
+    let is_down = |status: &Value| listed(status)[other]["trouble"] == "unreachable" && status["serves"] == true;
+    cluster.until_status(0, "the other holder is down", is_down).await;
+    let checked = cluster.nodes[0].command(&["files", "check"]).run().await;
+    assert!(format!("{checked:?}").contains("Missing or damaged files: 1"), "{checked:?}");
+    for node in [0, 3 - other] {
+        cluster.until_status(node, "it warns", |status| status["files_unavailable"] == true).await;
+    }
+    cluster.nodes[other].start_again().await;
+    cluster.protected().await;
+    all_are_readable(&cluster, 0, &files).await;
+    cluster.nodes[0].command(&["files", "check"]).run().await.expect(0);
+}

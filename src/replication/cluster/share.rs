@@ -40,16 +40,33 @@ pub(crate) struct ClusterFiles {
 struct State {
     /// `missing` counts only what the walk has still before it.
     counted: FileShare,
-    /// Contents that are new, were reported, or could not be fetched. With whether one is lost: every node that holds files
-    /// lacks it. No copying helps then, so it does not count as missing.
-    open: BTreeMap<Content, bool>,
+    /// Contents that are new, were reported, or could not be fetched.
+    open: BTreeMap<Content, Gap>,
+}
+
+/// Why this node still lacks a content.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Gap {
+    /// It was not fetched yet, or the transfer failed.
+    #[default]
+    Pending,
+    /// Every node that responds lacks it; one that is down may have it.
+    Unavailable,
+    /// Every node that holds files lacks it. No copying helps, so it does not count as missing.
+    Lost,
 }
 
 impl ClusterFiles {
     pub(crate) fn share(&self) -> FileShare {
         let state = self.state.lock();
-        let lost = state.open.values().filter(|is_lost| **is_lost).count() as u64;
-        FileShare { missing: state.counted.missing + state.open.len() as u64 - lost, lost, ..state.counted }
+        let count = |wanted: Gap| state.open.values().filter(|gap| **gap == wanted).count() as u64;
+        let (unavailable, lost) = (count(Gap::Unavailable), count(Gap::Lost));
+        FileShare {
+            missing: state.counted.missing + state.open.len() as u64 - lost,
+            unavailable,
+            lost,
+            ..state.counted
+        }
     }
 
     /// Has these contents fetched, and gives those that no other node could supply. A walk that is under way comes to them by itself.
@@ -58,7 +75,11 @@ impl ClusterFiles {
         if state.counted.missing == 0 && state.counted.layout > 0 {
             missing.iter().for_each(|content| _ = state.open.entry(*content).or_default());
         }
-        missing.iter().filter(|content| state.open.get(content) == Some(&true)).copied().collect()
+        missing
+            .iter()
+            .filter(|content| state.open.get(content).is_some_and(|gap| *gap != Gap::Pending))
+            .copied()
+            .collect()
     }
 }
 
@@ -207,7 +228,7 @@ impl Walk {
             .state()
             .open
             .iter()
-            .filter(|(_, is_lost)| with_all || !**is_lost)
+            .filter(|(_, gap)| with_all || **gap != Gap::Lost)
             .map(|(content, _)| *content)
             .collect();
         if open.is_empty() {
@@ -236,21 +257,20 @@ impl Walk {
         let (begun, applied) = (Instant::now(), self.node.applied_index());
         match self.fetch(content).await {
             Ok(()) => _ = self.state().open.remove(&content),
-            Err(is_lost) => _ = self.state().open.insert(content, is_lost),
+            Err(gap) => _ = self.state().open.insert(content, gap),
         }
         if self.node.applied_index() != applied {
             sleep((begun.elapsed() * limits::FILE_REST_FACTOR).min(REST_MAX)).await;
         }
     }
 
-    /// The error says whether the content is lost.
-    async fn fetch(&mut self, content: Content) -> Result<(), bool> {
+    async fn fetch(&mut self, content: Content) -> Result<(), Gap> {
         let (context, links) = (&self.context, &mut self.links);
         let mut unasked = self.layout.holders.iter().map(|holder| holder.number as Member).collect::<Vec<_>>();
         unasked.retain(|member| *member != context.member);
         for member in sources(context, &self.cluster, &BlobHash(content.hash)) {
             if !self.node.accepting() {
-                return Err(false);
+                return Err(Gap::Pending);
             }
             let fetching = async { fetch_blob(context, links.to(context, member).await?, listed(&content)).await };
             match while_reached(&self.cluster, member, Box::pin(fetching)).await {
@@ -262,6 +282,13 @@ impl Walk {
                 }
             }
         }
-        Err(unasked.is_empty())
+        let is_pending = unasked.iter().any(|member| self.cluster.is_reached(*member));
+        Err(if unasked.is_empty() {
+            Gap::Lost
+        } else if is_pending {
+            Gap::Pending
+        } else {
+            Gap::Unavailable
+        })
     }
 }
