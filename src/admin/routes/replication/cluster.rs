@@ -165,8 +165,9 @@ pub(crate) async fn remove(
     body.nodes = node_list(body.nodes)?;
     app.group.remove_nodes(&body.nodes, body.force).await.map_err(refused)?;
     // The leader's own record, once a node has left, does not say who ordered it.
+    let text = if body.force { "its removal was ordered, even if files are lost" } else { "its removal was ordered" };
     for member in &body.nodes {
-        audit(&app, caller, PairEvent::Left, (*member, "its removal was ordered".to_owned())).await;
+        audit(&app, caller, PairEvent::Left, (*member, text.to_owned())).await;
     }
     Ok(axum::Json(body))
 }

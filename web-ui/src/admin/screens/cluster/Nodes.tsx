@@ -74,7 +74,7 @@ export function Nodes({ status, menu }: { status: ClusterStatus; menu: NodeMenuO
   ];
   const zone = ({ zone }: ClusterNode) => (
     <span className="cl-lines">
-      {zone ?? t("console.none")}
+      <span className="cl-zone">{zone ?? t("console.none")}</span>
       {zone && zone === status.preferred_zone ? <small className="hf-dim">{t("cluster.preferred")}</small> : null}
     </span>
   );
@@ -82,13 +82,15 @@ export function Nodes({ status, menu }: { status: ClusterStatus; menu: NodeMenuO
   if (menu) columns.push({ name: t("cluster.column.actions"), cell: menu, end: true });
   return (
     <Card title={t("cluster.nodes")} wide>
-      <Table
-        label={t("cluster.nodes")}
-        columns={columns}
-        rows={byZone(status.nodes)}
-        keyOf={(node) => node.number}
-        empty={t("console.no_data")}
-      />
+      <div className="cl-nodes">
+        <Table
+          label={t("cluster.nodes")}
+          columns={columns}
+          rows={byZone(status.nodes)}
+          keyOf={(node) => node.number}
+          empty={t("console.no_data")}
+        />
+      </div>
     </Card>
   );
 }

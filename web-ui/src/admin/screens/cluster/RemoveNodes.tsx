@@ -6,6 +6,7 @@ import { useTranslation } from "react-i18next";
 import { ApiError } from "../../../api/errors";
 import { TypedConfirm } from "../../ui/TypedConfirm";
 import { type ClusterNode, type ClusterStatus, remove } from "./calls";
+import { roleOf } from "./status";
 
 export function RemoveNodes({
   status,
@@ -41,13 +42,17 @@ export function RemoveNodes({
           <div className="hf-stack cl-choices">
             {status.nodes
               .filter(({ replica }) => !replica)
-              .map(({ number, name }) => (
+              .map((node) => (
                 <Checkbox
-                  key={number}
-                  value={String(number)}
-                  label={t("cluster.node", { number })}
-                  description={name}
-                  disabled={number === first.number}
+                  key={node.number}
+                  value={String(node.number)}
+                  label={t("cluster.node", { number: node.number })}
+                  description={[
+                    node.name,
+                    t(`cluster.role.${roleOf(node, status)}`),
+                    t(`cluster.state.${node.trouble ?? "in_sync"}`),
+                  ].join(" · ")}
+                  disabled={node.number === first.number}
                 />
               ))}
           </div>
