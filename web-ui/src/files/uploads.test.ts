@@ -11,6 +11,8 @@ import { Uploads } from "./uploads";
 const arrive = new Map<string, (code?: string) => void>();
 const given: string[] = [];
 const sent: [string, string[]][] = [];
+/** The server does not answer. */
+let isSilent = false;
 
 vi.mock("./transfer", () => ({
   isReadable: async (file: File) => file.name !== "folder",
@@ -21,7 +23,7 @@ vi.mock("./transfer", () => ({
     }),
 }));
 vi.mock("./calls", () => ({
-  rules: async () => ({ file_bytes_max: 100 }),
+  rules: () => (isSilent ? new Promise(() => undefined) : Promise.resolve({ file_bytes_max: 100 })),
   giveUp: async (id: string) => given.push(id),
 }));
 vi.mock("../api/calls", () => ({
@@ -66,6 +68,7 @@ const file = (name: string, bytes = 5) => new File([new Uint8Array(bytes)], name
 beforeEach(() => {
   arrive.clear();
   given.length = sent.length = 0;
+  isSilent = false;
 });
 
 test("a message waits for its files, in their order, and later ones do not wait for it", async () => {
@@ -112,4 +115,15 @@ test("too large, unreadable and too many files are left out before a byte is sen
   await uploads.add("7", [file("large", 101), file("folder"), ...Array.from({ length: 22 }, (_, at) => file(`${at}`))]);
   expect(store.get().trays["7"]).toHaveLength(20);
   expect([arrive.has("large"), arrive.has("folder"), arrive.has("0")]).toEqual([false, false, true]);
+});
+
+test("a file is attached at once while the server does not answer, so that a quick send has it", async () => {
+  vi.useFakeTimers();
+  const { store, uploads } = start();
+  await vi.advanceTimersByTimeAsync(120_000);
+  isSilent = true;
+  void uploads.add("7", [file("plan")]);
+  await vi.advanceTimersByTimeAsync(0);
+  vi.useRealTimers();
+  expect(store.get().trays["7"]).toMatchObject([{ name: "plan" }]);
 });

@@ -76,7 +76,10 @@ export class Uploads {
 
   /** Adds files to the message that is being written, and says which cannot be. */
   async add(channelId: string, files: readonly File[]): Promise<void> {
-    await Promise.race([this.learn(), pause(RULES_PATIENCE_MS)]);
+    const learning = this.learn();
+    // A message that is sent during this wait lacks the files, so there is none while the known limit allows them.
+    const areAllowed = this.rulesMs > 0 && files.every(({ size }) => this.bytesMax === 0 || size <= this.bytesMax);
+    if (!areAllowed) await Promise.race([learning, pause(RULES_PATIENCE_MS)]);
     const max = this.bytesMax;
     const notes: Note[] = [];
     const good: File[] = [];
