@@ -359,7 +359,7 @@ impl Group {
         }
         let (dir, cluster, member) = (desk.pair_dir(), self.context.identity.cluster, self.context.member);
         let pki = PairPki::load_or_create(&dir, cluster, member, now_seconds()).map_err(DeskError::failed)?;
-        desk.become_member(&pki, actor).await?;
+        desk.become_member(&pki, actor.clone()).await?;
         if self.context.tls.get().is_none() {
             let allowed = super::context::allowed(&self.context.settings.latest());
             let tls = pki.tls(Arc::new(arc_swap::ArcSwap::from_pointee(allowed))).map_err(DeskError::failed)?;
@@ -374,7 +374,7 @@ impl Group {
         }
         let invitation =
             desk.invites.invite(&pki, desk.own_addresses()?, (kind, now_ms())).map_err(DeskError::failed)?;
-        desk.note(PairEvent::Invited, (0, desk.name_of(kind).to_owned()));
+        self.audit_order(actor, PairEvent::Invited, (0, desk.name_of(kind).to_owned()));
         Ok(invitation)
     }
 
@@ -451,8 +451,8 @@ impl Group {
         }
         let mut update = settings.to_update();
         update.members.retain(|one| one.number != u32::from(member));
-        self.desk.update(actor, update).await?;
-        self.desk.note(PairEvent::Left, (member, String::new()));
+        self.desk.update(actor.clone(), update).await?;
+        self.audit_order(actor, PairEvent::Left, (member, String::new()));
         Ok(member)
     }
 

@@ -64,6 +64,8 @@ async fn a_cluster_is_inspected_grown_shrunk_and_repaired() {
     for action in ["pair.invited", "pair.joined", "pair.switchover", "pair.left"] {
         until(action, async || newest.audited(action).await.pop()).await;
     }
+    let invited = newest.audited("pair.invited").await;
+    assert!(invited.iter().all(|act| act["address"] != "system"), "{invited:?}");
     cluster.assert_same().await;
 }
 
@@ -115,6 +117,7 @@ async fn impossible_requests_change_nothing(cluster: &Cluster) {
     let api = &cluster.owner.api;
     api.post("/admin/cluster/recovery", json!({"force": true})).await.refused(409, "cluster_has_majority");
     api.post("/admin/cluster/remove", json!({"nodes": []})).await.refused(400, "invalid_body");
+    api.post("/admin/cluster/zone", json!({"nodes": [1], "zone": "2"})).await.refused(400, "invalid_body");
     api.post("/admin/update", json!({"version": "9.0.0"})).await.refused(409, "update_not_managed");
     assert_eq!(settings().await, before);
     until_members(cluster, 0, &[1, 2, 3]).await;

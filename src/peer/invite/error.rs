@@ -64,7 +64,7 @@ impl fmt::Display for InviteError {
             Self::NotOne => write!(
                 f,
                 "invalid pair invitation; expected one line that begins with \"holdfast-pair-\", as `holdfast pair \
-                 invite` prints it"
+                 invite` or `holdfast cluster invite` prints it"
             ),
             Self::Damaged => {
                 write!(f, "the invitation is incomplete or was altered; copy the whole line again")

@@ -112,17 +112,24 @@ test("a refused file makes its message fail with the reason; removing one gives 
 
 test("too large, unreadable and too many files are left out before a byte is sent", async () => {
   const { uploads, store } = start();
+  await uploads.add("7", [file("larger", 102)]);
+  expect([store.get().trays["7"], arrive.has("larger")]).toEqual([[], false]);
   await uploads.add("7", [file("large", 101), file("folder"), ...Array.from({ length: 22 }, (_, at) => file(`${at}`))]);
   expect(store.get().trays["7"]).toHaveLength(20);
   expect([arrive.has("large"), arrive.has("folder"), arrive.has("0")]).toEqual([false, false, true]);
 });
 
-test("a file is attached at once while the server does not answer, so that a quick send has it", async () => {
+test.each([
+  ["was known", false, 1],
+  ["was never learned", true, 1],
+  ["may have been raised", false, 101],
+])("a file is attached at once while the server is silent and the limit %s", async (_, silentAtStart, bytes) => {
   vi.useFakeTimers();
+  isSilent = silentAtStart;
   const { store, uploads } = start();
   await vi.advanceTimersByTimeAsync(120_000);
   isSilent = true;
-  void uploads.add("7", [file("plan")]);
+  void uploads.add("7", [file("plan", bytes)]);
   await vi.advanceTimersByTimeAsync(0);
   vi.useRealTimers();
   expect(store.get().trays["7"]).toMatchObject([{ name: "plan" }]);

@@ -76,18 +76,16 @@ export class Uploads {
 
   /** Adds files to the message that is being written, and says which cannot be. */
   async add(channelId: string, files: readonly File[]): Promise<void> {
+    // The files enter the tray before the server is asked anything: a message sent during that wait would lack them.
+    const isKnown = Date.now() - this.rulesMs < RULES_MS;
     const learning = this.learn();
-    // A message that is sent during this wait lacks the files, so there is none while the known limit allows them.
-    const areAllowed = this.rulesMs > 0 && files.every(({ size }) => this.bytesMax === 0 || size <= this.bytesMax);
-    if (!areAllowed) await Promise.race([learning, pause(RULES_PATIENCE_MS)]);
-    const max = this.bytesMax;
     const notes: Note[] = [];
     const good: File[] = [];
     for (const file of files) {
-      const about = { name: file.name, count: file.size, max };
-      if (max > 0 && file.size > max) notes.push({ code: "too_large", ...about });
-      else if (!(await isReadable(file))) notes.push({ code: "unreadable", ...about });
-      else good.push(file);
+      const tooLarge = isKnown ? this.tooLarge(file) : null;
+      if (tooLarge) notes.push(tooLarge);
+      else if (await isReadable(file)) good.push(file);
+      else notes.push({ code: "unreadable", name: file.name, count: file.size, max: this.bytesMax });
     }
     const room = FILES_MAX - (this.store.get().trays[channelId]?.length ?? 0);
     if (good.length > room) {
@@ -96,18 +94,17 @@ export class Uploads {
     }
     setNotes(channelId, notes);
     const now = Date.now();
-    for (const [index, file] of good.entries()) {
-      const key = newClientId();
-      const release = await lockOf(key, true);
-      this.tray(channelId, key, file);
-      const task = this.hold(key, file, release);
-      const mark = { key, channel_id: channelId, added_ms: now + index / 100, upload: null, message: null };
-      void shelf.keep({ ...mark, user_id: this.store.get().me.id }, file).then((kept) => {
-        if (this.tasks.get(key) !== task) return shelf.forget(key);
-        this.progress(key, { kept });
-        return task.upload ? shelf.note(key, { upload: task.upload }) : undefined;
-      });
-      this.run(task).catch(() => undefined);
+    const tasks: Task[] = [];
+    for (const [index, file] of good.entries()) tasks.push(await this.attach(channelId, file, now + index / 100));
+    if (!isKnown) await Promise.race([learning, pause(RULES_PATIENCE_MS)]);
+    for (const task of tasks.filter(({ key }) => this.tasks.has(key))) {
+      const isInTray = this.store.get().trays[channelId]?.some(({ key }) => key === task.key);
+      const tooLarge = isInTray ? this.tooLarge(task.file) : null;
+      if (tooLarge) {
+        this.remove(channelId, task.key);
+        notes.push(tooLarge);
+        setNotes(channelId, [...notes]);
+      } else if (!task.arrived) this.run(task).catch(() => undefined);
     }
   }
 
@@ -155,6 +152,26 @@ export class Uploads {
     } catch {
       // What was known counts, and the server says it again.
     }
+  }
+
+  private tooLarge({ name, size }: File): Note | null {
+    const max = this.bytesMax;
+    return max > 0 && size > max ? { code: "too_large", name, count: size, max } : null;
+  }
+
+  /** Puts a file into the tray, and stores it for the next page. */
+  private async attach(channelId: string, file: File, addedMs: number): Promise<Task> {
+    const key = newClientId();
+    const release = await lockOf(key, true);
+    this.tray(channelId, key, file);
+    const task = this.hold(key, file, release);
+    const mark = { key, channel_id: channelId, added_ms: addedMs, upload: null, message: null };
+    void shelf.keep({ ...mark, user_id: this.store.get().me.id }, file).then((kept) => {
+      if (this.tasks.get(key) !== task) return shelf.forget(key);
+      this.progress(key, { kept });
+      return task.upload ? shelf.note(key, { upload: task.upload }) : undefined;
+    });
+    return task;
   }
 
   private tray(channelId: string, key: string, { name, size, type }: File): void {

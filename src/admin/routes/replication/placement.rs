@@ -79,6 +79,10 @@ pub(crate) async fn set_zone(
 ) -> Result<StatusCode, ApiError> {
     let nodes = node_list(body.nodes)?;
     let (zone, cluster) = (zone_name(&body.zone)?, app.group.require_cluster().map_err(refused)?);
+    // `holdfast cluster zone` would take it for a node.
+    if zone.parse::<u16>().is_ok() {
+        return Err(ApiError::invalid_body("a zone's name cannot be a number".to_owned()).with_field("zone"));
+    }
     cluster.set_zone(&nodes, &zone).await.map_err(|refusal| refused(app.group.explain(refusal, &nodes)))?;
     for node in nodes {
         let text =

@@ -25,8 +25,9 @@ export function ZoneDialog({
   const { t } = useTranslation();
   const [typed, setTyped] = useState(node.zone ?? "");
   const title = t("cluster.ask.zone.title", { number: node.number });
+  const save = async () => (typed.trim() === (node.zone ?? "") ? undefined : setZone(node.number, typed.trim()));
   return (
-    <FormDialog title={title} onSave={() => setZone(node.number, typed.trim())} onClose={onClose}>
+    <FormDialog title={title} onSave={save} onClose={onClose}>
       <Autocomplete
         label={t("cluster.column.zone")}
         description={t("cluster.ask.zone.text")}
@@ -56,8 +57,9 @@ export function PreferredZone({ status, action }: { status: ClusterStatus; actio
 export function PreferredZoneDialog({ status, onClose }: { status: ClusterStatus; onClose: () => void }) {
   const { t } = useTranslation();
   const [chosen, setChosen] = useState(status.preferred_zone ?? "");
+  const save = async () => (chosen === (status.preferred_zone ?? "") ? undefined : preferZone(chosen));
   return (
-    <FormDialog title={t("cluster.prefer.title")} onSave={() => preferZone(chosen)} onClose={onClose}>
+    <FormDialog title={t("cluster.prefer.title")} onSave={save} onClose={onClose}>
       <Radio.Group label={t("cluster.column.zone")} value={chosen} onChange={setChosen}>
         <div className="hf-stack cl-choices">
           {["", ...leaderZones(status)].map((zone) => (

@@ -2,7 +2,7 @@
 import { useTranslation } from "react-i18next";
 import { number } from "../../../i18n/format";
 import { useWords } from "../../words";
-import { countOf, isRedacted, recordOf, text, variant } from "./acts";
+import { clusterChange, countOf, isRedacted, recordOf, text, variant } from "./acts";
 import type { Act } from "./calls";
 import { changedFields } from "./changes";
 import { useChannel, usePerson } from "./names";
@@ -52,6 +52,7 @@ export function Deed({ act }: { act: Act }) {
     task: words(`security.value.${text(record, "task")}`) ?? text(record, "task"),
     kind: words(`security.value.${text(record, "text") || text(record, "kind")}`) ?? "",
     why: words(`security.why.${WHY[text(record, "text")] ?? "other"}`) ?? "",
+    zone: clusterChange(act)?.value ?? "",
     count: records,
     records: number(records),
   });

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import en from "../../../i18n/locales/en.security.json";
-import { ACTS, countOf, isRedacted, KINDS, variant } from "./acts";
+import { ACTS, clusterChange, countOf, isRedacted, KINDS, variant } from "./acts";
 
 const SERVER = readFileSync(join(import.meta.dirname, "../../../../../src/admin/routes/organisation/audit.rs"), "utf8");
 const listed = (name: string) =>
@@ -45,4 +45,17 @@ test("sums and removals are counted, and a hidden channel name is recognised", (
   expect(variant(act("files.remove", { files: [], uses: 0 }))).toBe("files.purge");
   expect(isRedacted(act("channel.create", { kind: "private", name: "" }))).toBe(true);
   expect(isRedacted(act("channel.create", { kind: "private", name: "board" }))).toBe(false);
+});
+
+test("a change of the cluster says what was changed", () => {
+  const act = (text: string) => ({
+    ...{ index: 1, at_ms: 1, address: "", target_kind: "pair", target_id: "2" },
+    action: "pair.cluster_changed",
+    after: { text },
+  });
+  const texts = ["node 2 is drained", "node 2 is in zone node 1 has no zone", "no zone is preferred", "something new"];
+  const variants = texts.map((text) => variant(act(text)));
+  expect(variants).toEqual(["cluster.drained", "cluster.zone", "cluster.none_preferred", "pair.cluster_changed"]);
+  for (const name of variants) expect(en.security.did).toHaveProperty(name);
+  expect(clusterChange(act("zone 上海 is preferred"))?.value).toBe("上海");
 });

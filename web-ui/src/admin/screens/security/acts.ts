@@ -94,6 +94,30 @@ export function countOf(act: Act): number {
 /** The server leaves out the name, topic and picture of a private channel that the reader is not in. */
 export const isRedacted = (act: Act): boolean => recordOf(act).kind === "private" && recordOf(act).name === "";
 
+/** The changes of a cluster, by the text that the log has for each. A group captures the new value. */
+const CLUSTER_CHANGES: Record<string, RegExp> = {
+  created: /^(?:this server|the pair) becomes a cluster$/,
+  dissolved: /^the cluster becomes a single server$/,
+  zone: /^node \d+ is in zone (.+)$/,
+  no_zone: /^node \d+ has no zone$/,
+  preferred: /^zone (.+) is preferred$/,
+  none_preferred: /^no zone is preferred$/,
+  drained: /^node \d+ is drained$/,
+  undrained: /^node \d+ is back in service$/,
+  upstreams: /^node \d+ follows /,
+  copies: /^copies of each file: /,
+  replaced: /^node \d+ is to be replaced$/,
+};
+
+/** What was changed in a cluster, and its new value. */
+export function clusterChange(act: Act): { name: string; value: string } | undefined {
+  for (const [name, pattern] of Object.entries(CLUSTER_CHANGES)) {
+    const found = pattern.exec(String(recordOf(act).text));
+    if (found) return { name, value: found[1] ?? "" };
+  }
+  return undefined;
+}
+
 /** Acts whose sentence depends on what was done: the name of the other sentence. */
 export function variant(act: Act): string {
   const record = recordOf(act);
@@ -107,6 +131,10 @@ export function variant(act: Act): string {
       return "restored" in record ? "message.restore_many" : act.action;
     case "files.remove":
       return countOf(act) === 0 ? "files.purge" : act.action;
+    case "pair.cluster_changed": {
+      const change = clusterChange(act);
+      return change ? `cluster.${change.name}` : act.action;
+    }
     case "user.update":
       return { true: "user.disable", false: "user.enable" }[String(turned("disabled"))] ?? act.action;
     case "channel.update":
