@@ -374,7 +374,7 @@ fn finish(opcode: Opcode, message: Bytes) -> Result<Incoming, FrameError> {
     if opcode == Opcode::Binary {
         return Ok(Incoming::Binary(message));
     }
-    if std::str::from_utf8(&message).is_err() {
+    if simdutf8::basic::from_utf8(&message).is_err() {
         return Err(FrameError::InvalidUtf8);
     }
     Ok(Incoming::Text(message))

@@ -12,23 +12,47 @@ use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use holdfast_store::node::Published;
 use parking_lot::RwLock;
 
-use super::names::{NameSearch, form};
+use super::names::{NameSearch, Names};
 use crate::limits::PAGE_CHUNK_ROWS;
 
-/// Names by the id of who or what has them.
-type Names = RwLock<BTreeMap<u64, Box<[String]>>>;
+/// Names in the order of the ids of who or what has them. A vector, to be searched quickly: ids ascend, so new ones come last.
+#[derive(Default)]
+struct Listing(Vec<(u64, Names)>);
+
+impl Listing {
+    fn place(&self, id: u64) -> Result<usize, usize> {
+        self.0.binary_search_by_key(&id, |(id, _)| *id)
+    }
+
+    fn put(&mut self, id: u64, names: &[&str]) {
+        match self.place(id) {
+            Ok(at) => self.0[at].1 = Names::new(names),
+            Err(at) => self.0.insert(at, (id, Names::new(names))),
+        }
+    }
+
+    fn put_if_new(&mut self, id: u64, names: &[&str]) {
+        if self.place(id).is_err() {
+            self.put(id, names);
+        }
+    }
+
+    /// Those with such a name, the nearest first.
+    fn nearest(&self, search: &NameSearch) -> Vec<u64> {
+        let found = self.0.iter().filter(|(_, names)| search.finds_names(names));
+        let mut found: Vec<(u8, u64)> = found.map(|(id, names)| (search.distance(&names.forms), *id)).collect();
+        found.sort_unstable();
+        found.into_iter().map(|(_, id)| id).collect()
+    }
+}
 
 /// The names of all people and channels.
 #[derive(Default)]
 pub struct NameBook {
-    people: Names,
-    channels: Names,
+    people: RwLock<Listing>,
+    channels: RwLock<Listing>,
     /// Whether each public or announcement channel is archived.
     public: RwLock<BTreeMap<ChannelId, bool>>,
-}
-
-fn forms(names: &[&str]) -> Box<[String]> {
-    names.iter().map(|name| form(name)).collect()
 }
 
 impl NameBook {
@@ -42,7 +66,7 @@ impl NameBook {
             let range = Key::User(UserId(first))..=Key::User(UserId(u64::MAX));
             let rows = view.rows::<rows::User>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
             for (_, row) in &rows {
-                self.people.write().entry(row.id).or_insert_with(|| forms(&[&row.username, &row.display_name]));
+                self.people.write().put_if_new(row.id, &[&row.username, &row.display_name]);
             }
             match rows.last() {
                 Some((_, row)) if rows.len() == PAGE_CHUNK_ROWS => first = row.id + 1,
@@ -55,7 +79,7 @@ impl NameBook {
             let rows = view.rows::<rows::Channel>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
             for (_, row) in rows.iter().filter(|(_, row)| !row.name.is_empty() || row.is_group()) {
                 let name = groups::title(view, row)?;
-                self.channels.write().entry(row.id).or_insert_with(|| forms(&[&name]));
+                self.channels.write().put_if_new(row.id, &[&name]);
                 if is_open(row.kind()) {
                     self.public.write().entry(ChannelId(row.id)).or_insert(row.archived);
                 }
@@ -72,16 +96,16 @@ impl NameBook {
         for published in events {
             match &published.event {
                 Event::UserCreated { user } | Event::UserUpdated { user } => {
-                    self.people.write().insert(user.id.0, forms(&[&user.username, &user.display_name]));
+                    self.people.write().put(user.id.0, &[&user.username, &user.display_name]);
                 }
                 // Told to each of its members: once is enough.
                 Event::ChannelCreated { entry, .. } if !entry.channel.name.is_empty() => {
                     let channel = &entry.channel;
-                    self.channels.write().entry(channel.id.0).or_insert_with(|| forms(&[&channel.name]));
+                    self.channels.write().put_if_new(channel.id.0, &[&channel.name]);
                     self.note_public(channel);
                 }
                 Event::ChannelUpdated { channel } if !channel.name.is_empty() => {
-                    self.channels.write().insert(channel.id.0, forms(&[&channel.name]));
+                    self.channels.write().put(channel.id.0, &[&channel.name]);
                     self.note_public(channel);
                 }
                 _ => {}
@@ -102,19 +126,24 @@ impl NameBook {
 
     /// The people with such a name, the nearest first.
     pub(crate) fn people(&self, search: &NameSearch) -> Vec<UserId> {
-        nearest(&self.people, search).into_iter().map(UserId).collect()
+        self.people.read().nearest(search).into_iter().map(UserId).collect()
+    }
+
+    /// At most `limit` people with such a name, in the order of their ids, from the one after `after`.
+    pub fn people_after(&self, search: &NameSearch, after: UserId, limit: usize) -> Vec<UserId> {
+        let people = self.people.read();
+        let later = &people.0[people.0.partition_point(|(id, _)| *id <= after.0)..];
+        later.iter().filter(|(_, names)| search.finds_names(names)).map(|(id, _)| UserId(*id)).take(limit).collect()
+    }
+
+    /// Whether a person has such a name.
+    pub fn is_found(&self, search: &NameSearch, person: UserId) -> bool {
+        let people = self.people.read();
+        search.is_empty() || people.place(person.0).is_ok_and(|at| search.finds_names(&people.0[at].1))
     }
 
     /// The channels with such a name, the nearest first.
     pub fn channels(&self, search: &NameSearch) -> Vec<ChannelId> {
-        nearest(&self.channels, search).into_iter().map(ChannelId).collect()
+        self.channels.read().nearest(search).into_iter().map(ChannelId).collect()
     }
-}
-
-fn nearest(names: &Names, search: &NameSearch) -> Vec<u64> {
-    let names = names.read();
-    let found = names.iter().filter(|(_, forms)| search.finds_forms(forms));
-    let mut found: Vec<(u8, u64)> = found.map(|(id, forms)| (search.distance(forms), *id)).collect();
-    found.sort_unstable();
-    found.into_iter().map(|(_, id)| id).collect()
 }

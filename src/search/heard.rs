@@ -1,12 +1,14 @@
 //! Which messages have changed: told by the apply thread, taken by the index. Bounded: who is too far behind reads the log instead.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use holdfast_core::event::Event;
 use holdfast_core::ids::ChannelId;
 use holdfast_store::node::Published;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::limits::SEARCH_WAITING_MAX;
+use crate::limits::{SEARCH_COMMIT_CHANGES, SEARCH_WAITING_MAX};
 
 /// A message that is new or has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,6 +37,8 @@ pub(super) struct Stretch {
 #[derive(Default)]
 pub(super) struct Heard {
     waiting: Mutex<Stretch>,
+    /// The log index of the newest change.
+    newest: AtomicU64,
     news: Notify,
 }
 
@@ -59,7 +63,13 @@ impl Heard {
         let before = waiting.changes.len();
         waiting.changes.extend(changes);
         waiting.to = to;
-        let has_news = waiting.changes.len() > before;
+        let added = &waiting.changes[before..];
+        if let Some(last) = added.last() {
+            self.newest.store(last.at, Ordering::Release);
+        }
+        // The text of a file is read only when its message is taken, which a search could not wait for.
+        let has_news = added.iter().any(|change| change.may_have_files)
+            || !added.is_empty() && waiting.changes.len() >= SEARCH_COMMIT_CHANGES;
         if waiting.changes.len() > SEARCH_WAITING_MAX {
             *waiting = Stretch { after: to, to, changes: Vec::new() };
         }
@@ -67,6 +77,11 @@ impl Heard {
         if has_news {
             self.news.notify_one();
         }
+    }
+
+    /// The log index of the newest change; 0 before the first.
+    pub(super) fn newest(&self) -> u64 {
+        self.newest.load(Ordering::Acquire)
     }
 
     /// Takes what was noted.
@@ -81,7 +96,7 @@ impl Heard {
         self.news.notify_one();
     }
 
-    /// Resolves when something was noted since the last time.
+    /// Resolves when many changes wait, or one with files, or after [`Heard::wake`].
     pub(super) async fn news(&self) {
         self.news.notified().await;
     }
@@ -92,10 +107,22 @@ mod tests {
     use super::*;
     use holdfast_core::event::Message;
     use holdfast_core::rows;
+    use std::task::{Context, Waker};
 
     fn sent(pos: u64) -> Published {
         let message = Message::of(ChannelId(1), pos, &rows::Message::default());
         Published { pos, at_ms: 0, event: Event::MessageCreated { message } }
+    }
+
+    #[test]
+    fn a_few_new_messages_do_not_wake_the_index() {
+        let heard = Heard::default();
+        let is_woken = || std::pin::pin!(heard.news()).poll(&mut Context::from_waker(Waker::noop())).is_ready();
+        let last = SEARCH_COMMIT_CHANGES as u64;
+        heard.follow(&(1..last).map(sent).collect::<Vec<_>>(), last - 1);
+        assert_eq!((is_woken(), heard.newest()), (false, last - 1));
+        heard.follow(&[sent(last)], last);
+        assert!(is_woken());
     }
 
     #[test]

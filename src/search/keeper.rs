@@ -20,7 +20,8 @@ use super::trouble::Trouble;
 use super::writing::{Writing, count_messages};
 use super::{Shared, Standing, replay, walk};
 use crate::limits::{
-    SEARCH_COMMIT_EVERY_MS, SEARCH_FAILURES_MAX, SEARCH_FILL_MS, SEARCH_LOG_RECORDS, SEARCH_RETRY_MS, SEARCH_SWEEP_HOUR,
+    SEARCH_COMMIT_EVERY_MS, SEARCH_COMMIT_MS_MAX, SEARCH_FAILURES_MAX, SEARCH_FILL_MS, SEARCH_LOG_RECORDS,
+    SEARCH_RETRY_MS, SEARCH_SWEEP_HOUR,
 };
 
 /// What the keeper works with.
@@ -106,8 +107,8 @@ impl Keeper {
         if next == Next::Now {
             return Duration::ZERO;
         }
-        // Looks now and then by itself: there may be words to sweep away.
-        let look = Duration::from_secs(60);
+        // Also without news: there may be a few changes that nobody has searched for, or words to sweep away.
+        let look = Duration::from_millis(SEARCH_COMMIT_MS_MAX);
         tokio::select! {
             () = shutdown.cancelled() => {}
             () = self.shared.heard.news() => {}
@@ -278,7 +279,7 @@ impl Keeper {
         *standing =
             Standing { is_whole: writing.at.filled.is_none() && !is_behind, done, total, committed, ..*standing };
         standing.failure = None;
-        standing.in_step = (!is_behind).then(Instant::now).or(standing.in_step);
+        self.shared.findable.send_replace(writing.at.log_index);
         Ok(())
     }
 

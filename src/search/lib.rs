@@ -9,7 +9,7 @@
 //! | `writing`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
 //! | `language`, `query`, `part`, `asked` | what was typed; its patterns; what it means for who asks |
 //! | `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
-//! | `names`, `pinyin`, `book` | people and channels by their names |
+//! | `names`, `pinyin`, `signature`, `book`, `rosters` | people and channels by their names; the members of a channel in their order |
 //! | `staff` | the staff directory |
 //!
 //! - The index only proposes: a message is found when the state still has it, with these words, where one may read.
@@ -40,6 +40,8 @@ mod pinyin;
 mod position;
 mod query;
 mod replay;
+mod rosters;
+mod signature;
 mod simplified;
 mod staff;
 mod terms;
@@ -51,7 +53,7 @@ mod writing;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use data_encoding::HEXLOWER;
 use holdfast_base::ops::work::WorkBoard;
@@ -59,6 +61,7 @@ use holdfast_core::view::{View, ViewError};
 use holdfast_media::derived::Derived;
 use holdfast_store::node::{Node, Published};
 use parking_lot::{Mutex, RwLock};
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 pub use asked::{Asker, Scope};
@@ -67,6 +70,7 @@ pub use hits::{FileMatch, Hit};
 pub use names::{NameSearch, name_order, person_order};
 pub use passage::Passage;
 pub use query::check_limits;
+pub use rosters::{Roster, Rosters, SortKey};
 pub use staff::{StaffIndex, StaffQuery};
 pub use trouble::Trouble;
 
@@ -75,6 +79,7 @@ use book::NameBook;
 use folder::{Folder, Opened};
 use heard::Heard;
 use keeper::Keeper;
+use limits::{SEARCH_CATCH_UP_MS_MAX, SEARCH_RECENT_MS};
 
 /// The index of this node. Clones share it.
 #[derive(Clone)]
@@ -91,7 +96,10 @@ struct Shared {
     /// Somebody found the index to be damaged: it is to be made anew.
     distrusted: AtomicBool,
     standing: Mutex<Standing>,
+    /// The log index up to which changes can be found.
+    findable: watch::Sender<u64>,
     names: NameBook,
+    rosters: Rosters,
     staff: StaffIndex,
     attachments: Attachments,
 }
@@ -107,8 +115,6 @@ pub struct Standing {
     pub total: u64,
     /// Why it does not move: a stable code.
     pub(crate) failure: Option<&'static str>,
-    /// When it had all changes last.
-    pub(crate) in_step: Option<Instant>,
     /// When it was committed last.
     committed: Option<Instant>,
 }
@@ -140,7 +146,9 @@ impl SearchIndex {
             opened: RwLock::default(),
             distrusted: AtomicBool::new(false),
             standing: Mutex::default(),
+            findable: watch::Sender::new(0),
             names: NameBook::default(),
+            rosters: Rosters::default(),
             staff: StaffIndex::default(),
             attachments: Attachments::new(files),
         }))
@@ -172,13 +180,35 @@ impl SearchIndex {
         &self.0.names
     }
 
+    /// The members of channels, by name.
+    #[must_use]
+    pub fn rosters(&self) -> &Rosters {
+        &self.0.rosters
+    }
+
     /// Notes what has changed, up to this index of the log. Called by the apply thread, on a standby too.
     pub fn follow(&self, events: &[Published], to: u64) {
         if self.0.is_kept {
             self.0.heard.follow(events, to);
         }
         self.0.names.follow(events);
+        self.0.rosters.follow(events);
         self.0.staff.follow(events);
+    }
+
+    /// Has the index commit the changes that wait, before a search. Waits for that unless it is behind, or committed a moment ago.
+    pub async fn catch_up(&self) {
+        let (wanted, mut findable) = (self.0.heard.newest(), self.0.findable.subscribe());
+        if *findable.borrow() >= wanted {
+            return;
+        }
+        self.0.heard.wake();
+        let Standing { is_whole, failure, committed, .. } = self.standing();
+        let is_recent = committed.is_some_and(|at| at.elapsed() < Duration::from_millis(SEARCH_RECENT_MS));
+        if is_whole && failure.is_none() && !is_recent {
+            // Only for the next commit: while people write, each one lacks the newest changes.
+            drop(tokio::time::timeout(Duration::from_millis(SEARCH_CATCH_UP_MS_MAX), findable.changed()).await);
+        }
     }
 
     /// How the index stands.

@@ -9,6 +9,9 @@ pub const STAFF_PHONE_DIGITS_MIN: usize = 3;
 /// Digits from which a stored number is also found with a country code before it.
 pub const STAFF_PHONE_WHOLE_DIGITS_MIN: usize = 7;
 
+/// Large channels whose members are cached in order, at 8 bytes a member.
+pub const ROSTERS_CACHED_MAX: usize = 64;
+
 // ---- what is asked ----
 
 /// Whole terms that the index is asked for. The others are only checked in the messages that it proposes.
@@ -44,9 +47,16 @@ pub const SEARCH_PASSAGE_LEAD_CHARS: u32 = 30;
 
 // ---- how the index is written ----
 
-/// Time between two commits of the index, in milliseconds. Each one costs about 40 ms and 20 small writes to the disk; a new message is found
-/// after this at the latest.
+/// The shortest time between two commits of the index, in milliseconds. Each one costs about 40 ms and 20 small writes to the disk.
 pub const SEARCH_COMMIT_EVERY_MS: u64 = 1_000;
+/// The longest time that a change waits for a commit while nobody searches, in milliseconds.
+pub const SEARCH_COMMIT_MS_MAX: u64 = 30_000;
+/// Changes that are committed without a search: more would keep the next search waiting for over 100 ms.
+pub const SEARCH_COMMIT_CHANGES: usize = 2_000;
+/// For so long after a commit, in milliseconds, a search does not wait for the next. Busy servers commit more often than that.
+pub const SEARCH_RECENT_MS: u64 = 1_500;
+/// How long a search waits for the commit that it has asked for, in milliseconds.
+pub const SEARCH_CATCH_UP_MS_MAX: u64 = 1_000;
 /// Records a second from which a load counts as a burst: far more than people write.
 pub const SEARCH_BURST_RECORDS_PER_SECOND: u64 = 10_000;
 /// How long the index waits for a burst to end, in milliseconds. After that it works beside it.

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use holdfast_core::text;
 
 use super::pinyin;
+use super::signature::Signature;
 use super::simplified::simplified;
 
 /// What is looked for.
@@ -17,6 +18,21 @@ pub struct NameSearch {
     /// The words without repetitions.
     distinct: BTreeSet<String>,
     together: String,
+    signature: Signature,
+}
+
+/// The names of a person or channel, prepared to be searched often.
+#[derive(Default)]
+pub(super) struct Names {
+    signature: Signature,
+    pub(super) forms: Box<[String]>,
+}
+
+impl Names {
+    pub(super) fn new(names: &[&str]) -> Self {
+        let forms: Box<[String]> = names.iter().map(|name| form(name)).collect();
+        Self { signature: Signature::of_names(&forms), forms }
+    }
 }
 
 /// A name, or what was typed for it, as it is compared.
@@ -39,7 +55,8 @@ impl NameSearch {
     /// A search for what somebody typed. Nothing typed finds everything.
     pub fn new(typed: Option<&str>) -> Self {
         let words: Vec<String> = form(typed.unwrap_or_default()).split_whitespace().map(str::to_owned).collect();
-        Self { together: words.concat(), distinct: words.iter().cloned().collect(), words }
+        let signature = Signature::of_words(&words);
+        Self { together: words.concat(), distinct: words.iter().cloned().collect(), words, signature }
     }
 
     /// Whether there is nothing to look for.
@@ -50,6 +67,11 @@ impl NameSearch {
     /// Whether it finds whoever has these names.
     pub fn finds(&self, names: &[&str]) -> bool {
         self.words.is_empty() || self.finds_forms(&names.iter().map(|name| form(name)).collect::<Vec<_>>())
+    }
+
+    /// The same for prepared names.
+    pub(super) fn finds_names(&self, names: &Names) -> bool {
+        self.is_empty() || names.signature.covers(&self.signature) && self.finds_forms(&names.forms)
     }
 
     /// The same for names as they are compared.

@@ -28,8 +28,8 @@ pub(super) fn finds(letters: &str, name: &str) -> bool {
                 if syllable.starts_with(rest) {
                     return true;
                 }
-                let initial = if matches!(syllable.get(..2), Some("zh" | "ch" | "sh")) { 2 } else { 1 };
-                let typed = [syllable.len(), initial, 1].into_iter().filter_map(|length| syllable.get(..length));
+                let lengths = [syllable.len(), initial_bytes(&syllable), 1];
+                let typed = lengths.into_iter().filter_map(|length| syllable.get(..length));
                 next.extend(typed.filter(|typed| rest.starts_with(typed)).map(|typed| at + typed.len()));
             }
         }
@@ -39,6 +39,11 @@ pub(super) fn finds(letters: &str, name: &str) -> bool {
         spelled = next;
     }
     false
+}
+
+/// The length of the initial that can stand for a syllable.
+pub(super) fn initial_bytes(syllable: &str) -> usize {
+    if matches!(syllable.get(..2), Some("zh" | "ch" | "sh")) { 2 } else { 1 }
 }
 
 /// A name in Latin letters, each character by its first reading and with itself behind it, so that equal ones stand together.
@@ -79,7 +84,7 @@ pub(super) fn person_spelled(name: &str) -> String {
 }
 
 /// The readings of a character, as they are typed: ü is `v`, or `u`.
-fn syllables(c: char) -> impl Iterator<Item = Cow<'static, str>> {
+pub(super) fn syllables(c: char) -> impl Iterator<Item = Cow<'static, str>> {
     c.to_pinyin_multi()
         .into_iter()
         .flatten()

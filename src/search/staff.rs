@@ -11,7 +11,7 @@ use holdfast_core::view::{View, ViewError};
 use holdfast_store::node::Published;
 use parking_lot::RwLock;
 
-use super::names::{NameSearch, form, person_order};
+use super::names::{NameSearch, Names, form, person_order};
 use crate::limits::{STAFF_PHONE_DIGITS_MIN, STAFF_PHONE_WHOLE_DIGITS_MIN};
 
 /// The people of the staff directory.
@@ -30,7 +30,7 @@ struct Entry {
     /// `None`: not listed.
     sort_key: Option<String>,
     /// Username and display name, as they are compared.
-    names: [String; 2],
+    names: Names,
     /// Title and department, likewise.
     details: [String; 2],
     /// The digits of the phone number.
@@ -47,7 +47,7 @@ impl People {
         if let Some(old) = entry.sort_key.take() {
             self.order.remove(&(old, user.id));
         }
-        entry.names = [form(&user.username), form(&user.display_name)];
+        entry.names = Names::new(&[&user.username, &user.display_name]);
         if !user.disabled && user.role != Role::Bot {
             let key = person_order(if user.display_name.is_empty() { &user.username } else { &user.display_name });
             self.order.insert((key.clone(), user.id));
@@ -155,12 +155,12 @@ impl StaffIndex {
             let Some(entry @ Entry { sort_key: Some(key), names, .. }) = people.entries.get(id) else { continue };
             if whole.is_empty() {
                 found.push((0, key, *id));
-            } else if whole.finds_forms(names) {
-                found.push((whole.distance(names), key, *id));
+            } else if whole.finds_names(names) {
+                found.push((whole.distance(&names.forms), key, *id));
             } else if entry.has_phone(phone.as_deref())
                 || words
                     .iter_mut()
-                    .all(|word| word.is_in_profile(entry) || has_several && word.search.finds_forms(names))
+                    .all(|word| word.is_in_profile(entry) || has_several && word.search.finds_names(names))
             {
                 found.push((BY_PROFILE, key, *id));
             }

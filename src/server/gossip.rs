@@ -43,7 +43,7 @@ pub(super) async fn exchange(app: &AdminState) {
                     exchange.announcer.restart();
                 }
                 exchange.tick();
-                cluster.set_connections(app.hub.stats().sessions as u64);
+                cluster.set_connections(app.hub.sessions() as u64);
             }
             Some((from, bytes)) = received.recv() => match Message::decode(&bytes) {
                 Some(message) => exchange.handle(from, message),

@@ -127,12 +127,17 @@ pub const ONLINE_MENTION_AGE_MS_MAX: u64 = 60_000;
 
 /// Sessions in a channel that are told at once how far somebody has read: in larger ones whoever wants to know asks.
 pub const READ_BY_TOLD_SESSIONS_MAX: usize = 50;
-/// Sessions in a channel up to which selective ones get every reaction and confirmation. Above it they get the counts.
+/// Sessions in a channel up to which selective ones get every reaction, confirmation and change of members; and on a node, every change
+/// of an account.
 pub const COUNTS_LIVE_SESSIONS_MAX: usize = 50;
 /// Seconds between two `message.counts` events for one message.
 pub const COUNTS_SECONDS: u64 = 2;
 /// People that one session can watch.
 pub const WATCHED_PEOPLE_MAX: usize = 500;
+/// Milliseconds between the fetches of two pages that have resumed: each costs up to 2 ms, with its TLS handshakes.
+pub const RESUME_PAUSE_MS_EACH: u64 = 5;
+/// The longest that a page waits with them, in milliseconds.
+pub const RESUME_PAUSE_MS_MAX: u64 = 120_000;
 
 // ---- notifications ----
 

@@ -108,3 +108,35 @@ async fn a_selective_connection_gets_the_counts_of_a_large_channel_and_its_own_r
     assert_eq!(Ws::selective(&stranger.api, Some(away.pos)).await.drain().await, Vec::<Value>::new());
     server.stop().await;
 }
+
+#[tokio::test]
+async fn in_a_crowd_a_selective_connection_hears_only_of_watched_accounts_and_that_members_changed() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (shown, other) = (owner.invite("member", &[]).await, owner.invite("member", &[]).await);
+    let channel = owner.channel("private", &[&other]).await;
+    let mut crowd = Vec::new();
+    for _ in 0..50 {
+        crowd.push(Ws::selective(&owner.api, None).await);
+    }
+    let (mut plain, mut page) = (Ws::connect(&owner.api).await, crowd.pop().unwrap());
+    let mut own = Ws::selective(&other.api, None).await;
+    assert_eq!(watch(&mut page, &[&shown.id]).await[0].get("user"), None);
+    watch(&mut own, &[&other.id]).await;
+    for (person, name) in [(&shown, "Lin"), (&other, "Wang")] {
+        let version = person.api.get("/me").await.expect(200)["user"]["version"].as_u64().unwrap();
+        person.api.patch("/me", version, json!({"display_name": name})).await.expect(200);
+    }
+    owner.invite("member", &[&channel]).await;
+    owner.api.delete(&format!("/channels/{channel}/members/{}", other.id)).await.expect(204);
+    let told = |frames: Vec<Value>| -> Vec<String> {
+        let about_people = |kind: &&str| kind.starts_with("user.") || kind.starts_with("member.");
+        frames.iter().filter_map(|frame| frame["event"].as_str()).filter(about_people).map(str::to_owned).collect()
+    };
+    let all = ["user.updated", "user.updated", "user.created", "member.added", "member.removed"];
+    assert_eq!(told(plain.drain().await), all);
+    assert_eq!(told(own.drain().await), ["user.updated", "member.removed"]);
+    assert_eq!(crowd[0].next().await, Frame::Json(json!({"event": "members.changed", "channel_id": channel})));
+    assert_eq!(told(page.drain().await), ["user.updated"]);
+    assert_eq!(watch(&mut page, &[&other.id]).await[0]["user"]["display_name"], "Wang", "what it was spared");
+    server.stop().await;
+}

@@ -99,3 +99,43 @@ async fn members_come_by_role_presence_and_name_page_by_page() {
     owner.api.get(&format!("/users?not_in={channel}")).await.refused(404, "channel_not_found");
     server.stop().await;
 }
+
+#[tokio::test]
+async fn the_cached_order_of_a_large_channel_follows_names_roles_and_members() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (zoe, channel) = (owner.invite("member", &[]).await, owner.channel("private", &[]).await);
+    zoe.api.patch("/me", 1, json!({"display_name": "Zoe"})).await.expect(200);
+    for number in (0..500).rev() {
+        let bot = json!({"name": format!("Bot {number:03}"), "channel_ids": [channel]});
+        owner.api.post("/bots", bot).await.expect(201);
+    }
+    let names = |page: &Value, pointer: &str| -> Vec<String> {
+        let name = |item: &Value| item.pointer(pointer).unwrap().as_str().unwrap().to_owned();
+        page["items"].as_array().unwrap().iter().map(name).filter(|name| name.starts_with(['A', 'B', 'Z'])).collect()
+    };
+    let list = async |more: &str| {
+        owner.api.get(&format!("/channels/{channel}/members?order=presence{more}")).await.expect(200)
+    };
+    let first = async |more: &str| names(&list(&format!("&limit=3{more}")).await, "/person/display_name");
+    assert_eq!(first("").await, ["Bot 000", "Bot 001"]);
+    let cursor = list("&limit=200").await["next_cursor"].take();
+    assert_eq!(first(&format!("&cursor={}", cursor.as_str().unwrap())).await, ["Bot 199", "Bot 200", "Bot 201"]);
+    assert_eq!(first("&query=499").await, ["Bot 499"]);
+
+    let member = format!("/channels/{channel}/members/{}", zoe.id);
+    owner.api.put(&member, json!({})).await.expect(200);
+    assert_eq!(first("&query=zoe").await, ["Zoe"]);
+    zoe.api.patch("/me", 2, json!({"display_name": "Ada"})).await.expect(200);
+    assert_eq!(first("").await, ["Ada", "Bot 000"]);
+    zoe.api.patch("/me", 3, json!({"display_name": "Zoe"})).await.expect(200);
+    assert_eq!(first("").await, ["Bot 000", "Bot 001"]);
+    owner.api.put(&member, json!({"role": "manager"})).await.expect(200);
+    assert_eq!(first("").await, ["Zoe", "Bot 000"]);
+    owner.api.delete(&member).await.expect(204);
+    assert_eq!(first("").await, ["Bot 000", "Bot 001"]);
+
+    let people = async |more: &str| owner.api.get(&format!("/users?limit=2&query={more}")).await.expect(200);
+    assert_eq!(names(&people("bot+49").await, "/display_name"), ["Bot 499", "Bot 498"]);
+    assert_eq!(names(&people("o&role=member").await, "/display_name"), ["Zoe"]);
+    server.stop().await;
+}

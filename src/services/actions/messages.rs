@@ -34,7 +34,8 @@ pub fn client_id(text: &str) -> Result<Bytes, ApiError> {
 /// Whom a text calls, for the command that brings it. `None`: nobody, or a member of the pair would not understand it yet.
 #[must_use]
 pub fn calls(names: &SignInNames, node: &Node, text: Text<'_>) -> Option<Calls> {
-    if !text.body.contains(['@', '＠']) || node.level() < EXTRAS_LEVEL {
+    // Two searches for one character are several times faster than one for both.
+    if !(text.body.contains('@') || text.body.contains("＠")) || node.level() < EXTRAS_LEVEL {
         return None;
     }
     // A state that fails stops the node, and the rule refuses an unknown channel.

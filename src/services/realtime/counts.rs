@@ -1,7 +1,7 @@
-//! Reactions and confirmations in large channels. Sent one by one, their cost grows with the square of the members, so selective
-//! sessions get each message's newest counts at intervals.
+//! Reactions, confirmations and changes of members in large channels. Sent one by one, their cost grows with the square of the members,
+//! so selective sessions get a summary at intervals.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use holdfast_core::event::Event;
@@ -20,19 +20,41 @@ struct Counts {
 
 /// The counts that have changed since they were last sent.
 #[derive(Default)]
-pub(super) struct PendingCounts(BTreeMap<Place, Counts>);
+pub(super) struct PendingCounts {
+    messages: BTreeMap<Place, Counts>,
+    /// The channels that people have joined or left.
+    members: BTreeSet<ChannelId>,
+}
 
 impl PendingCounts {
-    /// Holds back the count of a reaction or confirmation in a large channel, and returns the channel and who acted. A count that waits
-    /// also holds back later ones if the channel has shrunk: it would overwrite them.
-    pub(super) fn hold(&mut self, event: &Event, is_large: impl Fn(ChannelId) -> bool) -> Option<(ChannelId, UserId)> {
+    /// Holds back an event of a large channel. Returns the channel, and who must get the event all the same.
+    pub(super) fn hold(
+        &mut self,
+        event: &Event,
+        is_large: impl Fn(ChannelId) -> bool,
+    ) -> Option<(ChannelId, Option<UserId>)> {
+        let (channel, removed) = match *event {
+            Event::MemberAdded { channel_id, .. } => (channel_id, None),
+            Event::MemberRemoved { channel_id, user_id } => (channel_id, Some(user_id)),
+            _ => return self.hold_count(event, is_large).map(|(channel, actor)| (channel, Some(actor))),
+        };
+        is_large(channel).then(|| {
+            self.members.insert(channel);
+            (channel, removed)
+        })
+    }
+
+    /// The same for a reaction or confirmation. A count that waits also holds back later ones if the channel has shrunk: it would
+    /// overwrite them.
+    fn hold_count(&mut self, event: &Event, is_large: impl Fn(ChannelId) -> bool) -> Option<(ChannelId, UserId)> {
         let (Event::MessageReacted { heard_in, channel_id, seq, user_id, .. }
         | Event::MessageConfirmed { heard_in, channel_id, seq, user_id, .. }) = *event
         else {
             return None;
         };
         let place = (heard_in, channel_id, seq);
-        let counts = if is_large(heard_in) { self.0.entry(place).or_default() } else { self.0.get_mut(&place)? };
+        let counts =
+            if is_large(heard_in) { self.messages.entry(place).or_default() } else { self.messages.get_mut(&place)? };
         match event {
             Event::MessageReacted { emoji, count, .. } => {
                 match counts.reactions.iter_mut().find(|known| known.emoji == *emoji) {
@@ -46,10 +68,12 @@ impl PendingCounts {
         Some((heard_in, user_id))
     }
 
-    /// A frame for each message, with the channel whose members get it.
+    /// The summaries, each with the channel whose members get it.
     pub(super) fn take(&mut self) -> impl Iterator<Item = (ChannelId, Bytes)> + use<> {
-        std::mem::take(&mut self.0).into_iter().map(|((heard_in, channel_id, seq), Counts { reactions, confirmed })| {
+        let Self { messages, members } = std::mem::take(self);
+        let counts = messages.into_iter().map(|((heard_in, channel_id, seq), Counts { reactions, confirmed })| {
             (heard_in, encode(&PassingEvent::Counts { channel_id, seq, reactions, confirmed }))
-        })
+        });
+        counts.chain(members.into_iter().map(|id| (id, encode(&PassingEvent::MembersChanged { channel_id: id }))))
     }
 }

@@ -1,8 +1,8 @@
 //! Events as clients get them: the JSON of each, as a whole frame, and their description with one example each.
 
-use bytes::{BufMut, Bytes, BytesMut};
+use bytes::{Bytes, BytesMut};
 use holdfast_base::websocket_frame;
-use holdfast_core::event::{Event, Status};
+use holdfast_core::event::{Event, Status, User};
 use holdfast_core::ids::{ChannelId, UserId};
 use serde::Serialize;
 use utoipa::openapi::schema::{OneOfBuilder, Schema};
@@ -100,6 +100,13 @@ pub(super) enum PassingEvent {
         /// How many people have confirmed it; null: unchanged.
         confirmed: Option<u32>,
     },
+    /// People have joined or left a large channel. Sent only to a connection that was opened with `?selective=true`.
+    #[serde(rename = "members.changed")]
+    MembersChanged {
+        /// Which one.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+    },
 }
 
 /// A person's presence and status.
@@ -113,6 +120,9 @@ pub(super) struct WatchedPerson {
     /// Absent: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) status: Option<Status>,
+    /// The account, if it has changed since the node started.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) user: Option<User>,
 }
 
 /// How many people have reacted with an emoji.
@@ -150,7 +160,7 @@ impl ToSchema for LiveEvent {
 
 /// A position in its JSON form: a string, as JavaScript's numbers cannot hold 64 bits.
 pub(super) fn position_text<S: serde::Serializer>(pos: &u64, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_str(pos)
+    serializer.serialize_str(itoa::Buffer::new().format(*pos))
 }
 
 /// Encodes one event.
@@ -168,5 +178,5 @@ pub(super) fn encode(value: &impl Serialize) -> Bytes {
 }
 
 pub(super) fn write_json(out: &mut Vec<u8>, value: &impl Serialize) {
-    serde_json::to_writer(out.writer(), value).expect("our own shapes have string keys, and a Vec takes every write");
+    serde_json::to_writer(out, value).expect("our own shapes have string keys, and a Vec takes every write");
 }

@@ -27,6 +27,7 @@ use tokio::sync::Notify;
 use super::changes::{Change, Changes};
 use super::counts::PendingCounts;
 use super::events::{DurableEvent, PassingEvent, WatchedPerson, encode, encode_event, write_json};
+use super::fetch_turns::FetchTurns;
 use super::notification::Notification;
 use super::online::OnlineMentions;
 use super::outbox::CloseReason;
@@ -54,9 +55,10 @@ struct State {
     channels: HashMap<ChannelId, Subscribers>,
     users: HashMap<UserId, Vec<Arc<Session>>>,
     pings: PingWheel,
+    /// The sessions of bots with a token.
+    sponsored: Subscribers,
+    fetches: FetchTurns,
     watchers: Watchers,
-    /// How often a status has changed.
-    status_changes: u64,
     counts: PendingCounts,
     /// The users who are connected to the other nodes of a cluster.
     elsewhere: BTreeSet<UserId>,
@@ -100,8 +102,9 @@ pub(super) struct Joining<'a, E> {
     /// Reads them again, under the hub's lock, when somebody came or left meanwhile: they must not be older than the events that
     /// follow.
     pub(super) read_again: &'a dyn Fn() -> Result<Vec<ChannelId>, E>,
-    /// Makes the first frame from the position from which events follow, and whether what was missed comes too.
-    pub(super) greeting: &'a dyn Fn(u64, bool) -> Bytes,
+    /// Makes the first frame from the position from which events follow, whether what was missed comes too, and how many
+    /// milliseconds the client should wait before it fetches anything.
+    pub(super) greeting: &'a dyn Fn(u64, bool, u64) -> Bytes,
 }
 
 impl Hub {
@@ -119,8 +122,12 @@ impl Hub {
         // A position that was never reached is one of another history, such as before a restore: start afresh.
         let since = joining.since.filter(|pos| *pos <= state.pos);
         let missed = since.and_then(|pos| missed(&mut state.ring, pos, (session, channels)));
+        let pause_ms = if session.selective && missed.is_some() { state.fetches.take(Instant::now()) } else { 0 };
         // The connection's own task joins, so nobody needs to be woken.
-        drop(session.outbox.push((joining.greeting)(state.pos, missed.is_some())));
+        drop(session.outbox.push((joining.greeting)(state.pos, missed.is_some(), pause_ms)));
+        if session.sponsor.is_some() {
+            state.sponsored.insert(session);
+        }
         for frame in missed.into_iter().flatten() {
             drop(session.outbox.push(frame));
         }
@@ -157,6 +164,9 @@ impl Hub {
         }
         state.pings.slot(session).remove(session);
         state.watchers.leave(session);
+        if session.sponsor.is_some() {
+            state.sponsored.remove(session);
+        }
         state.notified -= usize::from(session.notified);
         let Some(devices) = state.users.get_mut(&session.user) else { return };
         devices.retain(|other| !Arc::ptr_eq(other, session));
@@ -175,23 +185,27 @@ impl Hub {
     ) -> Result<(), ViewError> {
         let people = if session.is_guest() { &[] } else { people };
         let read = || people.iter().map(|person| status_of(*person)).collect::<Result<Vec<_>, _>>();
-        let changes = self.state.lock().status_changes;
-        let statuses = read()?;
-        let mut state = self.state.lock();
-        // What was read must not be older than an event that the session has already got.
-        let statuses = if state.status_changes == changes { statuses } else { read()? };
+        let (mut state, statuses) = loop {
+            let changes = self.state.lock().watchers.status_changes(people);
+            let statuses = read()?;
+            let state = self.state.lock();
+            // What was read must not be older than an event that the session has already got.
+            if state.watchers.status_changes(people) == changes {
+                break (state, statuses);
+            }
+        };
         state.watchers.watch(session, people);
         let described = people.iter().zip(statuses).map(|(user, status)| {
             // As of the last tick, because the next one tells only what differs from that.
             let online = state.presence_before.get(user).copied().unwrap_or_else(|| state.is_online(*user));
-            WatchedPerson { user_id: *user, online, status }
+            WatchedPerson { user_id: *user, online, status, user: state.watchers.changed_account(*user) }
         });
         // The connection's own task asks, so nobody needs to be woken.
         drop(session.outbox.push(encode(&PassingEvent::Watched { people: described.collect() })));
         Ok(())
     }
 
-    /// Sends selective sessions the counts that were held back. Called every [`limits::COUNTS_SECONDS`].
+    /// Sends selective sessions the counts and the changes of members that were held back. Called every [`limits::COUNTS_SECONDS`].
     pub fn tick_counts(&self) {
         let (mut state, mut wakes) = (self.state.lock(), Vec::new());
         for (channel, frame) in state.counts.take() {
@@ -306,6 +320,13 @@ impl Hub {
         self.state.lock().online().collect()
     }
 
+    /// Those of these people who are online, or those who are not.
+    #[must_use]
+    pub fn with_presence(&self, people: &[UserId], online: bool) -> Vec<UserId> {
+        let state = self.state.lock();
+        people.iter().copied().filter(|user| state.is_online(*user) == online).collect()
+    }
+
     /// The users who are connected to this node.
     #[must_use]
     pub fn online_here(&self) -> Vec<UserId> {
@@ -395,13 +416,19 @@ impl Hub {
         }
     }
 
+    /// How many sessions are connected.
+    #[must_use]
+    pub fn sessions(&self) -> usize {
+        self.state.lock().pings.len()
+    }
+
     /// Numbers for the status page and the metrics.
     #[must_use]
     pub fn stats(&self) -> HubStats {
         let state = self.state.lock();
         HubStats {
-            sessions: state.users.values().map(Vec::len).sum(),
-            users_online: state.online().count(),
+            sessions: state.pings.len(),
+            users_online: state.users.len() + state.only_elsewhere().count(),
             deliveries: self.deliveries.load(Ordering::Relaxed),
         }
     }
@@ -428,7 +455,11 @@ impl State {
     }
 
     fn online(&self) -> impl Iterator<Item = UserId> {
-        self.users.keys().chain(self.elsewhere.iter().filter(|user| !self.users.contains_key(*user))).copied()
+        self.users.keys().chain(self.only_elsewhere()).copied()
+    }
+
+    fn only_elsewhere(&self) -> impl Iterator<Item = &UserId> {
+        self.elsewhere.iter().filter(|user| !self.users.contains_key(*user))
     }
 
     /// Notes whom `@online` means in a message that was written at `at_ms`.
@@ -461,9 +492,14 @@ impl State {
 
     /// Hands an event's frame to its audience, as far as that wants it; returns how many sessions that were.
     fn deliver(&mut self, event: &Event, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
-        if let Event::StatusUpdated { user_id, .. } = event {
-            self.status_changes += 1;
-            return self.watchers.tell_status(*user_id, frame, wakes);
+        let is_crowd = || self.pings.len() > limits::COUNTS_LIVE_SESSIONS_MAX;
+        match event {
+            Event::StatusUpdated { user_id, .. } => return self.watchers.tell_status(*user_id, frame, wakes),
+            Event::UserCreated { user } | Event::UserUpdated { user } if is_crowd() => {
+                let own = self.users.get(&user.id).map_or(&[][..], Vec::as_slice);
+                return self.watchers.tell_account((user.id, own), frame, wakes);
+            }
+            _ => {}
         }
         let mut count = 0;
         let mut push = |session: &Arc<Session>| {
@@ -473,7 +509,8 @@ impl State {
         let is_large =
             |channel| self.channels.get(&channel).is_some_and(|it| it.len() > limits::COUNTS_LIVE_SESSIONS_MAX);
         if let Some((channel, actor)) = self.counts.hold(event, is_large) {
-            let own = self.users.get(&actor).into_iter().flatten().filter(|session| session.selective);
+            let own = actor.and_then(|actor| self.users.get(&actor)).into_iter().flatten();
+            let own = own.filter(|session| session.selective);
             self.selective(channel, false).chain(own).for_each(push);
             return count;
         }
@@ -565,11 +602,12 @@ impl State {
             Event::ChatRulesUpdated { rules } => self.read_marks_hidden = rules.read_marks_hidden,
             Event::SessionEnded { user, session } => self.end_session(*user, *session),
             Event::UserUpdated { user } => {
+                self.watchers.note_account(user);
                 for session in self.users.get(&user.id).into_iter().flatten() {
                     session.set_role(user.role);
                 }
                 if user.disabled || user.role < Role::Admin {
-                    let sponsored = self.users.values().flatten().filter(|session| session.sponsor == Some(user.id));
+                    let sponsored = self.sponsored.iter().filter(|session| session.sponsor == Some(user.id));
                     sponsored.for_each(|session| session.outbox.close(CloseReason::Unauthenticated));
                 }
             }

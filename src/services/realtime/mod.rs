@@ -6,6 +6,7 @@
 mod changes;
 mod counts;
 mod events;
+mod fetch_turns;
 mod hub;
 mod notification;
 mod online;

@@ -81,11 +81,12 @@ const ID_BYTES_MAX: usize = 64;
 
 /// Reads one request: its id and what it asks for.
 pub(super) fn parse(text: &[u8]) -> Result<(Box<str>, Op), Malformed> {
-    let raw: Raw<'_> = serde_json::from_slice(text)
-        .map_err(|e| Malformed { id: None, error: ApiError::invalid_body(e.to_string()) })?;
+    let malformed = |why: String| Malformed { id: None, error: ApiError::invalid_body(why) };
+    // Given bytes, the parser would check each string again, and more slowly.
+    let text = simdutf8::basic::from_utf8(text).map_err(|e| malformed(e.to_string()))?;
+    let raw: Raw<'_> = serde_json::from_str(text).map_err(|e| malformed(e.to_string()))?;
     if raw.id.is_empty() || raw.id.len() > ID_BYTES_MAX {
-        let error = ApiError::invalid_body(format!("id must have 1 to {ID_BYTES_MAX} bytes"));
-        return Err(Malformed { id: None, error });
+        return Err(malformed(format!("id must have 1 to {ID_BYTES_MAX} bytes")));
     }
     let id: Box<str> = raw.id.as_ref().into();
     match raw.op() {
@@ -231,6 +232,8 @@ pub(super) struct HelloBody<'a> {
     pub(super) addresses: &'a [String],
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) selective: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) pause_ms: Option<u64>,
 }
 
 /// A positive answer as a frame.

@@ -22,7 +22,7 @@ pub(super) enum Content {
     Frame(Bytes),
     /// A message that nobody heard, with the position that its frame tells.
     Message(Box<(Event, u64)>),
-    /// A `message.counts` frame, which only selective sessions get.
+    /// A `message.counts` or `members.changed` frame, which only selective sessions get.
     Counts(Bytes),
 }
 

@@ -273,9 +273,11 @@ async fn join(context: &SessionContext, session: &Arc<Session>, hello: (&str, Op
         let all = tokio::task::spawn_blocking(move || own_channels(node.projection(), user, usize::MAX)).await;
         channels = all.map_err(|error| ViewError(error.to_string()))??;
     }
-    let greeting = |pos, resumed| {
+    let addresses = &context.face.nodes();
+    let greeting = |pos, resumed, pause_ms| {
         let (user_id, session_id, selective) = (session.user, session.session, session.selective);
-        protocol::ok(id, HelloBody { user_id, session_id, pos, resumed, addresses: &context.face.nodes(), selective })
+        let pause_ms = (pause_ms > 0).then_some(pause_ms);
+        protocol::ok(id, HelloBody { user_id, session_id, pos, resumed, addresses, selective, pause_ms })
     };
     let read_again = || own_channels(context.node.projection(), user, usize::MAX);
     context.hub.join(&Joining {

@@ -66,6 +66,11 @@ impl PingWheel {
         self.slots.entry(session.number % WS_PING_SECONDS).or_default()
     }
 
+    /// How many sessions there are.
+    pub(super) fn len(&self) -> usize {
+        self.slots.values().map(Subscribers::len).sum()
+    }
+
     /// The sessions whose second has come since the last call.
     pub(super) fn due(&mut self, now: Instant) -> Vec<Arc<Session>> {
         let slots = self.clock.advance(now).filter_map(|slot| self.slots.get(&slot));

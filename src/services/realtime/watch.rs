@@ -1,10 +1,11 @@
-//! Who hears of whose presence and status. A selective session hears of the people that it watches, any other session of everybody.
+//! Who hears of whose presence, status and account. A selective session hears of the people that it watches, any other of everybody.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::task::Waker;
 
 use bytes::Bytes;
+use holdfast_core::event::User;
 use holdfast_core::ids::UserId;
 
 use super::events::{PassingEvent, encode};
@@ -22,6 +23,10 @@ pub(super) struct Watchers {
     of_person: HashMap<UserId, Subscribers>,
     /// Whom each session watches, by its number; the most recently named first.
     watched: HashMap<u64, Vec<UserId>>,
+    /// How often each person's status has changed.
+    status_changes: HashMap<UserId, u64>,
+    /// The accounts that have changed since the start. A page may have an older copy when it begins to watch one.
+    changed_accounts: HashMap<UserId, Box<User>>,
 }
 
 impl Watchers {
@@ -65,10 +70,36 @@ impl Watchers {
         self.of_person.get(&person).into_iter().flat_map(Subscribers::iter)
     }
 
+    /// How often the statuses of these people have changed.
+    pub(super) fn status_changes(&self, people: &[UserId]) -> u64 {
+        people.iter().filter_map(|person| self.status_changes.get(person)).sum()
+    }
+
     /// Delivers a person's new status, and returns to how many sessions.
-    pub(super) fn tell_status(&self, person: UserId, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
-        let sessions = self.of_everybody.iter().chain(self.of(person)).filter(|session| !session.is_guest());
-        sessions.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
+    pub(super) fn tell_status(&mut self, person: UserId, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
+        *self.status_changes.entry(person).or_default() += 1;
+        tell(self.of_everybody.iter().chain(self.of(person)), frame, wakes)
+    }
+
+    /// Delivers a new or changed account, also to the person's `own` sessions. Returns to how many sessions.
+    pub(super) fn tell_account(
+        &self,
+        (person, own): (UserId, &[Arc<Session>]),
+        frame: &Bytes,
+        wakes: &mut Vec<Waker>,
+    ) -> usize {
+        let others = self.of(person).filter(|session| session.user != person);
+        let own = own.iter().filter(|session| session.selective);
+        tell(self.of_everybody.iter().chain(others).chain(own), frame, wakes)
+    }
+
+    /// Keeps a changed account for those who watch it later, on any node: a page may come from one that has spared it the event.
+    pub(super) fn note_account(&mut self, user: &User) {
+        self.changed_accounts.insert(user.id, Box::new(user.clone()));
+    }
+
+    pub(super) fn changed_account(&self, person: UserId) -> Option<User> {
+        self.changed_accounts.get(&person).map(|user| User::clone(user))
     }
 
     /// Delivers changes of presence, at most one frame to each session.
@@ -87,6 +118,11 @@ impl Watchers {
             .filter_map(|(session, frame)| session.outbox.push(frame))
             .collect()
     }
+}
+
+fn tell<'a>(sessions: impl Iterator<Item = &'a Arc<Session>>, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
+    let sessions = sessions.filter(|session| !session.is_guest());
+    sessions.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
 }
 
 fn presence_frame(changes: &[Presence]) -> Bytes {

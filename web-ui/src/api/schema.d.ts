@@ -7227,6 +7227,10 @@ export interface components {
          *       ],
          *       "seq": 2
          *     }
+         * @example {
+         *       "channel_id": "1764316800000001024",
+         *       "event": "members.changed"
+         *     }
          */
         LiveEvent: components["schemas"]["DurableEvent"] | components["schemas"]["PassingEvent"];
         /** @description The last reading of the whole log that somebody asked for. */
@@ -9077,6 +9081,11 @@ export interface components {
              * @description The message.
              */
             seq: number;
+        } | {
+            /** @description Which one. */
+            channel_id: string;
+            /** @enum {string} */
+            event: "members.changed";
         };
         /** @description A password chosen by an admin. */
         PasswordBody: {
@@ -11055,6 +11064,7 @@ export interface components {
             /** @description Whether the person is connected. */
             online: boolean;
             status?: null | components["schemas"]["Status"];
+            user?: null | components["schemas"]["User"];
             /** @description The person. */
             user_id: string;
         };

@@ -176,6 +176,7 @@ pub(crate) async fn find(
     let zone = params.time_zone.as_deref().map(zone).transpose()?;
     let scope = if params.include_unjoined == Some(true) { Scope::Joinable } else { Scope::Joined };
     let person = user.identity.user.clone();
+    app.search.catch_up().await;
     let work = move |app: &App| {
         let view = app.node.projection();
         let zone = zone.map_or_else(|| of_organisation(view), Ok)?;

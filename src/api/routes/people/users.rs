@@ -1,7 +1,6 @@
 //! People: listed for all who may see them, managed by admins.
 
 use std::collections::BTreeSet;
-use std::ops::ControlFlow::Continue;
 use std::sync::Arc;
 
 use axum::extract::State;
@@ -95,32 +94,38 @@ pub(crate) async fn list(
     let ids = params.ids.as_deref().map(parse_ids).transpose()?;
     let work = move |app: &App| {
         let people = match (Circle::of(app.node.projection(), &person)?, ids) {
-            (Circle::All, None) => return everybody(app, &filter, (after, Collector::new(limit))),
+            (Circle::All, None) => {
+                return these(app, &filter, (named(app, &filter.search, UserId(after), limit), limit));
+            }
             (Circle::These(people), None) => people,
             (circle, Some(ids)) => ids.into_iter().filter(|id| circle.has(*id)).collect(),
         };
-        these(app, &filter, (people.range(UserId(after.saturating_add(1))..), limit))
+        these(app, &filter, (people.range(UserId(after.saturating_add(1))..).copied(), limit))
     };
     app.look(work).await.map(axum::Json)
 }
 
-/// A page of all people.
-fn everybody(app: &App, filter: &Filter, page: (u64, Collector<User>)) -> Result<Page<User>, ApiError> {
-    let keys = |from| Key::User(UserId(from))..=Key::User(UserId(u64::MAX));
-    let view = app.node.projection();
-    Ok(page::walk(view, keys, page, |_, row| Ok(Continue(filter.finds(view, row)?)))?)
+/// The people after `after` whose names the search finds. They are looked up `chunk` at a time, as they are needed.
+fn named(app: &App, search: &NameSearch, after: UserId, chunk: usize) -> impl Iterator<Item = UserId> {
+    let mut next = Some(after);
+    let chunks = std::iter::from_fn(move || {
+        let found = app.search.names().people_after(search, next?, chunk);
+        next = found.last().copied().filter(|_| found.len() == chunk);
+        Some(found)
+    });
+    chunks.flatten()
 }
 
 /// A page of these people.
-fn these<'a>(
+fn these(
     app: &App,
     filter: &Filter,
-    (people, limit): (impl Iterator<Item = &'a UserId>, usize),
+    (people, limit): (impl Iterator<Item = UserId>, usize),
 ) -> Result<Page<User>, ApiError> {
     let mut collector = Collector::new(limit);
     for id in people {
         let view = app.node.projection();
-        let found = match view.row::<rows::User>(Key::User(*id))? {
+        let found = match view.row::<rows::User>(Key::User(id))? {
             Some(row) => filter.finds(view, &row)?,
             None => None,
         };
