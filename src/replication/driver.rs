@@ -187,7 +187,11 @@ impl Driver {
         self.step(Input::Start)?;
         let mut settings = tokio::time::interval(SETTINGS_EVERY);
         settings.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        // A single server commits by itself. It looks at the log once between two other events, which spares each send a wake-up.
+        let mut has_looked = false;
         loop {
+            let skips_log = std::mem::take(&mut has_looked)
+                && self.context.settings.latest().others(self.context.member) == (None, None);
             self.context.pulse.beat();
             let next = self.timers.values().min().copied();
             tokio::select! {
@@ -198,7 +202,10 @@ impl Driver {
                     Some(event) => self.event(event).await?,
                 },
                 Some(input) = self.events.peers.recv() => self.step(input)?,
-                () = self.log.changed() => self.log_moved()?,
+                () = self.log.changed(), if !skips_log => {
+                    has_looked = true;
+                    self.log_moved()?;
+                }
                 () = sleep_until(next) => self.fire()?,
                 _ = settings.tick() => self.take_settings()?,
                 () = self.context.ending.cancelled() => return Ok(()),
