@@ -167,12 +167,12 @@ backup-servers: $(SERVERS_STAMP) $(RADICALS_FONT)
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends $(DEBIAN_SERVERS) \
 	  || { echo "install them: apt-get install $(DEBIAN_SERVERS)"; exit 1; }; }
 
-# etcd and NATS, which `holdfast bench --cluster` starts itself. Their services are neither started nor left enabled.
+# etcd, NATS and mosquitto, which `holdfast bench` starts itself. Their services are neither started nor left enabled.
 .PHONY: bench-servers
 bench-servers:
-	@for service in etcd nats-server; do \
+	@for service in etcd nats-server mosquitto; do \
 	  ! PATH=$$PATH:/usr/sbin command -v $$service >/dev/null || continue; \
-	  package=$${service%-server}-server; \
+	  package=$$service; [ $$service != etcd ] || package=etcd-server; \
 	  echo "$$service is missing: trying apt-get"; \
 	  [ ! -d /run/systemd/system ] || systemctl --quiet mask --runtime $$service; \
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -qq --no-install-recommends $$package || failed=yes; \
@@ -310,7 +310,14 @@ bench: build ## Run all benchmarks of docs/PERFORMANCE.md at full size (takes ho
 	$(BINARY) bench send --cluster 3
 	$(BINARY) bench failover --cluster 3 --rounds 100
 	$(BINARY) bench grow
+	$(BINARY) bench company --people 10000
+	$(BINARY) bench company --people 10000 --pair yes
+	$(BINARY) bench company --people 10000 --cluster 3
 	$(BINARY) bench backup --seconds $(SECONDS_EACH) --messages 10000000 --file-bytes 10000000000
+
+.PHONY: bench-peers
+bench-peers: build bench-servers ## Compare sends and fan-out with NATS and mosquitto (takes ten minutes)
+	$(BINARY) bench peers
 
 fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo-fuzz)
 	tests/fuzz/run.sh

@@ -38,6 +38,12 @@ pub enum Case {
     Pair,
     /// Sends to a pair of the older program.
     BaselinePair,
+    /// Sends to a single server without a search index.
+    NoIndex,
+    /// One NATS server: a file stream with publish acknowledgements, and plain subscribers.
+    NatsCore,
+    /// mosquitto, with QoS 1.
+    Mosquitto,
 }
 
 impl fmt::Display for Case {
@@ -54,6 +60,9 @@ impl fmt::Display for Case {
             Self::BaselineSingle => "baseline single server",
             Self::Pair => "pair",
             Self::BaselinePair => "baseline pair",
+            Self::NoIndex => "without the index",
+            Self::NatsCore => "NATS core",
+            Self::Mosquitto => "mosquitto",
         })
     }
 }
@@ -250,10 +259,15 @@ impl Comparison {
         }
     }
 
+    /// The medians of a case of `send`, if it was measured.
+    pub(crate) fn median(&self, case: Case) -> Option<&Sample> {
+        self.sends.iter().find(|figures| figures.case == case).map(|figures| &figures.median)
+    }
+
     /// Works out the outcomes from what was measured.
     pub(crate) fn judge(&mut self, options: &BenchOptions) {
         use Bound::{AtLeast, AtMost};
-        let sends = |case| self.sends.iter().find(|figures| figures.case == case).map(|figures| &figures.median);
+        let sends = |case| self.median(case);
         // At a fixed rate all cases are equally fast.
         let rate = |case| sends(case).filter(|_| options.rate.is_none()).map(|median| median.rate_per_s);
         let rates = |case, base| ratio(rate(case), rate(base));
@@ -284,11 +298,9 @@ impl Comparison {
             rows.into_iter().filter_map(|(name, value, target)| Outcome::new(name, value, target)).collect();
     }
 
-    fn write_sends(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(
-            f,
-            "\nmedians                 writes/s   p50 ms   p99 ms  server µs  client µs  failed  lost  peak MB by node"
-        )?;
+    /// Writes the table of `send`, with the headings of its first two columns.
+    pub(crate) fn write_sends(&self, f: &mut fmt::Formatter<'_>, (title, rate): (&str, &str)) -> fmt::Result {
+        writeln!(f, "\n{title:<20}{rate:>12}   p50 ms   p99 ms  server µs  client µs  failed  lost  peak MB by node")?;
         for SendFigures { case, median, writes: Writes { failed, lost, .. }, .. } in &self.sends {
             let Sample { rate_per_s, p50_ms, p99_ms, server_cpu_us, client_cpu_us, rss_mb } = median;
             write!(f, "{case:<22}{rate_per_s:>10.0}{p50_ms:>9.1}{p99_ms:>9.1}")?;
@@ -313,7 +325,7 @@ impl Comparison {
 impl fmt::Display for Comparison {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.sends.is_empty() {
-            self.write_sends(f)?;
+            self.write_sends(f, ("medians", "writes/s"))?;
         }
         if !self.gaps.is_empty() {
             self.write_gaps(f)?;

@@ -41,20 +41,21 @@ pub(crate) struct Found {
     pub answer: Value,
 }
 
-/// Tries the nodes that are within `reach` at the time, one after the other, until one takes the connection.
+/// Tries the nodes that are within `reach` at the time, one after the other, until one takes the connection. `hello` comes with
+/// the query of the WebSocket's URL.
 ///
 /// # Errors
 /// A node refused the token or the position; or no node took it for [`BENCH_FOLLOW_SECONDS_MAX`] seconds.
 pub(crate) async fn follow(
     nodes: &Nodes,
-    hello: &Hello<'_>,
+    hello: (&Hello<'_>, &str),
     buffer: &SharedBuffer,
     reach: &dyn Fn() -> Reach,
 ) -> Result<Found, BenchError> {
     let deadline = Instant::now() + Duration::from_secs(BENCH_FOLLOW_SECONDS_MAX);
     loop {
         let attempt = nodes.next(reach()).await;
-        let connecting = Socket::connect(&attempt.endpoint, hello, buffer);
+        let connecting = Socket::connect_with(&attempt.endpoint, hello, buffer);
         let patience = Duration::from_millis(BENCH_TRY_MS_MAX);
         let last = match tokio::time::timeout(patience, connecting).await {
             Ok(Ok((socket, answer))) => {

@@ -11,6 +11,7 @@ pub(crate) mod audit;
 pub(crate) mod check;
 pub mod client;
 pub(crate) mod cluster;
+pub(crate) mod company;
 pub(crate) mod comparison;
 pub(crate) mod crew;
 pub mod error;
@@ -24,6 +25,7 @@ pub mod machine;
 pub(crate) mod nodes;
 pub(crate) mod pace;
 pub mod pair;
+pub(crate) mod peers;
 pub mod people;
 pub(crate) mod process;
 pub(crate) mod progress;
@@ -49,7 +51,10 @@ use serde_json::json;
 pub use error::BenchError;
 pub use report::BenchReport;
 
-use crate::limits::{BENCH_BODY_BYTES_MAX, BENCH_COMPARISON_SECONDS, BENCH_GROW_NODES_BEFORE, BENCH_SECONDS};
+use crate::limits::{
+    BENCH_BODY_BYTES_MAX, BENCH_COMPANY_PEOPLE_MIN, BENCH_COMPANY_SECONDS, BENCH_COMPARISON_SECONDS,
+    BENCH_GROW_NODES_BEFORE, BENCH_IMPORT_PEOPLE, BENCH_SECONDS,
+};
 
 /// What is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,6 +83,10 @@ pub enum Scenario {
     Directory,
     /// A cluster grows from three nodes to five under load, and replicas follow one.
     Grow,
+    /// A company's day with the requests of the web client, at two sizes.
+    Company,
+    /// Sends and fan-out beside NATS and mosquitto.
+    Peers,
 }
 
 /// What is done to the active node of a pair.
@@ -124,7 +133,7 @@ pub enum System {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 14] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -137,6 +146,8 @@ impl Scenario {
         Self::Import,
         Self::Directory,
         Self::Grow,
+        Self::Company,
+        Self::Peers,
     ];
 
     /// Its name on the command line.
@@ -155,6 +166,8 @@ impl Scenario {
             Self::Import => "import",
             Self::Directory => "directory",
             Self::Grow => "grow",
+            Self::Company => "company",
+            Self::Peers => "peers",
         }
     }
 }
@@ -169,9 +182,7 @@ impl FromStr for Scenario {
     type Err = BenchError;
     fn from_str(text: &str) -> Result<Self, BenchError> {
         Self::ALL.into_iter().find(|scenario| scenario.name() == text).ok_or_else(|| {
-            BenchError::options(format!(
-                "no scenario {text}; there are send, fanout, idle, history, restart, failover, backup, search, abuse, import, directory and grow"
-            ))
+            BenchError::options(format!("no scenario {text}; there are {}", Self::ALL.map(Self::name).join(", ")))
         })
     }
 }
@@ -209,7 +220,7 @@ pub struct BenchOptions {
     pub connections: Option<usize>,
     /// Channels of the abusive account (`abuse`).
     pub channels: Option<usize>,
-    /// People to import (`import`, `directory`).
+    /// People to import (`import`, `directory`), or who are online (`company`).
     pub people: Option<u64>,
     /// Times that the active or the leader fails (`failover`), or that each case is measured (`send` in a comparison).
     pub rounds: Option<u64>,
@@ -217,9 +228,9 @@ pub struct BenchOptions {
     pub fault: Fault,
     /// The pair that is started has a witness.
     pub witness: bool,
-    /// Start a pair instead of a server (`send`); `failover` always does.
+    /// Start a pair instead of a server (`send`, `company`); `failover` always does.
     pub pair: bool,
-    /// Compare a cluster of 3 or 5 nodes with a single server, etcd and JetStream (`send`, `failover`).
+    /// Compare a cluster of 3 or 5 nodes with a single server, etcd and JetStream (`send`, `failover`), or start one (`company`).
     pub cluster: Option<usize>,
     /// The systems of that comparison; empty: all.
     pub systems: Vec<System>,
@@ -321,9 +332,10 @@ impl BenchOptions {
     fn check_own_server(&self) -> Result<(), BenchError> {
         let why = match self.scenario {
             Scenario::Backup | Scenario::Search => "stops the server, so it only works on one",
-            Scenario::Restart => "kills the server, so it only works on one",
+            Scenario::Restart | Scenario::Company => "kills the server, so it only works on one",
             Scenario::Failover => "breaks the nodes of a pair",
             Scenario::Grow => "adds nodes to a cluster",
+            Scenario::Peers => "compares a fresh server in every round, so it only works on one",
             _ => return Ok(()),
         };
         let detail = format!("{} {why} that it starts itself: leave out --url", self.scenario);
@@ -336,9 +348,15 @@ impl BenchOptions {
                 "{} creates thousands of accounts, so it only works on a server that it starts itself: leave out --url",
                 self.scenario.name()
             ))),
-            Scenario::Import | Scenario::Directory => Ok(()),
+            Scenario::Import | Scenario::Directory if self.people > Some(BENCH_IMPORT_PEOPLE) => {
+                Err(BenchError::options(format!("one import takes at most {BENCH_IMPORT_PEOPLE} --people")))
+            }
+            Scenario::Company if self.people.is_some_and(|people| people < BENCH_COMPANY_PEOPLE_MIN) => {
+                Err(BenchError::options(format!("company needs at least {BENCH_COMPANY_PEOPLE_MIN} --people")))
+            }
+            Scenario::Import | Scenario::Directory | Scenario::Company => Ok(()),
             _ if self.people.is_some() => {
-                Err(BenchError::options("--people is for the scenarios import and directory"))
+                Err(BenchError::options("--people is for the scenarios import, directory and company"))
             }
             _ => Ok(()),
         }
@@ -349,14 +367,14 @@ impl BenchOptions {
         let failover = self.scenario == Scenario::Failover;
         if !failover && (self.rounds.is_some() && !self.is_comparison() || self.fault != Fault::Kill) {
             return wrong(
-                "--rounds and --fault are for the scenario failover; --rounds also for --cluster and --baseline",
+                "--rounds and --fault are for the scenario failover; --rounds also for peers, and for send with --cluster or --baseline",
             );
         }
         if self.rounds == Some(0) {
             return wrong("--rounds must be at least 1");
         }
-        if self.pair && self.scenario != Scenario::Send {
-            return wrong("--pair is for the scenario send; failover always starts a pair");
+        if self.pair && !matches!(self.scenario, Scenario::Send | Scenario::Company) {
+            return wrong("--pair is for the scenarios send and company; failover always starts a pair");
         }
         if self.pair && self.url.is_some() {
             return wrong("--pair starts a pair of its own: leave out --url");
@@ -369,10 +387,10 @@ impl BenchOptions {
 
     fn check_comparison(&self) -> Result<(), BenchError> {
         let wrong = |detail: &str| Err(BenchError::options(detail));
-        if !self.systems.is_empty() && self.cluster.is_none() {
-            return wrong("--systems needs --cluster");
+        if !self.systems.is_empty() && (self.cluster.is_none() || !self.is_comparison()) {
+            return wrong("--systems needs --cluster, with the scenario send or failover");
         }
-        if !self.is_comparison() {
+        if self.cluster.is_none() && self.baseline.is_none() {
             return Ok(());
         }
         if self.cluster.is_some_and(|nodes| nodes != 3 && nodes != 5) {
@@ -386,8 +404,8 @@ impl BenchOptions {
                 return wrong(&format!("--baseline {}: no such file", baseline.display()));
             }
         }
-        if !matches!(self.scenario, Scenario::Send | Scenario::Failover) {
-            return wrong("--cluster is for the scenarios send and failover");
+        if !matches!(self.scenario, Scenario::Send | Scenario::Failover | Scenario::Company) {
+            return wrong("--cluster is for the scenarios company, send and failover");
         }
         if self.url.is_some() || self.pair || !self.witness || self.phones.is_some() {
             return wrong("--cluster and --baseline cannot be combined with --url, --pair, --witness or --phones");
@@ -402,7 +420,11 @@ impl BenchOptions {
 
     /// Whether several cases are measured in turn.
     const fn is_comparison(&self) -> bool {
-        self.cluster.is_some() || self.baseline.is_some()
+        match self.scenario {
+            Scenario::Peers => true,
+            Scenario::Company => false,
+            _ => self.cluster.is_some() || self.baseline.is_some(),
+        }
     }
 
     /// Whether a cluster of `system` is measured.
@@ -430,7 +452,11 @@ impl BenchOptions {
     }
 
     fn seconds(&self) -> u64 {
-        self.seconds.unwrap_or(if self.is_comparison() { BENCH_COMPARISON_SECONDS } else { BENCH_SECONDS })
+        self.seconds.unwrap_or(match self.scenario {
+            Scenario::Company => BENCH_COMPANY_SECONDS,
+            _ if self.is_comparison() => BENCH_COMPARISON_SECONDS,
+            _ => BENCH_SECONDS,
+        })
     }
 
     /// The options as the report shows them: without the token.
@@ -517,7 +543,9 @@ mod tests {
             run(options).unwrap_err().to_string()
         };
         assert!(of(Scenario::Failover, |options| options.rounds = Some(0)).contains("--rounds"));
-        for scenario in [Scenario::Failover, Scenario::Backup, Scenario::Abuse, Scenario::Import, Scenario::Grow] {
+        assert!(of(Scenario::Company, |options| options.people = Some(99)).contains("at least 100"));
+        assert!(of(Scenario::Import, |options| options.people = Some(10_001)).contains("at most 10000"));
+        for scenario in Scenario::ALL.into_iter().skip_while(|scenario| *scenario != Scenario::Restart) {
             assert!(of(scenario, |options| options.url = Some("http://127.0.0.1:1".to_owned())).contains("--url"));
         }
         assert!(

@@ -41,8 +41,8 @@ pub const BENCH_FANOUT_WINDOW: u64 = 48;
 pub const BENCH_FILL_CONNECTIONS: usize = 8;
 /// Uses of one invitation: what the API allows.
 pub const BENCH_INVITE_USES: usize = 1_000;
-/// People that join at the same time: password hashing keeps one core busy each.
-pub const BENCH_SETUP_CONNECTIONS: usize = 2;
+/// People that join at the same time: enough to keep the password hashing busy, and below what may wait for it.
+pub const BENCH_SETUP_CONNECTIONS: usize = 32;
 /// WebSockets that are opened at the same time: below the listener's backlog.
 pub const BENCH_OPENING_MAX: usize = 64;
 /// Connections from one loopback address: below the number of ephemeral ports (28,232 by default).
@@ -212,3 +212,19 @@ pub const BENCH_SEARCH_SEND_RATE: u64 = 2_000;
 pub const BENCH_SQLITE_ROWS: u64 = 20_000;
 /// How long it waits at most for the merges of a new index.
 pub const BENCH_SEARCH_MERGE_SECONDS: u64 = 600;
+/// Files that a process has open beside its WebSockets, with room to spare.
+pub const BENCH_OTHER_FILES: u64 = 500;
+/// People in the `company` scenario: creating them takes about ten seconds.
+pub const BENCH_COMPANY_PEOPLE: u64 = 1_000;
+/// The fewest: a tenth of them must have somebody to write to.
+pub const BENCH_COMPANY_PEOPLE_MIN: u64 = 100;
+/// How long they work.
+pub const BENCH_COMPANY_SECONDS: u64 = 60;
+/// How long their pages may make no progress: longer than a takeover, or than a page puts its fetches off.
+pub const BENCH_COMPANY_STALL_SECONDS: u64 = 150;
+/// Rounds of the `peers` scenario.
+pub const BENCH_PEERS_ROUNDS: u64 = 5;
+/// Its clients that send one message at a time: ten pairs.
+pub const BENCH_LONE_CLIENTS: usize = 20;
+/// How long the search index may take to catch up after a burst before the run fails.
+pub const BENCH_INDEXED_SECONDS_MAX: u64 = 300;

@@ -7,12 +7,14 @@ use serde_json::Value;
 
 use super::abuse::{self, AbusePhase};
 use super::archive::BackupFigures;
+use super::company::Company;
 use super::comparison::Comparison;
 use super::crew::Usage;
 use super::finding::SearchFigures;
 use super::gaps::FailoverFigures;
 use super::growth::Growth;
 use super::machine::Machine;
+use super::peers::Peers;
 use super::stats::Stats;
 use super::verify::Verdict;
 
@@ -41,7 +43,7 @@ pub struct ScreenFigures {
 /// What a benchmark found. `null` in JSON: does not apply, or cannot be known.
 #[derive(Clone, Debug, Serialize)]
 pub struct BenchReport {
-    /// `send`, `fanout`, `idle`, `history`, `restart`, `failover`, `backup`, `search`, `abuse`, `import`, `directory` or `grow`.
+    /// The scenario's name on the command line.
     pub scenario: String,
     /// What was counted per second: acknowledged sends, deliveries, pages, connections opened or messages stored.
     pub rate_per_s: Option<f64>,
@@ -89,6 +91,10 @@ pub struct BenchReport {
     pub comparison: Option<Comparison>,
     /// What only `grow` finds.
     pub growth: Option<Growth>,
+    /// What only `company` finds.
+    pub company: Option<Company>,
+    /// What only `peers` finds.
+    pub peers: Option<Peers>,
     /// What only `import` finds.
     pub import: Option<ImportFigures>,
     /// What only `directory` finds.
@@ -151,6 +157,8 @@ impl BenchReport {
             search: SearchFigures::default(),
             comparison: None,
             growth: None,
+            company: None,
+            peers: None,
             import: None,
             screens: None,
             phases: None,
@@ -219,6 +227,15 @@ impl BenchReport {
         add(&mut self.duplicated, part.duplicated);
         self.errors += part.errors;
         self.error_details.extend(part.error_details.iter().map(|detail| format!("{name}: {detail}")));
+    }
+
+    /// Writes the tables that only one scenario has.
+    fn write_tables(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.phases.iter().try_for_each(|phases| abuse::write_table(f, phases))?;
+        self.comparison.iter().try_for_each(|comparison| write!(f, "{comparison}"))?;
+        self.growth.iter().try_for_each(|growth| write!(f, "{growth}"))?;
+        self.company.iter().try_for_each(|company| write!(f, "{company}"))?;
+        self.peers.iter().try_for_each(|peers| write!(f, "{peers}"))
     }
 
     /// Takes over what the sides used.
@@ -291,11 +308,7 @@ impl fmt::Display for BenchReport {
         for (name, value) in [("server CPU s", self.server_cpu_seconds), ("client CPU s", self.client_cpu_seconds)] {
             line(name, value.map(|seconds| format!("{seconds:.1}")))?;
         }
-        if let Some(phases) = &self.phases {
-            abuse::write_table(f, phases)?;
-        }
-        self.comparison.iter().try_for_each(|comparison| comparison.fmt(f))?;
-        self.growth.iter().try_for_each(|growth| growth.fmt(f))?;
+        self.write_tables(f)?;
         for detail in &self.error_details {
             writeln!(f, "error: {detail}")?;
         }

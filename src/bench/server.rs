@@ -388,10 +388,22 @@ impl Target {
     /// # Errors
     /// The server refused one of them.
     pub(crate) async fn people(&self, count: usize, progress: &mut Progress) -> Result<Vec<Person>, BenchError> {
+        self.people_in(count, &[], progress).await
+    }
+
+    /// The same for people who join these channels.
+    pub(crate) async fn people_in(
+        &self,
+        count: usize,
+        channels: &[u64],
+        progress: &mut Progress,
+    ) -> Result<Vec<Person>, BenchError> {
+        let channels: Vec<String> = channels.iter().map(u64::to_string).collect();
         let mut admin = self.http().await?;
         let mut invites = Vec::new();
         for from in (0..count).step_by(BENCH_INVITE_USES) {
-            let body = json!({"role": "member", "uses_max": BENCH_INVITE_USES.min(count - from)});
+            let body =
+                json!({"role": "member", "channel_ids": channels, "uses_max": BENCH_INVITE_USES.min(count - from)});
             let answer = admin.call(Call::post("/api/v1/invites", Some(&self.admin), body)).await?;
             invites.push(text(&answer, "/token")?.to_owned());
         }
@@ -485,7 +497,8 @@ fn setup_token(text: &str) -> Option<&str> {
     Some(&token[..end])
 }
 
-fn channel_id(entry: &Value) -> Result<u64, BenchError> {
+/// The id in the response that creates a channel.
+pub(crate) fn channel_id(entry: &Value) -> Result<u64, BenchError> {
     let id = text(entry, "/channel/id")?;
     id.parse().map_err(|_| BenchError::Protocol { op: "create a channel".to_owned(), detail: format!("id {id}") })
 }

@@ -93,10 +93,19 @@ impl Socket {
         hello: &Hello<'_>,
         buffer: &SharedBuffer,
     ) -> Result<(Self, Value), BenchError> {
+        Self::connect_with(endpoint, (hello, ""), buffer).await
+    }
+
+    /// The same with a query after the path, which begins with `?`.
+    pub(crate) async fn connect_with(
+        endpoint: &Endpoint,
+        (hello, query): (&Hello<'_>, &str),
+        buffer: &SharedBuffer,
+    ) -> Result<(Self, Value), BenchError> {
         let op = || "open a WebSocket".to_owned();
         let opening = async {
             let mut stream = endpoint.connect(hello.source).await?;
-            let tail = upgrade(&mut stream, endpoint.authority()).await?;
+            let tail = upgrade(&mut stream, endpoint.authority(), query).await?;
             let seed = u64::from_ne_bytes(*uuid::Uuid::new_v4().as_bytes().first_chunk().expect("a UUID has 16 bytes"));
             let out = Outbox { bytes: BytesMut::new(), keys: Picker::new(seed) };
             let mut socket = Self { stream, tail, out, must_flush: false, buffer: buffer.clone() };
@@ -299,11 +308,11 @@ fn close_code(payload: &[u8]) -> Option<u16> {
 }
 
 /// The HTTP part. Gives what the server sent behind it.
-async fn upgrade(stream: &mut Stream, authority: &str) -> Result<Vec<u8>, BenchError> {
+async fn upgrade(stream: &mut Stream, authority: &str, query: &str) -> Result<Vec<u8>, BenchError> {
     let failed = |detail: String| BenchError::Protocol { op: "upgrade to a WebSocket".to_owned(), detail };
     let key = data_encoding::BASE64.encode(uuid::Uuid::new_v4().as_bytes());
     let request = format!(
-        "GET /api/v1/ws HTTP/1.1\r\nHost: {authority}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\
+        "GET /api/v1/ws{query} HTTP/1.1\r\nHost: {authority}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\
          Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {key}\r\n\r\n"
     );
     stream.write_all(request.as_bytes()).await.map_err(|error| failed(error.to_string()))?;

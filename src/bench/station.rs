@@ -20,7 +20,7 @@ use super::socket::{Hello, Outbox, SharedBuffer, Socket, Turn};
 use super::stats::{Stats, add};
 use super::text::{write_escaped, write_text};
 use super::verify::{Ledger, SeqTracker, client_id, origin};
-use crate::limits::BENCH_TRY_MS_MAX;
+use crate::limits::{BENCH_FANOUT_WINDOW, BENCH_TRY_MS_MAX};
 
 /// How long a send that was refused as busy waits before it is made again.
 const BUSY_PAUSE: Duration = Duration::from_millis(20);
@@ -96,11 +96,19 @@ pub(crate) struct Gate {
 }
 
 impl Gate {
-    fn is_open(&self) -> bool {
+    /// The gate of a channel with so many receivers.
+    pub(crate) fn new(receivers: u64) -> Rc<Self> {
+        let (sent, delivered) = (Cell::new(0), Cell::new(0));
+        Rc::new(Self { receivers, window: BENCH_FANOUT_WINDOW, sent, delivered, wake: Rc::default() })
+    }
+
+    /// Whether another message may be sent.
+    pub(crate) fn is_open(&self) -> bool {
         self.sent.get() * self.receivers < self.delivered.get() + self.window * self.receivers
     }
 
-    fn deliver(&self) {
+    /// Counts one delivery.
+    pub(crate) fn deliver(&self) {
         add(&self.delivered, 1);
         if self.delivered.get().is_multiple_of(self.receivers) {
             self.wake.notify_one();
@@ -281,7 +289,7 @@ impl Station {
         let (nodes, not_this) = (self.nodes.clone(), Reach::Not(self.node));
         let reach = || not_this;
         let desk = &mut self.desk;
-        let search = follow(&nodes, &hello, &self.buffer, &reach);
+        let search = follow(&nodes, (&hello, ""), &self.buffer, &reach);
         let search = tokio::time::timeout(Duration::from_millis(2 * BENCH_TRY_MS_MAX), search);
         tokio::select! {
             biased;
@@ -297,7 +305,7 @@ impl Station {
     /// Connects again after the connection was lost, wherever it is taken, and goes on from the last position.
     async fn follow(&mut self) -> Result<(), BenchError> {
         let hello = Hello { token: &self.desk.plan.token, pos: Some(self.desk.last_pos), source: None };
-        let found = follow(&self.nodes, &hello, &self.buffer, &|| reach(&self.desk.plan)).await?;
+        let found = follow(&self.nodes, (&hello, ""), &self.buffer, &|| reach(&self.desk.plan)).await?;
         drop(self.settle(found));
         Ok(())
     }

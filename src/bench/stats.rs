@@ -239,6 +239,13 @@ impl Stats {
         (self.errors.get(), self.faults.borrow().clone())
     }
 
+    /// The rate of what the latency is measured of: acknowledgements or deliveries.
+    #[must_use]
+    pub(crate) fn measured_per_s(&self) -> f64 {
+        let (acknowledged, delivered) = self.rates_per_s();
+        if self.latency_kind == Latency::Answer { acknowledged } else { delivered }
+    }
+
     /// Acknowledgements and deliveries per second of the measurement.
     #[must_use]
     pub fn rates_per_s(&self) -> (f64, f64) {

@@ -10,7 +10,7 @@ use super::{CliError, Output};
 /// What to measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Scenario {
-    /// Estimate how many users this machine supports, and what limits it (takes a minute)
+    /// Estimate how many users this machine supports, and what limits it (takes two minutes)
     People,
     /// Durable sends: pairs of clients, each send waits for its acknowledgement
     Send,
@@ -36,6 +36,10 @@ pub enum Scenario {
     Directory,
     /// A cluster grows from three nodes to five under load: what clients notice, the files that move, and the lag of replicas
     Grow,
+    /// A company's day with the web client's requests: start, work, an announcement and a failover; the cost per person at two sizes
+    Company,
+    /// Sends and fan-out beside NATS and mosquitto (Debian packages nats-server and mosquitto), as ratios
+    Peers,
 }
 
 /// What is done to the active node.
@@ -82,6 +86,8 @@ so it competes with the server for CPU.
 
 Examples:
   holdfast bench people
+  holdfast bench company --people 10000 --pair yes
+  holdfast bench peers                          beside NATS and mosquitto
   holdfast bench send --clients 200 --seconds 20
   holdfast bench send --rate 5000 --no-tls      open loop, at a fixed load
   holdfast bench fanout --clients 1000 --no-tls --json
@@ -104,7 +110,7 @@ pub struct BenchArgs {
     /// What to measure
     #[arg(value_enum)]
     pub scenario: Scenario,
-    /// Seconds to measure, after a warm-up [default: 10; with --cluster or --baseline: 5]
+    /// Seconds to measure, after a warm-up [default: 10; company: 60; peers, and send with --cluster or --baseline: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
     /// Clients: senders (send, default 200; failover, backup, import and grow, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
@@ -143,22 +149,22 @@ pub struct BenchArgs {
     /// Channels of the abusive account (abuse) [default: 4900]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=5_000))]
     pub channels: Option<u16>,
-    /// People to import (import, directory) [default: 10000]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    /// People to import (import, directory), or who are online (company) [default: 10000; company: 1000]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=250_000))]
     pub people: Option<u64>,
-    /// Number of times the active node or leader fails (failover), or each case is measured (send with --cluster or --baseline) [default: 10; send: 3]
+    /// Number of times the active node or leader fails (failover), or each case is measured (peers; send with --cluster or --baseline) [default: 10; peers: 5; send: 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
     /// How the active node fails (failover) [default: kill]
     #[arg(long, value_enum)]
     pub fault: Option<Fault>,
-    /// Whether the pair has a witness (failover, send --pair yes) [default: yes]
+    /// Whether the pair has a witness (failover, --pair yes) [default: yes]
     #[arg(long, value_enum)]
     pub witness: Option<Choice>,
-    /// Start a pair instead of a single server (send) [default: no]
+    /// Start a pair instead of a single server (send, company) [default: no]
     #[arg(long, value_enum, conflicts_with = "url")]
     pub pair: Option<Choice>,
-    /// Compare a cluster of 3 or 5 nodes with a single server, etcd and NATS JetStream (send, failover)
+    /// Compare a cluster of 3 or 5 nodes with a single server, etcd and NATS JetStream (send, failover), or run on one (company)
     #[arg(long, value_name = "N")]
     pub cluster: Option<usize>,
     /// The systems to measure with --cluster, separated by commas [default: all]
@@ -175,7 +181,7 @@ pub struct BenchArgs {
 impl Scenario {
     const fn measured(self) -> holdfast_bench::Scenario {
         match self {
-            // It makes three of the others.
+            // It makes four of the others.
             Self::People | Self::Send => holdfast_bench::Scenario::Send,
             Self::Fanout => holdfast_bench::Scenario::Fanout,
             Self::Idle => holdfast_bench::Scenario::Idle,
@@ -188,6 +194,8 @@ impl Scenario {
             Self::Import => holdfast_bench::Scenario::Import,
             Self::Directory => holdfast_bench::Scenario::Directory,
             Self::Grow => holdfast_bench::Scenario::Grow,
+            Self::Company => holdfast_bench::Scenario::Company,
+            Self::Peers => holdfast_bench::Scenario::Peers,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! `holdfast bench --cluster` beside the real etcd and NATS, and `holdfast bench grow`: every case is measured and
+//! `holdfast bench --cluster` and `peers` beside the real etcd, NATS and mosquitto, `grow` and `company`: every case is measured and
 //! verified. Speed is not asserted.
 
 use serde_json::Value;
@@ -13,7 +13,7 @@ async fn bench(arguments: &[&str]) -> Value {
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{stdout}\n{stderr}");
     let report: Value = serde_json::from_str(&stdout).unwrap();
-    assert!(report["lost"] == 0 && report["duplicated"] == 0, "{report}");
+    assert!(report["lost"] == 0 && report["duplicated"].as_u64().unwrap_or(0) == 0, "{report}");
     report
 }
 
@@ -69,4 +69,27 @@ async fn growth_from_three_nodes_to_five_and_a_chain_of_replicas_are_measured() 
     let files = &growth["files"];
     assert!(files["files"] == 12 && files["readable"] == 12, "{files}");
     assert!(files["moved_bytes"].as_u64() >= files["minimum_bytes"].as_u64(), "{files}");
+}
+
+#[tokio::test]
+async fn sends_and_fan_out_are_compared_with_nats_and_mosquitto() {
+    let peers = &bench(&["peers", "--rounds", "1", "--seconds", "1", "--clients", "6"]).await["peers"];
+    assert_eq!(measured(&peers["pairs"], "sends", "/rate_per_s"), ["single", "no_index", "nats_core", "mosquitto"]);
+    for load in ["lone", "fanout"] {
+        assert_eq!(measured(&peers[load], "sends", "/p99_ms"), ["single", "nats_core", "mosquitto"]);
+        assert!(peers[load]["sends"].as_array().unwrap().iter().all(|case| case["lost"] == 0), "{peers}");
+    }
+    assert_eq!(peers["outcomes"].as_array().unwrap().len(), 11, "{peers}");
+}
+
+#[tokio::test]
+async fn a_company_plays_its_day_on_a_server_a_pair_and_a_cluster() {
+    for shape in [&[][..], &["--pair", "yes"], &["--cluster", "3"]] {
+        let report = bench(&[&["company", "--people", "100", "--seconds", "2"], shape].concat()).await;
+        let day = &report["company"]["large"];
+        let costs = day["costs"].as_array().unwrap().iter().filter(|cost| cost["bytes"].as_f64() > Some(0.0));
+        let periods: Vec<_> = costs.map(|cost| &cost["period"]).filter(|period| *period != "silence").collect();
+        assert_eq!(periods, ["start", "work", "announcement", "failover"], "{report}");
+        assert!(report["acknowledged"] == 2 && (shape.is_empty() || day["refetches"] == 0), "{report}");
+    }
 }

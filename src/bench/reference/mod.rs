@@ -1,15 +1,18 @@
 //! The reference systems that a cluster is compared with: etcd and NATS JetStream, each as three processes on loopback
-//! with its default settings.
+//! with its default settings. `broker.rs` has those that a single server is compared with.
 //!
 //! Must never talk to a server that it did not start, nor leave a process or a directory behind.
 
+pub(crate) mod broker;
 mod etcd;
 pub(crate) mod load;
+mod mqtt;
 mod nats;
+pub(crate) mod pubsub;
 
 use std::fmt::Display;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use tokio::net::TcpStream;
@@ -54,6 +57,20 @@ pub(crate) fn search_path() -> Vec<PathBuf> {
     std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()).chain(["/usr/sbin".into()]).collect()
 }
 
+/// Looks for the program of a case. The error says how to get it.
+fn find_program(case: Case, (name, package): (&str, &str), directories: &[PathBuf]) -> Result<PathBuf, String> {
+    let program = directories.iter().map(|directory| directory.join(name)).find(|path| path.is_file());
+    program
+        .ok_or_else(|| format!("{case} was not measured: {name} is not in PATH. On Debian: apt-get install {package}"))
+}
+
+/// The first line that a program prints with this flag.
+async fn first_line(program: &Path, flag: &str) -> Result<String, BenchError> {
+    let output = tokio::process::Command::new(program).arg(flag).kill_on_drop(true).output().await;
+    let output = output.map_err(BenchError::on_path("run", program))?;
+    Ok(String::from_utf8_lossy(&output.stdout).lines().next().unwrap_or_default().to_owned())
+}
+
 /// A reference system that is installed.
 #[derive(Clone, Debug)]
 pub(crate) struct Reference {
@@ -72,10 +89,7 @@ impl Reference {
             Kind::Etcd => ("etcd", "etcd-server"),
             Kind::JetStream => ("nats-server", "nats-server"),
         };
-        let program = directories.iter().map(|directory| directory.join(name)).find(|path| path.is_file());
-        program.map(|program| Self { kind, program }).ok_or_else(|| {
-            format!("{} was not measured: {name} is not in PATH. On Debian: apt-get install {package}", kind.case())
-        })
+        find_program(kind.case(), (name, package), directories).map(|program| Self { kind, program })
     }
 
     /// The first line of the program's `--version`.
@@ -83,9 +97,7 @@ impl Reference {
     /// # Errors
     /// The program cannot be run.
     pub(crate) async fn version(&self) -> Result<String, BenchError> {
-        let output = tokio::process::Command::new(&self.program).arg("--version").kill_on_drop(true).output().await;
-        let output = output.map_err(BenchError::on_path("run", &self.program))?;
-        Ok(String::from_utf8_lossy(&output.stdout).lines().next().unwrap_or_default().to_owned())
+        first_line(&self.program, "--version").await
     }
 
     /// Starts a new cluster and waits until it takes writes.
@@ -112,7 +124,7 @@ impl Reference {
         let addresses = places.iter().map(|place| place.client).collect();
         let mut cluster = ReferenceCluster { kind: self.kind, processes, addresses, _scratch: scratch };
         if self.kind == Kind::JetStream {
-            cluster.retry(async |addresses| nats::create_stream(addresses[0]).await).await?;
+            cluster.retry(async |addresses| nats::create_stream(addresses[0], BENCH_REFERENCE_NODES).await).await?;
         }
         cluster.in_sync().await?;
         Ok(cluster)

@@ -14,12 +14,13 @@ use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::{Notify, oneshot};
 use tokio::task::JoinSet;
 
+use super::pubsub::{Incoming, Protocol};
 use super::{connect, failed, node_name};
 use crate::error::BenchError;
-use crate::limits::{BENCH_FRAME_BYTES_MAX, BENCH_READ_BYTES, BENCH_REFERENCE_NODES};
+use crate::limits::{BENCH_FRAME_BYTES_MAX, BENCH_READ_BYTES};
 use crate::pair::Place;
 
-/// The name of the stream, and its only subject.
+/// The name of the stream, and the first part of its subjects.
 const STREAM: &str = "bench";
 
 /// The arguments of one server. The data directory follows the last.
@@ -38,10 +39,10 @@ pub(super) fn arguments(node: usize, places: &[Place]) -> Vec<String> {
     ]
 }
 
-/// Creates the stream, with file storage and a replica on every server. Repeating it does no harm.
-pub(super) async fn create_stream(address: SocketAddr) -> Result<(), BenchError> {
-    let config =
-        json!({"name": STREAM, "subjects": [STREAM], "storage": "file", "num_replicas": BENCH_REFERENCE_NODES});
+/// Creates the stream, with file storage. Repeating it does no harm.
+pub(super) async fn create_stream(address: SocketAddr, replicas: usize) -> Result<(), BenchError> {
+    let subjects = [STREAM.to_owned(), format!("{STREAM}.*")];
+    let config = json!({"name": STREAM, "subjects": subjects, "storage": "file", "num_replicas": replicas});
     Client::connect(address).await?.stream_api("CREATE", &config.to_string()).await.map(drop)
 }
 
@@ -168,12 +169,41 @@ impl Shared {
                         }
                     }
                     Operation::Ping => self.queue(format_args!("PONG")),
-                    Operation::Other => {}
+                    Operation::Message(_) | Operation::Pong | Operation::Other => {}
                 }
             }
             input.reserve(BENCH_READ_BYTES / 2);
         }
         Ok(())
+    }
+}
+
+/// Publishing to the stream with acknowledgements, and plain subscriptions.
+pub(super) struct Core;
+
+// Writing to a vector cannot fail.
+impl Protocol for Core {
+    fn greet(&self, out: &mut Vec<u8>, client: usize, topic: usize) {
+        let options = json!({"verbose": false, "pedantic": false});
+        let _ = write!(out, "CONNECT {options}\r\nSUB _INBOX.{client}.* 1\r\nSUB {STREAM}.{topic} 2\r\nPING\r\n");
+    }
+
+    fn publish(&self, out: &mut Vec<u8>, (client, topic, number): (usize, usize, u32), text: &str) {
+        let _ = write!(out, "PUB {STREAM}.{topic} _INBOX.{client}.{number} {}\r\n{text}\r\n", text.len());
+    }
+
+    fn take(&self, input: &mut BytesMut, out: &mut Vec<u8>) -> Option<Incoming> {
+        Some(match parse(input)? {
+            Operation::Message(payload) => Incoming::Message(payload),
+            Operation::Reply { payload, .. } if memchr::memmem::find(&payload, b"error").is_none() => Incoming::Stored,
+            Operation::Reply { payload, .. } => Incoming::Refused(String::from_utf8_lossy(&payload).into_owned()),
+            Operation::Pong => Incoming::Subscribed,
+            Operation::Ping => {
+                out.extend_from_slice(b"PONG\r\n");
+                Incoming::Other
+            }
+            Operation::Other => Incoming::Other,
+        })
     }
 }
 
@@ -185,7 +215,10 @@ enum Operation {
         id: u64,
         payload: Bytes,
     },
+    /// `MSG` on a subject of the stream.
+    Message(Bytes),
     Ping,
+    Pong,
     Other,
 }
 
@@ -194,17 +227,22 @@ fn parse(input: &mut BytesMut) -> Option<Operation> {
     let line_bytes = memchr::memchr(b'\n', input)? + 1;
     let line = std::str::from_utf8(&input[..line_bytes]).unwrap_or_default();
     let Some((id, payload_bytes)) = reply_line(line) else {
-        let operation = if line.starts_with("PING") { Operation::Ping } else { Operation::Other };
+        let operation = match line.trim_end() {
+            "PING" => Operation::Ping,
+            "PONG" => Operation::Pong,
+            _ => Operation::Other,
+        };
         input.advance(line_bytes);
         return Some(operation);
     };
     if input.len() - line_bytes < payload_bytes.saturating_add(2) {
         return None;
     }
+    let is_message = line.strip_prefix("MSG ").is_some_and(|subject| subject.starts_with(STREAM));
     input.advance(line_bytes);
     let payload = input.split_to(payload_bytes).freeze();
     input.advance(2);
-    Some(Operation::Reply { id, payload })
+    Some(if is_message { Operation::Message(payload) } else { Operation::Reply { id, payload } })
 }
 
 /// The request's id and the payload's length in `MSG INBOX.ID SID [REPLY] BYTES`, or in `HMSG`, which ends alike.

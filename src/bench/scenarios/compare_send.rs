@@ -61,7 +61,7 @@ fn cases(compare: &Compare<'_>) -> Vec<Case> {
     cases
 }
 
-fn clients(options: &BenchOptions) -> usize {
+pub(super) fn clients(options: &BenchOptions) -> usize {
     options.clients.unwrap_or(BENCH_SEND_CLIENTS) / 2 * 2
 }
 
@@ -140,30 +140,30 @@ async fn measure_reference(reference: &Reference, options: &BenchOptions) -> Res
 }
 
 /// Takes a load through a warm-up of a quarter of `seconds` and the measurement, and watches the processes `pids`.
-async fn observe(stats: &Stats, enter: impl Fn(Phase), pids: &[u32], seconds: u64) -> Sample {
+pub(super) async fn observe(stats: &Stats, enter: impl Fn(Phase), pids: &[u32], seconds: u64) -> Sample {
     let time = Duration::from_secs(seconds);
     let cpu_seconds = |pids: &[u32]| pids.iter().filter_map(|pid| machine::cpu_seconds(*pid)).sum::<f64>();
     let own = [std::process::id()];
     enter(Phase::Load);
     tokio::time::sleep(time / 4).await;
-    let (server_before, client_before, acknowledged_before) =
-        (cpu_seconds(pids), cpu_seconds(&own), stats.acknowledged.get());
+    let (server_before, client_before, start) = (cpu_seconds(pids), cpu_seconds(&own), Instant::now());
     enter(Phase::Measure);
-    let end = Instant::now() + time;
+    let end = start + time;
     let mut rss_mb = vec![0.0_f64; pids.len()];
     while Instant::now() < end {
         tokio::time::sleep(Duration::from_millis(BENCH_MEMORY_SAMPLE_MS)).await;
         machine::raise_peaks(&mut rss_mb, pids, machine::rss_bytes);
     }
     enter(Phase::Drain);
-    let writes = (stats.acknowledged.get() - acknowledged_before).max(1) as f64;
+    let rate_per_s = stats.measured_per_s();
+    let writes = (rate_per_s * start.elapsed().as_secs_f64()).max(1.0);
     let server_cpu_us = (cpu_seconds(pids) - server_before) * 1e6 / writes;
     let client_cpu_us = (cpu_seconds(&own) - client_before) * 1e6 / writes;
-    Sample { rate_per_s: stats.rates_per_s().0, server_cpu_us, client_cpu_us, rss_mb, ..Sample::default() }
+    Sample { rate_per_s, server_cpu_us, client_cpu_us, rss_mb, ..Sample::default() }
 }
 
 /// Adds the latencies. They are complete only when the load has drained.
-fn with_latencies(sample: Sample, stats: &Stats) -> Sample {
+pub(super) fn with_latencies(sample: Sample, stats: &Stats) -> Sample {
     let [p50_ms, _, p99_ms, _] = stats.latencies_ms().unwrap_or_default();
     Sample { p50_ms, p99_ms, ..sample }
 }

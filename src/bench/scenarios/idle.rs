@@ -11,7 +11,8 @@ use crate::client::Endpoint;
 use crate::crew::joined;
 use crate::error::BenchError;
 use crate::limits::{
-    BENCH_CONNECTIONS_PER_ADDRESS, BENCH_IDLE_CONNECTIONS, BENCH_OPENING_MAX, BENCH_SETTLE_SECONDS_MAX,
+    BENCH_CONNECTIONS_PER_ADDRESS, BENCH_IDLE_CONNECTIONS, BENCH_OPENING_MAX, BENCH_OTHER_FILES,
+    BENCH_SETTLE_SECONDS_MAX,
 };
 use crate::machine;
 use crate::server::{Person, Target};
@@ -22,13 +23,11 @@ use crate::stats::{Latency, Stats};
 const PEOPLE: usize = 4;
 /// Connections that are open before the memory is read for the first time.
 const FIRST: usize = 64;
-/// Files that this process has open beside the connections, with room to spare.
-const OTHER_FILES: u64 = 100;
 
 pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     let connections = run.options.connections.unwrap_or(BENCH_IDLE_CONNECTIONS);
     let open_files = machine::raise_open_files();
-    if open_files < connections as u64 + OTHER_FILES {
+    if open_files < connections as u64 + BENCH_OTHER_FILES {
         return Err(BenchError::options(format!(
             "{connections} connections need more open files than the {open_files} allowed: raise `ulimit -Hn`"
         )));

@@ -2,6 +2,7 @@
 
 mod abuse;
 mod backup;
+mod company;
 mod compare_failover;
 mod compare_send;
 mod directory;
@@ -11,6 +12,7 @@ mod grow;
 mod history;
 mod idle;
 mod import;
+mod peers;
 mod phones;
 mod restart;
 mod search;
@@ -51,6 +53,8 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
     match options.scenario {
         Scenario::Backup => check_room(backup::room_bytes(options))?,
         Scenario::Grow => check_room(grow::room_bytes(options))?,
+        Scenario::Company => return Box::pin(company::run(options)).await,
+        Scenario::Peers => return Box::pin(peers::run(options)).await,
         _ => {}
     }
     if options.is_comparison() {
@@ -70,6 +74,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         Scenario::Import => Box::pin(import::run(&mut run)).await?,
         Scenario::Directory => Box::pin(directory::run(&mut run)).await?,
         Scenario::Grow => return Box::pin(grow::run(run)).await,
+        Scenario::Company | Scenario::Peers => unreachable!("they start their own servers, above"),
     }
     Ok(run.finish().await)
 }

@@ -1,0 +1,142 @@
+//! The figures of `company`, and the targets that they are held against. Pure.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::comparison::{Bound, Outcome, ratio};
+
+/// A part of a company's day.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Period {
+    /// Everybody opens the page.
+    Start,
+    /// People write, read and react.
+    Work,
+    /// Most read an announcement, and some confirm it.
+    Announcement,
+    /// Nothing happens.
+    Silence,
+    /// A node is killed, and its pages return.
+    Failover,
+}
+
+impl Period {
+    /// Its name, and those of its two ratios.
+    const fn names(self) -> [&'static str; 3] {
+        match self {
+            Self::Start => ["start", "start: CPU per person", "start: bytes per person"],
+            Self::Work => ["work", "work: CPU per person", "work: bytes per person"],
+            Self::Announcement => ["announcement", "announcement: CPU per person", "announcement: bytes per person"],
+            Self::Silence => ["silence", "silence: CPU per person", "silence: bytes per person"],
+            Self::Failover => ["failover", "failover: CPU per person", "failover: bytes per person"],
+        }
+    }
+}
+
+/// What one period cost.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct Cost {
+    /// Which one.
+    pub period: Period,
+    /// How long it took.
+    pub seconds: f64,
+    /// Processor time of all data nodes per person, in milliseconds.
+    pub cpu_ms: f64,
+    /// Bytes of responses and events per person, without headers and pings.
+    pub bytes: f64,
+    /// WebSocket messages per person, without pings.
+    pub frames: f64,
+    /// The resident memory of the largest node at its end, in MB.
+    pub rss_mb: f64,
+}
+
+/// The day of a company of one size.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Day {
+    /// People, all online.
+    pub people: u64,
+    /// Its periods, in order.
+    pub costs: Vec<Cost>,
+    /// The latency that 99 % of the sends stay below.
+    pub send_p99_ms: Option<f64>,
+    /// From the kill until the last page is connected and current.
+    pub back_seconds: f64,
+    /// Pages that could not resume then, and fetched everything again.
+    pub refetches: u64,
+}
+
+impl Day {
+    /// What a period cost.
+    #[must_use]
+    pub fn cost(&self, period: Period) -> Option<&Cost> {
+        self.costs.iter().find(|cost| cost.period == period)
+    }
+}
+
+/// What `company` finds. A missed target does not fail the run.
+#[derive(Clone, Debug, Serialize)]
+pub struct Company {
+    /// With a tenth of the people.
+    pub small: Day,
+    /// With all.
+    pub large: Day,
+    /// The ratios of the large to the small, and the targets of the large.
+    pub outcomes: Vec<Outcome>,
+}
+
+impl Company {
+    pub(crate) fn new(small: Day, large: Day) -> Self {
+        let mut rows = Vec::new();
+        for (small, large) in small.costs.iter().zip(&large.costs) {
+            let [_, cpu, bytes] = large.period.names();
+            rows.push((cpu, ratio(Some(large.cpu_ms), Some(small.cpu_ms)), 1.5));
+            rows.push((bytes, ratio(Some(large.bytes), Some(small.bytes)), 1.5));
+        }
+        rows.extend([
+            ("all back after the failover, s", Some(large.back_seconds), 10.0),
+            ("send p99, ms", large.send_p99_ms, 100.0),
+            ("memory at work, GB", large.cost(Period::Work).map(|cost| cost.rss_mb / 1e3), 2.0),
+        ]);
+        let outcome = |(name, value, bound)| Outcome::new(name, value, Some(Bound::AtMost(bound)));
+        Self { small, large, outcomes: rows.into_iter().filter_map(outcome).collect() }
+    }
+}
+
+impl fmt::Display for Company {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "\nper person      people  seconds    CPU ms      bytes   frames  server MB")?;
+        for Day { people, costs, .. } in [&self.small, &self.large] {
+            for Cost { period, seconds, cpu_ms, bytes, frames, rss_mb } in costs {
+                let [name, ..] = period.names();
+                writeln!(
+                    f,
+                    "{name:<14}{people:>8}{seconds:>9.1}{cpu_ms:>10.2}{bytes:>11.0}{frames:>9.1}{rss_mb:>11.0}"
+                )?;
+            }
+        }
+        writeln!(f, "\n{} people against {}", self.large.people, self.small.people)?;
+        self.outcomes.iter().try_for_each(|outcome| writeln!(f, "{outcome}"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cost_that_grows_with_the_company_misses_its_target() {
+        let day = |cpu_ms, bytes| {
+            let cost = Cost { period: Period::Start, seconds: 1.0, cpu_ms, bytes, frames: 0.0, rss_mb: 50.0 };
+            Day { costs: vec![cost], back_seconds: 4.0, ..Day::default() }
+        };
+        let outcomes = Company::new(day(2.0, 1_000.0), day(3.0, 6_000.0)).outcomes;
+        let expected = [
+            ("start: CPU per person", 1.5, Some(true)),
+            ("start: bytes per person", 6.0, Some(false)),
+            ("all back after the failover, s", 4.0, Some(true)),
+        ];
+        assert_eq!(outcomes.iter().map(|one| (one.name, one.value, one.met)).collect::<Vec<_>>(), expected);
+    }
+}
