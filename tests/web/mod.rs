@@ -163,6 +163,11 @@ fn conversations_show_what_was_written_and_what_is_new() {
 }
 
 #[test]
+fn pages_make_the_requests_of_the_benchmark_and_write_over_their_websocket() {
+    with_a_server("requests.mjs", &[]);
+}
+
+#[test]
 fn files_are_sent_and_looked_at() {
     with_a_server("files.mjs", &[]);
 }

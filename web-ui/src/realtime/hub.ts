@@ -7,7 +7,7 @@
 // of its own.
 import { advance, comparePos } from "../api/position";
 import { eventPos, type LiveEvent } from "./events";
-import { type LinkStatus, LiveSocket } from "./socket";
+import { type LinkStatus, LiveSocket, type Terms } from "./socket";
 
 /** How often the owner of the socket is asked for a sign of life. */
 const ASK_EVERY_MS = 3_000;
@@ -29,7 +29,7 @@ export interface HubOptions {
 
 type TabMessage =
   | { type: "event"; prev: string; event: LiveEvent }
-  | { type: "status"; status: LinkStatus; retryAtMs: number | null; pos: string }
+  | { type: "status"; status: LinkStatus; retryAtMs: number | null; pos: string; terms?: Terms }
   | { type: "resync"; pos: string }
   | { type: "hello" }
   | { type: "watch"; ids: readonly string[] }
@@ -52,6 +52,8 @@ export class Hub {
   private name = "";
   private pos: string;
   private watched: readonly string[] = [];
+  /** Of the current connection, whichever tab owns it. */
+  terms: Terms = { selective: false, pauseMs: 0 };
 
   constructor(private readonly options: HubOptions) {
     this.pos = options.startPos;
@@ -153,12 +155,18 @@ export class Hub {
     else this.tell({ type: "watch", ids });
   }
 
+  /** Makes a request over the socket, if this tab owns it. False: it has to be made over HTTP. */
+  ask(request: Record<string, unknown>): Promise<boolean> {
+    return this.socket?.ask(request) ?? Promise.resolve(false);
+  }
+
   private lead(): void {
     this.socket = new LiveSocket({
       token: this.options.token,
       pos: () => this.pos,
       onEvent: (event) => this.leadEvent(event),
-      onHello: ({ pos, resumed }) => {
+      onHello: ({ pos, resumed, ...terms }) => {
+        this.terms = terms;
         this.tell({ type: "hello" });
         this.watch(this.watched);
         if (resumed) return;
@@ -189,6 +197,7 @@ export class Hub {
         return;
       case "status":
         if (this.socket) return;
+        this.terms = message.terms ?? this.terms;
         // Events were told before this tab listened, or while it slept.
         if (comparePos(message.pos, this.pos) > 0) this.resync();
         if (message.status !== this.status || message.retryAtMs !== this.retryAtMs) {
@@ -254,7 +263,7 @@ export class Hub {
   }
 
   private tellStatus(): void {
-    this.tell({ type: "status", status: this.status, retryAtMs: this.retryAtMs, pos: this.pos });
+    this.tell({ type: "status", status: this.status, retryAtMs: this.retryAtMs, pos: this.pos, terms: this.terms });
   }
 
   private tell(message: TabMessage): void {

@@ -93,7 +93,7 @@ describe("the socket", () => {
     expect(TestSocket.all).toHaveLength(2);
     welcome(false);
     expect(last().sent[0]).toMatchObject({ pos: "12" });
-    expect(hellos).toEqual([
+    expect(hellos).toMatchObject([
       { pos: "9", resumed: true },
       { pos: "9", resumed: false },
     ]);
@@ -105,6 +105,21 @@ describe("the socket", () => {
     last().says({ id: "2", ok: { pos: "9" } });
     expect(events).toEqual([{ event: "typing", channel_id: "7", user_id: "3" }]);
     expect(hellos).toHaveLength(1);
+  });
+
+  test("says whether a request was confirmed, so that the others are made over HTTP", async () => {
+    const request = { op: "typing", channel_id: "7" };
+    expect(await socket.ask(request)).toBe(false);
+    last().opened();
+    last().says({ id: "1", ok: { session_id: "2", pos: "9", resumed: true, selective: true, pause_ms: 40 } });
+    expect(hellos).toMatchObject([{ selective: true, pauseMs: 40 }]);
+    const asked = [socket.ask(request), socket.ask(request), socket.ask(request)];
+    last().says({ id: "3", error: { code: "rate_limited" } });
+    last().says({ id: "2", ok: {} });
+    vi.advanceTimersByTime(3_000);
+    asked.push(socket.ask(request));
+    last().onclose?.({ code: 1006 });
+    expect(await Promise.all(asked)).toEqual([true, false, false, false]);
   });
 
   test("notices a server that went silent", () => {

@@ -1,6 +1,6 @@
 // One WebSocket to the server: hello, resume from the last position, heartbeat, reconnect with growing pauses. With a
-// pair or a cluster it goes to a node that is active. It only carries events; everything that changes something goes over
-// HTTP, where it can be repeated safely.
+// pair or a cluster it goes to a node that is active. It also carries the most frequent writes, which saves a TLS handshake
+// each; the caller repeats over HTTP what is not confirmed here.
 import { find, hurry } from "../api/node-search";
 import { backoffMs, departure, here, learn, MOVED, paired, settle } from "../api/nodes";
 import { demandFactor, FACTOR_NEEDED } from "../api/session";
@@ -8,12 +8,20 @@ import type { LiveEvent } from "./events";
 
 export type LinkStatus = "connecting" | "online" | "waiting" | "ended";
 
+/** What the node said of this connection. */
+export interface Terms {
+  /** It tells of the people that are watched. An older version does not. */
+  selective: boolean;
+  /** How long to wait before fetching anything: many pages have returned at once. */
+  pauseMs: number;
+}
+
 export interface SocketOptions {
   token: () => string | null;
   /** The last position seen, for the resume. */
   pos: () => string | null;
   onEvent: (event: LiveEvent) => void;
-  onHello: (hello: { pos: string; resumed: boolean }) => void;
+  onHello: (hello: { pos: string; resumed: boolean } & Terms) => void;
   /** `retryAtMs` is set while waiting for the next try. */
   onStatus: (status: LinkStatus, retryAtMs: number | null) => void;
   /** The server refused the token: the session is over. */
@@ -24,6 +32,7 @@ export interface SocketOptions {
 const HELLO_TIMEOUT_MS = 10_000;
 const PING_EVERY_MS = 25_000;
 const PING_TIMEOUT_MS = 10_000;
+const ANSWER_TIMEOUT_MS = 3_000;
 const CLOSE_UNAUTHENTICATED = 4001;
 const CLOSE_NOT_ACTIVE = 4010;
 /** With a pair a node that says nothing is left sooner: the other one may have taken over. */
@@ -38,7 +47,15 @@ const PAIR_QUICK_TRIES = 2;
 const SEARCH_MS = 10 * 60_000;
 
 interface Frame {
-  ok?: { pos?: string; resumed?: boolean; session_id?: string; addresses?: unknown; selective?: boolean };
+  id?: string;
+  ok?: {
+    pos?: string;
+    resumed?: boolean;
+    session_id?: string;
+    addresses?: unknown;
+    selective?: boolean;
+    pause_ms?: number;
+  };
   error?: { code: string; active?: unknown; addresses?: unknown };
 }
 
@@ -68,6 +85,8 @@ export class LiveSocket {
   private seeking = false;
   /** The server has welcomed this socket, and knows `watch`. An older one would close the connection. */
   private canWatch = false;
+  /** The requests that wait for their answer, by id. */
+  private readonly waiting = new Map<string, (isDone: boolean) => void>();
 
   constructor(private readonly options: SocketOptions) {
     window.addEventListener("online", this.retryNow);
@@ -90,6 +109,22 @@ export class LiveSocket {
   /** Asks for the presence and status of these people, on this connection. */
   watch(ids: readonly string[]): void {
     if (this.canWatch && ids.length > 0) this.send({ op: "watch", user_ids: ids });
+  }
+
+  /** Makes a request. False: it was refused, or it is not known whether it was done. */
+  ask(request: Record<string, unknown>): Promise<boolean> {
+    if (!this.canWatch || !navigator.onLine) return Promise.resolve(false);
+    this.send(request);
+    const id = String(this.requests);
+    return new Promise((resolve) => {
+      const end = (isDone: boolean) => {
+        clearTimeout(timer);
+        this.waiting.delete(id);
+        resolve(isDone);
+      };
+      const timer = setTimeout(() => end(false), ANSWER_TIMEOUT_MS);
+      this.waiting.set(id, end);
+    });
   }
 
   /** Ends the pause between two tries, if there is one. */
@@ -177,7 +212,8 @@ export class LiveSocket {
       return;
     }
     clearTimeout(this.pongTimer);
-    const { ok, error } = frame as Frame;
+    const { id = "", ok, error } = frame as Frame;
+    this.waiting.get(id)?.(!error);
     if (error) {
       if (error.code === "unauthenticated" || error.code === "session_expired") this.over();
       if (error.code === FACTOR_NEEDED) {
@@ -192,16 +228,16 @@ export class LiveSocket {
     } else if (ok?.session_id !== undefined) {
       learn(ok.addresses);
       this.canWatch = ok.selective === true;
-      this.welcomed(ok.pos ?? "0", ok.resumed === true);
+      this.welcomed(ok.pos ?? "0", ok.resumed === true, ok.pause_ms ?? 0);
     }
   }
 
-  private welcomed(pos: string, resumed: boolean): void {
+  private welcomed(pos: string, resumed: boolean, pauseMs: number): void {
     clearTimeout(this.helloTimer);
     this.closePrevious();
     this.attempt = 0;
     settle(this.node);
-    this.options.onHello({ pos, resumed });
+    this.options.onHello({ pos, resumed, selective: this.canWatch, pauseMs });
     this.options.onStatus("online", null);
     const [everyMs, timeoutMs] = paired()
       ? [PAIR_PING_EVERY_MS, PAIR_PING_TIMEOUT_MS]
@@ -255,6 +291,7 @@ export class LiveSocket {
     const socket = this.socket;
     this.socket = null;
     this.canWatch = false;
+    for (const end of this.waiting.values()) end(false);
     if (socket) socket.onopen = socket.onmessage = socket.onclose = null;
     return socket;
   }

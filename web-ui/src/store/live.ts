@@ -66,6 +66,7 @@ export class LiveStore {
   private readonly readTimers = new Map<string, ReturnType<typeof setTimeout>>();
   private readonly typingSentMs = new Map<string, number>();
   private ticker: ReturnType<typeof setInterval> | undefined;
+  private catchUpTimer: ReturnType<typeof setTimeout> | undefined;
   private lastWaitingRetryMs = 0;
   private uploader: Promise<Uploads> | undefined;
   private readonly leftUnread = new Set<string>();
@@ -79,6 +80,7 @@ export class LiveStore {
       confirmed: (message) => this.messageKnown(message),
       wanted: (clientId) => this.state.outbox.some((item) => item.client_id === clientId),
       uploaded: async (item) => (await this.uploads()).uploaded(item),
+      ask: (request) => this.ask(request),
     });
   }
 
@@ -114,11 +116,15 @@ export class LiveStore {
         this.notifications.hear(event);
       },
       onStatus: (status, retryAtMs) => {
-        const everOnline = this.state.link.everOnline || status === "online";
+        const wasOnline = this.state.link.everOnline;
+        const everOnline = wasOnline || status === "online";
         this.set({ ...this.state, link: { status, retryAtMs, everOnline } });
         if (status === "online") {
           this.retryWaiting();
-          this.fetchPresence();
+          clearTimeout(this.catchUpTimer);
+          const pauseMs = wasOnline ? this.hub?.terms.pauseMs : 0;
+          if (pauseMs) this.catchUpTimer = setTimeout(() => this.fetchPresence(), pauseMs);
+          else this.fetchPresence();
         }
       },
       onResync: () => this.resync(),
@@ -132,6 +138,7 @@ export class LiveStore {
 
   stop(): void {
     clearInterval(this.ticker);
+    clearTimeout(this.catchUpTimer);
     for (const timer of this.readTimers.values()) clearTimeout(timer);
     onWatched(undefined);
     document.removeEventListener("visibilitychange", nameWatched);
@@ -318,7 +325,7 @@ export class LiveStore {
         this.readTimers.delete(channelId);
         const read = entryOf(this.state, channelId)?.member.read_seq ?? seq;
         // A read mark that gets lost is repeated by the next one; nothing to tell the user.
-        calls.markRead(channelId, read).catch(() => undefined);
+        this.tell({ op: "read", channel_id: channelId, seq: read }, () => calls.markRead(channelId, read));
       }, READ_PAUSE_MS),
     );
   }
@@ -340,7 +347,7 @@ export class LiveStore {
     const now = Date.now();
     if (now - (this.typingSentMs.get(channelId) ?? 0) < TYPING_PAUSE_MS || this.state.link.status !== "online") return;
     this.typingSentMs.set(channelId, now);
-    calls.typing(channelId).catch(() => undefined);
+    this.tell({ op: "typing", channel_id: channelId }, () => calls.typing(channelId));
   }
 
   /** Makes sure that these people are known, fetching who is not: one by one, or all together when there are many. */
@@ -433,6 +440,17 @@ export class LiveStore {
 
   // ---- inside
 
+  private ask(request: Record<string, unknown>): Promise<boolean> {
+    return this.hub?.ask(request) ?? Promise.resolve(false);
+  }
+
+  /** Makes a request whose failure needs no handling: over the socket, or else over HTTP. */
+  private tell(request: Record<string, unknown>, overHttp: () => Promise<unknown>): void {
+    this.ask(request)
+      .then((isDone) => isDone || overHttp())
+      .catch(() => undefined);
+  }
+
   private async fetchAll(): Promise<string> {
     const [list, people, followed, arranged] = await Promise.all([
       calls.channels(),
@@ -484,8 +502,8 @@ export class LiveStore {
     withPart(loadModeration, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadDrafts, ({ refresh }) => refresh(this).catch(() => undefined));
     withPart(loadLinks, ({ refresh }) => refresh(this).catch(() => undefined));
-    // Guests get no events about people; their lists have only those who share a channel with them.
-    if (this.state.me.role !== "guest") return;
+    // Guests get no events about people, and a node of an older version does not answer a watch.
+    if (this.state.me.role !== "guest" && this.hub?.terms.selective) return;
     withPart(loadPeople, ({ refresh }) => refresh().catch(() => undefined));
     calls.presence().then(
       ({ online }) => this.set({ ...this.state, online: new Set(online) }),

@@ -43,6 +43,8 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
       return event.user_id === state.me.id
         ? dropChannel(state, event.channel_id)
         : bumpMembers(state, event.channel_id);
+    case "members.changed":
+      return bumpMembers(state, event.channel_id);
     case "following.updated":
       return withThread(state, event.thread_id, (thread) => ({
         ...thread,
@@ -72,7 +74,8 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
       return presenceChanged(state, event.online, event.offline);
     case "watched": {
       const those = (online: boolean) => event.people.filter((one) => one.online === online).map((one) => one.user_id);
-      return presenceChanged(state, those(true), those(false));
+      const changed = event.people.flatMap((one) => one.user ?? []);
+      return presenceChanged(putUsers(state, changed), those(true), those(false));
     }
     default:
       return state;

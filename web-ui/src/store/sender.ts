@@ -17,6 +17,8 @@ export interface SenderOptions {
   wanted: (clientId: string) => boolean;
   /** The uploads of its files, once all have arrived. Throws ApiError. */
   uploaded: (item: OutboxItem) => Promise<string[]>;
+  /** Makes a request over the WebSocket; false unless it was confirmed. */
+  ask?: (request: Record<string, unknown>) => Promise<boolean>;
 }
 
 export class Sender {
@@ -69,8 +71,12 @@ export class Sender {
   }
 
   private async deliver(item: OutboxItem, uploads: readonly string[]): Promise<void> {
-    if (!this.options.wanted(item.client_id)) {
-      removeOutboxItem(this.options.userId, item.client_id);
+    const { channel_id, client_id, body, beside: { mentions, ...others } = {} } = item;
+    // The socket takes only text. The message's event comes before the answer, and takes the item out of the outbox.
+    if (this.options.ask && !item.files && Object.keys(others).length === 0 && this.options.wanted(client_id))
+      await this.options.ask({ op: "send", channel_id, client_id, body, mentions });
+    if (!this.options.wanted(client_id)) {
+      removeOutboxItem(this.options.userId, client_id);
       return;
     }
     try {

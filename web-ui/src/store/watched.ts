@@ -1,4 +1,4 @@
-// The people that this tab shows. The server tells a page only of their presence and status.
+// The people that this tab shows. The server tells a page only of their presence, status and account.
 import { useEffect } from "react";
 
 /** People who appear together are named together. */
@@ -43,7 +43,7 @@ export function watch(id: string): () => void {
 export function useWatched(...ids: (string | null)[]): void {
   const list = ids.join(" ");
   useEffect(() => {
-    const ends = list.split(" ").filter(Boolean).map(watch);
+    const ends = (list.match(/\b\d+\b/g) ?? []).map(watch);
     return () => {
       for (const end of ends) end();
     };

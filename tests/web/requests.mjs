@@ -1,0 +1,93 @@
+// What a page asks of the server: at its start the requests that `holdfast bench company` makes, and no HTTP request to write.
+//
+// HOLDFAST_URL         origin of the server, for example https://127.0.0.1:8443
+// HOLDFAST_SETUP_LINK  its one-time set-up link (the server must not be set up yet)
+//
+// run: node --test tests/web/requests.mjs   (after `npm ci && npm run build` in web-ui)
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { launch, patience } from "./browser.mjs";
+import { ask, gather, http, signedIn, URL_BASE } from "./people.mjs";
+
+const WAIT_MS = 30_000;
+const until = patience(WAIT_MS);
+const START = readFileSync(
+	new URL("../../src/bench/scenarios/company/start.txt", import.meta.url),
+	"utf8",
+);
+
+const browser = await launch();
+const { olivia, xiaoyu } = await gather("en", [
+	["olivia", "Olivia"],
+	["xiaoyu", "林晓雨"],
+]);
+const { channel } = await ask(olivia.token, "POST", "/channels", {
+	kind: "private",
+	name: "plan",
+	member_ids: [xiaoyu.user.id],
+});
+const messages = `/channels/${channel.id}/messages`;
+await ask(olivia.token, "POST", messages, {
+	client_id: randomUUID(),
+	body: "Good morning",
+});
+
+const page = await (
+	await signedIn(browser, xiaoyu.token, { patienceMs: WAIT_MS })
+).newPage();
+const [requests, operations] = [[], []];
+page.on("request", (request) => {
+	const path = request.url().split("/api/v1")[1];
+	if (path)
+		requests.push(
+			`${request.method()} ${path.replace(channel.id, "{channel}").replace(/ids=.*/, "ids={shown}")}`,
+		);
+});
+page.on("websocket", (socket) =>
+	socket.on("framesent", ({ payload }) =>
+		operations.push(JSON.parse(payload).op),
+	),
+);
+
+after(async () => {
+	await browser.close();
+	await http.dispose();
+});
+
+test("the benchmark makes the requests of a page's start", async () => {
+	await page.goto(`${URL_BASE}/c/${channel.id}`);
+	await page.getByText("Good morning").first().waitFor();
+	await page.waitForLoadState("networkidle");
+	const expected = START.trim().split("\n");
+	assert.deepEqual(
+		new Set(requests),
+		new Set(expected.map((path) => `GET ${path}`)),
+	);
+});
+
+test("typing, messages and read marks go over the WebSocket", async () => {
+	await page.locator(".ch-composer textarea").pressSequentially("Morning!");
+	await page.keyboard.press("Enter");
+	await until(
+		"it is stored",
+		async () => (await ask(olivia.token, "GET", messages)).items.length === 2,
+	);
+	await ask(olivia.token, "POST", messages, {
+		client_id: randomUUID(),
+		body: "Ready?",
+	});
+	await until(
+		"it is read",
+		async () =>
+			(await ask(xiaoyu.token, "GET", `/channels/${channel.id}`)).member
+				.read_seq === 3,
+	);
+	for (const operation of ["typing", "send", "read"])
+		assert.ok(operations.includes(operation), operation);
+	assert.deepEqual(
+		requests.filter((request) => request.startsWith("POST")),
+		[],
+	);
+});
