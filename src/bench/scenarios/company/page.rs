@@ -48,7 +48,7 @@ pub(super) struct Office {
     nodes: Rc<Nodes>,
     buffer: SharedBuffer,
     general: u64,
-    /// Bounds the HTTP connections. The load generator has no open files to spare for idle ones.
+    /// Bounds the HTTP connections, and the WebSockets being opened. The load generator has no open files to spare for idle ones.
     lines: Semaphore,
     /// Locked while a single server is started again, at another address.
     pub(super) address: RwLock<()>,
@@ -265,6 +265,8 @@ impl Page {
     }
 
     async fn connect(&self, reach: Reach) -> Result<Found, BenchError> {
+        // Thousands that wait in `follow` would take the load generator's thread with their polling.
+        let _line = self.office.lines.acquire().await;
         let hello = Hello { token: &self.employee.person.token, pos: self.pos.get(), source: None };
         let found = follow(&self.office.nodes, (&hello, SOCKET_QUERY), &self.office.buffer, &|| reach).await?;
         self.node.set(found.node);
