@@ -9,7 +9,6 @@ use argon2::password_hash::{Output, PasswordHash, PasswordHasher, PasswordVerifi
 use argon2::{Algorithm, Argon2, Block, Params, Version};
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use holdfast_core::text;
-use parking_lot::Mutex;
 use tokio::sync::{Semaphore, mpsc};
 
 use super::common_passwords::is_common;
@@ -165,6 +164,7 @@ pub struct Passwords {
     shared: Arc<Shared>,
 }
 
+#[derive(Debug)]
 struct Shared {
     argon2: Argon2<'static>,
     /// Verified against when the user does not exist, so that both answers cost the same.
@@ -175,24 +175,14 @@ struct Shared {
     /// Callers inside, waiting or computing.
     inside: AtomicUsize,
     inside_max: usize,
-    /// Working memory that is kept while others wait: mapping it takes as long as the hash.
-    spare: Mutex<Vec<Vec<Block>>>,
 }
 
 /// Leaves the queue on drop, also when the caller's future is dropped while it waits.
-struct Place<'a>(&'a Shared);
-
-impl fmt::Debug for Shared {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Shared").field("inside", &self.inside).finish_non_exhaustive()
-    }
-}
+struct Place<'a>(&'a AtomicUsize);
 
 impl Drop for Place<'_> {
     fn drop(&mut self) {
-        if self.0.inside.fetch_sub(1, Ordering::AcqRel) == 1 {
-            self.0.spare.lock().clear();
-        }
+        self.0.fetch_sub(1, Ordering::AcqRel);
     }
 }
 
@@ -212,7 +202,6 @@ impl Passwords {
                 concurrent,
                 inside: AtomicUsize::new(0),
                 inside_max: concurrent + load.waiting_max,
-                spare: Mutex::default(),
             }),
         })
     }
@@ -220,14 +209,7 @@ impl Passwords {
     /// Hashes a new password (judge it with [`PasswordPolicy::check`] first) to a PHC string: `$argon2id$v=19$…`. Hashed is what
     /// [`text::password`] makes of it, which is the same on every device.
     pub async fn hash(&self, password: String) -> Result<String, PasswordError> {
-        self.run(move |shared| {
-            let spare = shared.spare.lock().pop();
-            let mut memory = spare.unwrap_or_else(|| vec![Block::default(); shared.argon2.params().block_count()]);
-            let hash = hash_in(shared, &text::password(&password), &mut memory);
-            shared.spare.lock().push(memory);
-            hash
-        })
-        .await
+        self.run(move |shared| hash_now(&shared.argon2, &text::password(&password))).await
     }
 
     /// The same for many passwords, in their order: as many at once as there may be. Each waits for its turn anew, so whoever signs in
@@ -282,7 +264,7 @@ impl Passwords {
     {
         let shared = Arc::clone(&self.shared);
         let entered = shared.inside.fetch_add(1, Ordering::AcqRel);
-        let place = Place(&shared);
+        let place = Place(&shared.inside);
         if entered >= shared.inside_max {
             return Err(PasswordError::Busy { retry_after_seconds: PASSWORD_BUSY_RETRY_AFTER_SECONDS });
         }
