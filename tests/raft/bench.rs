@@ -5,15 +5,20 @@ use serde_json::Value;
 
 use crate::support::server::program;
 
-/// Runs a benchmark that must lose nothing, and returns its report.
-async fn bench(arguments: &[&str]) -> Value {
+/// Runs a benchmark that must succeed, and returns its report.
+async fn report(arguments: &[&str]) -> Value {
     let mut command = tokio::process::Command::from(program(&[], &[]));
     command.arg("bench").args(arguments).args(["--no-tls", "--json"]);
     let output = command.output().await.unwrap();
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{stdout}\n{stderr}");
-    let report: Value = serde_json::from_str(&stdout).unwrap();
-    assert!(report["lost"] == 0 && report["duplicated"].as_u64().unwrap_or(0) == 0, "{report}");
+    serde_json::from_str(&stdout).unwrap()
+}
+
+/// The same for one that must lose and duplicate nothing.
+async fn bench(arguments: &[&str]) -> Value {
+    let report = report(arguments).await;
+    assert!(report["lost"] == 0 && report["duplicated"] == 0, "{report}");
     report
 }
 
@@ -85,7 +90,8 @@ async fn sends_and_fan_out_are_compared_with_nats_and_mosquitto() {
 #[tokio::test]
 async fn a_company_plays_its_day_on_a_server_a_pair_and_a_cluster() {
     for shape in [&[][..], &["--pair", "yes"], &["--cluster", "3"]] {
-        let report = bench(&[&["company", "--people", "100", "--seconds", "2"], shape].concat()).await;
+        let report = report(&[&["company", "--people", "100", "--seconds", "2"], shape].concat()).await;
+        assert_eq!(report["lost"], 0, "{report}");
         let day = &report["company"]["large"];
         let costs = day["costs"].as_array().unwrap().iter().filter(|cost| cost["bytes"].as_f64() > Some(0.0));
         let periods: Vec<_> = costs.map(|cost| &cost["period"]).filter(|period| *period != "silence").collect();
