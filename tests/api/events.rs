@@ -68,7 +68,7 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
 }
 
 /// What only selective connections get. So many of them make the channel a large one.
-async fn selective(owner: &Person, channel: &str) -> [Value; 2] {
+async fn selective(owner: &Person, channel: &str) -> [Value; 3] {
     let mut pages = Vec::new();
     for _ in 0..=50 {
         pages.push(Ws::selective(&owner.api, None).await);
@@ -78,7 +78,8 @@ async fn selective(owner: &Person, channel: &str) -> [Value; 2] {
     owner.api.put(&format!("/channels/{channel}/messages/2/reactions/%F0%9F%91%8D"), json!({})).await.expect(200);
     let (watched, mut counts) = (ws.event("watched").await, ws.event("message.counts").await);
     assert_eq!(std::mem::replace(&mut counts["confirmed"], json!(1)), Value::Null);
-    [watched, counts]
+    owner.invite("member", &[channel]).await;
+    [watched, counts, ws.event("members.changed").await]
 }
 
 /// Following a thread, a pinned reply, and replies to announcements.

@@ -55,7 +55,7 @@ const EVENTS: &[(&str, Audience)] = &[
 ];
 
 /// Events that only a selective connection gets. `api::selective` checks who does.
-const SELECTIVE: [&str; 2] = ["watched", "message.counts"];
+const SELECTIVE: [&str; 3] = ["watched", "message.counts", "members.changed"];
 
 /// Events that are not kept, so a resume does not have them.
 const PASSING: [&str; 5] = ["notification", "typing", "read_by", "presence", "command.answered"];

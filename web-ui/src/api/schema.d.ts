@@ -7211,6 +7211,17 @@ export interface components {
          *             "text": "In a meeting",
          *             "until_ms": 1764320400000
          *           },
+         *           "user": {
+         *             "created_ms": 1764314100000,
+         *             "disabled": false,
+         *             "display_name": "李雷 (harbour)",
+         *             "id": "1764314100000002048",
+         *             "locale": "zh-CN",
+         *             "must_change_password": false,
+         *             "role": "member",
+         *             "username": "li.lei",
+         *             "version": 2
+         *           },
          *           "user_id": "1764314100000002048"
          *         }
          *       ]
