@@ -36,6 +36,8 @@ const consoles = [];
 const channels = {};
 /** The chat's requests to the API, apart from questions for a node's role. */
 const requests = [];
+/** The node that each message went to, over HTTP or over the WebSocket. */
+const sentTo = [];
 /** What was sent to the first channel, in order. */
 const sent = [];
 const problems = [];
@@ -45,6 +47,11 @@ async function open(url, options) {
   page.on("request", (request) => {
     const { origin, protocol } = new URL(request.url());
     if (protocol.startsWith("http") && !NODES.includes(origin)) problems.push(`request to ${request.url()}`);
+    if (request.method() === "POST" && request.url().endsWith("/messages")) sentTo.push(origin);
+  });
+  page.on("websocket", (socket) => {
+    const node = new URL(socket.url().replace(/^ws/, "http")).origin;
+    socket.on("framesent", ({ payload }) => JSON.parse(payload).op === "send" && sentTo.push(node));
   });
   page.on("pageerror", (error) => problems.push(String(error)));
   page.on("console", (message) => {
@@ -64,7 +71,7 @@ const composer = () => chat.locator(".ch-composer textarea");
 const confirmed = (text) => chat.getByRole("log").locator("article[data-seq]").filter({ hasText: text });
 const goTo = (name) => chat.getByRole("navigation", { name: en.nav.label }).getByRole("link", { name }).click();
 /** The node that the chat last sent a message to. */
-const nodeInUse = () => requests.findLast(({ method, path }) => method === "POST" && path.endsWith("/messages")).node;
+const nodeInUse = () => sentTo.at(-1);
 
 async function say(text) {
   await composer().fill(text);
@@ -152,6 +159,8 @@ test("requests carry the position of what the page has seen", async () => {
   const answer = await call(TOKEN, "POST", `/channels/${channels.north}/messages`, { client_id: randomUUID(), body });
   sent.push(body);
   await settled();
+  // With a file it goes over HTTP. Plain text goes over the WebSocket, whose node has what the page has seen.
+  await attach(chat, { name: "note.txt", mimeType: "text/plain", buffer: Buffer.from("note") });
   await say("said before");
   await settled();
   const sending = requests.find(({ path, method }) => method === "POST" && path.endsWith("/messages"));

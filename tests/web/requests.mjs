@@ -59,8 +59,12 @@ after(async () => {
 test("the benchmark makes the requests of a page's start", async () => {
 	await page.goto(`${URL_BASE}/c/${channel.id}`);
 	await page.getByText("Good morning").first().waitFor();
-	await page.waitForLoadState("networkidle");
 	const expected = START.trim().split("\n");
+	await until(
+		"all parts have loaded",
+		() => new Set(requests).size >= expected.length,
+	);
+	await page.waitForLoadState("networkidle");
 	assert.deepEqual(
 		new Set(requests),
 		new Set(expected.map((path) => `GET ${path}`)),

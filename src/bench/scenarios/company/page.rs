@@ -26,7 +26,7 @@ use crate::stats::{Latency, Stats, add};
 /// What a page fetches when it is opened, and when it could not resume.
 const START: &str = include_str!("start.txt");
 /// What it fetches after it has resumed.
-const RESUME: [&str; 3] = ["/notifications", "/planned", "/drafts"];
+const RESUME: [&str; 4] = ["/notifications", "/planned", "/moderation", "/drafts"];
 const SOCKET_QUERY: &str = "?notifications=true&selective=true";
 /// Between two pings to a single server, and to a node of several.
 const PING_SECONDS: [u64; 2] = [25, 5];
