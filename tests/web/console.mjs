@@ -159,6 +159,11 @@ test("the set-up link leads to the chat, and its menu to the console", async () 
   await button(page, en.common.next).click();
   await fillAccount(page, en, OWNER);
   await button(page, en.setup.create).click();
+  await seen(button(page, en.setup.enter));
+  const tab = await page.context().newPage();
+  await tab.goto(new URL("/admin/", page.url()).href);
+  await seen(tab.getByRole("heading", { name: en.console.page.overview, level: 1 }));
+  await tab.close();
   await button(page, en.setup.enter).click();
   await page.getByRole("button", { name: en.nav.menu }).click();
   await page.getByRole("menuitem", { name: en.nav.console }).click();

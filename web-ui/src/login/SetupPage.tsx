@@ -5,6 +5,7 @@ import { lazy, useEffect, useId, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { type ApiError, toApiError } from "../api/errors";
+import * as session from "../api/session";
 import type { AddressCheck, ServerInfo, SignedIn } from "../api/types";
 import { currentLocale, LOCALES, setLocale } from "../i18n";
 import { useErrorText } from "../ui/error-text";
@@ -94,6 +95,8 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
       password,
     });
     if (strips) await stripPhotos(signedIn.token).catch(() => setStripFailed(true));
+    // The owner may leave the summary by a reload, or open the console in another tab.
+    session.setToken(signedIn.token);
     setResult(signedIn);
     setStep(3);
   });

@@ -43,6 +43,10 @@ test.each([
     cluster(5, { tolerated_failures: 1 }, { 2: gone, 5: { trouble: "files_missing" } }),
     "Nodes 2, 5 are not in sync; 1 more node may fail.",
   ],
+  [
+    cluster(3, { tolerated_failures: 1 }, { 1: { trouble: "files_missing" }, 3: { trouble: "files_missing" } }),
+    "Nodes 1, 3 are checking or copying their files; 1 more node may fail.",
+  ],
   [cluster(3, { tolerated_failures: 1, changing: true }), "The voters are being changed; 1 more node may fail."],
   [
     cluster(2, {}, { 2: { voter: false } }),

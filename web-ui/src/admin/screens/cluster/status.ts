@@ -57,7 +57,9 @@ function cause({ nodes, changing }: ClusterStatus, t: TFunction): string {
   const [first] = troubled;
   if (!first?.trouble) return t(changing ? "cluster.cause.changing" : "cluster.cause.unknown");
   if (troubled.length === 1) return t(`cluster.cause.${first.trouble}`, { number: first.number });
-  return t("cluster.cause.several", { numbers: troubled.map((node) => node.number).join(t("common.list_separator")) });
+  const numbers = troubled.map((node) => node.number).join(t("common.list_separator"));
+  const isOnlyFiles = troubled.every((node) => node.trouble === "files_missing");
+  return t(isOnlyFiles ? "cluster.cause.several_files" : "cluster.cause.several", { numbers });
 }
 
 export function roleOf(node: ClusterNode, { leader }: ClusterStatus): "leader" | "follower" | "learner" | "replica" {
