@@ -130,6 +130,8 @@ pub const READ_BY_TOLD_SESSIONS_MAX: usize = 50;
 /// Sessions in a channel up to which selective ones get every reaction, confirmation and change of members; and on a node, every change
 /// of an account.
 pub const COUNTS_LIVE_SESSIONS_MAX: usize = 50;
+/// Missed changes of accounts up to which a selective session gets them all on a resume. Above that it gets those that it watches.
+pub const RESUME_ACCOUNTS_MAX: usize = 50;
 /// Seconds between two `message.counts` events for one message.
 pub const COUNTS_SECONDS: u64 = 2;
 /// People that one session can watch.

@@ -140,3 +140,43 @@ async fn in_a_crowd_a_selective_connection_hears_only_of_watched_accounts_and_th
     assert_eq!(watch(&mut page, &[&other.id]).await[0]["user"]["display_name"], "Wang", "what it was spared");
     server.stop().await;
 }
+
+#[tokio::test]
+async fn a_selective_resume_gets_its_own_events_and_the_newest_counts_although_nobody_was_connected() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let me = owner.invite("member", &[&channel]).await;
+    let drill = json!({"client_id": client_id(), "body": "Fire drill at four.", "receipt": true});
+    owner.api.post(&format!("/channels/{channel}/messages"), drill).await.expect(201);
+    let left = Ws::selective(&me.api, None).await;
+    let pos = Some(left.pos);
+    left.close().await;
+    let (second, third) = (owner.invite("member", &[&channel]).await, owner.invite("member", &[&channel]).await);
+    let at = |what: &str| format!("/channels/{channel}/messages/1/{what}");
+    second.api.put(&at("reactions/%F0%9F%8E%89"), json!({})).await.expect(200);
+    for person in [&me, &second, &third] {
+        person.api.put(&at("reactions/%F0%9F%91%8D"), json!({})).await.expect(200);
+        person.api.put(&at("receipt"), json!({})).await.expect(204);
+        set_status(person, "Outside").await;
+    }
+    let replayed = async |kind, field| {
+        let (mut page, mut plain) = (Ws::selective(&me.api, pos).await, Ws::hello(&me.api, pos).await.0);
+        [heard(&mut page, kind, field).await, heard(&mut plain, kind, field).await]
+    };
+    let counted = async |kind| replayed(kind, "event").await.map(|events| events.as_array().unwrap().len());
+    assert_eq!(replayed("message.reacted", "count").await, [json!([1, 1, 3]), json!([1, 1, 2, 3])]);
+    assert_eq!(replayed("message.confirmed", "confirmed").await, [json!([1, 3]), json!([1, 2, 3])]);
+    assert_eq!(replayed("status.updated", "user_id").await, [json!([me.id]), json!([me.id, second.id, third.id])]);
+    assert_eq!([counted("member.added").await, counted("members.changed").await], [[0, 2], [1, 0]]);
+    assert_eq!(counted("user.created").await, [2, 2]);
+
+    for (number, person) in [&me].into_iter().chain([&second, &third].repeat(25)).enumerate() {
+        let version = person.api.get("/me").await.expect(200)["user"]["version"].as_u64().unwrap();
+        person.api.patch("/me", version, json!({"display_name": format!("Name {number}")})).await.expect(200);
+    }
+    assert_eq!(counted("user.updated").await, [1, 51]);
+    owner.api.delete(&format!("/channels/{channel}/members/{}", me.id)).await.expect(204);
+    assert_eq!(replayed("member.removed", "user_id").await, [json!([me.id]), json!([me.id])]);
+    assert_eq!(replayed("message.confirmed", "confirmed").await[0], json!([1]), "nothing of the others");
+    server.stop().await;
+}

@@ -31,7 +31,7 @@ use super::fetch_turns::FetchTurns;
 use super::notification::Notification;
 use super::online::OnlineMentions;
 use super::outbox::CloseReason;
-use super::ring::Subject;
+use super::replay::Lane;
 use super::ring::{Content, Kept, Ring};
 use super::session::Session;
 use super::subscribers::{PingWheel, Subscribers};
@@ -212,7 +212,7 @@ impl Hub {
             wakes.extend(state.selective(channel, true).filter_map(|session| session.outbox.push(frame.clone())));
             // A client that is away may have passed the position of the events that it was spared.
             let (pos, audience) = (state.pos + 1, Audience::Channel(channel));
-            state.ring.push(Kept { pos, audience, content: Content::Counts(frame), subject: None });
+            state.ring.push(Kept::addressed(pos, audience, Lane::Selective, Content::Frame(frame)));
         }
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
@@ -529,11 +529,10 @@ impl State {
     fn keep(&mut self, published: &Published, content: Content) {
         let pos = published.pos;
         if let Event::MemberRemoved { user_id, .. } = published.event {
-            self.ring.push(Kept { pos, audience: Audience::User(user_id), content: content.clone(), subject: None });
+            self.ring.push(Kept::addressed(pos, Audience::User(user_id), Lane::All, content.clone()));
         }
-        let audience = published.event.audience();
-        if audience != Audience::Node {
-            self.ring.push(Kept { pos, audience, content, subject: Subject::of(&published.event) });
+        if published.event.audience() != Audience::Node {
+            self.ring.push(Kept::event(pos, &published.event, content));
         }
         if let Event::MessageUpdated { message } = &published.event
             && message.deleted_ms.is_some()

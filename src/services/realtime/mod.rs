@@ -13,6 +13,7 @@ mod online;
 mod outbox;
 mod protocol;
 mod read_marks;
+mod replay;
 mod ring;
 mod session;
 mod socket;

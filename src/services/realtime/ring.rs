@@ -12,7 +12,8 @@ use holdfast_core::event::{Audience, Event};
 use holdfast_core::event::{Message, Quote};
 use holdfast_core::ids::ChannelId;
 
-use super::events::encode_event;
+use super::events::{PassingEvent, encode, encode_event};
+use super::replay::{Interest, Lane, ReplayIndex, Topic, classify};
 use crate::limits;
 
 /// What is kept of an event.
@@ -22,15 +23,13 @@ pub(super) enum Content {
     Frame(Bytes),
     /// A message that nobody heard, with the position that its frame tells.
     Message(Box<(Event, u64)>),
-    /// A `message.counts` or `members.changed` frame, which only selective sessions get.
-    Counts(Bytes),
 }
 
 impl Content {
     /// The memory it takes, about, in bytes.
     fn bytes(&self) -> usize {
         match self {
-            Self::Frame(frame) | Self::Counts(frame) => frame.len(),
+            Self::Frame(frame) => frame.len(),
             Self::Message(kept) => {
                 let text = match &kept.0 {
                     Event::MessageCreated { message } | Event::MessageUpdated { message } => message.body.len(),
@@ -44,16 +43,18 @@ impl Content {
 
 /// One event.
 pub(super) struct Kept {
-    pub(super) pos: u64,
-    pub(super) audience: Audience,
-    pub(super) content: Content,
+    pos: u64,
+    audience: Audience,
+    lane: Lane,
+    interest: Option<Box<Interest>>,
+    content: Content,
     /// The message whose text it has, if any.
-    pub(super) subject: Option<Subject>,
+    subject: Option<Subject>,
 }
 
 /// The message of an event, and the one that it quotes.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Subject {
+struct Subject {
     stream: ChannelId,
     seq: u64,
     /// 0: none.
@@ -61,7 +62,7 @@ pub(super) struct Subject {
 }
 
 impl Subject {
-    pub(super) fn of(event: &Event) -> Option<Self> {
+    fn of(event: &Event) -> Option<Self> {
         let (Event::MessageCreated { message } | Event::MessageUpdated { message }) = event else { return None };
         Some(Self {
             stream: message.channel_id,
@@ -115,28 +116,40 @@ impl Deletions {
                 Quote { seq: left.seq, sender_id: left.sender_id, body: String::new(), file: None, deleted: true };
             event["message"]["quote"] = serde_json::to_value(quote).ok()?;
         }
-        Some(super::events::encode(&event))
+        Some(encode(&event))
     }
 }
 
 impl Kept {
+    /// An event for its own audience.
+    pub(super) fn event(pos: u64, event: &Event, content: Content) -> Self {
+        let (lane, interest) = classify(event);
+        Self { pos, audience: event.audience(), lane, interest, content, subject: Subject::of(event) }
+    }
+
+    /// Something without a message's text, for one lane of any audience.
+    pub(super) const fn addressed(pos: u64, audience: Audience, lane: Lane, content: Content) -> Self {
+        Self { pos, audience, lane, interest: None, content, subject: None }
+    }
+
     fn bytes(&self) -> usize {
-        self.content.bytes() + limits::SESSION_FRAME_OVERHEAD_BYTES
+        self.content.bytes() + limits::SESSION_FRAME_OVERHEAD_BYTES + self.interest.as_deref().map_or(0, size_of_val)
     }
 }
 
 /// The ring.
 ///
 /// - It holds *every* event with a position above `complete_from`, in order.
-/// - Events are numbered consecutively, and those of one audience are linked, so a resume visits only its own.
+/// - Events are numbered consecutively, and those of one audience and lane are linked, so a resume visits only its own.
 #[derive(Default)]
 pub(super) struct Ring {
-    /// Each event, with the number of the previous one of its audience.
+    /// Each event, with the number of the previous one of its audience and lane.
     kept: VecDeque<(Kept, Option<usize>)>,
     /// The number of the oldest event.
     first: usize,
-    /// The number of each audience's newest event.
-    newest: HashMap<Audience, usize>,
+    /// The number of the newest event of each audience and lane.
+    newest: HashMap<(Audience, Lane), usize>,
+    selected: ReplayIndex,
     bytes: usize,
     complete_from: u64,
     deletions: Deletions,
@@ -157,12 +170,19 @@ impl Ring {
 
     pub(super) fn push(&mut self, kept: Kept) {
         self.bytes += kept.bytes();
-        let previous = self.newest.insert(kept.audience, self.first + self.kept.len());
+        let number = self.first + self.kept.len();
+        let previous = self.newest.insert((kept.audience, kept.lane), number);
+        if let Some(interest) = &kept.interest {
+            self.selected.insert(number, kept.audience, interest);
+        }
         self.kept.push_back((kept, previous));
         while self.bytes > limits::EVENT_RING_BYTES_MAX {
             let Some((oldest, _)) = self.kept.pop_front() else { break };
-            if self.newest.get(&oldest.audience) == Some(&self.first) {
-                self.newest.remove(&oldest.audience);
+            if self.newest.get(&(oldest.audience, oldest.lane)) == Some(&self.first) {
+                self.newest.remove(&(oldest.audience, oldest.lane));
+            }
+            if let Some(interest) = &oldest.interest {
+                self.selected.remove(self.first, oldest.audience, interest);
             }
             self.first += 1;
             self.bytes -= oldest.bytes();
@@ -171,14 +191,34 @@ impl Ring {
         }
     }
 
-    /// The indexes in `kept` of an audience's events after `pos`, newest first.
-    fn indexes(&self, audience: Audience, pos: u64) -> impl Iterator<Item = usize> {
-        let mut next = self.newest.get(&audience).copied();
+    /// The indexes in `kept` of a lane's events after `pos`, newest first.
+    fn indexes(&self, audience: Audience, lane: Lane, pos: u64) -> impl Iterator<Item = usize> {
+        let mut next = self.newest.get(&(audience, lane)).copied();
         std::iter::from_fn(move || {
             let index = next?.checked_sub(self.first)?;
             next = self.kept.get(index).filter(|(kept, _)| kept.pos > pos)?.1;
             Some(index)
         })
+    }
+
+    /// The indexes in `kept` of what a session has missed after `pos`, in order.
+    fn missed(&self, pos: u64, audiences: impl IntoIterator<Item = Audience>, selective: bool) -> Vec<usize> {
+        let first = self.first + self.kept.partition_point(|(kept, _)| kept.pos <= pos);
+        let mut indexes = Vec::new();
+        for audience in audiences {
+            let lane = |lane| self.indexes(audience, lane, pos);
+            indexes.extend(lane(Lane::All).chain(lane(if selective { Lane::Selective } else { Lane::Plain })));
+            if selective {
+                indexes.extend(self.selected.needed(audience, first).map(|number| number - self.first));
+            }
+            let is_few = || lane(Lane::Accounts).nth(limits::RESUME_ACCOUNTS_MAX).is_none();
+            if audience == Audience::Everyone && (!selective || is_few()) {
+                indexes.extend(lane(Lane::Accounts));
+            }
+        }
+        indexes.sort_unstable();
+        indexes.dedup();
+        indexes
     }
 
     /// The frames of the events after `pos` for these distinct audiences, or `None` when some events are gone. What becomes a
@@ -192,14 +232,16 @@ impl Ring {
         if pos < self.complete_from {
             return None;
         }
-        let mut indexes: Vec<usize> = audiences.into_iter().flat_map(|audience| self.indexes(audience, pos)).collect();
-        indexes.sort_unstable();
+        let indexes = self.missed(pos, audiences, selective);
         let mut frames = Vec::with_capacity(indexes.len());
         for index in indexes {
             let (kept, _) = self.kept.get_mut(index)?;
+            if selective && let Some(Interest { topic: Some(Topic::Members(id)), .. }) = kept.interest.as_deref() {
+                frames.push(encode(&PassingEvent::MembersChanged { channel_id: *id }));
+                continue;
+            }
             let frame = match &kept.content {
-                Content::Counts(_) if !selective => continue,
-                Content::Frame(frame) | Content::Counts(frame) => frame.clone(),
+                Content::Frame(frame) => frame.clone(),
                 Content::Message(message) => {
                     let frame = encode_event(&message.0, message.1);
                     let before = kept.bytes();
@@ -222,24 +264,14 @@ mod tests {
     use holdfast_core::rows;
 
     fn kept(pos: u64, bytes: usize) -> Kept {
-        Kept {
-            subject: None,
-            pos,
-            audience: Audience::Everyone,
-            content: Content::Frame(vec![pos as u8; bytes].into()),
-        }
+        Kept::addressed(pos, Audience::Everyone, Lane::All, Content::Frame(vec![pos as u8; bytes].into()))
     }
 
     fn unheard(pos: u64, body: &str) -> Kept {
         let channel = ChannelId(7);
         let row = rows::Message { body: body.to_owned(), client_id: vec![1; 16].into(), ..rows::Message::default() };
         let event = Event::MessageCreated { message: Message::of(channel, pos, &row) };
-        Kept {
-            subject: None,
-            pos,
-            audience: Audience::Channel(channel),
-            content: Content::Message(Box::new((event, pos))),
-        }
+        Kept::event(pos, &event, Content::Message(Box::new((event.clone(), pos))))
     }
 
     #[test]
@@ -276,7 +308,7 @@ mod tests {
                 );
             }
         }
-        assert!(!ring.newest.contains_key(&audience(99)));
+        assert!(!ring.newest.contains_key(&(audience(99), Lane::All)));
     }
 
     #[test]
@@ -301,7 +333,7 @@ mod tests {
         let frames = ring.after(0, [Audience::Channel(ChannelId(7))], false).unwrap();
         let [Event::MessageCreated { message }, _] = [1, 3].map(|pos| match unheard(pos, "first").content {
             Content::Message(kept) => kept.0,
-            Content::Frame(_) | Content::Counts(_) => unreachable!(),
+            Content::Frame(_) => unreachable!(),
         }) else {
             unreachable!()
         };
