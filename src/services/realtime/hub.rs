@@ -4,6 +4,8 @@
 //! - Publishing never waits for a session.
 //! - Subscribing and catching up happen under the same lock as publishing, so nothing falls between them.
 
+mod publish;
+
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
@@ -11,22 +13,19 @@ use std::task::Waker;
 use std::time::Instant;
 
 use bytes::{Bytes, BytesMut};
-use holdfast_base::clock::now_ms;
 use holdfast_base::websocket_frame;
 use holdfast_core::chat::factors;
-use holdfast_core::event::{Audience, ChatRules, Event, Message, Status};
-use holdfast_core::ids::{ChannelId, SessionId, UserId};
+use holdfast_core::event::{Audience, ChatRules, Status};
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
-use holdfast_core::rows::Role;
 use holdfast_core::view::{View, ViewError, ViewExt as _};
-use holdfast_store::node::{EventSink, Published};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::changes::{Change, Changes};
 use super::counts::PendingCounts;
-use super::events::{DurableEvent, PassingEvent, WatchedPerson, encode, encode_event, write_json};
+use super::events::{PassingEvent, WatchedPerson, encode};
 use super::fetch_turns::FetchTurns;
 use super::notification::Notification;
 use super::online::OnlineMentions;
@@ -462,17 +461,6 @@ impl State {
         self.elsewhere.iter().filter(|user| !self.users.contains_key(*user))
     }
 
-    /// Notes whom `@online` means in a message that was written at `at_ms`.
-    fn note_online_mention(&mut self, message: &Message, at_ms: u64) {
-        let channel = message.heard_in();
-        let mut users: Vec<UserId> = self.subscribers(channel).map(|session| session.user).collect();
-        if !self.elsewhere.is_empty() && now_ms().saturating_sub(at_ms) < limits::ONLINE_MENTION_AGE_MS_MAX {
-            users.extend(&self.elsewhere);
-            self.online_mentions.too_wide.push((message.id.0, channel));
-        }
-        self.online_mentions.note(message.id.0, users);
-    }
-
     fn subscribers(&self, channel: ChannelId) -> impl Iterator<Item = &Arc<Session>> {
         self.channels.get(&channel).into_iter().flat_map(Subscribers::iter)
     }
@@ -489,217 +477,4 @@ impl State {
             }
         }
     }
-
-    /// Hands an event's frame to its audience, as far as that wants it; returns how many sessions that were.
-    fn deliver(&mut self, event: &Event, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
-        let is_crowd = || self.pings.len() > limits::COUNTS_LIVE_SESSIONS_MAX;
-        match event {
-            Event::StatusUpdated { user_id, .. } => return self.watchers.tell_status(*user_id, frame, wakes),
-            Event::UserCreated { user } | Event::UserUpdated { user } if is_crowd() => {
-                let own = self.users.get(&user.id).map_or(&[][..], Vec::as_slice);
-                return self.watchers.tell_account((user.id, own), frame, wakes);
-            }
-            _ => {}
-        }
-        let mut count = 0;
-        let mut push = |session: &Arc<Session>| {
-            count += 1;
-            wakes.extend(session.outbox.push(frame.clone()));
-        };
-        let is_large =
-            |channel| self.channels.get(&channel).is_some_and(|it| it.len() > limits::COUNTS_LIVE_SESSIONS_MAX);
-        if let Some((channel, actor)) = self.counts.hold(event, is_large) {
-            let own = actor.and_then(|actor| self.users.get(&actor)).into_iter().flatten();
-            let own = own.filter(|session| session.selective);
-            self.selective(channel, false).chain(own).for_each(push);
-            return count;
-        }
-        match event.audience() {
-            Audience::Channel(channel) => self.subscribers(channel).for_each(&mut push),
-            Audience::User(user) => self.users.get(&user).into_iter().flatten().for_each(&mut push),
-            Audience::Everyone => self.users.values().flatten().filter(|s| !s.is_guest()).for_each(&mut push),
-            Audience::Admins => self.users.values().flatten().filter(|s| s.is_admin()).for_each(&mut push),
-            Audience::Node => {}
-        }
-        count
-    }
-
-    /// Keeps an event for whoever is away. Whoever is removed from a channel is no longer in its audience when it comes
-    /// back, so the removal is kept for it by name too.
-    fn keep(&mut self, published: &Published, content: Content) {
-        let pos = published.pos;
-        if let Event::MemberRemoved { user_id, .. } = published.event {
-            self.ring.push(Kept::addressed(pos, Audience::User(user_id), Lane::All, content.clone()));
-        }
-        if published.event.audience() != Audience::Node {
-            self.ring.push(Kept::event(pos, &published.event, content));
-        }
-        if let Event::MessageUpdated { message } = &published.event
-            && message.deleted_ms.is_some()
-        {
-            self.ring.note_deletion(pos, message);
-        }
-    }
-
-    /// Whether an event is needed as a frame now. A message that nobody hears is not: most of a standby's work would be
-    /// for frames that nobody ever gets.
-    fn needs_frame(&self, event: &Event) -> bool {
-        match event {
-            Event::MessageCreated { message } | Event::MessageUpdated { message } => {
-                // Whom `@online` means is noted only for events that get a frame.
-                let mentions_elsewhere =
-                    message.everybody == Some(rows::Everybody::Online) && !self.elsewhere.is_empty();
-                mentions_elsewhere || self.channels.contains_key(&message.heard_in())
-            }
-            _ => true,
-        }
-    }
-
-    /// Tells the others in a small channel how far somebody has read. Not durable, not kept.
-    fn tell_read(&self, event: &Event, wakes: &mut Vec<Waker>) {
-        let Event::Read { channel_id, user_id, read_seq } = *event else { return };
-        let Some(sessions) = self.channels.get(&channel_id) else { return };
-        if self.read_marks_hidden || sessions.len() > limits::READ_BY_TOLD_SESSIONS_MAX {
-            return;
-        }
-        let bytes = encode(&PassingEvent::ReadBy { channel_id, user_id, read_seq });
-        let others = sessions.iter().filter(|session| session.user != user_id);
-        wakes.extend(others.filter_map(|session| session.outbox.push(bytes.clone())));
-    }
-
-    /// A guest hears of nobody but of itself.
-    fn deliver_to_guest(&self, event: &Event, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
-        let Event::UserUpdated { user } = event else { return 0 };
-        let own = self.users.get(&user.id).into_iter().flatten().filter(|session| session.is_guest());
-        own.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
-    }
-
-    /// Keeps the subscriptions in step with the memberships, and ends the sockets of ended sessions.
-    fn follow(&mut self, Published { event, at_ms, .. }: &Published) {
-        match event {
-            Event::MemberAdded { channel_id, member } => {
-                self.moves += 1;
-                let sessions = self.users.get(&member.user_id).cloned().unwrap_or_default();
-                for session in sessions {
-                    if session.subscribe(*channel_id) {
-                        self.channels.entry(*channel_id).or_default().insert(&session);
-                    }
-                }
-            }
-            Event::MemberRemoved { channel_id, user_id } => {
-                self.moves += 1;
-                for session in self.users.get(user_id).cloned().unwrap_or_default() {
-                    self.unsubscribe(*channel_id, &session);
-                    session.unsubscribe(*channel_id);
-                }
-            }
-            Event::MessageCreated { message } | Event::MessageUpdated { message }
-                if message.everybody == Some(rows::Everybody::Online) =>
-            {
-                self.note_online_mention(message, *at_ms);
-            }
-            Event::ChatRulesUpdated { rules } => self.read_marks_hidden = rules.read_marks_hidden,
-            Event::SessionEnded { user, session } => self.end_session(*user, *session),
-            Event::UserUpdated { user } => {
-                self.watchers.note_account(user);
-                for session in self.users.get(&user.id).into_iter().flatten() {
-                    session.set_role(user.role);
-                }
-                if user.disabled || user.role < Role::Admin {
-                    let sponsored = self.sponsored.iter().filter(|session| session.sponsor == Some(user.id));
-                    sponsored.for_each(|session| session.outbox.close(CloseReason::Unauthenticated));
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn end_session(&self, user: UserId, ended: SessionId) {
-        for session in self.users.get(&user).into_iter().flatten() {
-            if session.session == ended {
-                session.outbox.close(CloseReason::Unauthenticated);
-            }
-        }
-    }
-}
-
-impl EventSink for Hub {
-    fn start_from(&self, pos: u64) {
-        let mut state = self.state.lock();
-        state.ring = Ring::new(pos);
-        state.pos = pos;
-    }
-
-    fn publish(&self, events: &[Published], pos: u64, wakes: &mut Vec<Waker>) {
-        let wanted: Vec<bool> = {
-            let state = self.state.lock();
-            events.iter().map(|published| state.needs_frame(&published.event)).collect()
-        };
-        let frames = encode_all(events, &wanted);
-        let mut state = self.state.lock();
-        let (mut count, mut has_changes) = (0, false);
-        for (at, (published, frame)) in events.iter().zip(frames).enumerate() {
-            let event = &published.event;
-            // Somebody may have come since, also by an event before this one.
-            if frame.is_none() && !state.needs_frame(event) {
-                state.keep(published, Content::Message(Box::new((event.clone(), told_pos(events, at)))));
-                continue;
-            }
-            let frame = frame.unwrap_or_else(|| encode_event(event, told_pos(events, at)));
-            count += state.deliver_to_guest(event, &frame, wakes);
-            // Whoever is removed still learns of it; whoever is added hears of it by `channel.created`.
-            count += state.deliver(event, &frame, wakes);
-            state.tell_read(event, wakes);
-            if state.notified > 0
-                && let Some(change) = Change::of(event)
-            {
-                state.changes.push(change);
-                has_changes = true;
-            }
-            state.follow(published);
-            has_changes |= !state.online_mentions.too_wide.is_empty();
-            if let Event::ChatRulesUpdated { rules } = event {
-                self.messages_per_minute.store(rules.messages_per_minute, Ordering::Relaxed);
-            }
-            state.keep(published, Content::Frame(frame));
-        }
-        state.pos = state.pos.max(pos);
-        drop(state);
-        if has_changes {
-            self.changed.notify_one();
-        }
-        self.deliveries.fetch_add(count as u64, Ordering::Relaxed);
-    }
-}
-
-/// The position that an event's frame tells. Of an entry's events only the last one says that the whole entry was seen: a
-/// client that is cut off before gets them again. Messages are one event each, so they never come twice.
-fn told_pos(events: &[Published], at: usize) -> u64 {
-    let Some(published) = events.get(at) else { return 0 };
-    let more = events.get(at + 1).is_some_and(|next| next.pos == published.pos);
-    if more { published.pos - 1 } else { published.pos }
-}
-
-/// Encodes those of a batch that are wanted into one allocation; each frame is a slice of it.
-fn encode_all(events: &[Published], wanted: &[bool]) -> Vec<Option<Bytes>> {
-    let mut payload = Vec::new();
-    let count = wanted.iter().filter(|wanted| **wanted).count();
-    let mut frames = BytesMut::with_capacity(count * limits::EVENT_BYTES_TYPICAL);
-    let mut ends = Vec::with_capacity(events.len());
-    for (at, (published, wanted)) in events.iter().zip(wanted).enumerate() {
-        payload.clear();
-        if *wanted && published.event.audience() != Audience::Node {
-            write_json(&mut payload, &DurableEvent { event: &published.event, pos: told_pos(events, at) });
-            websocket_frame::encode_text(&mut frames, &payload);
-        }
-        ends.push(wanted.then_some(frames.len()));
-    }
-    let frames = frames.freeze();
-    let mut start = 0;
-    let slice = |end: Option<usize>| {
-        let frame = frames.slice(start..end?);
-        start = end?;
-        Some(frame)
-    };
-    ends.into_iter().map(slice).collect()
 }
