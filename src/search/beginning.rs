@@ -1,12 +1,10 @@
 //! Messages with a word that begins in some way, the newest first. The library's own query for this reads where all such words are before it
 //! gives the first message; here each word is only read as far as somebody looks.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
-use std::ops::Bound;
+use std::ops::{Bound, Range};
 
 use tantivy::postings::SegmentPostings;
-use tantivy::query::{EnableScoring, Explanation, InvertedIndexRangeQuery, Query, Scorer, Weight};
+use tantivy::query::{ConstScorer, EnableScoring, Explanation, InvertedIndexRangeQuery, Query, Scorer, Weight};
 use tantivy::schema::{Field, IndexRecordOption};
 use tantivy::{DocId, DocSet, Score, SegmentReader, TERMINATED, TantivyError, Term};
 
@@ -58,6 +56,9 @@ impl Weight for Begun {
         for word in &found {
             words.push(index.read_postings_from_terminfo(word, IndexRecordOption::Basic)?);
         }
+        if words.len() == 1 {
+            return Ok(Box::new(ConstScorer::new(words.remove(0), boost)));
+        }
         Ok(Box::new(Any::of(words)))
     }
 
@@ -66,50 +67,74 @@ impl Weight for Begun {
     }
 }
 
-/// The messages of several words, in their order.
+/// Messages that are looked at together: about what a page of a frequent prefix needs.
+const WINDOW: usize = 2_048;
+
+/// The messages of several words, in their order. They are collected a window at a time, which is cheaper than a heap of the words.
 struct Any {
     words: Vec<SegmentPostings>,
-    /// Where each word is, the nearest first.
-    next: BinaryHeap<Reverse<(DocId, usize)>>,
+    /// Each word's first message after the window.
+    heads: Vec<DocId>,
+    window: Range<DocId>,
+    /// A bit for each message of the window that has a word.
+    found: [u64; WINDOW / 64],
+    doc: DocId,
     size: u32,
 }
 
 impl Any {
     fn of(words: Vec<SegmentPostings>) -> Self {
-        let heads = words.iter().enumerate().map(|(at, word)| (word.doc(), at));
-        let next = heads.filter(|(doc, _)| *doc != TERMINATED).map(Reverse).collect();
+        let heads = words.iter().map(DocSet::doc).collect();
         let size = words.iter().map(DocSet::size_hint).fold(0, u32::saturating_add);
-        Self { words, next, size }
+        let mut any = Self { words, heads, window: 0..0, found: [0; WINDOW / 64], doc: 0, size };
+        any.seek(0);
+        any
     }
 
-    /// Takes every word that is before `target` on.
-    fn move_on(&mut self, target: DocId) -> DocId {
-        while let Some(mut nearest) = self.next.peek_mut() {
-            let Reverse((doc, at)) = *nearest;
-            if doc >= target {
-                return doc;
+    /// Moves the window to `target`, or further if no word is there.
+    fn refill(&mut self, target: DocId) {
+        let start = self.heads.iter().copied().min().unwrap_or(TERMINATED).max(target);
+        self.window = start..TERMINATED.min(start + WINDOW as DocId);
+        self.found.fill(0);
+        for (head, word) in self.heads.iter_mut().zip(&mut self.words) {
+            if *head < start {
+                *head = word.seek(start);
             }
-            match self.words.get_mut(at).map_or(TERMINATED, |word| word.seek(target)) {
-                TERMINATED => drop(std::collections::binary_heap::PeekMut::pop(nearest)),
-                doc => *nearest = Reverse((doc, at)),
+            while *head < self.window.end {
+                let bit = (*head - start) as usize;
+                self.found[bit / 64] |= 1 << (bit % 64);
+                *head = word.advance();
             }
         }
-        TERMINATED
     }
 }
 
 impl DocSet for Any {
     fn advance(&mut self) -> DocId {
-        let next = self.doc().saturating_add(1);
-        self.move_on(next)
+        self.seek(self.doc + 1)
     }
 
     fn seek(&mut self, target: DocId) -> DocId {
-        self.move_on(target)
+        let mut doc = self.doc.max(target);
+        while doc < TERMINATED {
+            if doc >= self.window.end {
+                self.refill(doc);
+                doc = self.window.start;
+            }
+            let bit = doc - self.window.start;
+            let rest = self.found[bit as usize / 64] >> (bit % 64);
+            if rest != 0 {
+                doc += rest.trailing_zeros();
+                break;
+            }
+            doc += 64 - bit % 64;
+        }
+        self.doc = doc.min(TERMINATED);
+        self.doc
     }
 
     fn doc(&self) -> DocId {
-        self.next.peek().map_or(TERMINATED, |Reverse((doc, _))| *doc)
+        self.doc
     }
 
     fn size_hint(&self) -> u32 {
@@ -164,9 +189,9 @@ mod tests {
                 let expected = all(theirs.scorer(reader, 1.0).unwrap());
                 assert_eq!(all(ours.scorer(reader, 1.0).unwrap()), expected, "{beginning}");
                 let mut docs = ours.scorer(reader, 1.0).unwrap();
-                if docs.doc() < 3_000 {
-                    let behind = expected.iter().copied().find(|doc| *doc >= 3_000).unwrap_or(TERMINATED);
-                    assert_eq!((docs.seek(3_000), docs.doc()), (behind, behind), "{beginning}");
+                for target in [2_047, 2_048, 3_000, 5_950, 17_998, TERMINATED] {
+                    let behind = expected.iter().copied().find(|doc| *doc >= target).unwrap_or(TERMINATED);
+                    assert_eq!((docs.seek(target.max(docs.doc())), docs.doc()), (behind, behind), "{beginning}");
                 }
             }
         }

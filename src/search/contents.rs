@@ -55,7 +55,7 @@ pub(super) fn contents<'a>(message: &'a rows::Message, files: &'a [Attached]) ->
 }
 
 fn has_link(text: &str) -> bool {
-    text.match_indices("://").any(|(at, _)| {
+    text.match_indices(':').filter(|(at, _)| text.as_bytes()[*at..].starts_with(b"://")).any(|(at, _)| {
         let follows = |scheme: &str| {
             let before = at.checked_sub(scheme.len()).and_then(|start| text.get(start..at));
             before.is_some_and(|before| before.eq_ignore_ascii_case(scheme))

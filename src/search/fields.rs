@@ -16,6 +16,8 @@ use super::units::Units;
 /// Grows with every change of the fields, of the units of texts and of what messages have: an index of another one is made anew.
 pub(super) const FORMAT: u32 = 4;
 
+/// What a document needs beside its text. The library would reserve 1 KB for each of the thousands that wait.
+const DOCUMENT_NUMBERS_BYTES: usize = 64;
 /// The name of our tokenizer in the schema.
 const TOKENIZER: &str = "units";
 /// The library's own for a text that is one term.
@@ -82,7 +84,7 @@ impl Fields {
         if contents.texts.is_empty() {
             return None;
         }
-        let mut document = TantivyDocument::new();
+        let mut document = TantivyDocument::with_capacity(message.body.len() + DOCUMENT_NUMBERS_BYTES);
         contents.texts.iter().for_each(|text| document.add_text(self.text, text));
         contents.marks.iter().for_each(|mark| document.add_text(self.mark, mark.term()));
         document.add_u64(self.id, message.id);

@@ -29,8 +29,8 @@ pub(super) struct Matcher {
     parts: Vec<Vec<usize>>,
     /// The bits of each pattern, in order.
     patterns: Vec<Range<usize>>,
-    /// For each byte, where the patterns have it.
-    bytes: Vec<Bits>,
+    /// For each byte, where the patterns have it, if anywhere.
+    bytes: Vec<Option<Bits>>,
     /// For each byte, the gaps after which it can start a pattern. Most of a text is passed over by this alone.
     openers: Vec<Gaps>,
     /// For each gap, the bytes that may follow it.
@@ -48,7 +48,7 @@ impl Matcher {
         let mut matcher = Self {
             parts: parts.iter().map(|part| part.patterns().filter_map(number).collect()).collect(),
             patterns: Vec::new(),
-            bytes: vec![none.clone(); 256],
+            bytes: vec![None; 256],
             openers: vec![Gaps::default(); 256],
             follows: vec![none.clone(); Gap::ALL.len()],
             ends: vec![none.clone(); Gap::ALL.len()],
@@ -65,7 +65,7 @@ impl Matcher {
         let bits = first..first + pattern.steps.len();
         for (bit, step) in bits.clone().zip(&pattern.steps) {
             let byte = usize::from(step.byte);
-            self.bytes[byte].set(bit);
+            self.bytes[byte].get_or_insert_with(|| self.none.clone()).set(bit);
             for gap in Gap::ALL.into_iter().filter(|gap| step.before.has(*gap)) {
                 self.follows[gap as usize].set(bit);
                 if bit == first {
@@ -93,7 +93,8 @@ impl Matcher {
                 if is_idle && !self.openers[byte].has(before) {
                     continue;
                 }
-                let (fitting, follows) = (&self.bytes[byte].0, &self.follows[before as usize].0);
+                let (fitting, follows) =
+                    (&self.bytes[byte].as_ref().unwrap_or(&self.none).0, &self.follows[before as usize].0);
                 let (mut carry, mut any) = (0, 0);
                 for (index, word) in state.0.iter_mut().enumerate() {
                     let shifted = *word << 1 | carry | starts.0[index];

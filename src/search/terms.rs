@@ -51,14 +51,17 @@ pub(super) fn is_pair(first: &Unit, second: &Unit) -> bool {
 
 /// The terms of a text, each followed by a line feed.
 pub(super) fn indexed(text: &Units) -> String {
-    let (units, mut terms) = (text.all(), String::new());
+    let (units, mut terms) = (text.all(), String::with_capacity(3 * text.text(text.all()).len()));
     for (at, unit) in units.iter().enumerate() {
         let following = units[at + 1..].iter().take(SEARCH_WORD_CHARS_MAX);
         let more = match units.get(at + 1) {
             Some(next) if is_pair(unit, next) => 1,
             _ => following.take_while(|next| next.gap.continues()).count(),
         };
-        terms.extend(text.text(&units[at..=at + more]).chars().take(SEARCH_WORD_CHARS_MAX));
+        match text.text(&units[at..=at + more]) {
+            short if short.len() <= SEARCH_WORD_CHARS_MAX => terms.push_str(short),
+            long => terms.extend(long.chars().take(SEARCH_WORD_CHARS_MAX)),
+        }
         terms.push('\n');
         if unit.kind != Kind::Number {
             continue;

@@ -95,14 +95,16 @@ impl Units {
         let found = Self { folded: String::with_capacity(text.len()), units: Vec::with_capacity(text.len() / 3) };
         let mut builder = Builder { found, between: String::new(), is_hump: false };
         let (mut before, mut shown) = (' ', 0);
-        let mut rest = text.char_indices().peekable();
+        let mut rest = text.char_indices();
         while let Some((start, c)) = rest.next() {
             let mut place = shown..shown + c.len_utf16() as u32;
             let mut end = start + c.len_utf8();
-            while let Some((_, mark)) = rest.next_if(|(_, next)| belongs_to_the_one_before(*next)) {
+            while let Some(mark) = rest.as_str().chars().next().filter(|next| belongs_to_the_one_before(*next)) {
+                rest.next();
                 (place.end, end) = (place.end + mark.len_utf16() as u32, end + mark.len_utf8());
             }
-            builder.is_hump = c.is_uppercase() && is_hump(before, text.get(end..).unwrap_or_default());
+            let is_capital = !matches!(c, '\u{3000}'..='\u{9fff}') && c.is_uppercase();
+            builder.is_hump = is_capital && is_hump(before, text.get(end..).unwrap_or_default());
             (before, shown) = (c, place.end);
             let alone = end == start + c.len_utf8();
             match c {
