@@ -76,11 +76,14 @@ impl Scanner {
     /// # Errors
     /// The start of the frame, when it is an event or answer of a form that cannot be read.
     pub(crate) fn scan<'a>(&self, payload: &'a [u8]) -> Result<Frame<'a>, String> {
+        if let Some(created) = created_in_order(payload) {
+            return Ok(Frame::Created(created));
+        }
         let unreadable = || String::from_utf8_lossy(&payload[..payload.len().min(200)]).into_owned();
         if payload.starts_with(br#"{"id":"#) {
             return self.sent(payload).or_else(|| refused(payload)).ok_or_else(unreadable);
         }
-        if payload.starts_with(br#"{"event":"message.created","#) || self.created.find(payload).is_some() {
+        if self.created.find(payload).is_some() {
             return self.created(payload).map(Frame::Created).ok_or_else(unreadable);
         }
         if payload.starts_with(br#"{"event":"#) {
@@ -114,6 +117,20 @@ impl Scanner {
     }
 }
 
+/// Reads an event whose members are in the order in which this version writes them, without a search for each.
+fn created_in_order(payload: &[u8]) -> Option<Created<'_>> {
+    let (_, rest) = digits(payload.strip_prefix(br#"{"event":"message.created","message":{"id":""#)?)?;
+    let (channel_id, rest) = digits(rest.strip_prefix(br#"","channel_id":""#)?)?;
+    let (seq, rest) = digits(rest.strip_prefix(br#"","seq":"#)?)?;
+    let (_, rest) = digits(rest.strip_prefix(br#","sender_id":""#)?)?;
+    let (client_id, rest) = rest.strip_prefix(br#"","client_id":""#)?.split_first_chunk::<36>()?;
+    let body_on = rest.strip_prefix(br#"","body":""#)?;
+    let rest = body_on.strip_suffix(br#""}"#)?;
+    let (rest, pos) = rest.split_at(rest.iter().rposition(|byte| *byte == b'"')?);
+    let pos = number(pos).filter(|_| rest.ends_with(br#"},"pos":"#))?;
+    Some(Created { pos, channel_id, seq, client_id: uuid(client_id)?, body_on })
+}
+
 /// The slow way for an answer that is not a plain acknowledgement.
 fn refused(payload: &[u8]) -> Option<Frame<'static>> {
     let value: serde_json::Value = serde_json::from_slice(payload).ok()?;
@@ -133,47 +150,62 @@ pub(crate) fn as_number(value: &serde_json::Value) -> Option<u64> {
 /// The number that `bytes` starts with, in quotes or not.
 #[must_use]
 pub(crate) fn number(bytes: &[u8]) -> Option<u64> {
-    let bytes = bytes.strip_prefix(b"\"").unwrap_or(bytes);
-    let mut value = 0_u64;
-    let mut digits = 0;
-    for byte in bytes {
-        if !byte.is_ascii_digit() {
-            break;
-        }
-        value = value.checked_mul(10)?.checked_add(u64::from(byte - b'0'))?;
-        digits += 1;
+    Some(digits(bytes.strip_prefix(b"\"").unwrap_or(bytes))?.0)
+}
+
+/// One in each byte of a word.
+const ONES: u64 = u64::MAX / 0xff;
+
+/// One in each byte of `word` that is from `low` to `high`. Bytes above ASCII are in no range, and may spoil their neighbours.
+const fn bytes_within(word: u64, low: u8, high: u8) -> u64 {
+    let (from, above) = (word.wrapping_add(ONES * (0x80 - low as u64)), word.wrapping_add(ONES * (0x7f - high as u64)));
+    (from & !above & !word) >> 7 & ONES
+}
+
+/// The number that eight digits stand for: one in each byte, the most significant in the highest.
+const fn join_digits(digits: u64, base: u64) -> u64 {
+    let twos = (digits >> 8 & 0x00ff_00ff_00ff_00ff) * base + (digits & 0x00ff_00ff_00ff_00ff);
+    let fours = (twos >> 16 & 0x0000_ffff_0000_ffff) * base.pow(2) + (twos & 0x0000_ffff_0000_ffff);
+    (fours >> 32) * base.pow(4) + (fours & 0xffff_ffff)
+}
+
+/// The decimal number that `bytes` starts with, and the rest.
+#[inline]
+fn digits(bytes: &[u8]) -> Option<(u64, &[u8])> {
+    let (mut value, mut rest) = (0_u64, bytes);
+    while let Some((eight, more)) = rest.split_first_chunk()
+        && let word = u64::from_be_bytes(*eight)
+        && bytes_within(word, b'0', b'9') == ONES
+    {
+        (value, rest) = (value.checked_mul(100_000_000)?.checked_add(join_digits(word & (ONES * 0xf), 10))?, more);
     }
-    (digits > 0).then_some(value)
+    while let [digit @ b'0'..=b'9', more @ ..] = rest {
+        (value, rest) = (value.checked_mul(10)?.checked_add(u64::from(digit - b'0'))?, more);
+    }
+    (rest.len() < bytes.len()).then_some((value, rest))
+}
+
+/// Eight hex digits of a text: four at each of two places.
+#[inline]
+fn hex(text: &[u8], high: usize, low: usize) -> Option<u64> {
+    let four = |at: usize| Some(u64::from(u32::from_be_bytes(*text.get(at..)?.first_chunk()?)));
+    let word = four(high)? << 32 | four(low)?;
+    let letters = bytes_within(word | (ONES * 0x20), b'a', b'f');
+    (letters | bytes_within(word, b'0', b'9') == ONES).then(|| join_digits((word & (ONES * 0xf)) + letters * 9, 16))
 }
 
 /// The hyphenated UUID that `bytes` starts with.
 #[must_use]
 pub(crate) fn uuid(bytes: &[u8]) -> Option<u128> {
-    let text = bytes.get(..36)?;
-    let mut value = 0_u128;
-    for (range, digits) in [(0..8, 8), (9..13, 4), (14..18, 4), (19..23, 4), (24..36, 12)] {
-        let mut part = 0_u64;
-        for byte in text.get(range)? {
-            part = part << 4 | u64::from(hex(*byte)?);
-        }
-        value = value << (4 * digits) | u128::from(part);
-    }
-    [8, 13, 18, 23].iter().all(|at| text[*at] == b'-').then_some(value)
-}
-
-const fn hex(byte: u8) -> Option<u8> {
-    match byte {
-        b'0'..=b'9' => Some(byte - b'0'),
-        b'a'..=b'f' => Some(byte - b'a' + 10),
-        b'A'..=b'F' => Some(byte - b'A' + 10),
-        _ => None,
-    }
+    let text = bytes.get(..36).filter(|text| [8, 13, 18, 23].iter().all(|at| text[*at] == b'-'))?;
+    let (high, low) = (hex(text, 0, 4)? << 32 | hex(text, 9, 14)?, hex(text, 19, 24)? << 32 | hex(text, 28, 32)?);
+    Some(u128::from(high) << 64 | u128::from(low))
 }
 
 /// The 16 hex digits that `body_on` starts with: the time a message was due, in nanoseconds.
 #[must_use]
 pub(crate) fn timestamp(body_on: &[u8]) -> Option<u64> {
-    body_on.get(..16)?.iter().try_fold(0_u64, |value, byte| Some(value << 4 | u64::from(hex(*byte)?)))
+    Some(hex(body_on, 0, 4)? << 32 | hex(body_on, 8, 12)?)
 }
 
 /// True when `page` (a page of messages, as JSON) has exactly `count` messages in contiguous, ascending order that end at
@@ -287,6 +319,28 @@ mod tests {
             prop_assert_eq!(Some(created.seq), value.pointer("/message/seq").and_then(as_number));
             prop_assert_eq!(Some(created.channel_id), value.pointer("/message/channel_id").and_then(as_number));
             prop_assert_eq!(Some(created.pos), value.get("pos").and_then(as_number));
+        }
+
+        #[test]
+        fn the_order_of_members_changes_nothing(body in "\\PC{0,40}", channel: u64, seq: u64, pos: u64, shift in 0..64, key: u128) {
+            let (body, seq, key) = (json!(body), seq >> shift, uuid::Uuid::from_u128(key));
+            let text = format!(
+                r#"{{"event":"message.created","message":{{"id":"9","channel_id":"{channel}","seq":{seq},"sender_id":"3","client_id":"{key}","body":{body}}},"pos":"{pos}"}}"#
+            );
+            let created = created_in_order(text.as_bytes()).unwrap();
+            prop_assert_eq!((created.channel_id, created.seq, created.pos, created.client_id), (channel, seq, pos, key.as_u128()));
+            prop_assert_eq!(Some(created), Scanner::default().created(text.as_bytes()));
+        }
+
+        #[test]
+        fn numbers_are_read_as_the_standard_library_reads_them(text in "[0-9]{16,21}|[0-9a-fA-F]{16}", at in 1..16_usize, byte: u8) {
+            let mut bytes = text.into_bytes();
+            for byte in [bytes[at], byte] {
+                bytes[at] = byte;
+                let leading: String = bytes.iter().map(|byte| char::from(*byte)).take_while(char::is_ascii_digit).collect();
+                prop_assert_eq!(number(&bytes), leading.parse().ok());
+                prop_assert_eq!(timestamp(&bytes), u64::from_str_radix(&String::from_utf8_lossy(&bytes[..16]), 16).ok());
+            }
         }
 
         #[test]

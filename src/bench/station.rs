@@ -4,7 +4,7 @@
 //! Must never send a message under a second key: what was not acknowledged is sent again as it was.
 
 use std::cell::{Cell, RefCell};
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
@@ -122,7 +122,7 @@ pub(crate) struct Book {
     /// What it was promised.
     pub ledger: Ledger,
     /// What it saw, by channel.
-    pub trackers: HashMap<u64, SeqTracker>,
+    pub trackers: BTreeMap<u64, SeqTracker>,
     /// It had to go on without the events in between, so what it saw says nothing about what was delivered.
     pub has_holes: bool,
 }
@@ -260,10 +260,10 @@ impl Station {
 
     async fn event(&mut self) -> Event {
         let wait = self.desk.next_at();
-        let desk = &mut self.desk;
+        let (desk, mut read_ns) = (&mut self.desk, None);
         tokio::select! {
             biased;
-            turn = self.socket.turn(|_, payload| desk.take(payload)) => Event::Turn(turn),
+            turn = self.socket.turn(|_, payload| desk.take(payload, &mut read_ns)) => Event::Turn(turn),
             () = tokio::time::sleep_until(wait.unwrap_or_else(Instant::now).into()), if wait.is_some() => Event::Woken,
             () = self.wake.notified() => Event::Woken,
         }
@@ -288,12 +288,12 @@ impl Station {
         let hello = Hello { token: &token, pos, source: None };
         let (nodes, not_this) = (self.nodes.clone(), Reach::Not(self.node));
         let reach = || not_this;
-        let desk = &mut self.desk;
+        let (desk, mut read_ns) = (&mut self.desk, None);
         let search = follow(&nodes, (&hello, ""), &self.buffer, &reach);
         let search = tokio::time::timeout(Duration::from_millis(2 * BENCH_TRY_MS_MAX), search);
         tokio::select! {
             biased;
-            turn = self.socket.turn(|_, payload| desk.take(payload)) => Event::Turn(turn),
+            turn = self.socket.turn(|_, payload| desk.take(payload, &mut read_ns)) => Event::Turn(turn),
             // That none takes it is no fault as long as this connection lives: they are asked again later.
             found = search => match found {
                 Ok(Ok(found)) => Event::Found(Box::new(found)),
@@ -442,12 +442,12 @@ impl Desk {
         out.text(&self.frame);
     }
 
-    fn take(&mut self, payload: &[u8]) -> Result<(), BenchError> {
+    fn take(&mut self, payload: &[u8], read_ns: &mut Option<u64>) -> Result<(), BenchError> {
         let scanned = self.scanner.scan(payload);
         let frame =
             scanned.map_err(|detail| BenchError::Protocol { op: "read an event or answer".to_owned(), detail })?;
         match frame {
-            Frame::Created(created) => self.see(&created),
+            Frame::Created(created) => self.see(&created, read_ns),
             Frame::Sent { id, seq } => {
                 let Some(pending) = self.answered(id) else { return Ok(()) };
                 self.stats.unanswered.set(self.stats.unanswered.get() - 1);
@@ -483,7 +483,7 @@ impl Desk {
         at.map(|at| self.pending.swap_remove(at))
     }
 
-    fn see(&mut self, created: &Created<'_>) {
+    fn see(&mut self, created: &Created<'_>, read_ns: &mut Option<u64>) {
         self.last_pos = created.pos;
         self.book.borrow_mut().trackers.entry(created.channel_id).or_default().see(created.seq);
         // Messages that are not of this run are none of its deliveries.
@@ -491,7 +491,7 @@ impl Desk {
         if sender == self.plan.index {
             return;
         }
-        self.stats.deliver(if self.plan.body.timestamp { timestamp(created.body_on) } else { None });
+        self.stats.deliver_with(if self.plan.body.timestamp { timestamp(created.body_on) } else { None }, read_ns);
         if let Some(gate) = &self.plan.gate {
             gate.deliver();
         }

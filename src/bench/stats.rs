@@ -201,12 +201,18 @@ impl Stats {
     /// A message arrived at someone else; `due_ns` is when its send was due, if it says so.
     #[inline]
     pub fn deliver(&self, due_ns: Option<u64>) {
+        self.deliver_with(due_ns, &mut None);
+    }
+
+    /// The same for one of the messages of one read. They arrived together, so the clock is read for the first only, into `read_ns`.
+    #[inline]
+    pub(crate) fn deliver_with(&self, due_ns: Option<u64>, read_ns: &mut Option<u64>) {
         add(&self.delivered, 1);
         if self.phase.get() == Phase::Measure {
             add(&self.delivered_measured, 1);
         }
         if let (Latency::Delivery, Some(due_ns)) = (self.latency_kind, due_ns) {
-            self.record(due_ns, self.now_ns());
+            self.record(due_ns, *read_ns.get_or_insert_with(|| self.now_ns()));
         }
     }
 

@@ -19,6 +19,7 @@ use super::{connect, failed, node_name};
 use crate::error::BenchError;
 use crate::limits::{BENCH_FRAME_BYTES_MAX, BENCH_READ_BYTES};
 use crate::pair::Place;
+use crate::scan::number;
 
 /// The name of the stream, and the first part of its subjects.
 const STREAM: &str = "bench";
@@ -225,11 +226,11 @@ enum Operation {
 /// Takes the first operation out of `input`, if it is complete.
 fn parse(input: &mut BytesMut) -> Option<Operation> {
     let line_bytes = memchr::memchr(b'\n', input)? + 1;
-    let line = std::str::from_utf8(&input[..line_bytes]).unwrap_or_default();
+    let line = input[..line_bytes].trim_ascii_end();
     let Some((id, payload_bytes)) = reply_line(line) else {
-        let operation = match line.trim_end() {
-            "PING" => Operation::Ping,
-            "PONG" => Operation::Pong,
+        let operation = match line {
+            b"PING" => Operation::Ping,
+            b"PONG" => Operation::Pong,
             _ => Operation::Other,
         };
         input.advance(line_bytes);
@@ -238,7 +239,7 @@ fn parse(input: &mut BytesMut) -> Option<Operation> {
     if input.len() - line_bytes < payload_bytes.saturating_add(2) {
         return None;
     }
-    let is_message = line.strip_prefix("MSG ").is_some_and(|subject| subject.starts_with(STREAM));
+    let is_message = line.strip_prefix(b"MSG ").is_some_and(|subject| subject.starts_with(STREAM.as_bytes()));
     input.advance(line_bytes);
     let payload = input.split_to(payload_bytes).freeze();
     input.advance(2);
@@ -246,11 +247,10 @@ fn parse(input: &mut BytesMut) -> Option<Operation> {
 }
 
 /// The request's id and the payload's length in `MSG INBOX.ID SID [REPLY] BYTES`, or in `HMSG`, which ends alike.
-fn reply_line(line: &str) -> Option<(u64, usize)> {
-    let mut words = line.split_ascii_whitespace();
-    words.next().filter(|verb| matches!(*verb, "MSG" | "HMSG"))?;
-    let id = words.next()?.rsplit_once('.')?.1.parse().ok()?;
-    Some((id, words.next_back()?.parse().ok()?))
+fn reply_line(line: &[u8]) -> Option<(u64, usize)> {
+    let mut words = line.strip_prefix(b"MSG ").or_else(|| line.strip_prefix(b"HMSG "))?.split(|byte| *byte == b' ');
+    let id = number(words.next()?.rsplit(|byte| *byte == b'.').next()?)?;
+    Some((id, number(words.next_back()?)? as usize))
 }
 
 #[cfg(test)]

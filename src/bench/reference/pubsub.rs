@@ -143,6 +143,7 @@ impl Client {
             },
             () = self.part.wake.notified() => {}
         }
+        let mut read_ns = None;
         while let Some(incoming) = self.protocol.take(&mut self.input, &mut self.output) {
             match incoming {
                 Incoming::Subscribed => self.is_subscribed = true,
@@ -152,7 +153,7 @@ impl Client {
                     self.stats.acknowledge(due_ns);
                 }
                 Incoming::Message(text) => {
-                    self.stats.deliver(if self.body.timestamp { timestamp(&text) } else { None });
+                    self.stats.deliver_with(if self.body.timestamp { timestamp(&text) } else { None }, &mut read_ns);
                     self.part.gate.iter().for_each(|gate| gate.deliver());
                 }
                 Incoming::Refused(why) => return Err(failed("talk to the broker", why)),

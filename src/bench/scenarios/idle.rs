@@ -98,7 +98,7 @@ impl Held {
 }
 
 /// One loopback address for so many connections that its ports suffice.
-fn source(index: usize) -> IpAddr {
+pub(super) fn source(index: usize) -> IpAddr {
     let block = (index / BENCH_CONNECTIONS_PER_ADDRESS) as u8;
     IpAddr::V4(Ipv4Addr::new(127, 0, 0, 1 + block))
 }

@@ -13,6 +13,7 @@ use serde_json::json;
 use self::organisation::{Organisation, message};
 use self::page::{Office, Page};
 use super::Run;
+use super::idle::source;
 use crate::client::Call;
 use crate::company::{Company, Cost, Day, Period};
 use crate::error::BenchError;
@@ -76,7 +77,8 @@ async fn play(options: &BenchOptions, people: usize) -> Result<(Day, BenchReport
         None => 1,
     };
     let office = Office::new(run.target.nodes.clone(), general);
-    let pages = employees.into_iter().enumerate().map(|(at, employee)| Page::new(&office, employee, at % nodes));
+    let pages =
+        employees.into_iter().enumerate().map(|(at, employee)| Page::new(&office, employee, at % nodes, source(at)));
     let day = Day { people: people as u64, ..Day::default() };
     let mut stage = Stage { pages: pages.collect(), office: office.clone(), run, day, picker: Picker::new(1), general };
     let played = stage.play(news).await;

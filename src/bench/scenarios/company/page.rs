@@ -4,6 +4,7 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, HashMap, HashSet};
+use std::net::IpAddr;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
@@ -125,6 +126,8 @@ pub(super) struct Page {
     office: Rc<Office>,
     pub(super) employee: Employee,
     pub(super) node: Cell<NodeIndex>,
+    /// Its WebSocket's own address: one has too few ports for a large company.
+    source: IpAddr,
     pos: Cell<Option<u64>>,
     /// The people whose accounts it has fetched.
     known: RefCell<HashSet<u64>>,
@@ -140,11 +143,12 @@ pub(super) struct Page {
 }
 
 impl Page {
-    pub(super) fn new(office: &Rc<Office>, employee: Employee, node: NodeIndex) -> Rc<Self> {
+    pub(super) fn new(office: &Rc<Office>, employee: Employee, node: NodeIndex, source: IpAddr) -> Rc<Self> {
         Rc::new(Self {
             office: office.clone(),
             employee,
             node: Cell::new(node),
+            source,
             pos: Cell::default(),
             known: RefCell::default(),
             shown: RefCell::default(),
@@ -267,7 +271,7 @@ impl Page {
     async fn connect(&self, reach: Reach) -> Result<Found, BenchError> {
         // Thousands that wait in `follow` would take the load generator's thread with their polling.
         let _line = self.office.lines.acquire().await;
-        let hello = Hello { token: &self.employee.person.token, pos: self.pos.get(), source: None };
+        let hello = Hello { token: &self.employee.person.token, pos: self.pos.get(), source: Some(self.source) };
         let found = follow(&self.office.nodes, (&hello, SOCKET_QUERY), &self.office.buffer, &|| reach).await?;
         self.node.set(found.node);
         self.ask(json!({"op": "watch", "user_ids": self.shown()}));
