@@ -49,7 +49,10 @@ pub(super) struct Office {
     nodes: Rc<Nodes>,
     buffer: SharedBuffer,
     general: u64,
-    /// Bounds the HTTP connections, and the WebSockets being opened. The load generator has no open files to spare for idle ones.
+    /// Bounds the pages that are opening or returning. Each keeps its place until it is done, so they finish one after the other.
+    /// Thousands that wait in `follow` would take the load generator's thread with their polling.
+    arrivals: Semaphore,
+    /// Bounds the HTTP connections. The load generator has no open files to spare for idle ones.
     lines: Semaphore,
     /// Locked while a single server is started again, at another address.
     pub(super) address: RwLock<()>,
@@ -69,6 +72,7 @@ impl Office {
             nodes,
             buffer: shared_buffer(),
             general,
+            arrivals: Semaphore::new(BENCH_OPENING_MAX),
             lines: Semaphore::new(BENCH_OPENING_MAX),
             address: RwLock::default(),
             stats: Stats::new(Latency::Answer),
@@ -164,8 +168,10 @@ impl Page {
     pub(super) fn open(self: &Rc<Self>) {
         let page = self.clone();
         self.office.spawn(async move {
+            let office = page.office.clone();
+            let _place = office.arrivals.acquire().await;
             page.load().await?;
-            let (socket, office) = (page.connect(Reach::Only(page.node.get())).await?.socket, page.office.clone());
+            let socket = page.connect(Reach::Only(page.node.get())).await?.socket;
             office.tasks.borrow_mut().spawn_local(async move {
                 page.office.stats.fault_if(page.listen(socket).await);
             });
@@ -269,8 +275,6 @@ impl Page {
     }
 
     async fn connect(&self, reach: Reach) -> Result<Found, BenchError> {
-        // Thousands that wait in `follow` would take the load generator's thread with their polling.
-        let _line = self.office.lines.acquire().await;
         let hello = Hello { token: &self.employee.person.token, pos: self.pos.get(), source: Some(self.source) };
         let found = follow(&self.office.nodes, (&hello, SOCKET_QUERY), &self.office.buffer, &|| reach).await?;
         self.node.set(found.node);
@@ -315,6 +319,7 @@ impl Page {
     /// Finds a node that serves, and catches up.
     async fn come_back(self: &Rc<Self>) -> Result<Socket, BenchError> {
         drop(self.office.address.read().await);
+        let _place = self.office.arrivals.acquire().await;
         let Found { socket, answer, .. } = self.connect(Reach::Any).await?;
         if self.office.nodes.count() > 1 {
             // A browser asks this first, to learn whether the node serves.
