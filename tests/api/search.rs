@@ -63,6 +63,21 @@ async fn everything_one_may_read_is_found_however_it_is_written() {
 }
 
 #[tokio::test]
+async fn a_search_makes_the_index_commit_a_lone_message() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    // Without a search the index commits twice a minute: too seldom for all three.
+    let all_found = async {
+        for word in ["anchor", "buoy", "capstan"] {
+            owner.say(&channel, word).await;
+            finds(&owner, word, &[word]).await;
+        }
+    };
+    tokio::time::timeout(std::time::Duration::from_secs(55), all_found).await.expect("no commit on demand");
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn words_numbers_and_names_are_found_by_their_parts() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let channel = owner.channel("private", &[]).await;
