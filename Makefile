@@ -288,7 +288,7 @@ screens: build chromium ## Save screenshots of all pages, in both languages and 
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/screens.mjs
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/chat-screens.mjs
 
-bench: build ## Run all benchmarks of docs/PERFORMANCE.md at full size (takes hours)
+bench: build ## Run all benchmarks of docs/BENCHMARKS.md at full size (takes hours)
 	$(BINARY) bench send --no-tls --seconds $(SECONDS_EACH)
 	$(BINARY) bench send --seconds $(SECONDS_EACH)
 	$(BINARY) bench send --phones 1000 --seconds $(SECONDS_EACH)

@@ -292,6 +292,7 @@ mod tests {
             include_str!("../../docs/CONSOLE.zh-CN.md"),
             include_str!("../../docs/API.md"),
             include_str!("../../docs/PERFORMANCE.md"),
+            include_str!("../../docs/BENCHMARKS.md"),
         ];
         let mut shown = 0;
         for document in documents {
