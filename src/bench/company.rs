@@ -6,6 +6,9 @@ use serde::Serialize;
 
 use super::comparison::{Bound, Outcome, ratio};
 
+/// From this size on, a tenth of the people fill a page's first list of people.
+const TELLING_PEOPLE_MIN: u64 = 2_000;
+
 /// A part of a company's day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -106,7 +109,7 @@ impl Company {
 
 impl fmt::Display for Company {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "\nper person      people  seconds    CPU ms      bytes   frames  server MB")?;
+        writeln!(f, "\nphase           people  seconds    CPU ms      bytes   frames  server MB")?;
         for Day { people, costs, .. } in [&self.small, &self.large] {
             for Cost { period, seconds, cpu_ms, bytes, frames, rss_mb } in costs {
                 let [name, ..] = period.names();
@@ -115,6 +118,13 @@ impl fmt::Display for Company {
                     "{name:<14}{people:>8}{seconds:>9.1}{cpu_ms:>10.2}{bytes:>11.0}{frames:>9.1}{rss_mb:>11.0}"
                 )?;
             }
+        }
+        writeln!(f, "CPU, bytes and frames are per person. The memory is that of the largest node.")?;
+        if self.large.people < TELLING_PEOPLE_MIN {
+            writeln!(
+                f,
+                "Below {TELLING_PEOPLE_MIN} people the ratios and the p99 say little: lists are not full, and few messages are sent."
+            )?;
         }
         writeln!(f, "\n{} people against {}", self.large.people, self.small.people)?;
         self.outcomes.iter().try_for_each(|outcome| writeln!(f, "{outcome}"))

@@ -354,6 +354,9 @@ impl BenchOptions {
             Scenario::Company if self.people.is_some_and(|people| people < BENCH_COMPANY_PEOPLE_MIN) => {
                 Err(BenchError::options(format!("company needs at least {BENCH_COMPANY_PEOPLE_MIN} --people")))
             }
+            Scenario::Company if self.clients.is_some() => {
+                Err(BenchError::options("company takes --people, not --clients"))
+            }
             Scenario::Import | Scenario::Directory | Scenario::Company => Ok(()),
             _ if self.people.is_some() => {
                 Err(BenchError::options("--people is for the scenarios import, directory and company"))
@@ -380,7 +383,7 @@ impl BenchOptions {
             return wrong("--pair starts a pair of its own: leave out --url");
         }
         if !self.witness && !self.needs_pair() {
-            return wrong("--witness is for a pair: failover, or send --pair yes");
+            return wrong("--witness is for a pair: failover, or send or company with --pair yes");
         }
         Ok(())
     }
@@ -543,6 +546,7 @@ mod tests {
             run(options).unwrap_err().to_string()
         };
         assert!(of(Scenario::Failover, |options| options.rounds = Some(0)).contains("--rounds"));
+        assert!(of(Scenario::Company, |options| options.clients = Some(6)).contains("not --clients"));
         assert!(of(Scenario::Company, |options| options.people = Some(99)).contains("at least 100"));
         assert!(of(Scenario::Import, |options| options.people = Some(10_001)).contains("at most 10000"));
         for scenario in Scenario::ALL.into_iter().skip_while(|scenario| *scenario != Scenario::Restart) {

@@ -140,7 +140,8 @@ pub fn run(options: &BenchOptions) -> Result<PeopleReport, BenchError> {
         let seconds = options.seconds.or(Some(if scenario == Scenario::Company { COMPANY_SECONDS } else { SECONDS }));
         let connections = (scenario == Scenario::Idle).then(|| options.connections.unwrap_or(CONNECTIONS));
         let people = options.people.filter(|_| scenario == Scenario::Company);
-        let report = super::run(BenchOptions { scenario, seconds, connections, people, ..options.clone() })?;
+        let clients = options.clients.filter(|_| scenario != Scenario::Company);
+        let report = super::run(BenchOptions { scenario, seconds, clients, connections, people, ..options.clone() })?;
         if report.passed() {
             Ok(report)
         } else {

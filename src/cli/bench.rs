@@ -149,7 +149,7 @@ pub struct BenchArgs {
     /// Channels of the abusive account (abuse) [default: 4900]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=5_000))]
     pub channels: Option<u16>,
-    /// People to import (import, directory), or who are online (company) [default: 10000; company: 1000]
+    /// People to import (import, directory), or who are online (company; at least 100) [default: 10000; company: 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=250_000))]
     pub people: Option<u64>,
     /// Number of times the active node or leader fails (failover), or each case is measured (peers; send with --cluster or --baseline) [default: 10; peers: 5; send: 3]
