@@ -132,6 +132,8 @@ pub const READ_BY_TOLD_SESSIONS_MAX: usize = 50;
 pub const COUNTS_LIVE_SESSIONS_MAX: usize = 50;
 /// Missed changes of accounts up to which a selective session gets them all on a resume. Above that it gets those that it watches.
 pub const RESUME_ACCOUNTS_MAX: usize = 50;
+/// How far before its position a selective resume repeats counts, in milliseconds: [`COUNTS_SECONDS`], and room for a node that lagged.
+pub const RESUME_COUNTS_MS: u64 = 10_000;
 /// Seconds between two `message.counts` events for one message.
 pub const COUNTS_SECONDS: u64 = 2;
 /// People that one session can watch.

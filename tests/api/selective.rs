@@ -90,7 +90,8 @@ async fn a_selective_connection_gets_the_counts_of_a_large_channel_and_its_own_r
         "reactions": [{"emoji": "👍", "count": 2}], "confirmed": null});
     assert_eq!(page.next().await, Frame::Json(counts.clone()));
     let resumed = Ws::selective(&owner.api, Some(away.pos)).await.drain().await;
-    let seen = [before_leaving, resumed].concat();
+    let mut seen = [before_leaving, resumed].concat();
+    seen.retain(|frame| frame["event"] != "members.changed");
     assert!(!seen.is_empty() && seen.iter().all(|frame| *frame == counts), "{seen:?}");
     member.api.put(&at("receipt"), json!({})).await.expect(204);
     let confirmed =
@@ -169,6 +170,19 @@ async fn a_selective_resume_gets_its_own_events_and_the_newest_counts_although_n
     assert_eq!(replayed("status.updated", "user_id").await, [json!([me.id]), json!([me.id, second.id, third.id])]);
     assert_eq!([counted("member.added").await, counted("members.changed").await], [[0, 2], [1, 0]]);
     assert_eq!(counted("user.created").await, [2, 2]);
+
+    // A node that failed may have held these counts back while the position passed them.
+    let passed = Ws::selective(&me.api, None).await.pos;
+    let counts = |reactions, confirmed| json!({"event": "message.counts", "channel_id": channel, "seq": 1, "reactions": reactions, "confirmed": confirmed});
+    let mut summaries = Ws::selective(&me.api, Some(passed)).await.drain().await;
+    summaries.retain(|frame| frame["channel_id"] == channel);
+    let expected = [
+        json!({"event": "members.changed", "channel_id": channel}),
+        counts(json!([{"emoji": "🎉", "count": 1}]), Value::Null),
+        counts(json!([{"emoji": "👍", "count": 3}]), Value::Null),
+        counts(json!([]), json!(3)),
+    ];
+    assert_eq!(summaries, expected);
 
     for (number, person) in [&me].into_iter().chain([&second, &third].repeat(25)).enumerate() {
         let version = person.api.get("/me").await.expect(200)["user"]["version"].as_u64().unwrap();

@@ -49,7 +49,7 @@ impl Ws {
         let mut ws = Self::open_at(api.endpoint(), Some(api.token()), "?selective=true").await.unwrap();
         let hello = ws.ask(json!({"op": "hello", "pos": pos.map(|pos| pos.to_string()).unwrap_or_default()})).await;
         assert_eq!((&hello["selective"], &hello["resumed"]), (&json!(true), &json!(pos.is_some())));
-        ws.pos = number(&hello["pos"]);
+        ws.pos = pos.unwrap_or_else(|| number(&hello["pos"]));
         ws
     }
 

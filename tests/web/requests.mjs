@@ -60,13 +60,13 @@ test("the benchmark makes the requests of a page's start", async () => {
 	await page.goto(`${URL_BASE}/c/${channel.id}`);
 	await page.getByText("Good morning").first().waitFor();
 	const expected = START.trim().split("\n");
-	await until(
-		"all parts have loaded",
-		() => new Set(requests).size >= expected.length,
-	);
+	// The members are counted again only because they have just joined.
+	const usual = () =>
+		new Set(requests.filter((one) => one !== "GET /channels/{channel}"));
+	await until("all parts have loaded", () => usual().size >= expected.length);
 	await page.waitForLoadState("networkidle");
 	assert.deepEqual(
-		new Set(requests),
+		usual(),
 		new Set(expected.map((path) => `GET ${path}`)),
 	);
 });

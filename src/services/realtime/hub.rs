@@ -30,8 +30,7 @@ use super::fetch_turns::FetchTurns;
 use super::notification::Notification;
 use super::online::OnlineMentions;
 use super::outbox::CloseReason;
-use super::replay::Lane;
-use super::ring::{Content, Kept, Ring};
+use super::ring::Ring;
 use super::session::Session;
 use super::subscribers::{PingWheel, Subscribers};
 use super::watch::Watchers;
@@ -209,9 +208,6 @@ impl Hub {
         let (mut state, mut wakes) = (self.state.lock(), Vec::new());
         for (channel, frame) in state.counts.take() {
             wakes.extend(state.selective(channel, true).filter_map(|session| session.outbox.push(frame.clone())));
-            // A client that is away may have passed the position of the events that it was spared.
-            let (pos, audience) = (state.pos + 1, Audience::Channel(channel));
-            state.ring.push(Kept::addressed(pos, audience, Lane::Selective, Content::Frame(frame)));
         }
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
@@ -409,6 +405,8 @@ impl Hub {
 
     /// Closes every session.
     pub fn close_all(&self, reason: CloseReason) {
+        // After a restart nobody would know what was held back.
+        self.tick_counts();
         let sessions: Vec<Arc<Session>> = self.state.lock().users.values().flatten().cloned().collect();
         for session in sessions {
             session.outbox.close(reason);

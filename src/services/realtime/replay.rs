@@ -6,13 +6,13 @@ use std::collections::{BTreeSet, HashMap};
 use holdfast_core::event::{Audience, Event};
 use holdfast_core::ids::{ChannelId, UserId};
 
+use super::events::{PassingEvent, ReactionCount};
+
 /// Which sessions get an event on a resume.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Lane {
     All,
-    /// Selective ones only.
-    Selective,
-    /// The others, and those for which the [`ReplayIndex`] has it.
+    /// Those that are not selective, and those for which the [`ReplayIndex`] has it.
     Plain,
     /// Like `Plain`, and also selective ones that missed only a few.
     Accounts,
@@ -20,7 +20,7 @@ pub(super) enum Lane {
 
 /// What an event gives the current value of. A message is named by its channel or thread, and its `seq`.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(super) enum Topic {
+enum Topic {
     Reaction(ChannelId, u64, String),
     Confirmations(ChannelId, u64),
     Members(ChannelId),
@@ -29,9 +29,26 @@ pub(super) enum Topic {
 /// Why a selective session may need an event outside its lanes.
 pub(super) struct Interest {
     /// The event's audience needs the newest of each topic.
-    pub(super) topic: Option<Topic>,
+    topic: Option<Topic>,
+    /// The topic's count after the event, if it has one.
+    count: u32,
     /// This person always needs it.
     owner: Option<UserId>,
+}
+
+impl Interest {
+    /// What a selective session gets instead of the event, if anything. `is_passed`: the event is not after the session's position.
+    pub(super) fn summary(&self, is_passed: bool) -> Option<PassingEvent> {
+        let (channel_id, seq, reactions, confirmed) = match self.topic.as_ref()? {
+            Topic::Members(id) => return Some(PassingEvent::MembersChanged { channel_id: *id }),
+            _ if !is_passed => return None,
+            Topic::Reaction(id, seq, emoji) => {
+                (*id, *seq, vec![ReactionCount { emoji: emoji.clone(), count: self.count }], None)
+            }
+            Topic::Confirmations(id, seq) => (*id, *seq, Vec::new(), Some(self.count)),
+        };
+        Some(PassingEvent::Counts { channel_id, seq, reactions, confirmed })
+    }
 }
 
 /// The lane of an event, and who else needs it.
@@ -50,7 +67,11 @@ pub(super) fn classify(event: &Event) -> (Lane, Option<Box<Interest>>) {
         Event::UserCreated { user } | Event::UserUpdated { user } => (Lane::Accounts, None, Some(user.id)),
         _ => return (Lane::All, None),
     };
-    (lane, Some(Box::new(Interest { topic, owner })))
+    let count = match event {
+        Event::MessageReacted { count, .. } | Event::MessageConfirmed { confirmed: count, .. } => *count,
+        _ => 0,
+    };
+    (lane, Some(Box::new(Interest { topic, count, owner })))
 }
 
 /// The numbers of the ring's events that selective sessions need outside their lanes.
@@ -104,6 +125,7 @@ mod tests {
         let (mut index, channel) = (ReplayIndex::default(), Audience::Channel(ChannelId(1)));
         let interest = |number: usize| Interest {
             topic: Some(Topic::Confirmations(ChannelId(1), number as u64 % 2)),
+            count: 1,
             owner: Some(UserId(number as u64 % 4)),
         };
         (0..10).for_each(|number| index.insert(number, channel, &interest(number)));

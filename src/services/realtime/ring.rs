@@ -11,9 +11,10 @@ use bytes::Bytes;
 use holdfast_core::event::{Audience, Event};
 use holdfast_core::event::{Message, Quote};
 use holdfast_core::ids::ChannelId;
+use holdfast_store::node::Published;
 
-use super::events::{PassingEvent, encode, encode_event};
-use super::replay::{Interest, Lane, ReplayIndex, Topic, classify};
+use super::events::{encode, encode_event};
+use super::replay::{Interest, Lane, ReplayIndex, classify};
 use crate::limits;
 
 /// What is kept of an event.
@@ -44,6 +45,8 @@ impl Content {
 /// One event.
 pub(super) struct Kept {
     pos: u64,
+    /// The log's clock, which never goes back.
+    at_ms: u64,
     audience: Audience,
     lane: Lane,
     interest: Option<Box<Interest>>,
@@ -122,14 +125,14 @@ impl Deletions {
 
 impl Kept {
     /// An event for its own audience.
-    pub(super) fn event(pos: u64, event: &Event, content: Content) -> Self {
+    pub(super) fn event(&Published { pos, at_ms, ref event }: &Published, content: Content) -> Self {
         let (lane, interest) = classify(event);
-        Self { pos, audience: event.audience(), lane, interest, content, subject: Subject::of(event) }
+        Self { pos, at_ms, audience: event.audience(), lane, interest, content, subject: Subject::of(event) }
     }
 
-    /// Something without a message's text, for one lane of any audience.
-    pub(super) const fn addressed(pos: u64, audience: Audience, lane: Lane, content: Content) -> Self {
-        Self { pos, audience, lane, interest: None, content, subject: None }
+    /// Something without a message's text, for all sessions of any audience.
+    pub(super) const fn addressed(pos: u64, at_ms: u64, audience: Audience, content: Content) -> Self {
+        Self { pos, at_ms, audience, lane: Lane::All, interest: None, content, subject: None }
     }
 
     fn bytes(&self) -> usize {
@@ -203,13 +206,20 @@ impl Ring {
 
     /// The indexes in `kept` of what a session has missed after `pos`, in order.
     fn missed(&self, pos: u64, audiences: impl IntoIterator<Item = Audience>, selective: bool) -> Vec<usize> {
-        let first = self.first + self.kept.partition_point(|(kept, _)| kept.pos <= pos);
+        let passed = self.kept.partition_point(|(kept, _)| kept.pos <= pos);
+        // The session's last node may have held back counts from just before its position.
+        let passed_ms = self.kept.range(..passed).next_back().map_or(0, |(kept, _)| kept.at_ms);
+        let recent =
+            self.kept.partition_point(|(kept, _)| kept.at_ms + limits::RESUME_COUNTS_MS < passed_ms).min(passed);
         let mut indexes = Vec::new();
         for audience in audiences {
             let lane = |lane| self.indexes(audience, lane, pos);
-            indexes.extend(lane(Lane::All).chain(lane(if selective { Lane::Selective } else { Lane::Plain })));
+            indexes.extend(lane(Lane::All));
             if selective {
+                let first = self.first + if matches!(audience, Audience::Channel(_)) { recent } else { passed };
                 indexes.extend(self.selected.needed(audience, first).map(|number| number - self.first));
+            } else {
+                indexes.extend(lane(Lane::Plain));
             }
             let is_few = || lane(Lane::Accounts).nth(limits::RESUME_ACCOUNTS_MAX).is_none();
             if audience == Audience::Everyone && (!selective || is_few()) {
@@ -236,8 +246,8 @@ impl Ring {
         let mut frames = Vec::with_capacity(indexes.len());
         for index in indexes {
             let (kept, _) = self.kept.get_mut(index)?;
-            if selective && let Some(Interest { topic: Some(Topic::Members(id)), .. }) = kept.interest.as_deref() {
-                frames.push(encode(&PassingEvent::MembersChanged { channel_id: *id }));
+            if selective && let Some(summary) = kept.interest.as_ref().and_then(|it| it.summary(kept.pos <= pos)) {
+                frames.push(encode(&summary));
                 continue;
             }
             let frame = match &kept.content {
@@ -264,14 +274,14 @@ mod tests {
     use holdfast_core::rows;
 
     fn kept(pos: u64, bytes: usize) -> Kept {
-        Kept::addressed(pos, Audience::Everyone, Lane::All, Content::Frame(vec![pos as u8; bytes].into()))
+        Kept::addressed(pos, 0, Audience::Everyone, Content::Frame(vec![pos as u8; bytes].into()))
     }
 
     fn unheard(pos: u64, body: &str) -> Kept {
         let channel = ChannelId(7);
         let row = rows::Message { body: body.to_owned(), client_id: vec![1; 16].into(), ..rows::Message::default() };
         let event = Event::MessageCreated { message: Message::of(channel, pos, &row) };
-        Kept::event(pos, &event, Content::Message(Box::new((event.clone(), pos))))
+        Kept::event(&Published { pos, at_ms: 0, event: event.clone() }, Content::Message(Box::new((event, pos))))
     }
 
     #[test]
@@ -309,6 +319,19 @@ mod tests {
             }
         }
         assert!(!ring.newest.contains_key(&(audience(99), Lane::All)));
+    }
+
+    #[test]
+    fn a_selective_resume_repeats_only_the_summaries_from_just_before_its_position() {
+        let (mut ring, channel_id) = (Ring::new(0), ChannelId(7));
+        let event = Event::MemberRemoved { channel_id, user_id: holdfast_core::ids::UserId(1) };
+        ring.push(Kept::event(&Published { pos: 1, at_ms: 0, event }, Content::Frame(Bytes::new())));
+        ring.push(Kept { at_ms: limits::RESUME_COUNTS_MS, ..kept(2, 10) });
+        ring.push(Kept { at_ms: limits::RESUME_COUNTS_MS + 1, ..kept(3, 10) });
+        let mut frames = |selective| {
+            [0, 1, 2, 3].map(|pos| ring.after(pos, [Audience::Channel(channel_id)], selective).unwrap().len())
+        };
+        assert_eq!((frames(true), frames(false)), ([1, 1, 1, 0], [1, 0, 0, 0]));
     }
 
     #[test]

@@ -18,7 +18,6 @@ use crate::limits;
 use crate::realtime::changes::Change;
 use crate::realtime::events::{DurableEvent, PassingEvent, encode, encode_event, write_json};
 use crate::realtime::outbox::CloseReason;
-use crate::realtime::replay::Lane;
 use crate::realtime::ring::{Content, Kept, Ring};
 use crate::realtime::session::Session;
 
@@ -73,10 +72,10 @@ impl State {
     fn keep(&mut self, published: &Published, content: Content) {
         let pos = published.pos;
         if let Event::MemberRemoved { user_id, .. } = published.event {
-            self.ring.push(Kept::addressed(pos, Audience::User(user_id), Lane::All, content.clone()));
+            self.ring.push(Kept::addressed(pos, published.at_ms, Audience::User(user_id), content.clone()));
         }
         if published.event.audience() != Audience::Node {
-            self.ring.push(Kept::event(pos, &published.event, content));
+            self.ring.push(Kept::event(published, content));
         }
         if let Event::MessageUpdated { message } = &published.event
             && message.deleted_ms.is_some()
