@@ -215,7 +215,8 @@ impl Probe {
             let sent = Instant::now();
             let path = format!("/api/v1/search?q={word}");
             while self.http.call(Call::get(&path, &self.token)).await?["items"][0].is_null() {
-                tokio::time::sleep(Duration::from_millis(10)).await;
+                // Polling faster would add noticeably to the searches whose cost is measured.
+                tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
             }
             self.latest = self.latest.max(sent.elapsed());
             progress.say(|| format!("{number} new messages found, after {} ms at most", self.latest.as_millis()));
