@@ -127,7 +127,7 @@ impl Machine {
             late_ms: 0,
             actor: envelope.actor.as_ref().unwrap_or(&nobody),
             changes: Changes::new(view),
-            events: Vec::new(),
+            events: Vec::with_capacity(1),
         };
         let ruled = self.run(&mut ctx, command, view);
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));

@@ -99,7 +99,7 @@ macro_rules! records {
 
         impl Key {
             /// The first and the last key of each kind, in order.
-            const ENDS: &'static [(Self, Self)] = &[$($(#[cfg($($cfg)+)])? (
+            pub const ENDS: &'static [(Self, Self)] = &[$($(#[cfg($($cfg)+)])? (
                 Self::$name $(($(<$type as Part>::FIRST),+))? $((<$owner_type as Part>::FIRST, <$place_type as Part>::FIRST))?,
                 Self::$name $(($(<$type as Part>::LAST),+))? $((<$owner_type as Part>::LAST, <$place_type as Part>::LAST))?,
             ),)+];

@@ -1,6 +1,7 @@
 //! How the rules see the state, and how they change it: reads through a narrow trait, writes collected as a list that
 //! the projection commits. Pure: nothing here knows where rows are stored.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -93,7 +94,9 @@ pub struct Changes<'a> {
     view: &'a dyn View,
     writes: Vec<Write>,
     /// Where each key is in `writes`, once there are so many that searching them would be slow.
-    places: BTreeMap<(u8, u128), usize>,
+    places: foldhash::HashMap<(u8, u128), usize>,
+    /// The same in order, as of the last scan.
+    sorted: RefCell<BTreeMap<(u8, u128), usize>>,
     scans_writes: bool,
 }
 
@@ -109,7 +112,13 @@ impl<'a> Changes<'a> {
     /// No changes yet.
     #[must_use]
     pub fn new(view: &'a dyn View) -> Self {
-        Self { view, writes: Vec::new(), places: BTreeMap::new(), scans_writes: false }
+        Self {
+            view,
+            writes: Vec::new(),
+            places: foldhash::HashMap::default(),
+            sorted: RefCell::default(),
+            scans_writes: false,
+        }
     }
 
     /// From now on, scans see the writes too.
@@ -126,10 +135,10 @@ impl<'a> Changes<'a> {
         if self.writes.len() < INDEXED_WRITES_MIN {
             return self.writes.iter().filter(|write| range.contains(&write.key)).collect();
         }
-        self.places
-            .range(order(range.start())..=order(range.end()))
-            .filter_map(|(_, at)| self.writes.get(*at))
-            .collect()
+        let mut sorted = self.sorted.borrow_mut();
+        let newer = self.writes.iter().enumerate().skip(sorted.len());
+        sorted.extend(newer.map(|(at, write)| (order(&write.key), at)));
+        sorted.range(order(range.start())..=order(range.end())).filter_map(|(_, at)| self.writes.get(*at)).collect()
     }
 
     /// Sets a row, reading what was there before.
@@ -249,6 +258,12 @@ impl StateHash {
         buffer.extend_from_slice(&key);
         row.append(buffer);
         if is_hashed { Self::from_bytes(*blake3::hash(buffer).as_bytes()) } else { Self::default() }
+    }
+
+    /// The row's encoding, within the buffer that [`StateHash::of_row`] has just filled.
+    #[must_use]
+    pub fn encoded_row(buffer: &[u8]) -> &[u8] {
+        buffer.split_first().and_then(|(key_bytes, rest)| rest.get(usize::from(*key_bytes)..)).unwrap_or_default()
     }
 
     /// Adds a row.

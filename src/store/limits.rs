@@ -76,6 +76,12 @@ pub const STATE_COMPRESS_FROM_BYTES: usize = 256;
 pub const STATE_UNIT_BYTES_MAX: usize = 64 << 20;
 /// Decoded rows and blocks that readers keep, estimated in bytes.
 pub const STATE_CACHE_BYTES: usize = 48 << 20;
+/// A kind with this many stored keys gets no filter: checkpoints would wait too long for its build. The largest filter takes 1 MiB.
+pub const STATE_FILTER_KEYS_MAX: usize = 1 << 18;
+/// Rows that the apply thread remembers between two commits: those of a chunk of sends fit, and stay in the CPU's cache.
+pub const STAGED_ROWS_MAX: usize = 1_024;
+/// An entry with more writes is committed by itself: it gains nothing from sharing a commit.
+pub const STAGED_ENTRY_WRITES_MAX: usize = 64;
 /// The overlay's size that starts a checkpoint early, estimated in bytes.
 pub const OVERLAY_BYTES: usize = 64 << 20;
 /// The overlay's size at which applying waits for the running checkpoint. Reached only when entries arrive faster than

@@ -12,29 +12,39 @@ use holdfast_core::machine::{Applied, Machine};
 use holdfast_core::records::FORMAT_SAME_BYTES;
 use prost::Message as _;
 
+use super::contents;
 use super::gate::Waited;
 use super::queue::Proposal;
 use super::writer::{Batch, refuse_all};
 use super::{Answer, EventSink, ProposeError, Published, ReplyTo, Shared};
 use crate::limits;
+use crate::projection::Staged;
 
 /// Applies entries one by one; shared by the apply thread and the replay at start.
 pub(super) struct Applier {
     pub(super) shared: Arc<Shared>,
-    pub(super) machine: Machine,
+    machine: Machine,
+    state: Staged,
     pub(super) sink: Arc<dyn EventSink>,
 }
 
 impl Applier {
-    /// Applies one entry: rules, state, events. `Err` is the reason to stop the process.
+    pub(super) fn new(shared: Arc<Shared>, sink: Arc<dyn EventSink>) -> Self {
+        Self { state: Staged::new(shared.projection.clone()), shared, machine: Machine::default(), sink }
+    }
+
+    /// Applies one entry. Readers see it after [`Applier::commit`] at the latest. `Err` is the reason to stop the process.
     pub(super) fn apply(&mut self, entry: &Entry, events: &mut Vec<Published>) -> Result<Applied, String> {
-        let projection = &self.shared.projection;
-        let mut applied = self.machine.apply(entry, projection).map_err(|e| e.to_string())?;
-        projection
-            .commit(crate::projection::Applied { index: entry.index, epoch: entry.epoch }, &applied.writes)
-            .map_err(|e| e.to_string())?;
-        self.shared.new_contents.note(&applied.writes);
-        self.shared.applied.store(entry.index, Ordering::Release);
+        let mut applied = self.machine.apply(entry, &self.state).map_err(|e| e.to_string())?;
+        let new_contents = contents::first_referenced(&applied.writes);
+        let position = crate::projection::Applied { index: entry.index, epoch: entry.epoch };
+        self.state.stage(position, std::mem::take(&mut applied.writes)).map_err(|e| e.to_string())?;
+        // Other threads learn of these before the chunk ends, and then read the state.
+        if entry.kind == EntryKind::EpochStarted || !new_contents.is_empty() {
+            self.state.commit().map_err(|e| e.to_string())?;
+            self.shared.new_contents.note(new_contents);
+            self.shared.applied.store(entry.index, Ordering::Release);
+        }
         if let Some((index, recorded)) = applied.recorded_hash {
             self.compare(index, recorded);
         }
@@ -42,6 +52,13 @@ impl Applier {
         let happened = std::mem::take(&mut applied.events);
         events.extend(happened.into_iter().map(|event| Published { pos: entry.index, at_ms, event }));
         Ok(applied)
+    }
+
+    /// Commits the applied entries, the last of which has this index.
+    pub(super) fn commit(&self, index: u64) -> Result<(), String> {
+        self.state.commit().map_err(|e| e.to_string())?;
+        self.shared.applied.store(index, Ordering::Release);
+        Ok(())
     }
 
     /// Compares a recorded state hash with our own at that index. A difference is an alarm, not a reason to stop: the
@@ -171,7 +188,7 @@ impl ApplyThread {
         }
     }
 
-    /// Applies some entries, then delivers their events and answers together, then wakes each session once.
+    /// Applies and commits some entries, then delivers their events and answers together, then wakes each session once.
     fn apply_chunk(&mut self, entries: &[Entry], replies: &mut impl Iterator<Item = ReplyTo>) -> Result<(), String> {
         let mut events = Vec::with_capacity(entries.len());
         let mut answers = Vec::with_capacity(entries.len());
@@ -190,6 +207,7 @@ impl ApplyThread {
             }
         }
         let Some(last) = entries.last() else { return Ok(()) };
+        self.applier.commit(pos)?;
         let mut wakes = Vec::new();
         self.applier.sink.publish(&events, pos, &mut wakes);
         if let Some(consensus) = &self.applier.shared.consensus {

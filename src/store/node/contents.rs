@@ -8,20 +8,24 @@ use parking_lot::Mutex;
 
 use crate::limits;
 
+/// The contents that an entry's writes add.
+pub(super) fn first_referenced(writes: &[Write]) -> Vec<Content> {
+    let added = |write: &Write| match (&write.before, &write.after) {
+        (None, Some(Value::Blob(row))) => Content::new(&row.hash, row.bytes),
+        _ => None,
+    };
+    writes.iter().filter_map(added).collect()
+}
+
 /// A bounded list, filled by the apply thread.
 #[derive(Default)]
 pub(super) struct NewContents(Mutex<Vec<Content>>);
 
 impl NewContents {
-    pub(super) fn note(&self, writes: &[Write]) {
-        for write in writes {
-            if let (None, Some(Value::Blob(row))) = (&write.before, &write.after) {
-                let mut list = self.0.lock();
-                if list.len() < limits::NEW_CONTENTS_MAX {
-                    list.extend(Content::new(&row.hash, row.bytes));
-                }
-            }
-        }
+    pub(super) fn note(&self, contents: Vec<Content>) {
+        let mut list = self.0.lock();
+        list.extend(contents);
+        list.truncate(limits::NEW_CONTENTS_MAX);
     }
 
     /// Empties the list; `None`: it was full, so some are not in it.

@@ -8,7 +8,6 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use holdfast_core::entry::{Entry, Origin};
-use holdfast_core::machine::Machine;
 use parking_lot::{Mutex, RwLock};
 
 use super::apply::{Applier, ApplyThread};
@@ -178,7 +177,7 @@ impl Node {
             execution: options.execution,
         });
         shared.fence.lock().alone = options.alone;
-        let mut applier = Applier { shared: shared.clone(), machine: Machine::default(), sink: options.sink.clone() };
+        let mut applier = Applier::new(shared.clone(), options.sink.clone());
         let replayed = if options.alone { replay(&mut applier, (applied, last))? } else { 0 };
         let known = if options.alone { last } else { applied };
         shared.gate.commit(known);
@@ -355,6 +354,7 @@ fn replay(applier: &mut Applier, range: (u64, u64)) -> Result<u64, StartError> {
             count += 1;
         }
         let index = applied + count;
+        applier.commit(index).map_err(StartError::Replay)?;
         applier.sink.publish(&events, index, &mut wakes);
         events.clear();
         if said.elapsed() >= REPLAY_REPORT_EVERY {

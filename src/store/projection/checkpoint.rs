@@ -15,7 +15,7 @@ use holdfast_core::view::StateHash;
 use super::error::ProjectionError;
 use super::handle::{Applied, Projection, Shared, read_unit};
 use super::meta::{META_KEY, Meta};
-use super::overlay::{Overlay, Slot};
+use super::overlay::{Content, Overlay, Slot};
 use super::sled_store::panic_text;
 use super::store::Batch;
 use super::unit::{self, Packer, RawRow, Rows, UnitKey};
@@ -131,13 +131,18 @@ impl Shared {
                 }
                 gate.wanted = false;
             }
-            if self.checkpoint().is_err() {
+            if self.checkpoint().is_err() || self.exclusively(Self::build_filters).is_err() {
                 return; // reported by `fail`
             }
         }
     }
 
     pub(crate) fn checkpoint(&self) -> Result<CheckpointReport, ProjectionError> {
+        self.exclusively(Self::write_checkpoint)
+    }
+
+    /// Runs `work` while no checkpoint runs or is held. Its failure is fatal.
+    fn exclusively<T>(&self, work: impl FnOnce(&Self) -> Result<T, ProjectionError>) -> Result<T, ProjectionError> {
         self.check()?;
         {
             let mut gate = self.gate.lock();
@@ -149,7 +154,7 @@ impl Shared {
             }
             gate.running = true;
         }
-        let result = catch_unwind(AssertUnwindSafe(|| self.write_checkpoint())).unwrap_or_else(|panic| {
+        let result = catch_unwind(AssertUnwindSafe(|| work(self))).unwrap_or_else(|panic| {
             let cause = format!("panic: {}", panic_text(&*panic));
             Err(ProjectionError::Store { op: "checkpoint", cause })
         });
@@ -180,6 +185,7 @@ impl Shared {
         self.store.sync()?;
         let synced = Instant::now();
         self.cache.finish(fresh_rows(&frozen, &plan.units, cached));
+        self.extend_filters(plan.units.iter().map(|unit| &unit.rows.0));
         self.durable_index.store(frozen.applied.index, Ordering::Release);
         let report = CheckpointReport {
             applied: frozen.applied,
@@ -254,15 +260,16 @@ fn replace(packer: &mut Packer, unit: UnitKey, old: &[RawRow<'_>], changes: &[(&
             packer.push(unit, row);
         }
         let _replaced = old.next_if(|row| row.0 == number);
-        if let Some(value) = &slot.value {
-            packer.push_value(unit, number, value);
+        match &slot.content {
+            Content::Removed => {}
+            Content::Typed(value) => packer.push_value(unit, number, value),
+            Content::Encoded(row) => packer.push(unit, (number, row)),
         }
     }
     old.for_each(|row| packer.push(unit, row));
 }
 
-/// The new rows of the units that were cached, and of the small rows and new blocks, which are likely to be read soon:
-/// all that is known without decoding anything.
+/// The new rows of the units that were cached, and of the small rows and new blocks, which are likely to be read soon.
 fn fresh_rows(frozen: &Overlay, units: &[Planned], cached: Vec<(UnitKey, Rows)>) -> Vec<(UnitKey, Rows)> {
     let cached: std::collections::HashMap<_, _> = cached.into_iter().collect();
     let fresh = |unit: &Planned| {
@@ -271,6 +278,8 @@ fn fresh_rows(frozen: &Overlay, units: &[Planned], cached: Vec<(UnitKey, Rows)>)
             None if unit.was_stored && unit.key.is_block() => return None,
             // Most of a journal or a feed has been sent by now, and is never read again.
             None if matches!(unit.rows.0, Key::Journal(..) | Key::FeedRow(..)) => return None,
+            // New messages have been delivered, and are decoded only if somebody reads them again.
+            None if matches!(unit.rows.0, Key::Message(..)) => return None,
             None => &[],
         };
         Some((unit.key, merged(old, frozen.rows.range(unit.rows.0..=unit.rows.1))))
@@ -287,7 +296,7 @@ fn merged<'a>(old: &[(Key, Value)], changes: impl Iterator<Item = (&'a Key, &'a 
             rows.push(row.clone());
         }
         let _replaced = old.next_if(|row| row.0 == *key);
-        rows.extend(slot.value.clone().map(|value| (*key, value)));
+        rows.extend(slot.value().map(|value| (*key, value)));
     }
     rows.extend(old.cloned());
     rows.into()

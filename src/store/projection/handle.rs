@@ -16,8 +16,9 @@ use parking_lot::{Condvar, Mutex, RwLock};
 use super::cache::UnitCache;
 use super::checkpoint::{CheckpointReport, Gate};
 use super::error::ProjectionError;
+use super::filter::Demand;
 use super::open::FatalHook;
-use super::overlay::{Layers, Share};
+use super::overlay::{Layers, NewRow};
 use super::store::Store;
 use super::unit::{self, Rows, UnitKey};
 use crate::limits;
@@ -57,7 +58,8 @@ struct Writer {
     points: VecDeque<(u64, StateHash)>,
     /// Working memory.
     buffer: Vec<u8>,
-    shares: Vec<Option<Share>>,
+    new_rows: Vec<Option<NewRow>>,
+    arena: bytes::BytesMut,
 }
 
 /// What all clones and the checkpoint thread share.
@@ -65,6 +67,8 @@ pub(crate) struct Shared {
     pub(crate) store: Box<dyn Store>,
     pub(crate) layers: RwLock<Layers>,
     pub(crate) cache: UnitCache,
+    /// By kind of key.
+    pub(crate) filter_demand: [Demand; Key::KINDS],
     /// Held while an entry is committed: there is one writer.
     writer: Mutex<Writer>,
     pub(crate) gate: Mutex<Gate>,
@@ -84,6 +88,7 @@ impl Shared {
             store,
             layers: RwLock::new(Layers::on(applied, hash)),
             cache: UnitCache::new(owner.sizes.cache_bytes),
+            filter_demand: std::array::from_fn(|_| Demand::default()),
             writer: Mutex::default(),
             gate: Mutex::default(),
             sizes: owner.sizes,
@@ -125,7 +130,7 @@ impl Shared {
         }
         let ticket = self.cache.ticket();
         let rows = match read_unit(&*self.store, key)? {
-            None => Rows::from([]),
+            None => Rows::default(),
             Some((content, _)) => unit::decode_rows(key, &content)?,
         };
         self.cache.offer(key, &rows, ticket);
@@ -135,14 +140,13 @@ impl Shared {
     fn commit(&self, applied: Applied, writes: &[Write]) -> Result<(), ProjectionError> {
         self.check()?;
         let mut writer = self.writer.lock();
-        let Writer { points, buffer, shares } = &mut *writer;
+        let Writer { points, buffer, new_rows, arena } = &mut *writer;
         // New rows seldom change again, so they are hashed at once, and before readers are blocked.
-        let share = |write: &Write| write.before.is_none().then(|| Share::of(&write.key, write.after.as_ref(), buffer));
-        shares.extend(writes.iter().map(share));
+        new_rows.extend(writes.iter().map(|write| NewRow::of(write, buffer, arena)));
         let mut layers = self.layers.write();
         layers.overlay.applied = applied;
-        for (write, share) in writes.iter().zip(shares.drain(..)) {
-            layers.set(write, share, buffer);
+        for (write, new) in writes.iter().zip(new_rows.drain(..)) {
+            layers.set(write, new, buffer);
         }
         if applied.index.is_multiple_of(limits::STATE_HASH_EVERY) {
             points.push_back((applied.index, layers.overlay.settle()));
@@ -222,8 +226,8 @@ impl Projection {
         Ok(Self { shared, _thread: Arc::new(thread) })
     }
 
-    /// Makes the writes of one entry visible, all at once. Called by the one thread that applies the log, in its order.
-    /// Each key occurs once in `writes`, with the value it had before.
+    /// Makes the writes of the entries up to `applied` visible, all at once. Called by the one thread that applies the
+    /// log, in its order. Each key occurs once in `writes`, with the value it had before.
     ///
     /// # Errors
     /// [`ProjectionError::Stopped`] after a failure of the store.
@@ -300,10 +304,18 @@ impl Projection {
 impl View for Projection {
     fn get(&self, key: &Key) -> Result<Option<Value>, ViewError> {
         self.shared.check()?;
-        if let Some(slot) = self.shared.layers.read().slot(key) {
-            return Ok(slot.value.clone());
+        let layers = self.shared.layers.read();
+        if let Some(slot) = layers.slot(key) {
+            return Ok(slot.value());
         }
+        if layers.filters.excludes(key) {
+            return Ok(None);
+        }
+        drop(layers);
         let rows = self.shared.unit(UnitKey::of(key)).map_err(|e| self.shared.fail(e))?;
+        if rows.is_empty() {
+            self.shared.filter_demand[key.line()].note_miss();
+        }
         let found = rows.binary_search_by_key(key, |row| row.0);
         Ok(found.ok().and_then(|place| rows.get(place)).map(|row| row.1.clone()))
     }

@@ -5,6 +5,7 @@
 mod cache;
 mod checkpoint;
 mod error;
+mod filter;
 mod handle;
 pub mod memory_view;
 mod meta;
@@ -14,6 +15,7 @@ mod redo;
 mod scan;
 mod sled_store;
 pub mod snapshot;
+mod staged;
 mod store;
 #[cfg(test)]
 mod tests;
@@ -23,3 +25,4 @@ pub use checkpoint::{CheckpointHold, CheckpointReport};
 pub use error::ProjectionError;
 pub use handle::{Applied, Projection, Stats};
 pub use open::{FatalHook, OpenOutcome, Opened, Options};
+pub(crate) use staged::Staged;

@@ -1,14 +1,16 @@
-//! The layer of changes above the store: typed rows, in order, with what the state is after them. Plain data; the locks
+//! The layer of changes above the store: rows, in order, with what the state is after them. Plain data; the locks
 //! are the handle's.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use bytes::{Bytes, BytesMut};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::Value;
 use holdfast_core::view::{StateHash, Write};
 
+use super::filter::KeyFilters;
 use super::handle::Applied;
 
 /// What one row costs in memory beyond its encoded bytes: key, slot, tree node, allocation, the struct itself.
@@ -17,6 +19,8 @@ const ROW_OVERHEAD_BYTES: usize = 250;
 const STALE_ROWS_MAX: usize = 1_024;
 /// Rows in one allocation of [`Changed`]: it grows without copying.
 const CHUNK_ROWS: usize = 512;
+/// The size of the allocations that encoded rows share.
+const ARENA_BYTES: usize = 64 << 10;
 
 /// What a row adds to the state hash and to the overlay's memory.
 #[derive(Clone, Copy, Debug, Default)]
@@ -33,16 +37,57 @@ impl Share {
     }
 }
 
+/// The value of a changed row.
+#[derive(Clone, Debug)]
+pub(crate) enum Content {
+    Removed,
+    Typed(Value),
+    /// A new message or journal row, as it was encoded for the state hash. The checkpoint stores these bytes.
+    Encoded(Bytes),
+}
+
+/// A new row, hashed before readers are blocked.
+pub(crate) struct NewRow {
+    share: Share,
+    encoded: Option<Bytes>,
+}
+
+impl NewRow {
+    /// `None` if the write replaces a row. `buffer` is working memory, and `arena` takes the encodings that are kept.
+    pub(crate) fn of(Write { key, before, after }: &Write, buffer: &mut Vec<u8>, arena: &mut BytesMut) -> Option<Self> {
+        let share = before.is_none().then(|| Share::of(key, after.as_ref(), buffer))?;
+        let encoded = matches!(after, Some(Value::Message(_) | Value::JournalRow(_))).then(|| {
+            let row = StateHash::encoded_row(buffer);
+            if arena.capacity() < row.len() {
+                *arena = BytesMut::with_capacity(ARENA_BYTES);
+            }
+            arena.extend_from_slice(row);
+            arena.split().freeze()
+        });
+        Some(Self { share, encoded })
+    }
+}
+
 /// A changed row.
 #[derive(Clone, Debug)]
 pub(crate) struct Slot {
     key: Key,
-    /// `None`: removed.
-    pub(crate) value: Option<Value>,
+    pub(crate) content: Content,
     /// What the overlay has counted for this row.
     share: Share,
     /// `share` is that of an earlier value.
     is_stale: bool,
+}
+
+impl Slot {
+    /// The row; `None` if it was removed.
+    pub(crate) fn value(&self) -> Option<Value> {
+        match &self.content {
+            Content::Removed => None,
+            Content::Typed(value) => Some(value.clone()),
+            Content::Encoded(bytes) => Some(Value::decode(&self.key, bytes).expect("this process encoded the row")),
+        }
+    }
 }
 
 /// Changed rows, with an index for each kind of key: most reads are of kinds that change seldom, and must not search through the
@@ -82,7 +127,12 @@ impl Changed {
             if next.is_multiple_of(CHUNK_ROWS) {
                 self.chunks.push(Vec::with_capacity(CHUNK_ROWS));
             }
-            self.chunks[next / CHUNK_ROWS].push(Slot { key, value: None, share: counted(), is_stale: false });
+            self.chunks[next / CHUNK_ROWS].push(Slot {
+                key,
+                content: Content::Removed,
+                share: counted(),
+                is_stale: false,
+            });
             next as u32
         })
     }
@@ -140,7 +190,7 @@ impl Overlay {
     pub(crate) fn hash(&self) -> StateHash {
         let mut buffer = Vec::new();
         self.stale.iter().map(|place| self.rows.at(*place)).fold(self.counted, |hash, slot| {
-            hash.minus(slot.share.hash).plus(Share::of(&slot.key, slot.value.as_ref(), &mut buffer).hash)
+            hash.minus(slot.share.hash).plus(Share::of(&slot.key, slot.value().as_ref(), &mut buffer).hash)
         })
     }
 
@@ -150,7 +200,7 @@ impl Overlay {
         while let Some(place) = self.stale.pop() {
             let slot = self.rows.at_mut(place);
             slot.is_stale = false;
-            let share = Share::of(&slot.key, slot.value.as_ref(), &mut buffer);
+            let share = Share::of(&slot.key, slot.value().as_ref(), &mut buffer);
             self.count(place, share);
         }
         self.counted
@@ -172,6 +222,8 @@ pub(crate) struct Layers {
     pub(crate) frozen: Option<Arc<Overlay>>,
     /// How often an overlay was frozen: if it did not grow during a read, the read saw one state.
     pub(crate) freezes: u64,
+    /// Which keys the store may have, apart from those of `frozen`.
+    pub(crate) filters: KeyFilters,
 }
 
 impl Layers {
@@ -185,10 +237,10 @@ impl Layers {
         self.overlay.rows.get(key).or_else(|| self.frozen.as_ref()?.rows.get(key))
     }
 
-    /// Sets a row. `share` is that of its new value, if the caller has computed it. `buffer` is working memory.
-    pub(crate) fn set(&mut self, write: &Write, share: Option<Share>, buffer: &mut Vec<u8>) {
+    /// Sets a row. `buffer` is working memory.
+    pub(crate) fn set(&mut self, write: &Write, new: Option<NewRow>, buffer: &mut Vec<u8>) {
         let Write { key, before, after } = write;
-        debug_assert!(self.slot(key).is_none_or(|slot| slot.value == *before), "stale `before` of {key:?}");
+        debug_assert!(self.slot(key).is_none_or(|slot| slot.value() == *before), "stale `before` of {key:?}");
         let Self { overlay, frozen, .. } = self;
         let counted = || {
             let hash = before.as_ref().map(|before| match frozen.as_ref().and_then(|frozen| frozen.rows.get(key)) {
@@ -199,7 +251,8 @@ impl Layers {
         };
         let place = overlay.rows.place(*key, counted);
         let slot = overlay.rows.at_mut(place);
-        slot.value.clone_from(after);
+        let (share, encoded) = new.map_or((None, None), |new| (Some(new.share), new.encoded));
+        slot.content = encoded.map_or_else(|| after.clone().map_or(Content::Removed, Content::Typed), Content::Encoded);
         match share {
             Some(share) => overlay.count(place, share),
             None if std::mem::replace(&mut slot.is_stale, true) => {}

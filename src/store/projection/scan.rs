@@ -79,7 +79,7 @@ impl Shared {
         .map_err(|e| self.fail(e))?;
         let mut buffer = Vec::new();
         for (key, slot) in changes.iter() {
-            if let Some(value) = &slot.value {
+            if let Some(value) = &slot.value() {
                 hash = hash.plus(StateHash::of_row(key, value, &mut buffer));
             }
         }
@@ -97,7 +97,7 @@ struct Query {
 
 impl Query {
     fn changes<'a>(&self, overlay: &'a Overlay) -> Changes<'a> {
-        let changes = overlay.rows.range(self.range.clone()).map(|(key, slot)| (*key, slot.value.clone()));
+        let changes = overlay.rows.range(self.range.clone()).map(|(key, slot)| (*key, slot.value()));
         match self.direction {
             Direction::Up => Box::new(changes),
             Direction::Down => Box::new(changes.rev()),
@@ -183,7 +183,7 @@ impl<'a> Cursor<'a> {
                 Source::Pages { rest, page: Vec::new().into_iter(), last: None, end: false }
             }
         };
-        Self { shared, query, source, rows: Rows::from([]), left: 0..0 }
+        Self { shared, query, source, rows: Rows::default(), left: 0..0 }
     }
 
     fn next_row(&mut self) -> Result<Option<(Key, Value)>, ProjectionError> {
@@ -249,7 +249,7 @@ fn page_size(query: &Query, rest: &ByteRange) -> usize {
     wanted.min(limits::STATE_SCAN_PAGE)
 }
 
-fn parse(key: &[u8]) -> Result<(UnitKey, u16), ProjectionError> {
+pub(super) fn parse(key: &[u8]) -> Result<(UnitKey, u16), ProjectionError> {
     UnitKey::parse(key).ok_or_else(|| {
         let key = data_encoding::HEXLOWER.encode(key);
         ProjectionError::Store { op: "decode", cause: format!("{key} is no key of this build") }

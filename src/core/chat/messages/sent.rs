@@ -3,9 +3,11 @@
 //! It has two tiers, each evicted one sender at a time in order of arrival: a short tag of each client ID for many senders, and the
 //! rows themselves for fewer.
 
+use std::collections::VecDeque;
 use std::collections::hash_map::Entry;
-use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
+
+use foldhash::HashMap;
 
 use super::Origin;
 use crate::chat::{Context, Ruled};

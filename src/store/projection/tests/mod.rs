@@ -3,6 +3,7 @@
 mod conformance;
 mod crash;
 mod damage;
+mod filters;
 mod golden;
 mod measure;
 mod model;

@@ -94,6 +94,7 @@ fn run(steps: Vec<Step>) {
             Step::Checkpoint => {
                 for projection in [&sled, &memory] {
                     projection.checkpoint().unwrap();
+                    projection.shared.build_filters().unwrap();
                     assert_eq!(projection.durable_index(), index);
                 }
                 durable = (index, model.clone());
@@ -127,6 +128,44 @@ fn run(steps: Vec<Step>) {
     same_scan(&[&sled, &memory], &model, (Key::FIRST..=Key::LAST, Direction::Down, usize::MAX));
 }
 
+/// Entries that share commits, from shortly before an index at which the state hash is recorded.
+fn run_staged(steps: Vec<Step>) {
+    let dir = tempfile::tempdir().unwrap();
+    let projection = Projection::open_in_memory(&options(dir.path())).unwrap().projection;
+    let (mut staged, mut model) = (Staged::new(projection.clone()), MemoryView::new());
+    let mut hashes = std::collections::BTreeMap::from([(0, model.state_hash())]);
+    let mut index = 1_020;
+    for step in steps {
+        match step {
+            Step::Commit(changes) => {
+                index += 1;
+                for (key, _) in &changes {
+                    assert_eq!(staged.get(key).unwrap(), model.get(key).unwrap());
+                }
+                let writes = writes(&model, &changes, index);
+                model.commit(&writes);
+                hashes.insert(index, model.state_hash());
+                staged.stage(at(index), writes).unwrap();
+            }
+            Step::Checkpoint => drop(projection.checkpoint().unwrap()),
+            Step::Reopen => staged.commit().unwrap(),
+            Step::Scan(first, last, _, limit) => {
+                let scan = |view: &dyn View| view.scan(first..=last, Direction::Up, limit).unwrap();
+                assert_eq!(scan(&staged), scan(&model));
+            }
+        }
+        let (applied, hash) = projection.state_hash();
+        assert_eq!(hash, hashes[&applied.index], "readers see the state of one entry");
+        assert_eq!(projection.state_hash_at(1_024), hashes.get(&1_024).copied());
+    }
+    staged.commit().unwrap();
+    assert_eq!(projection.full_state_hash().unwrap().1, model.state_hash());
+}
+
+fn small_or_large_step() -> impl Strategy<Value = Step> {
+    prop_oneof![10 => step(), 1 => prop::collection::vec((key(), Just(Some(5))), 150).prop_map(Step::Commit)]
+}
+
 /// The writes that lead from one state to another.
 fn difference(from: &MemoryView, to: &MemoryView) -> Vec<Write> {
     let keys: std::collections::BTreeSet<_> = from.iter().chain(to.iter()).map(|row| *row.0).collect();
@@ -139,6 +178,11 @@ proptest! {
     #[test]
     fn both_stores_agree_with_a_plain_map(steps in prop::collection::vec(step(), 1..40)) {
         run(steps);
+    }
+
+    #[test]
+    fn staged_entries_agree_with_a_plain_map(steps in prop::collection::vec(small_or_large_step(), 1..40)) {
+        run_staged(steps);
     }
 }
 
