@@ -142,6 +142,10 @@ pub const WATCHED_PEOPLE_MAX: usize = 500;
 pub const RESUME_PAUSE_MS_EACH: u64 = 5;
 /// The longest that a page waits with them, in milliseconds.
 pub const RESUME_PAUSE_MS_MAX: u64 = 120_000;
+/// Waiting pages from which a resume counts as part of a crowd.
+pub const RESUME_CROWD_PAGES: u64 = 200;
+/// What a crowd waits in addition, in milliseconds, so that all can connect first.
+pub const RESUME_CROWD_MS: u64 = 10_000;
 
 // ---- notifications ----
 
