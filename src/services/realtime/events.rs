@@ -1,6 +1,8 @@
 //! Events as clients get them: the JSON of each, as a whole frame, and their description with one example each.
 
-use bytes::{Buf as _, Bytes, BytesMut};
+use std::cell::Cell;
+
+use bytes::{Buf as _, Bytes};
 use holdfast_base::websocket_frame;
 use holdfast_core::event::{Event, Status, User};
 use holdfast_core::ids::{ChannelId, UserId};
@@ -177,11 +179,25 @@ pub(super) fn encode_event(event: &Event, told: u64) -> Bytes {
 
 /// A complete text frame with a value's JSON.
 pub(super) fn encode(value: &impl Serialize) -> Bytes {
-    let mut payload = Vec::with_capacity(limits::EVENT_BYTES_TYPICAL);
-    write_json(&mut payload, value);
-    let mut bytes = BytesMut::with_capacity(payload.len() + websocket_frame::HEADER_BYTES_MAX);
-    websocket_frame::encode_text(&mut bytes, &payload);
-    bytes.freeze()
+    encode_with(|payload| write_json(payload, value))
+}
+
+/// A complete text frame with the payload that `write` appends.
+pub(super) fn encode_with(write: impl FnOnce(&mut Vec<u8>)) -> Bytes {
+    thread_local! {
+        static SCRATCH: Cell<(Vec<u8>, Vec<u8>)> = Cell::default();
+    }
+    let (mut payload, mut frame) = SCRATCH.take();
+    payload.clear();
+    frame.clear();
+    write(&mut payload);
+    websocket_frame::encode_text(&mut frame, &payload);
+    if frame.len() > limits::EVENT_BYTES_TYPICAL {
+        return frame.into();
+    }
+    let bytes = Bytes::copy_from_slice(&frame);
+    SCRATCH.set((payload, frame));
+    bytes
 }
 
 /// The payloads of the text frames among some whole frames of this server (RFC 6455, 5.2).

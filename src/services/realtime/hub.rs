@@ -7,13 +7,14 @@
 mod publish;
 mod sites;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::task::Waker;
 use std::time::Instant;
 
 use bytes::{Bytes, BytesMut};
+use foldhash::HashMap;
 use holdfast_base::websocket_frame;
 use holdfast_core::chat::{apps, factors};
 use holdfast_core::event::{Audience, ChatRules, Status};

@@ -16,6 +16,7 @@ mod protocol;
 mod read_marks;
 mod replay;
 mod ring;
+mod send_json;
 mod session;
 mod socket;
 mod subscribers;

@@ -9,7 +9,8 @@ use holdfast_store::node::{Answer, ProposeError};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::events::{encode, position_text};
+use super::events::{encode, encode_with, position_text};
+use super::send_json::write_sent;
 use crate::actions::ApiError;
 use crate::actions::mentions::ChosenMention;
 use crate::actions::messages::{client_id, data};
@@ -237,13 +238,13 @@ struct ErrorBody<'a> {
 #[schema(as = SocketSent)]
 pub(super) struct SentBody {
     #[schema(value_type = String)]
-    id: MessageId,
-    seq: u64,
-    created_ms: u64,
+    pub(super) id: MessageId,
+    pub(super) seq: u64,
+    pub(super) created_ms: u64,
     #[serde(serialize_with = "position_text")]
     #[schema(value_type = String)]
-    pos: u64,
-    duplicate: bool,
+    pub(super) pos: u64,
+    pub(super) duplicate: bool,
 }
 
 /// The answer to `hello`.
@@ -306,7 +307,7 @@ pub(super) fn answer(id: &str, result: Result<&Answer, &ProposeError>) -> Bytes 
         Ok(Answer { outcome: Ok(reply), pos }) => match reply {
             Reply::Sent(Sent { id: message, seq, created_ms, duplicate, .. }) => {
                 let (id_, seq, created_ms, duplicate) = (*message, *seq, *created_ms, *duplicate);
-                ok(id, SentBody { id: id_, seq, created_ms, pos: *pos, duplicate })
+                encode_with(|out| write_sent(out, id, &SentBody { id: id_, seq, created_ms, pos: *pos, duplicate }))
             }
             Reply::Message(message) => ok(id, message),
             _ => ok(id, Empty {}),

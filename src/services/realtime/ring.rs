@@ -4,10 +4,10 @@
 //! What nobody heard is kept as it is and becomes a frame when somebody asks for it: on a standby, which has no sessions,
 //! that is almost never.
 
-use std::collections::HashMap;
 use std::collections::VecDeque;
 
 use bytes::Bytes;
+use foldhash::HashMap;
 use holdfast_core::event::{Audience, Event};
 use holdfast_core::event::{Message, Quote};
 use holdfast_core::ids::ChannelId;

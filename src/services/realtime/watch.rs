@@ -1,10 +1,10 @@
 //! Who hears of whose presence, status and account. A selective session hears of the people that it watches, any other of everybody.
 
-use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::task::Waker;
 
 use bytes::Bytes;
+use foldhash::{HashMap, HashSet};
 use holdfast_core::event::User;
 use holdfast_core::ids::UserId;
 
@@ -104,7 +104,7 @@ impl Watchers {
 
     /// Delivers changes of presence, at most one frame to each session.
     pub(super) fn tell_presence(&self, changes: &[Presence]) -> Vec<Waker> {
-        let mut parts: HashMap<u64, (&Session, Vec<Presence>)> = HashMap::new();
+        let mut parts: HashMap<u64, (&Session, Vec<Presence>)> = HashMap::default();
         for change in changes {
             for session in self.of(change.0) {
                 parts.entry(session.number).or_insert_with(|| (session, Vec::new())).1.push(*change);

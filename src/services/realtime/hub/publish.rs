@@ -16,9 +16,10 @@ use holdfast_store::node::{EventSink, Published};
 use super::{Hub, State};
 use crate::limits;
 use crate::realtime::changes::Change;
-use crate::realtime::events::{DurableEvent, PassingEvent, encode, encode_event, write_json};
+use crate::realtime::events::{PassingEvent, encode, encode_event};
 use crate::realtime::outbox::CloseReason;
 use crate::realtime::ring::{Content, Kept, Ring};
+use crate::realtime::send_json::write_event;
 use crate::realtime::session::Session;
 
 impl State {
@@ -255,7 +256,7 @@ impl Frames {
         for (at, (published, wanted)) in events.iter().zip(wanted).enumerate() {
             if *wanted && published.event.audience() != Audience::Node {
                 payload.clear();
-                write_json(&mut payload, &DurableEvent { event: &published.event, pos: told_pos(events, at) });
+                write_event(&mut payload, &published.event, told_pos(events, at));
                 websocket_frame::encode_text(&mut bytes, &payload);
             }
             offsets.push(bytes.len());
