@@ -103,7 +103,8 @@ pub(super) fn parse(text: &[u8]) -> Result<(Box<str>, Op), Malformed> {
     let malformed = |why: String| Malformed { id: None, error: ApiError::invalid_body(why) };
     // Given bytes, the parser would check each string again, and more slowly.
     let text = simdutf8::basic::from_utf8(text).map_err(|e| malformed(e.to_string()))?;
-    let raw: Raw<'_> = serde_json::from_str(text).map_err(|e| malformed(e.to_string()))?;
+    let raw: Raw<'_> = serde_json::from_str(text)
+        .map_err(|e| unreadable_value(text, &e).unwrap_or_else(|| malformed(e.to_string())))?;
     if raw.id.is_empty() || raw.id.len() > ID_BYTES_MAX {
         return Err(malformed(format!("id must have 1 to {ID_BYTES_MAX} bytes")));
     }
@@ -112,6 +113,18 @@ pub(super) fn parse(text: &[u8]) -> Result<(Box<str>, Op), Malformed> {
         Ok(op) => Ok((id, op)),
         Err(error) => Err(Malformed { id: Some(id.into()), error }),
     }
+}
+
+/// The error for valid JSON with a value that the parser cannot represent, such as a text that was cut within an emoji. It has the
+/// request's ID: otherwise the client could not tell which of its sends to drop, and would repeat it on every connection.
+fn unreadable_value(text: &str, error: &serde_json::Error) -> Option<Malformed> {
+    #[derive(Deserialize)]
+    struct OnlyId {
+        id: String,
+    }
+    let OnlyId { id } = error.is_syntax().then(|| serde_json::from_str(text).ok())??;
+    let detail = format!("a string has an unpaired surrogate, or a value is out of range: {error}");
+    (1..=ID_BYTES_MAX).contains(&id.len()).then(|| Malformed { id: Some(id), error: ApiError::invalid_body(detail) })
 }
 
 impl Raw<'_> {
@@ -336,6 +349,10 @@ mod tests {
             (r#"{"id":"7","op":"ping","seq":3}"#, Some("7"), "op `ping` has no field `seq`"),
             (r#"{"id":"7","op":"fly"}"#, Some("7"), "unknown op `fly`"),
             (r#"{"id":"7","op":"ping","extra":1}"#, None, "unknown field `extra`"),
+            (r#"{"body":"\ud83d","id":"7","op":"send"}"#, Some("7"), "unpaired surrogate"),
+            (r#"{"id":"7","op":"edit","body":"\udc4d!"}"#, Some("7"), "unpaired surrogate"),
+            (r#"{"id":"7","op":"send","data":{"n":1e999}}"#, Some("7"), "number out of range"),
+            (r#"{"id":"7","op":ping}"#, None, "expected value"),
             (r#"{"id":"","op":"ping"}"#, None, "id must have"),
             (r#"{"op":"ping"}"#, None, "missing field `id`"),
             ("[]", None, "invalid"),
