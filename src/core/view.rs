@@ -104,7 +104,9 @@ pub struct Changes<'a> {
 const INDEXED_WRITES_MIN: usize = 64;
 
 /// Sorts as the key does, and compares faster.
-fn order(key: &Key) -> (u8, u128) {
+#[must_use]
+#[inline]
+pub fn order(key: &Key) -> (u8, u128) {
     (key.kind(), key.rank())
 }
 

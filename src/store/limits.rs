@@ -67,6 +67,8 @@ pub const STATE_VALUE_BYTES_MAX: usize = 4_000;
 /// Rows of one block of messages or sends: a page of 50 touches two or three blocks, a block of chat text compresses
 /// well and rewriting the open one stays cheap.
 pub const STATE_BLOCK_ROWS: u16 = 32;
+/// How often a cached block of messages is read in full before it is kept decoded. The search index and a few sites stay below it.
+pub const STATE_BLOCK_ENCODED_READS: usize = 4;
 /// The compression level of blocks: the first level whose size gain over level 1 (3 %) pays for its time. Level 3 would save
 /// another 1 % for half as much time again, on both nodes of a pair.
 pub const STATE_BLOCK_ZSTD_LEVEL: i32 = 2;

@@ -1,4 +1,4 @@
-//! A bounded cache of decoded units between the overlays and the store. It must never hold a unit that differs from the
+//! A bounded cache of units between the overlays and the store. It must never hold a unit that differs from the
 //! store once the frozen overlay that hides the difference is gone.
 //!
 //! **Invariant:** what a reader loaded from the store enters the cache only if, since before it read, no checkpoint
@@ -14,6 +14,7 @@ use foldhash::quality::RandomState;
 use holdfast_core::rows::Value;
 use parking_lot::{Mutex, RwLock};
 
+use super::loaded::Loaded;
 use super::unit::{Rows, UnitKey};
 
 const SHARDS: usize = 16;
@@ -38,16 +39,16 @@ struct Turn {
 
 #[derive(Default)]
 struct Shard {
-    young: HashMap<UnitKey, Rows>,
-    old: HashMap<UnitKey, Rows>,
+    young: HashMap<UnitKey, Loaded>,
+    old: HashMap<UnitKey, Loaded>,
     young_bytes: usize,
 }
 
 /// What fell out of a shard, to be dropped outside its lock.
-type Fallen = Option<HashMap<UnitKey, Rows>>;
+type Fallen = Option<HashMap<UnitKey, Loaded>>;
 
 impl Shard {
-    fn get(&mut self, unit: UnitKey, half_bytes: usize) -> (Option<Rows>, Fallen) {
+    fn get(&mut self, unit: UnitKey, half_bytes: usize) -> (Option<Loaded>, Fallen) {
         if let Some(rows) = self.young.get(&unit) {
             return (Some(rows.clone()), None);
         }
@@ -58,7 +59,7 @@ impl Shard {
     }
 
     /// Returns the generation that fell out, to be dropped outside the lock.
-    fn put(&mut self, unit: UnitKey, rows: Rows, half_bytes: usize) -> Fallen {
+    fn put(&mut self, unit: UnitKey, rows: Loaded, half_bytes: usize) -> Fallen {
         self.young_bytes += cost(&rows);
         self.old.remove(&unit);
         self.young.insert(unit, rows);
@@ -69,14 +70,18 @@ impl Shard {
         Some(std::mem::replace(&mut self.old, std::mem::take(&mut self.young)))
     }
 
-    fn remove(&mut self, unit: UnitKey) -> Option<Rows> {
+    fn remove(&mut self, unit: UnitKey) -> Option<Loaded> {
         // The removed bytes stay counted until the generation turns: an overestimate, so the bound holds.
         self.young.remove(&unit).or_else(|| self.old.remove(&unit))
     }
 }
 
 /// An estimate of the memory a unit takes.
-fn cost(rows: &Rows) -> usize {
+fn cost(rows: &Loaded) -> usize {
+    let rows = match rows {
+        Loaded::Decoded(rows) => rows,
+        Loaded::Encoded(block) => return 100 + block.bytes(),
+    };
     let row = |value: &Value| match value {
         Value::Message(message) => 200 + message.body.len(),
         Value::Audit(audit) => 300 + audit.before.len() + audit.after.len(),
@@ -107,7 +112,7 @@ impl UnitCache {
     }
 
     /// The unit's rows, when they are known: empty rows mean that the store has none.
-    pub(crate) fn get(&self, unit: UnitKey) -> Option<Rows> {
+    pub(crate) fn get(&self, unit: UnitKey) -> Option<Loaded> {
         let (rows, fallen) = self.shard(unit).lock().get(unit, self.shard_bytes / 2);
         drop(fallen);
         rows
@@ -119,7 +124,7 @@ impl UnitCache {
     }
 
     /// Keeps what was loaded, unless a checkpoint made it doubtful.
-    pub(crate) fn offer(&self, unit: UnitKey, rows: &Rows, ticket: Ticket) {
+    pub(crate) fn offer(&self, unit: UnitKey, rows: &Loaded, ticket: Ticket) {
         let turn = self.turn.read();
         if turn.number != ticket.0 || turn.touched.as_ref().is_some_and(|touched| touched.contains(&unit)) {
             return;
@@ -129,14 +134,17 @@ impl UnitCache {
         drop(fallen);
     }
 
-    /// The first turn: the store is about to change these units. Returns the rows of those that were cached.
+    /// The first turn: the store is about to change these units. Returns the rows of those that were cached decoded.
     pub(crate) fn begin(&self, touched: Arc<HashSet<UnitKey>>) -> Vec<(UnitKey, Rows)> {
         {
             let mut turn = self.turn.write();
             turn.number += 1;
             turn.touched = Some(touched.clone());
         }
-        let take = |unit: &UnitKey| self.shard(*unit).lock().remove(*unit).map(|rows| (*unit, rows));
+        let take = |unit: &UnitKey| match self.shard(*unit).lock().remove(*unit)? {
+            Loaded::Decoded(rows) => Some((*unit, rows)),
+            Loaded::Encoded(_) => None,
+        };
         touched.iter().filter_map(take).collect()
     }
 
@@ -144,7 +152,7 @@ impl UnitCache {
     pub(crate) fn finish(&self, fresh: Vec<(UnitKey, Rows)>) {
         let mut fallen = Vec::new();
         for (unit, rows) in fresh {
-            fallen.extend(self.shard(unit).lock().put(unit, rows, self.shard_bytes / 2));
+            fallen.extend(self.shard(unit).lock().put(unit, Loaded::Decoded(rows), self.shard_bytes / 2));
         }
         let mut turn = self.turn.write();
         turn.number += 1;

@@ -17,10 +17,11 @@ use super::cache::UnitCache;
 use super::checkpoint::{CheckpointReport, Gate};
 use super::error::ProjectionError;
 use super::filter::Demand;
+use super::loaded::Loaded;
 use super::open::FatalHook;
 use super::overlay::{Layers, NewRow};
 use super::store::Store;
-use super::unit::{self, Rows, UnitKey};
+use super::unit::{self, UnitKey};
 use crate::limits;
 
 /// A position in the log: all entries up to it are in the state.
@@ -124,14 +125,18 @@ impl Shared {
     }
 
     /// A unit's rows from the cache or the store.
-    pub(crate) fn unit(&self, key: UnitKey) -> Result<Rows, ProjectionError> {
-        if let Some(rows) = self.cache.get(key) {
-            return Ok(rows);
-        }
+    pub(crate) fn unit(&self, key: UnitKey) -> Result<Loaded, ProjectionError> {
+        let is_hot = match self.cache.get(key) {
+            Some(Loaded::Encoded(block)) if block.is_hot() => true,
+            Some(rows) => return Ok(rows),
+            None => false,
+        };
+        // A hot block is read again, because the cached one is older than this ticket.
         let ticket = self.cache.ticket();
         let rows = match read_unit(&*self.store, key)? {
-            None => Rows::default(),
-            Some((content, _)) => unit::decode_rows(key, &content)?,
+            None => Loaded::default(),
+            Some((content, _)) if is_hot => Loaded::Decoded(unit::decode_rows(key, &content)?),
+            Some((content, _)) => Loaded::new(key, content)?,
         };
         self.cache.offer(key, &rows, ticket);
         Ok(rows)
@@ -313,11 +318,10 @@ impl View for Projection {
         }
         drop(layers);
         let rows = self.shared.unit(UnitKey::of(key)).map_err(|e| self.shared.fail(e))?;
-        if rows.is_empty() {
+        if rows.is_absent() {
             self.shared.filter_demand[key.line()].note_miss();
         }
-        let found = rows.binary_search_by_key(key, |row| row.0);
-        Ok(found.ok().and_then(|place| rows.get(place)).map(|row| row.1.clone()))
+        Ok(rows.get(key).map_err(|e| self.shared.fail(e))?)
     }
 
     fn scan(

@@ -7,6 +7,7 @@ mod checkpoint;
 mod error;
 mod filter;
 mod handle;
+mod loaded;
 pub mod memory_view;
 mod meta;
 mod open;

@@ -21,6 +21,8 @@ const STALE_ROWS_MAX: usize = 1_024;
 const CHUNK_ROWS: usize = 512;
 /// The size of the allocations that encoded rows share.
 const ARENA_BYTES: usize = 64 << 10;
+/// The largest row that is kept encoded. Readers decode it while commits wait.
+const ENCODED_BYTES_MAX: usize = 1_024;
 
 /// What a row adds to the state hash and to the overlay's memory.
 #[derive(Clone, Copy, Debug, Default)]
@@ -56,7 +58,8 @@ impl NewRow {
     /// `None` if the write replaces a row. `buffer` is working memory, and `arena` takes the encodings that are kept.
     pub(crate) fn of(Write { key, before, after }: &Write, buffer: &mut Vec<u8>, arena: &mut BytesMut) -> Option<Self> {
         let share = before.is_none().then(|| Share::of(key, after.as_ref(), buffer))?;
-        let encoded = matches!(after, Some(Value::Message(_) | Value::JournalRow(_))).then(|| {
+        let is_bulk = matches!(after, Some(Value::Message(_) | Value::JournalRow(_)));
+        let encoded = (is_bulk && buffer.len() <= ENCODED_BYTES_MAX).then(|| {
             let row = StateHash::encoded_row(buffer);
             if arena.capacity() < row.len() {
                 *arena = BytesMut::with_capacity(ARENA_BYTES);

@@ -11,10 +11,11 @@ use holdfast_core::view::{Direction, StateHash};
 
 use super::error::ProjectionError;
 use super::handle::{Applied, Shared};
+use super::loaded::Loaded;
 use super::meta::META_KEY;
 use super::overlay::Overlay;
 use super::store::{ByteRange, Store};
-use super::unit::{self, Rows, UnitKey};
+use super::unit::{self, UnitKey};
 use crate::limits;
 
 /// How often a scan starts again because an overlay was frozen meanwhile, before it holds checkpoints to get through.
@@ -156,7 +157,7 @@ struct Cursor<'a> {
     shared: &'a Shared,
     query: &'a Query,
     source: Source,
-    rows: Rows,
+    rows: Loaded,
     /// What is left of `rows`.
     left: std::ops::Range<usize>,
 }
@@ -183,7 +184,7 @@ impl<'a> Cursor<'a> {
                 Source::Pages { rest, page: Vec::new().into_iter(), last: None, end: false }
             }
         };
-        Self { shared, query, source, rows: Rows::default(), left: 0..0 }
+        Self { shared, query, source, rows: Loaded::default(), left: 0..0 }
     }
 
     fn next_row(&mut self) -> Result<Option<(Key, Value)>, ProjectionError> {
@@ -192,18 +193,16 @@ impl<'a> Cursor<'a> {
                 Direction::Up => self.left.next(),
                 Direction::Down => self.left.next_back(),
             };
-            if let Some(row) = place.and_then(|place| self.rows.get(place)) {
-                return Ok(Some(row.clone()));
+            if let Some(place) = place {
+                return self.rows.row(place).map(Some);
             }
             let Some(rows) = self.next_unit()? else { return Ok(None) };
-            let from = rows.partition_point(|row| row.0 < *self.query.range.start());
-            let to = rows.partition_point(|row| row.0 <= *self.query.range.end());
-            self.left = from..to;
+            self.left = rows.places(&self.query.range);
             self.rows = rows;
         }
     }
 
-    fn next_unit(&mut self) -> Result<Option<Rows>, ProjectionError> {
+    fn next_unit(&mut self) -> Result<Option<Loaded>, ProjectionError> {
         let (rest, page, last, end) = match &mut self.source {
             Source::Listed(units) => return units.next().map(|unit| self.shared.unit(unit)).transpose(),
             Source::Pages { rest, page, last, end } => (rest, page, last, end),
@@ -229,9 +228,12 @@ impl<'a> Cursor<'a> {
             if last.replace(unit) == Some(unit) {
                 continue; // another part of the unit just read
             }
+            if let Some(row) = unit::plain_row(unit, &value).filter(|_| part == 0) {
+                return Ok(Some(Loaded::Decoded([unit::decode_row(unit, row)?].into())));
+            }
             if part == 0 && !unit.is_block() && unit::part_count(unit, &value)? == 1 {
                 let content = unit::join_parts(unit, &[value])?.unwrap_or_default();
-                return unit::decode_rows(unit, &content).map(Some);
+                return Loaded::new(unit, content).map(Some);
             }
             return self.shared.unit(unit).map(Some);
         }

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use foldhash::HashMap;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::Value;
-use holdfast_core::view::{Direction, View, ViewError, Write};
+use holdfast_core::view::{Direction, View, ViewError, Write, order};
 
 use super::{Applied, Projection, ProjectionError};
 use crate::limits::{STAGED_ENTRY_WRITES_MAX, STAGED_ROWS_MAX, STATE_HASH_EVERY};
@@ -47,7 +47,7 @@ impl Staged {
         }
         let pending = self.pending.get_mut();
         for write in writes {
-            match pending.rows.entry((write.key.kind(), write.key.rank())).or_insert(Known::Read(None)) {
+            match pending.rows.entry(order(&write.key)).or_insert(Known::Read(None)) {
                 Known::Written(place) => {
                     debug_assert_eq!(pending.writes[*place].after, write.before, "stale `before` of {:?}", write.key);
                     pending.writes[*place].after = write.after;
@@ -79,7 +79,7 @@ impl Staged {
 
 impl View for Staged {
     fn get(&self, key: &Key) -> Result<Option<Value>, ViewError> {
-        let (pending, id) = (&mut *self.pending.borrow_mut(), (key.kind(), key.rank()));
+        let (pending, id) = (&mut *self.pending.borrow_mut(), order(key));
         match pending.rows.get(&id) {
             Some(Known::Read(value)) => Ok(value.clone()),
             Some(Known::Written(place)) => Ok(pending.writes[*place].after.clone()),

@@ -173,6 +173,9 @@ pub(crate) fn raw_rows(unit: UnitKey, content: &[u8]) -> Result<Vec<RawRow<'_>>,
         if rows.last().is_some_and(|(last, _)| *last >= slot) {
             return Err(damaged(unit, "rows out of order"));
         }
+        if u16::from(slot) >= STATE_BLOCK_ROWS {
+            return Err(damaged(unit, "a slot that no row can have"));
+        }
         rows.push((slot, row));
         rest = after;
     }
@@ -181,12 +184,18 @@ pub(crate) fn raw_rows(unit: UnitKey, content: &[u8]) -> Result<Vec<RawRow<'_>>,
 
 /// Decodes the rows of a unit.
 pub(crate) fn decode_rows(unit: UnitKey, content: &[u8]) -> Result<Rows, ProjectionError> {
-    let decode = |(slot, bytes): RawRow<'_>| {
-        let key = unit.row_key(slot).ok_or_else(|| damaged(unit, "a slot that no row can have"))?;
-        let value = Value::decode(&key, bytes).map_err(|e| ProjectionError::row(key, &e))?;
-        Ok((key, value))
-    };
-    raw_rows(unit, content)?.into_iter().map(decode).collect()
+    raw_rows(unit, content)?.into_iter().map(|row| decode_row(unit, row)).collect()
+}
+
+/// Decodes one of them.
+pub(crate) fn decode_row(unit: UnitKey, (slot, bytes): RawRow<'_>) -> Result<(Key, Value), ProjectionError> {
+    let key = unit.row_key(slot).ok_or_else(|| damaged(unit, "a slot that no row can have"))?;
+    Ok((key, Value::decode(&key, bytes).map_err(|e| ProjectionError::row(key, &e))?))
+}
+
+/// The row of a unit that is no block, if this first value holds all of it uncompressed.
+pub(crate) fn plain_row(unit: UnitKey, first: &[u8]) -> Option<RawRow<'_>> {
+    first.strip_prefix(&[0]).filter(|_| !unit.is_block()).map(|row| (0, row))
 }
 
 /// Turns units into pairs. Keeps its compressor: making one costs more than compressing a block.
