@@ -174,7 +174,7 @@ pub(super) fn position_text<S: serde::Serializer>(pos: &u64, serializer: S) -> R
 
 /// Encodes one event.
 pub(super) fn encode_event(event: &Event, told: u64) -> Bytes {
-    encode(&DurableEvent { event, pos: told })
+    encode_with(|payload| super::send_json::write_event(payload, event, told))
 }
 
 /// A complete text frame with a value's JSON.

@@ -105,7 +105,7 @@ pub(super) fn parse(text: &[u8]) -> Result<(Box<str>, Op), Malformed> {
     let text = simdutf8::basic::from_utf8(text).map_err(|e| malformed(e.to_string()))?;
     let raw: Raw<'_> = serde_json::from_str(text)
         .map_err(|e| unreadable_value(text, &e).unwrap_or_else(|| malformed(e.to_string())))?;
-    if raw.id.is_empty() || raw.id.len() > ID_BYTES_MAX {
+    if !is_valid_id(&raw.id) {
         return Err(malformed(format!("id must have 1 to {ID_BYTES_MAX} bytes")));
     }
     let id: Box<str> = raw.id.as_ref().into();
@@ -115,16 +115,27 @@ pub(super) fn parse(text: &[u8]) -> Result<(Box<str>, Op), Malformed> {
     }
 }
 
-/// The error for valid JSON with a value that the parser cannot represent, such as a text that was cut within an emoji. It has the
+const fn is_valid_id(id: &str) -> bool {
+    !id.is_empty() && id.len() <= ID_BYTES_MAX
+}
+
+/// The error for valid JSON with a value of the wrong type, or a text that was cut within an emoji. It has the
 /// request's ID: otherwise the client could not tell which of its sends to drop, and would repeat it on every connection.
 fn unreadable_value(text: &str, error: &serde_json::Error) -> Option<Malformed> {
     #[derive(Deserialize)]
     struct OnlyId {
         id: String,
     }
-    let OnlyId { id } = error.is_syntax().then(|| serde_json::from_str(text).ok())??;
-    let detail = format!("a string has an unpaired surrogate, or a value is out of range: {error}");
-    (1..=ID_BYTES_MAX).contains(&id.len()).then(|| Malformed { id: Some(id), error: ApiError::invalid_body(detail) })
+    let OnlyId { id } = serde_json::from_str(text).ok().filter(|_| text.trim_start().starts_with('{'))?;
+    let detail = match error.to_string() {
+        cause if error.is_syntax() => {
+            format!("a string has an unpaired surrogate, or a value is out of range: {cause}")
+        }
+        // Documented to close the connection.
+        cause if cause.starts_with("unknown field") => return None,
+        cause => cause,
+    };
+    is_valid_id(&id).then(|| Malformed { id: Some(id), error: ApiError::invalid_body(detail) })
 }
 
 impl Raw<'_> {
@@ -352,6 +363,11 @@ mod tests {
             (r#"{"body":"\ud83d","id":"7","op":"send"}"#, Some("7"), "unpaired surrogate"),
             (r#"{"id":"7","op":"edit","body":"\udc4d!"}"#, Some("7"), "unpaired surrogate"),
             (r#"{"id":"7","op":"send","data":{"n":1e999}}"#, Some("7"), "number out of range"),
+            (r#"{"id":"7","op":"read","channel_id":12,"seq":3}"#, Some("7"), "invalid type: integer `12`"),
+            (r#"{"id":"7","op":"read","channel_id":"12","seq":-1}"#, Some("7"), "invalid value"),
+            (r#"{"id":"7"}"#, Some("7"), "missing field `op`"),
+            (r#"{"id":7,"op":"ping"}"#, None, "invalid type"),
+            (r#"["7"]"#, None, "invalid length"),
             (r#"{"id":"7","op":ping}"#, None, "expected value"),
             (r#"{"id":"","op":"ping"}"#, None, "id must have"),
             (r#"{"op":"ping"}"#, None, "missing field `id`"),
