@@ -146,6 +146,14 @@ pub const RESUME_PAUSE_MS_MAX: u64 = 120_000;
 pub const RESUME_CROWD_PAGES: u64 = 200;
 /// What a crowd waits in addition, in milliseconds, so that all can connect first.
 pub const RESUME_CROWD_MS: u64 = 10_000;
+/// Changes of presence in one second from which selective sessions get them in batches.
+pub const PRESENCE_CROWD_CHANGES: usize = 100;
+/// The most seconds that such a batch covers.
+pub const PRESENCE_CROWD_TICKS: u32 = 10;
+/// The most delivery shards. There is one per core.
+pub const HUB_SHARDS_MAX: usize = 16;
+/// Sessions of a channel from which its shards deliver in parallel. For fewer, waking the threads costs more than it saves.
+pub const HUB_PARALLEL_SESSIONS_MIN: usize = 8_000;
 
 // ---- notifications ----
 

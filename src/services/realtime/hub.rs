@@ -215,7 +215,7 @@ impl Hub {
     pub fn tick_counts(&self) {
         let (mut state, mut wakes) = (self.state.lock(), Vec::new());
         for (channel, frame) in state.counts.take() {
-            wakes.extend(state.selective(channel, true).filter_map(|session| session.outbox.push(frame.clone())));
+            state.deliver_in(channel, |session| session.selective, &frame, &mut wakes);
         }
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
@@ -251,8 +251,8 @@ impl Hub {
         if *count > limits::TYPING_PER_SECOND_MAX {
             return false;
         }
-        let others = state.subscribers(channel).filter(|session| session.user != user);
-        let wakes: Vec<Waker> = others.filter_map(|session| session.outbox.push(bytes.clone())).collect();
+        let mut wakes = Vec::new();
+        state.deliver_in(channel, |session| session.user != user, &bytes, &mut wakes);
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
         true
@@ -382,9 +382,6 @@ impl Hub {
         let before = std::mem::take(&mut state.presence_before);
         let changed = before.into_iter().filter(|(user, was_online)| *was_online != state.is_online(*user));
         let changes: Vec<(UserId, bool)> = changed.map(|(user, was_online)| (user, !was_online)).collect();
-        if changes.is_empty() {
-            return;
-        }
         let wakes = state.watchers.tell_presence(&changes);
         drop(state);
         wakes.into_iter().for_each(Waker::wake);
@@ -508,6 +505,17 @@ impl State {
 
     fn selective(&self, channel: ChannelId, wanted: bool) -> impl Iterator<Item = &Arc<Session>> {
         self.channels.get(&channel).into_iter().flat_map(move |sessions| sessions.selective(wanted))
+    }
+
+    /// Queues a frame for some sessions of a channel, and returns how many those are.
+    fn deliver_in(
+        &self,
+        channel: ChannelId,
+        wanted: impl Fn(&Session) -> bool + Sync,
+        frame: &Bytes,
+        wakes: &mut Vec<Waker>,
+    ) -> usize {
+        self.channels.get(&channel).map_or(0, |sessions| sessions.deliver(wanted, frame, wakes))
     }
 
     fn unsubscribe(&mut self, channel: ChannelId, session: &Session) {

@@ -128,6 +128,14 @@ impl Session {
         }
     }
 
+    #[cfg(test)]
+    pub(super) fn for_test(selective: bool) -> Self {
+        let address = [127, 0, 0, 1].into();
+        let arrival = Arrival { token: None, address, notified: false, selective, site: None, foreign_origin: None };
+        let identity = Identity { user: Arc::default(), session: Arc::default(), needs_factor: false };
+        Self::new(&identity, &arrival, (Shares::default().of(Party::User(0)), None))
+    }
+
     /// Whether the user is a guest.
     pub(super) fn is_guest(&self) -> bool {
         self.guest.load(Ordering::Relaxed)

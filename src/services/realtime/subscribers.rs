@@ -2,10 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::task::Waker;
 use std::time::Instant;
 
+use bytes::Bytes;
+
 use super::session::Session;
-use crate::limits::WS_PING_SECONDS;
+use super::shards::{self, Shard};
+use crate::limits::{HUB_PARALLEL_SESSIONS_MIN, WS_PING_SECONDS};
 
 /// The sessions of a set that are kept in a vector.
 const FEW: usize = 32;
@@ -14,8 +18,8 @@ const FEW: usize = 32;
 #[derive(Default)]
 pub(super) struct Subscribers {
     few: Vec<Arc<Session>>,
-    /// The others, by whether they are selective, and by number.
-    more: BTreeMap<(bool, u64), Arc<Session>>,
+    /// The others, by whether they are selective, by shard, and by number.
+    more: BTreeMap<(bool, Shard, u64), Arc<Session>>,
 }
 
 impl Subscribers {
@@ -24,12 +28,12 @@ impl Subscribers {
         if self.few.len() < FEW {
             self.few.push(session.clone());
         } else {
-            self.more.insert((session.selective, session.number), session.clone());
+            self.more.insert(key(session), session.clone());
         }
     }
 
     pub(super) fn remove(&mut self, session: &Session) {
-        if self.more.remove(&(session.selective, session.number)).is_none() {
+        if self.more.remove(&key(session)).is_none() {
             self.few.retain(|other| other.number != session.number);
         }
     }
@@ -48,9 +52,48 @@ impl Subscribers {
 
     /// The sessions that are selective, or those that are not, without a scan of the others.
     pub(super) fn selective(&self, wanted: bool) -> impl Iterator<Item = &Arc<Session>> {
-        let more = self.more.range((wanted, 0)..=(wanted, u64::MAX)).map(|(_, session)| session);
+        let more = self.more.range((wanted, 0, 0)..=(wanted, Shard::MAX, u64::MAX)).map(|(_, session)| session);
         self.few.iter().filter(move |session| session.selective == wanted).chain(more)
     }
+
+    /// Queues a frame for the sessions that are `wanted`, and returns how many those are.
+    pub(super) fn deliver(
+        &self,
+        wanted: impl Fn(&Session) -> bool + Sync,
+        frame: &Bytes,
+        wakes: &mut Vec<Waker>,
+    ) -> usize {
+        if self.len() < HUB_PARALLEL_SESSIONS_MIN {
+            return push_to(self.iter().filter(|session| wanted(session)), frame, wakes);
+        }
+        let delivered = shards::map(|shard| {
+            // With one copy of the frame, the cores would contend for its reference count.
+            let (frame, mut wakes) = (Bytes::copy_from_slice(frame), Vec::new());
+            (push_to(self.of_shard(shard).filter(|session| wanted(session)), &frame, &mut wakes), wakes)
+        });
+        let count = delivered.iter().map(|(count, _)| count).sum();
+        wakes.extend(delivered.into_iter().flat_map(|(_, wakes)| wakes));
+        count
+    }
+
+    fn of_shard(&self, shard: Shard) -> impl Iterator<Item = &Arc<Session>> {
+        let more = [false, true].map(|selective| self.more.range((selective, shard, 0)..=(selective, shard, u64::MAX)));
+        let few = self.few.iter().filter(move |session| shards::of(session.number) == shard);
+        few.chain(more.into_iter().flatten().map(|(_, session)| session))
+    }
+}
+
+fn key(session: &Session) -> (bool, Shard, u64) {
+    (session.selective, shards::of(session.number), session.number)
+}
+
+/// Queues a frame for sessions, and returns how many they are.
+pub(super) fn push_to<'a>(
+    sessions: impl Iterator<Item = &'a Arc<Session>>,
+    frame: &Bytes,
+    wakes: &mut Vec<Waker>,
+) -> usize {
+    sessions.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
 }
 
 /// All sessions, spread evenly over the seconds of the ping interval.
@@ -98,9 +141,34 @@ impl WheelClock {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::VecDeque;
     use std::time::Duration;
 
     use super::*;
+
+    #[test]
+    fn each_wanted_session_gets_each_frame_once_and_in_order_with_or_without_shards() {
+        let frames = [Bytes::from("all"), Bytes::from("selective"), Bytes::from("all again")];
+        for count in [9, 99, 3 * HUB_PARALLEL_SESSIONS_MIN] {
+            let sessions: Vec<_> = (0..count + 3).map(|at| Arc::new(Session::for_test(at % 3 == 0))).collect();
+            let (mut set, mut wakes) = (Subscribers::default(), Vec::new());
+            for session in &sessions {
+                set.insert(session);
+                session.outbox.take(&mut VecDeque::new(), Waker::noop());
+            }
+            sessions[count..].iter().for_each(|session| set.remove(session));
+            assert_eq!(set.deliver(|_| true, &frames[0], &mut wakes), count);
+            assert_eq!(set.deliver(|session| session.selective, &frames[1], &mut wakes), count / 3);
+            assert_eq!(set.deliver(|_| true, &frames[2], &mut wakes), count);
+            assert_eq!((wakes.len(), set.selective(true).count()), (count, count / 3));
+            for (at, session) in sessions.iter().enumerate() {
+                let mut queued = VecDeque::new();
+                session.outbox.take(&mut queued, Waker::noop());
+                let expected = frames.iter().step_by(if session.selective { 1 } else { 2 }).filter(|_| at < count);
+                assert!(queued.iter().eq(expected), "session {at} of {count}: {queued:?}");
+            }
+        }
+    }
 
     #[test]
     fn one_slot_is_due_each_second_and_none_is_skipped_after_a_stall() {

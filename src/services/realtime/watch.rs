@@ -9,12 +9,10 @@ use holdfast_core::event::User;
 use holdfast_core::ids::UserId;
 
 use super::events::{PassingEvent, encode};
+use super::presence_batch::{Presence, PresenceBatch};
 use super::session::Session;
-use super::subscribers::Subscribers;
+use super::subscribers::{Subscribers, push_to};
 use crate::limits::WATCHED_PEOPLE_MAX;
-
-/// A person, and whether they are online now.
-type Presence = (UserId, bool);
 
 /// The sessions that hear of each person. Guests hear of nobody; their role can change, so it is checked on delivery.
 #[derive(Default)]
@@ -27,6 +25,7 @@ pub(super) struct Watchers {
     status_changes: HashMap<UserId, u64>,
     /// The accounts that have changed since the start. A page may have an older copy when it begins to watch one.
     changed_accounts: HashMap<UserId, Box<User>>,
+    presence: PresenceBatch,
 }
 
 impl Watchers {
@@ -103,15 +102,16 @@ impl Watchers {
     }
 
     /// Delivers changes of presence, at most one frame to each session.
-    pub(super) fn tell_presence(&self, changes: &[Presence]) -> Vec<Waker> {
+    pub(super) fn tell_presence(&mut self, changes: &[Presence]) -> Vec<Waker> {
+        let due = self.presence.tick(changes);
         let mut parts: HashMap<u64, (&Session, Vec<Presence>)> = HashMap::default();
-        for change in changes {
+        for change in due {
             for session in self.of(change.0) {
-                parts.entry(session.number).or_insert_with(|| (session, Vec::new())).1.push(*change);
+                parts.entry(session.number).or_insert_with(|| (session, Vec::new())).1.push(change);
             }
         }
-        let whole = presence_frame(changes);
-        let frames = self.of_everybody.iter().map(|session| (&**session, whole.clone()));
+        let whole = (!changes.is_empty()).then(|| presence_frame(changes));
+        let frames = self.of_everybody.iter().map_while(|session| Some((&**session, whole.clone()?)));
         let frames = frames.chain(parts.into_values().map(|(session, part)| (session, presence_frame(&part))));
         frames
             .filter(|(session, _)| !session.is_guest())
@@ -121,8 +121,7 @@ impl Watchers {
 }
 
 fn tell<'a>(sessions: impl Iterator<Item = &'a Arc<Session>>, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
-    let sessions = sessions.filter(|session| !session.is_guest());
-    sessions.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
+    push_to(sessions.filter(|session| !session.is_guest()), frame, wakes)
 }
 
 fn presence_frame(changes: &[Presence]) -> Bytes {

@@ -1,7 +1,6 @@
 //! The apply thread's side of the hub: encodes durable events, queues them for their sessions and keeps them in the ring.
 
 use std::ops::Range;
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::task::Waker;
 
@@ -20,7 +19,7 @@ use crate::realtime::events::{PassingEvent, encode, encode_event};
 use crate::realtime::outbox::CloseReason;
 use crate::realtime::ring::{Content, Kept, Ring};
 use crate::realtime::send_json::write_event;
-use crate::realtime::session::Session;
+use crate::realtime::subscribers::push_to;
 
 impl State {
     /// Notes whom `@online` means in a message that was written at `at_ms`.
@@ -45,27 +44,20 @@ impl State {
             }
             _ => {}
         }
-        let mut count = 0;
-        let mut push = |session: &Arc<Session>| {
-            count += 1;
-            wakes.extend(session.outbox.push(frame.clone()));
-        };
         let is_large =
             |channel| self.channels.get(&channel).is_some_and(|it| it.len() > limits::COUNTS_LIVE_SESSIONS_MAX);
         if let Some((channel, actor)) = self.counts.hold(event, is_large) {
             let own = actor.and_then(|actor| self.users.get(&actor)).into_iter().flatten();
             let own = own.filter(|session| session.selective);
-            self.selective(channel, false).chain(own).for_each(push);
-            return count;
+            return push_to(self.selective(channel, false).chain(own), frame, wakes);
         }
         match event.audience() {
-            Audience::Channel(channel) => self.subscribers(channel).for_each(&mut push),
-            Audience::User(user) => self.users.get(&user).into_iter().flatten().for_each(&mut push),
-            Audience::Everyone => self.users.values().flatten().filter(|s| !s.is_guest()).for_each(&mut push),
-            Audience::Admins => self.users.values().flatten().filter(|s| s.is_admin()).for_each(&mut push),
-            Audience::Node => {}
+            Audience::Channel(channel) => self.deliver_in(channel, |_| true, frame, wakes),
+            Audience::User(user) => push_to(self.users.get(&user).into_iter().flatten(), frame, wakes),
+            Audience::Everyone => push_to(self.users.values().flatten().filter(|s| !s.is_guest()), frame, wakes),
+            Audience::Admins => push_to(self.users.values().flatten().filter(|s| s.is_admin()), frame, wakes),
+            Audience::Node => 0,
         }
-        count
     }
 
     /// Keeps an event for whoever is away. Whoever is removed from a channel is no longer in its audience when it comes
@@ -115,7 +107,7 @@ impl State {
     fn deliver_to_guest(&self, event: &Event, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
         let Event::UserUpdated { user } = event else { return 0 };
         let own = self.users.get(&user.id).into_iter().flatten().filter(|session| session.is_guest());
-        own.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
+        push_to(own, frame, wakes)
     }
 
     /// Keeps the subscriptions in step with the memberships, and ends the sockets of ended sessions.
