@@ -489,7 +489,7 @@ impl Group {
             if status.role == Role::Active && !status.switchover {
                 return refuse(
                     "pair_switchover_failed",
-                    "the standby did not take over in time; this node goes on as active",
+                    "the standby did not take over in time; this node is still the active one",
                 );
             }
             tokio::time::sleep(Duration::from_millis(limits::SWITCHOVER_LOOK_MS)).await;
