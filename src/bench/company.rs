@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::comparison::{Bound, Outcome, ratio};
+use super::comparison::{Bound, Outcome, median, median_of, ratio};
 
 /// From this size on, a tenth of the people fill a page's first list of people.
 const TELLING_PEOPLE_MIN: u64 = 2_000;
@@ -71,6 +71,29 @@ pub struct Day {
 }
 
 impl Day {
+    /// The median of each figure, and the sum of the refetches.
+    pub(crate) fn median(days: &[Self]) -> Self {
+        let Some(first) = days.first() else { return Self::default() };
+        let cost = |&Cost { period, .. }: &Cost| {
+            let of = |figure: fn(&Cost) -> f64| median(days.iter().filter_map(|day| day.cost(period)).map(figure));
+            Cost {
+                period,
+                seconds: of(|cost| cost.seconds),
+                cpu_ms: of(|cost| cost.cpu_ms),
+                bytes: of(|cost| cost.bytes),
+                frames: of(|cost| cost.frames),
+                rss_mb: of(|cost| cost.rss_mb),
+            }
+        };
+        Self {
+            people: first.people,
+            costs: first.costs.iter().map(cost).collect(),
+            send_p99_ms: median_of(days, |day| day.send_p99_ms),
+            back_seconds: median(days.iter().map(|day| day.back_seconds)),
+            refetches: days.iter().map(|day| day.refetches).sum(),
+        }
+    }
+
     /// What a period cost.
     #[must_use]
     pub fn cost(&self, period: Period) -> Option<&Cost> {
@@ -141,7 +164,9 @@ mod tests {
             let cost = Cost { period: Period::Start, seconds: 1.0, cpu_ms, bytes, frames: 0.0, rss_mb: 50.0 };
             Day { costs: vec![cost], back_seconds: 4.0, ..Day::default() }
         };
-        let outcomes = Company::new(day(2.0, 1_000.0), day(3.0, 6_000.0)).outcomes;
+        let outcomes =
+            Company::new(day(2.0, 1_000.0), Day::median(&[day(9.0, 6_000.0), day(3.0, 7_000.0), day(1.0, 900.0)]))
+                .outcomes;
         let expected = [
             ("start: CPU per person", 1.5, Some(true)),
             ("start: bytes per person", 6.0, Some(false)),

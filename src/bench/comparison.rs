@@ -230,10 +230,16 @@ pub struct Comparison {
     pub notes: Vec<String>,
 }
 
-fn median(values: impl Iterator<Item = f64>) -> f64 {
+pub(crate) fn median(values: impl Iterator<Item = f64>) -> f64 {
     let mut values: Vec<f64> = values.collect();
     values.sort_by(f64::total_cmp);
     quantile(&values, 0.5).unwrap_or_default()
+}
+
+/// The median of the rounds that have a figure.
+pub(crate) fn median_of<T>(rounds: &[T], figure: impl Fn(&T) -> Option<f64>) -> Option<f64> {
+    let mut values = rounds.iter().filter_map(figure).peekable();
+    values.peek().is_some().then(|| median(values))
 }
 
 fn largest(values: &[f64]) -> f64 {

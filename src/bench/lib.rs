@@ -233,7 +233,7 @@ pub struct BenchOptions {
     pub channels: Option<usize>,
     /// People to import (`import`, `directory`), or who are online (`company`).
     pub people: Option<u64>,
-    /// Times that the active or the leader fails (`failover`), or that each case is measured (`send` in a comparison).
+    /// Times that the active or the leader fails (`failover`), or that each case is measured (`company`, `search` and comparisons).
     pub rounds: Option<u64>,
     /// How it fails (`failover`).
     pub fault: Fault,
@@ -384,9 +384,10 @@ impl BenchOptions {
     fn check_pair(&self) -> Result<(), BenchError> {
         let wrong = |detail: &str| Err(BenchError::options(detail));
         let failover = self.scenario == Scenario::Failover;
-        if !failover && (self.rounds.is_some() && !self.is_comparison() || self.fault != Fault::Kill) {
+        let has_rounds = self.is_comparison() || matches!(self.scenario, Scenario::Company | Scenario::Search);
+        if !failover && (self.rounds.is_some() && !has_rounds || self.fault != Fault::Kill) {
             return wrong(
-                "--rounds and --fault are for the scenario failover; --rounds also for peers, sites and assistants, and for send with --cluster or --baseline",
+                "--rounds and --fault are for the scenario failover; --rounds also for company, search, peers, sites and assistants, and for send with --cluster or --baseline",
             );
         }
         if self.rounds == Some(0) {

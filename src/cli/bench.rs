@@ -156,7 +156,7 @@ pub struct BenchArgs {
     /// People to import (import, directory), or who are online (company; at least 100) [default: 10000; company: 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=250_000))]
     pub people: Option<u64>,
-    /// Number of times the active node or leader fails (failover), or each case is measured (peers, sites, assistants; send with --cluster or --baseline) [default: 10; peers: 5; sites, assistants and send: 3]
+    /// Number of times the active node or leader fails (failover), or each case is measured (company, search, peers, sites, assistants; send with --cluster or --baseline) [default: 10; peers: 5; sites, assistants and send: 3; company and search: 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
     /// How the active node fails (failover) [default: kill]

@@ -105,6 +105,7 @@ async fn the_search_is_measured_beside_a_server_without_an_index() {
     let options = BenchOptions {
         program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
         messages: Some(200),
+        rounds: Some(2),
         clients: Some(2),
         rate: Some(100),
         seconds: Some(1),

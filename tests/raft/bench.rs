@@ -89,13 +89,13 @@ async fn sends_and_fan_out_are_compared_with_nats_and_mosquitto() {
 
 #[tokio::test]
 async fn a_company_plays_its_day_on_a_server_a_pair_and_a_cluster() {
-    for shape in [&[][..], &["--pair", "yes"], &["--cluster", "3"]] {
+    for (shape, sends) in [(&[][..], 2), (&["--pair", "yes", "--rounds", "2"], 4), (&["--cluster", "3"], 2)] {
         let report = report(&[&["company", "--people", "100", "--seconds", "2"], shape].concat()).await;
         assert_eq!(report["lost"], 0, "{report}");
         let day = &report["company"]["large"];
         let costs = day["costs"].as_array().unwrap().iter().filter(|cost| cost["bytes"].as_f64() > Some(0.0));
         let periods: Vec<_> = costs.map(|cost| &cost["period"]).filter(|period| *period != "silence").collect();
         assert_eq!(periods, ["start", "work", "announcement", "failover"], "{report}");
-        assert!(report["acknowledged"] == 2 && (shape.is_empty() || day["refetches"] == 0), "{report}");
+        assert!(report["acknowledged"] == sends && (shape.is_empty() || day["refetches"] == 0), "{report}");
     }
 }

@@ -10,6 +10,7 @@ use tokio::task::JoinSet;
 use super::send::{Manner, people_in_twos};
 use super::{Filler, Run, restart};
 use crate::client::{Call, Http};
+use crate::comparison::median_of;
 use crate::crew::{Crew, Usage};
 use crate::error::BenchError;
 use crate::finding::sought;
@@ -47,12 +48,32 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
 async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
     let filler = restart::store(run, BENCH_FILL_CONNECTIONS, messages).await?;
     run.report.count(&filler.crew.stats);
+    let (mut chat, mut all, rounds) = (Vec::new(), Vec::new(), run.options.rounds.unwrap_or(1));
+    // Not in turn: a server without an index deletes it.
+    for round in 1..=rounds {
+        chat.push(chat_alone(run, &filler).await?.told(&mut run.progress, &format!("round {round} of {rounds}, chat")));
+    }
+    make_anew(run, &filler.people[0].token).await?;
+    for round in 1..=rounds {
+        all.push(
+            with_searches(run, &filler)
+                .await?
+                .told(&mut run.progress, &format!("round {round} of {rounds}, chat and search")),
+        );
+    }
+    let beyond =
+        |figure: fn(&Cost) -> Option<f64>| Some((median_of(&all, figure)? - median_of(&chat, figure)?).max(0.0));
+    run.report.search.search_cores = beyond(|cost| cost.cores);
+    run.report.search.search_bytes = beyond(|cost| Some(cost.bytes? as f64)).map(|bytes| bytes as u64);
+    run.measure_disk();
+    Ok(())
+}
+
+/// What writers and searchers cost together.
+async fn with_searches(run: &mut Run<'_>, filler: &Filler) -> Result<Cost, BenchError> {
     let tokens: Vec<Token> = filler.people.iter().map(|person| person.token.clone()).collect();
-    let channel = filler.channels[0][0];
-    let chat = chat_alone(run, &filler).await?;
-    make_anew(run, &tokens[0]).await?;
     start_anew(run, &tokens[0], Index::Kept).await?;
-    let mut crew = writers(run, &filler).await?;
+    let mut crew = writers(run, filler).await?;
     let searches = Rc::new(Stats::new(Latency::Answer));
     let mut searchers = JoinSet::new();
     let count = run.options.clients.unwrap_or(BENCH_SEARCH_CLIENTS);
@@ -61,6 +82,8 @@ async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
         let token = tokens[index % tokens.len()].clone();
         searchers.spawn_local(search(http, token, (index, count), searches.clone()));
     }
+    // Not one of the filled channels, which the next round checks again.
+    let channel = run.target.direct(&mut run.target.http().await?, &filler.people[0], &filler.people[0]).await?;
     let mut probe = Probe { http: run.target.http().await?, token: tokens[0].clone(), channel, latest: Duration::ZERO };
     let seconds = run.options.seconds();
     searches.enter(Phase::Load);
@@ -74,8 +97,6 @@ async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
         })
         .await;
     let all = Cost::of(&run.target, &usage, probed?);
-    run.report.search.search_cores = all.cores.zip(chat.cores).map(|(all, chat)| (all - chat).max(0.0));
-    run.report.search.search_bytes = all.bytes.zip(chat.bytes).map(|(all, chat)| all.saturating_sub(chat));
     crew.drain(1, &mut run.progress).await;
     crew.leave().await;
     while searchers.join_next().await.is_some() {}
@@ -84,11 +105,11 @@ async fn measure(run: &mut Run<'_>, messages: u64) -> Result<(), BenchError> {
     run.report.count_messages(&crew.stats);
     run.report.acknowledged = Some(stored + crew.stats.acknowledged.get());
     run.report.search.searching_send_p99_ms = crew.stats.latencies_ms().map(|[_, _, p99, _]| p99);
-    run.report.search.found_after_ms_max = Some(probe.latest.as_secs_f64() * 1_000.0);
+    let longest = run.report.search.found_after_ms_max.get_or_insert(0.0);
+    *longest = longest.max(probe.latest.as_secs_f64() * 1_000.0);
     run.report.count(&searches);
     (run.report.rate_per_s, run.report.rate_of) = (Some(searches.rates_per_s().0), "searches");
-    run.measure_disk();
-    Ok(())
+    Ok(all)
 }
 
 /// What the server takes.
@@ -103,6 +124,13 @@ impl Cost {
     fn of(target: &Target, usage: &Usage, took: Duration) -> Self {
         let cores = usage.server_cpu_seconds.map(|seconds| seconds / took.as_secs_f64());
         Self { cores, bytes: target.pid().and_then(machine::own_bytes) }
+    }
+
+    fn told(self, progress: &mut Progress, name: &str) -> Self {
+        if let Some((cores, bytes)) = self.cores.zip(self.bytes) {
+            progress.tell(&format!("{name}: {cores:.2} cores, {} MB", bytes / 1_000_000));
+        }
+        self
     }
 }
 

@@ -68,34 +68,45 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
     Ok(report)
 }
 
-/// One day on servers of its own.
+/// One day per round on the same servers, and their medians.
 async fn play(options: &BenchOptions, people: usize) -> Result<(Day, BenchReport), BenchError> {
-    let mut run = Run::start(options).await?;
-    let Organisation { employees, general, news } = organisation::create(&mut run, people).await?;
-    let nodes = match run.target.cluster() {
-        Some(cluster) => cluster.in_sync(&mut run.progress).await.map(|_| cluster.count())?,
-        None => 1,
-    };
-    let office = Office::new(run.target.nodes.clone(), general);
-    let pages =
-        employees.into_iter().enumerate().map(|(at, employee)| Page::new(&office, employee, at % nodes, source(at)));
-    let day = Day { people: people as u64, ..Day::default() };
-    let mut stage = Stage { pages: pages.collect(), office: office.clone(), run, day, picker: Picker::new(1), general };
-    let played = stage.play(news).await;
-    let mut tasks = office.tasks.take();
-    tasks.shutdown().await;
-    let Stage { mut run, mut day, .. } = stage;
-    run.report.count(&office.stats);
-    played?;
-    (day.send_p99_ms, day.refetches) = (run.report.p99_ms, office.stats.refetches.get());
-    run.report.acknowledged = Some(office.stats.acknowledged.get());
+    let (mut run, mut days, rounds) = (Run::start(options).await?, Vec::new(), options.rounds.unwrap_or(1));
+    let organisation = organisation::create(&mut run, people).await?;
+    for round in 1..=rounds {
+        let day = play_day(&mut run, &organisation, round).await?;
+        run.progress.tell(&format!("round {round} of {rounds}: {people} people back after {:.1} s", day.back_seconds));
+        days.push(day);
+    }
+    let day = Day::median(&days);
     (run.report.connections, run.report.refetches) = (Some(people as u64), Some(day.refetches));
     Ok((day, run.finish().await))
 }
 
+async fn play_day(run: &mut Run<'_>, organisation: &Organisation, round: u64) -> Result<Day, BenchError> {
+    let &Organisation { ref employees, general, news } = organisation;
+    let (first, nodes) = match &mut run.target.started {
+        Started::Cluster(cluster) => (0, cluster.in_sync(&mut run.progress).await.map(|_| cluster.count())?),
+        Started::Pair(pair) => (pair.whole(&mut run.progress).await?, 1),
+        _ => (0, 1),
+    };
+    let office = Office::new(run.target.nodes.clone(), general);
+    let page = |(at, employee)| Page::new(&office, employee, first + at % nodes, source(at));
+    let pages = employees.iter().cloned().enumerate().map(page).collect();
+    let day = Day { people: employees.len() as u64, ..Day::default() };
+    let mut stage = Stage { pages, office: office.clone(), run, day, picker: Picker::new(round), general };
+    let played = stage.play(news).await;
+    let mut tasks = office.tasks.take();
+    tasks.shutdown().await;
+    let Stage { run, day, .. } = stage;
+    run.report.count(&office.stats);
+    played?;
+    *run.report.acknowledged.get_or_insert(0) += office.stats.acknowledged.get();
+    Ok(Day { send_p99_ms: run.report.p99_ms, refetches: office.stats.refetches.get(), ..day })
+}
+
 /// A day that is being played.
-struct Stage<'a> {
-    run: Run<'a>,
+struct Stage<'r, 'a> {
+    run: &'r mut Run<'a>,
     office: Rc<Office>,
     pages: Vec<Rc<Page>>,
     general: u64,
@@ -120,7 +131,7 @@ impl Mark {
     }
 }
 
-impl Stage<'_> {
+impl Stage<'_, '_> {
     async fn play(&mut self, news: u64) -> Result<(), BenchError> {
         let time = Duration::from_secs(self.run.options.seconds());
         self.settle().await;
@@ -240,14 +251,14 @@ impl Stage<'_> {
         let (mut announcement, path) = (message(), format!("/channels/{news}/messages"));
         announcement["receipt"] = true.into();
         let mut http = self.run.target.http().await?;
-        http.call(Call::post(&format!("/api/v1{path}"), Some(&self.run.target.admin), announcement)).await?;
+        let sent = http.call(Call::post(&format!("/api/v1{path}"), Some(&self.run.target.admin), announcement)).await?;
         let start = Instant::now();
         for (at, page) in self.pages.iter().enumerate().filter(|(at, _)| at % 10 < READERS_OF_TEN) {
             tokio::time::sleep_until((start + time * (at as u32 + 1) / self.pages.len() as u32).into()).await;
             page.request(Method::GET, format!("{path}?limit=60"));
-            page.ask(json!({"op": "read", "channel_id": news.to_string(), "seq": 1}));
+            page.ask(json!({"op": "read", "channel_id": news.to_string(), "seq": sent["seq"]}));
             if at % 10 < CONFIRMERS_OF_TEN {
-                page.request(Method::PUT, format!("{path}/1/receipt"));
+                page.request(Method::PUT, format!("{path}/{}/receipt", sent["seq"]));
             }
             self.run.progress.say(|| format!("{at} of {} people have seen an announcement", self.pages.len()));
         }
@@ -301,7 +312,7 @@ impl Stage<'_> {
                 Err(error) => return Err(error),
             }
         }
-        self.run.report.lost = Some(lost);
+        *self.run.report.lost.get_or_insert(0) += lost;
         Ok(())
     }
 }

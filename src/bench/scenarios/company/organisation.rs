@@ -29,6 +29,7 @@ const STATUS_ONE_IN: usize = 5;
 const GENERAL_MESSAGES: usize = 60;
 
 /// One person of the company.
+#[derive(Clone)]
 pub(super) struct Employee {
     pub(super) person: Person,
     /// Each has one message at first.

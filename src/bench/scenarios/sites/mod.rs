@@ -13,7 +13,7 @@ use super::compare_send::{clients, observe, with_latencies};
 use super::send::{Manner, people_in_twos};
 use crate::check::Watched;
 use crate::client::{Call, Trust};
-use crate::comparison::{Case, Writes};
+use crate::comparison::{Case, Writes, median_of};
 use crate::crew::Crew;
 use crate::limits::{
     BENCH_BODY_BYTES, BENCH_COMPARISON_ROUNDS, BENCH_SEND_WINDOW, BENCH_SITE_BACKLOG, BENCH_SITE_LAG_RATE,
@@ -40,7 +40,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         options.carriers.iter().map(|carrier| carrier.feed_case()).chain([Case::Feed, Case::Single]).collect()
     };
     cases.extend(options.baseline.as_ref().map(|_| Case::BaselineSingle));
-    let rounds = options.rounds.unwrap_or(BENCH_COMPARISON_ROUNDS);
+    let (rounds, mut backlogs) = (options.rounds.unwrap_or(BENCH_COMPARISON_ROUNDS), Vec::new());
     for round in 1..=rounds {
         for &case in &cases {
             let (name, part) =
@@ -48,12 +48,22 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
             progress.tell(&format!("{name}: {:.0} sends/s", part.rate_per_s.unwrap_or(0.0)));
             report.add_part(&name, part);
         }
+        if options.carriers.is_empty() {
+            let (name, mut found) = (format!("round {round} of {rounds}, backlog"), SiteFigures::default());
+            report.add_part(&name, Box::pin(backlog(options, &mut found)).await?);
+            let [catch_up, fill] = [found.catch_up_per_s, found.fill_per_s].map(Option::unwrap_or_default);
+            progress.tell(&format!("{name}: catching up {catch_up:.0}/s, first fill {fill:.0}/s"));
+            backlogs.push(found);
+        }
         // A machine that gets faster or slower over time favours no case.
         cases.reverse();
     }
     if options.carriers.is_empty() {
-        progress.tell("a backlog and a first fill");
-        report.add_part("backlog", Box::pin(backlog(options, &mut figures)).await?);
+        figures.catch_up_per_s = median_of(&backlogs, |round| round.catch_up_per_s);
+        figures.fill_per_s = median_of(&backlogs, |round| round.fill_per_s);
+        figures.wire_ratio = median_of(&backlogs, |round| round.wire_ratio);
+        figures.backlog_mb = median_of(&backlogs, |round| round.backlog_mb);
+        figures.disable_seconds = backlogs.iter().filter_map(|round| round.disable_seconds).reduce(f64::max);
         progress.tell("the same messages without a backlog");
         report.add_part("no backlog", Box::pin(no_backlog(options, &mut figures)).await?);
     } else {
