@@ -78,10 +78,6 @@ impl Shard {
 
 /// An estimate of the memory a unit takes.
 fn cost(rows: &Loaded) -> usize {
-    let rows = match rows {
-        Loaded::Decoded(rows) => rows,
-        Loaded::Encoded(block) => return 100 + block.bytes(),
-    };
     let row = |value: &Value| match value {
         Value::Message(message) => 200 + message.body.len(),
         Value::Audit(audit) => 300 + audit.before.len() + audit.after.len(),
@@ -93,7 +89,12 @@ fn cost(rows: &Loaded) -> usize {
         Value::SiteCell(row) => 300 + 2 * prost::Message::encoded_len(&row.cell),
         _ => 120,
     };
-    100 + rows.iter().map(|(_, value)| 40 + row(value)).sum::<usize>()
+    140 + match rows {
+        Loaded::Absent => 0,
+        Loaded::Single(_, value) => row(value),
+        Loaded::Decoded(rows) => rows.iter().map(|(_, value)| 40 + row(value)).sum(),
+        Loaded::Encoded(block) => block.bytes(),
+    }
 }
 
 impl UnitCache {
@@ -111,7 +112,7 @@ impl UnitCache {
         &self.shards[self.seeds.hash_one(unit) as usize % SHARDS]
     }
 
-    /// The unit's rows, when they are known: empty rows mean that the store has none.
+    /// The unit's rows, when they are known.
     pub(crate) fn get(&self, unit: UnitKey) -> Option<Loaded> {
         let (rows, fallen) = self.shard(unit).lock().get(unit, self.shard_bytes / 2);
         drop(fallen);
@@ -142,6 +143,8 @@ impl UnitCache {
             turn.touched = Some(touched.clone());
         }
         let take = |unit: &UnitKey| match self.shard(*unit).lock().remove(*unit)? {
+            Loaded::Absent => Some((*unit, Rows::default())),
+            Loaded::Single(key, value) => Some((*unit, [(key, value)].into())),
             Loaded::Decoded(rows) => Some((*unit, rows)),
             Loaded::Encoded(_) => None,
         };
@@ -152,7 +155,7 @@ impl UnitCache {
     pub(crate) fn finish(&self, fresh: Vec<(UnitKey, Rows)>) {
         let mut fallen = Vec::new();
         for (unit, rows) in fresh {
-            fallen.extend(self.shard(unit).lock().put(unit, Loaded::Decoded(rows), self.shard_bytes / 2));
+            fallen.extend(self.shard(unit).lock().put(unit, rows.into(), self.shard_bytes / 2));
         }
         let mut turn = self.turn.write();
         turn.number += 1;

@@ -134,8 +134,8 @@ impl Shared {
         // A hot block is read again, because the cached one is older than this ticket.
         let ticket = self.cache.ticket();
         let rows = match read_unit(&*self.store, key)? {
-            None => Loaded::default(),
-            Some((content, _)) if is_hot => Loaded::Decoded(unit::decode_rows(key, &content)?),
+            None => Loaded::Absent,
+            Some((content, _)) if is_hot => unit::decode_rows(key, &content)?.into(),
             Some((content, _)) => Loaded::new(key, content)?,
         };
         self.cache.offer(key, &rows, ticket);
@@ -318,10 +318,10 @@ impl View for Projection {
         }
         drop(layers);
         let rows = self.shared.unit(UnitKey::of(key)).map_err(|e| self.shared.fail(e))?;
-        if rows.is_absent() {
+        if matches!(rows, Loaded::Absent) {
             self.shared.filter_demand[key.line()].note_miss();
         }
-        Ok(rows.get(key).map_err(|e| self.shared.fail(e))?)
+        Ok(rows.into_value(key).map_err(|e| self.shared.fail(e))?)
     }
 
     fn scan(

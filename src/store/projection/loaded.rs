@@ -15,6 +15,10 @@ use crate::limits::{STATE_BLOCK_ENCODED_READS, STATE_BLOCK_ROWS};
 /// The rows of a unit, in the order of their keys. Clones share them.
 #[derive(Clone)]
 pub(crate) enum Loaded {
+    /// The store lacks the unit.
+    Absent,
+    /// A unit of one row. It is inline, which saves a cache miss on every read.
+    Single(Key, Value),
     Decoded(Rows),
     Encoded(Arc<EncodedBlock>),
 }
@@ -56,16 +60,21 @@ impl EncodedBlock {
     }
 }
 
-impl Default for Loaded {
-    fn default() -> Self {
-        Self::Decoded(Rows::default())
+impl From<Rows> for Loaded {
+    fn from(rows: Rows) -> Self {
+        match &*rows {
+            [] => Self::Absent,
+            [(key, value)] => Self::Single(*key, value.clone()),
+            _ => Self::Decoded(rows),
+        }
     }
 }
 
 impl Loaded {
     pub(crate) fn new(unit: UnitKey, content: Vec<u8>) -> Result<Self, ProjectionError> {
-        if !matches!(unit.row_key(0), Some(Key::Message(..) | Key::Journal(..))) {
-            return unit::decode_rows(unit, &content).map(Self::Decoded);
+        let is_small = content.len() < size_of::<EncodedBlock>();
+        if is_small || !matches!(unit.row_key(0), Some(Key::Message(..) | Key::Journal(..))) {
+            return unit::decode_rows(unit, &content).map(Self::from);
         }
         let (raw, mut rows) = (unit::raw_rows(unit, &content)?, std::array::from_fn(|_| (0, 0..0)));
         for (row, (slot, bytes)) in rows.iter_mut().zip(&raw) {
@@ -76,13 +85,10 @@ impl Loaded {
         Ok(Self::Encoded(Arc::new(EncodedBlock { unit, content, rows, count, decoded_bytes: AtomicUsize::new(0) })))
     }
 
-    /// Whether the store lacks the unit.
-    pub(crate) fn is_absent(&self) -> bool {
-        matches!(self, Self::Decoded(rows) if rows.is_empty())
-    }
-
-    pub(crate) fn get(&self, key: &Key) -> Result<Option<Value>, ProjectionError> {
+    pub(crate) fn into_value(self, key: &Key) -> Result<Option<Value>, ProjectionError> {
         match self {
+            Self::Absent => Ok(None),
+            Self::Single(own, value) => Ok((own == *key).then_some(value)),
             Self::Decoded(rows) => {
                 Ok(rows.binary_search_by_key(key, |row| row.0).ok().map(|place| rows[place].1.clone()))
             }
@@ -97,6 +103,8 @@ impl Loaded {
     pub(crate) fn places(&self, range: &RangeInclusive<Key>) -> Range<usize> {
         let (first, last) = (range.start(), range.end());
         match self {
+            Self::Absent => 0..0,
+            Self::Single(key, _) => 0..usize::from(range.contains(key)),
             Self::Decoded(rows) => {
                 rows.partition_point(|row| row.0 < *first)..rows.partition_point(|row| row.0 <= *last)
             }
@@ -105,10 +113,12 @@ impl Loaded {
     }
 
     /// The row at one of [`Loaded::places`].
-    pub(crate) fn row(&self, place: usize) -> Result<(Key, Value), ProjectionError> {
+    pub(crate) fn row(&self, place: usize) -> Result<Option<(Key, Value)>, ProjectionError> {
         match self {
-            Self::Decoded(rows) => Ok(rows[place].clone()),
-            Self::Encoded(block) => block.row(place),
+            Self::Absent => Ok(None),
+            Self::Single(key, value) => Ok(Some((*key, value.clone()))),
+            Self::Decoded(rows) => Ok(rows.get(place).cloned()),
+            Self::Encoded(block) => block.row(place).map(Some),
         }
     }
 }
@@ -126,8 +136,9 @@ mod tests {
     }
 
     fn block(slots: impl IntoIterator<Item = u8>) -> Result<Loaded, ProjectionError> {
-        let row =
-            |slot| Value::from(rows::Message { body: format!("第 {slot} 条"), ..rows::Message::default() }).encode();
+        let row = |slot| {
+            Value::from(rows::Message { body: format!("第 {slot} 条").repeat(20), ..rows::Message::default() }).encode()
+        };
         // As a protobuf field, the bytes have a tag and their length in front.
         let content = slots.into_iter().flat_map(|slot| [&[slot], &row(slot).to_vec().encode_to_vec()[1..]].concat());
         Loaded::new(UnitKey::of(&key(40)), content.collect())
@@ -139,7 +150,7 @@ mod tests {
         let Loaded::Encoded(encoded) = &loaded else { panic!("decoded at once") };
         let decoded = Loaded::Decoded(unit::decode_rows(encoded.unit, &encoded.content).unwrap());
         for key in (0..32).map(|slot| encoded.unit.row_key(slot).unwrap()) {
-            assert_eq!(loaded.get(&key).unwrap(), decoded.get(&key).unwrap());
+            assert_eq!(loaded.clone().into_value(&key).unwrap(), decoded.clone().into_value(&key).unwrap());
         }
         assert!(!encoded.is_hot());
         for range in (28..68).flat_map(|first| (first..68).map(move |last| key(first)..=key(last))) {
@@ -148,6 +159,16 @@ mod tests {
         }
         assert_eq!(loaded.places(&(Key::FIRST..=Key::LAST)), 0..4);
         assert!(encoded.is_hot());
+    }
+
+    #[test]
+    fn a_block_of_one_row_answers_only_for_that_row() {
+        let loaded = block([5]).unwrap();
+        let Loaded::Single(Key::Message(_, seq), _) = loaded else { panic!("not inline") };
+        for other in seq - 1..=seq + 1 {
+            assert_eq!(loaded.clone().into_value(&key(other)).unwrap().is_some(), other == seq);
+            assert_eq!(loaded.places(&(key(other)..=key(other))).len(), usize::from(other == seq));
+        }
     }
 
     #[test]

@@ -184,7 +184,7 @@ impl<'a> Cursor<'a> {
                 Source::Pages { rest, page: Vec::new().into_iter(), last: None, end: false }
             }
         };
-        Self { shared, query, source, rows: Loaded::default(), left: 0..0 }
+        Self { shared, query, source, rows: Loaded::Absent, left: 0..0 }
     }
 
     fn next_row(&mut self) -> Result<Option<(Key, Value)>, ProjectionError> {
@@ -194,7 +194,7 @@ impl<'a> Cursor<'a> {
                 Direction::Down => self.left.next_back(),
             };
             if let Some(place) = place {
-                return self.rows.row(place).map(Some);
+                return self.rows.row(place);
             }
             let Some(rows) = self.next_unit()? else { return Ok(None) };
             self.left = rows.places(&self.query.range);
@@ -229,7 +229,7 @@ impl<'a> Cursor<'a> {
                 continue; // another part of the unit just read
             }
             if let Some(row) = unit::plain_row(unit, &value).filter(|_| part == 0) {
-                return Ok(Some(Loaded::Decoded([unit::decode_row(unit, row)?].into())));
+                return unit::decode_row(unit, row).map(|(key, value)| Some(Loaded::Single(key, value)));
             }
             if part == 0 && !unit.is_block() && unit::part_count(unit, &value)? == 1 {
                 let content = unit::join_parts(unit, &[value])?.unwrap_or_default();
