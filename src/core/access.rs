@@ -198,12 +198,25 @@ pub fn entry(
     channel: &rows::Channel,
     (user, role): (UserId, Role),
 ) -> Result<(Seat, ChannelEntry), ViewError> {
+    let membership = view.row::<rows::Membership>(Key::Membership(user, ChannelId(channel.id)))?;
+    entry_with(view, channel, (user, role), membership.as_deref())
+}
+
+/// Like [`entry`], for a caller that has read the membership.
+///
+/// # Errors
+/// A failing state.
+pub fn entry_with(
+    view: &(impl View + ?Sized),
+    channel: &rows::Channel,
+    (user, role): (UserId, Role),
+    membership: Option<&rows::Membership>,
+) -> Result<(Seat, ChannelEntry), ViewError> {
     let id = ChannelId(channel.id);
     let member = view.row::<rows::Member>(Key::Member(id, user))?;
-    let membership = view.row::<rows::Membership>(Key::Membership(user, id))?;
     let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
     let seat = Seat::of(channel, role, member.as_deref());
-    let own = member.zip(membership).map(|(member, membership)| OwnMember::of(&member, &membership));
+    let own = member.zip(membership).map(|(member, membership)| OwnMember::of(&member, membership));
     Ok((
         seat,
         ChannelEntry {

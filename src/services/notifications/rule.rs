@@ -84,7 +84,19 @@ impl Subscription {
     /// `None`: the user is not in the channel, or has muted it.
     pub(super) fn of(view: &dyn View, user: UserId, stream: &Stream) -> Result<Option<Self>, ViewError> {
         let own = view.row::<rows::Membership>(Key::Membership(user, stream.channel_id()))?;
-        let Some(own) = own.filter(|own| own.notify() != NotifyLevel::Muted) else { return Ok(None) };
+        own.map_or(Ok(None), |own| Self::of_member(view, user, &own, stream))
+    }
+
+    /// `None`: the member has muted the channel.
+    pub(super) fn of_member(
+        view: &dyn View,
+        user: UserId,
+        own: &rows::Membership,
+        stream: &Stream,
+    ) -> Result<Option<Self>, ViewError> {
+        if own.notify() == NotifyLevel::Muted {
+            return Ok(None);
+        }
         let (every, read_seq) = if stream.root.is_some() {
             let following = view.row::<rows::Following>(Key::Following(user, stream.id))?;
             following.map_or((None, u64::MAX), |row| ((!row.quiet).then_some(Reason::Reply), row.read_seq))

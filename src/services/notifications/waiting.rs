@@ -150,9 +150,10 @@ impl Sources {
         let (mut subscriptions, mut requests) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
         let channels = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
         let mut threads = BTreeSet::new();
-        for (key, _) in view.scan(channels, Direction::Up, usize::MAX)? {
+        for (key, membership) in view.rows::<rows::Membership>(channels, Direction::Up, usize::MAX)? {
             let Key::Membership(_, id) = key else { continue };
-            let Some(own) = subscription(view, user, id)? else { continue };
+            let Some(stream) = Stream::find(view, id)? else { continue };
+            let Some(own) = Subscription::of_member(view, user, &membership, &stream)? else { continue };
             subscriptions.push(own);
             let beside = marks::of_channel(view, id)?;
             if beside.extras + beside.threads > 0 {

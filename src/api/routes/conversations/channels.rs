@@ -47,10 +47,10 @@ fn own_of(app: &App, (user, role): (UserId, Role)) -> Result<OwnChannels, ApiErr
     let view = app.node.projection();
     let range = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
     let mut items = Vec::new();
-    for (key, _) in view.rows::<rows::Membership>(range, Direction::Up, usize::MAX)? {
+    for (key, membership) in view.rows::<rows::Membership>(range, Direction::Up, usize::MAX)? {
         let Key::Membership(_, id) = key else { continue };
         let Some(channel) = view.row::<rows::Channel>(Key::Channel(id))? else { continue };
-        let (_, entry) = access::entry(view, &channel, (user, role))?;
+        let (_, entry) = access::entry_with(view, &channel, (user, role), Some(&membership))?;
         // Removed between the scan and here: no longer one's own.
         items.extend(entry.member.is_some().then_some(entry));
     }
