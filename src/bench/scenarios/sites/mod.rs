@@ -198,16 +198,19 @@ async fn backlog(options: &BenchOptions, figures: &mut SiteFigures) -> Result<Be
     let Stored { run, peer, crew, bystanders, peak_mb, .. } = &mut stored;
     let (messages, bystander) = (crew.stats.acknowledged.get() as f64, &bystanders[0]);
     figures.backlog_mb = Some(*peak_mb);
+    // A new server takes its first daily snapshot a minute after its start, which would fall into the transfer.
+    peer::restart_first(run).await?;
+    peer.restart().await?;
     disable(run, bystander).await?;
     let mut http = peer.http().await?;
     peer::until("the peer accepts the account", async || peer.accepts(&mut http, &bystander.token).await).await?;
-    let (bytes_before, started) = (peer.received_bytes().await?, Instant::now());
+    let started = Instant::now();
     peer.link(run, Some(&peer.address)).await?;
     peer::until("the peer refuses the account", async || Ok(!peer.accepts(&mut http, &bystander.token).await?)).await?;
     figures.disable_seconds = Some(started.elapsed().as_secs_f64());
     peer.catch_up(run, &peer.address).await?;
     figures.catch_up_per_s = Some(messages / started.elapsed().as_secs_f64());
-    figures.wire_ratio = Some((peer.received_bytes().await? - bytes_before) / messages / manner(run).body.bytes as f64);
+    figures.wire_ratio = Some(peer.received_bytes().await? / messages / manner(run).body.bytes as f64);
     stored.verify_at_peer().await?;
 
     stored.peer = Peer::start(&stored.run, "third", false, None).await?;

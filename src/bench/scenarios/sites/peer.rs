@@ -62,13 +62,20 @@ async fn until_status(run: &mut Run<'_>, what: &str, holds: impl Fn(&Value) -> b
     .await
 }
 
+pub(super) async fn restart_first(run: &mut Run<'_>) -> Result<(), BenchError> {
+    if let Some(server) = run.target.server() {
+        let url = server.end_and_start().await?;
+        run.target.nodes.moved(&url)?;
+    }
+    Ok(())
+}
+
 /// Makes the server of a run the first site.
 pub(super) async fn init(run: &mut Run<'_>) -> Result<(), BenchError> {
     if let Some(server) = run.target.server() {
         server.process().set_variable(LISTEN, "127.0.0.1:0");
-        let url = server.end_and_start().await?;
-        run.target.nodes.moved(&url)?;
     }
+    restart_first(run).await?;
     post(run, "", json!({"site": FIRST})).await?;
     until_status(run, "the site is indexed", |status| status["site"]["indexed_rows"].is_null()).await
 }
@@ -102,11 +109,20 @@ impl Peer {
             Self { server, url, address, name: name.to_owned(), number: String::new(), by_broker, _scratch: scratch };
         peer.number =
             peer.http().await?.call(Call::post("/api/v1/setup/site", None, body)).await?["site"]["number"].to_string();
-        until("the site listens", async || {
-            Ok(peer.by_broker.is_some() || tokio::net::TcpStream::connect(&peer.address).await.is_ok())
-        })
-        .await?;
+        peer.until_listening().await?;
         Ok(peer)
+    }
+
+    pub(super) async fn restart(&mut self) -> Result<(), BenchError> {
+        self.url = self.server.end_and_start().await?;
+        self.until_listening().await
+    }
+
+    async fn until_listening(&self) -> Result<(), BenchError> {
+        until("the site listens", async || {
+            Ok(self.by_broker.is_some() || tokio::net::TcpStream::connect(&self.address).await.is_ok())
+        })
+        .await
     }
 
     pub(super) async fn http(&self) -> Result<Http, BenchError> {
@@ -147,7 +163,7 @@ impl Peer {
             .is_success())
     }
 
-    /// The bytes of all packets that it has received.
+    /// The bytes of all packets that it has received since its start.
     pub(super) async fn received_bytes(&self) -> Result<f64, BenchError> {
         let (_, _, metrics) = self.http().await?.exchange(&Call::get("/metrics", "")).await?;
         let value = |line: &str| {
