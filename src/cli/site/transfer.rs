@@ -107,6 +107,9 @@ pub(super) fn import(client: &AdminClient, folder: &Path, keep: bool, output: &O
         counted(done.facts, "change"),
         counted(done.files, "file")
     ));
+    if done.facts + done.files == 0 && !done.gap && done.refused.is_empty() {
+        lines.push("No changes have arrived. If you expected some, they come with the next round trip.".to_owned());
+    }
     lines.extend(done.gap.then(|| {
         format!(
             "{} could not be applied, because an earlier one is missing. Nothing is lost.",
