@@ -1,6 +1,8 @@
 //! Direct links, folders and sticks: the largest things, lost and damaged packets, and files on demand.
 
 use holdfast::limits::MESSAGE_BYTES_MAX;
+use holdfast_core::command::{Command, Envelope};
+use holdfast_core::sites::commands::{Action, SiteCommand};
 use holdfast_sites::stick;
 
 use crate::support::files;
@@ -56,6 +58,33 @@ async fn after_an_outage_everything_arrives_without_another_write() {
     until("the alarms end", async || second.status().await?["alarms"][0].is_null().then_some(())).await;
 }
 
+/// The commands in a site's log, except its profile, which it publishes in the background.
+fn logged(site: &Site) -> Vec<Command> {
+    let entries = holdfast::oplog::dump(&site.server.data().join("log"), 1).unwrap();
+    let commands: Vec<_> = entries
+        .filter_map(|entry| Envelope::read(&entry.unwrap().payload).ok()?.command)
+        .filter(|command| !matches!(command, Command::Site(SiteCommand { action: Some(Action::Publish(_)) })))
+        .collect();
+    assert!(!commands.is_empty());
+    commands
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_import_without_changes_says_so() {
+    let (first, _, _) = Site::first().await;
+    let (second, folder) = (first.invite("Guangzhou", &[]).await, tempfile::tempdir().unwrap());
+    let says_so = async || {
+        first.ok(&["export", second.name, text(folder.path())]).await;
+        let imported = second.run(&["import", text(folder.path())]).await;
+        second.carry_to(&first).await;
+        let output = &imported.expect(0).stdout;
+        assert_eq!(output.contains("No changes have arrived"), output.contains(": 0 changes"), "{output}");
+        output.contains("No changes have arrived")
+    };
+    until("changes arrive", async || (!says_so().await).then_some(())).await;
+    until("none are left", async || says_so().await.then_some(())).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refused_packet_is_named_and_logs_nothing() {
     let (first, _, _) = Site::first().await;
@@ -65,15 +94,11 @@ async fn a_refused_packet_is_named_and_logs_nothing() {
     let packet = folder.path().join(&stick::list(folder.path()).unwrap()[0]);
     let whole = std::fs::read(&packet).unwrap();
     let refuses = async |site: &Site, bytes: &[u8], code: &str| {
-        let index = async || {
-            let metrics = site.server.api().try_get("/metrics").await.unwrap().text();
-            metrics.lines().find(|line| line.starts_with("holdfast_applied_index")).unwrap().to_owned()
-        };
-        let before = index().await;
+        let before = logged(site);
         std::fs::write(&packet, bytes).unwrap();
         let refused = site.run(&["import", text(&packet)]).await;
         assert!(refused.expect(1).stdout.contains(code), "{refused:?}");
-        assert_eq!(index().await, before);
+        assert_eq!(logged(site), before);
     };
     refuses(&first, &whole[..whole.len() - 1], "packet_damaged").await;
     refuses(&first, &[whole.clone(), vec![0; 600_000]].concat(), "packet_too_large").await;
