@@ -21,6 +21,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::consistency::CONSISTENCY;
 use crate::layers::RouteRules;
+use crate::routes::instance::ws::awaits_takeover;
 use crate::routes::notifications::topics;
 use crate::{App, AtMachine, ClientAddress, ThroughProxy, limits};
 
@@ -63,6 +64,12 @@ enum State {
     Open(Scope, Sender),
 }
 
+impl State {
+    const fn is_of_standby(&self) -> bool {
+        matches!(self, Self::Open(Scope::Standby, _))
+    }
+}
+
 /// This node's tunnel, if it has one. Clones share it.
 #[derive(Clone, Default)]
 pub struct Upstream(Arc<watch::Sender<State>>);
@@ -82,7 +89,8 @@ impl Scope {
         let is_api = path.starts_with("/api/v1/") && request.method() != Method::OPTIONS || route == topics::ROUTE;
         let is_eventual =
             request.headers().get(CONSISTENCY).is_some_and(|it| it.as_bytes().eq_ignore_ascii_case(b"eventual"));
-        let is_own = (rules.is_of_every_node)(route) || is_read && (is_eventual || path.starts_with("/api/v1/admin/"));
+        let is_own = (rules.is_of_every_node)(route)
+            || is_read && (is_eventual || path.starts_with("/api/v1/admin/") || awaits_takeover(request.uri()));
         match self {
             Self::Standby => is_api && !is_own && !matches!(path, "/api/v1/server" | "/api/v1/tls/ca.pem"),
             Self::Everything => is_api,
@@ -95,7 +103,12 @@ impl Upstream {
     /// Whether this standby passes requests to the active node now.
     #[must_use]
     pub fn is_of_standby(&self) -> bool {
-        matches!(*self.0.borrow(), State::Open(Scope::Standby, _))
+        self.0.borrow().is_of_standby()
+    }
+
+    /// Waits until it does.
+    pub(crate) async fn until_of_standby(&self) {
+        drop(self.0.subscribe().wait_for(State::is_of_standby).await);
     }
 
     /// Keeps a tunnel open whenever the node needs one, until it is dropped. `as_standby` is the setting `pair.pass_through`.

@@ -24,6 +24,7 @@ mod pause;
 mod search;
 mod switchover;
 mod syslog;
+mod takeover;
 mod trimmed;
 mod webhooks;
 mod witness;

@@ -53,7 +53,8 @@ impl Ws {
         ws
     }
 
-    async fn open_at(endpoint: &Endpoint, token: Option<&str>, query: &str) -> Result<Self, String> {
+    /// Connects and upgrades with a query, which begins with `?`.
+    pub(crate) async fn open_at(endpoint: &Endpoint, token: Option<&str>, query: &str) -> Result<Self, String> {
         let stream = endpoint.connect(None).await.map_err(|error| error.to_string())?;
         let mut request = format!("ws://{}/api/v1/ws{query}", endpoint.authority()).into_client_request().unwrap();
         if let Some(token) = token {

@@ -292,6 +292,9 @@ pub(super) struct HelloBody<'a> {
     pub(super) selective: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) pause_ms: Option<u64>,
+    /// On a selective connection to a pair: where to connect with `takeover=true` when this connection is lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) standby: Option<&'a str>,
 }
 
 /// A positive answer as a frame.

@@ -311,11 +311,16 @@ async fn join(context: &SessionContext, session: &Arc<Session>, hello: (&str, Op
         channels = all.map_err(|error| ViewError(error.to_string()))??;
     }
     let addresses = &context.face.nodes();
+    let active = context.face.active().filter(|_| session.selective && !context.node.is_clustered());
+    let standby = active.and_then(|active| addresses.iter().find(|address| **address != *active)).map(String::as_str);
     let greeting = |pos, resumed, pause_ms| {
         let (user_id, session_id, selective) = (session.user, session.session, session.selective);
         let pause_ms = (pause_ms > 0).then_some(pause_ms);
         let resume_pos = since.filter(|_| resumed).unwrap_or(pos);
-        protocol::ok(id, HelloBody { user_id, session_id, pos, resume_pos, resumed, addresses, selective, pause_ms })
+        protocol::ok(
+            id,
+            HelloBody { user_id, session_id, pos, resume_pos, resumed, addresses, selective, pause_ms, standby },
+        )
     };
     let read_again = || own_channels(context.node.projection(), user, usize::MAX);
     context.hub.join(&Joining {

@@ -13008,6 +13008,8 @@ export interface components {
             resumed: boolean;
             selective?: boolean;
             session_id: string;
+            /** @description On a selective connection to a pair: where to connect with `takeover=true` when this connection is lost. */
+            standby?: string | null;
             user_id: string;
         };
         /** @description A request on the WebSocket `/api/v1/ws`. The response is `{"id", "ok"}` or `{"id", "error"}`. */

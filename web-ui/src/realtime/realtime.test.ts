@@ -257,6 +257,72 @@ describe("the socket", () => {
       expect(TestSocket.all.length).toBeLessThan(16);
     });
 
+    describe("whose node has named the standby", () => {
+      const direct = (node: string) => `${node.replace(/^http/, "ws")}/api/v1/ws?notifications=true&selective=true`;
+
+      beforeEach(() => {
+        last().says({ id: "1", ok: { session_id: "2", pos: "9", addresses: [own, other], standby: other } });
+        active = null;
+      });
+
+      const lose = async (code = 1006) => {
+        last().onclose?.({ code });
+        await vi.advanceTimersByTimeAsync(200);
+      };
+
+      test("waits there for the takeover, without asking it", async () => {
+        await lose();
+        last().opened();
+        await vi.advanceTimersByTimeAsync(5_500);
+        expect([last().url, here(), statuses.at(-1)]).toEqual([`${direct(other)}&takeover=true`, own, "waiting"]);
+        welcome(true);
+        await vi.advanceTimersByTimeAsync(3_000);
+        expect(last().sent[0]).toMatchObject({ op: "hello", token: "hf_t", pos: "12" });
+        expect([here(), statuses.at(-1), TestSocket.all.length]).toEqual([other, "online", 2]);
+        expect(asked).toEqual(Array(6).fill(own));
+        settle(own);
+        expect(TestSocket.all[1]?.readyState).toBe(3);
+      });
+
+      test("does not ask a node that has stepped down", async () => {
+        await lose(4010);
+        expect([last().url, asked]).toEqual([`${direct(other)}&takeover=true`, []]);
+      });
+
+      test("returns at once if only the connection was lost", async () => {
+        active = own;
+        await lose();
+        expect([last().url, here()]).toEqual([direct(own), own]);
+      });
+
+      test("returns if its node comes back first", async () => {
+        await lose();
+        active = own;
+        await vi.advanceTimersByTimeAsync(1_000);
+        expect([last().url, here()]).toEqual([direct(own), own]);
+      });
+
+      test("keeps its socket when a request finds the standby first", async () => {
+        await lose();
+        settle(other);
+        welcome(true);
+        expect([TestSocket.all.length, statuses.at(-1)]).toEqual([2, "online"]);
+      });
+
+      test.each([
+        ["refuses", () => last().says({ id: "2", error: { code: "not_active" } })],
+        ["is unreachable", () => last().onclose?.({ code: 1006 })],
+        ["is silent", () => vi.advanceTimersByTimeAsync(10_000)],
+        ["is given up by the user", () => socket.retryNow()],
+      ])("searches if the standby %s", async (_, fail) => {
+        await lose();
+        await fail();
+        active = other;
+        await vi.advanceTimersByTimeAsync(1_000);
+        expect([last().url, TestSocket.all.length]).toEqual([direct(other), 3]);
+      });
+    });
+
     test("goes nowhere once it was stopped", async () => {
       active = null;
       last().onclose?.({ code: 1006 });

@@ -2,8 +2,9 @@
 // pair or a cluster it goes to a node that is active. It also carries the most frequent writes, which saves a TLS handshake
 // each; the caller repeats over HTTP what is not confirmed here.
 import { me } from "../api/calls";
+import { probe } from "../api/node-probe";
 import { find, hurry } from "../api/node-search";
-import { backoffMs, departure, here, learn, MOVED, paired, settle } from "../api/nodes";
+import { backoffMs, clean, departure, here, learn, MOVED, paired, settle } from "../api/nodes";
 import { demandFactor, FACTOR_NEEDED } from "../api/session";
 import { currentSite, WRONG_SITE } from "../api/site";
 import type { LiveEvent } from "./events";
@@ -47,6 +48,8 @@ const SITE_PING_EVERY_MS = 3_000;
 const PAIR_JITTER_MS = 150;
 /** So many connections are tried without a pause: to the one that was found, and to the one that it names instead. */
 const PAIR_QUICK_TRIES = 2;
+/** While a socket waits at the standby, the node that was lost is asked this often whether it still serves. */
+const LOST_NODE_PROBE_MS = 1_000;
 /** How long one search for the active node may take; the next follows at once. */
 const SEARCH_MS = 10 * 60_000;
 
@@ -59,6 +62,7 @@ interface Frame {
     addresses?: unknown;
     selective?: boolean;
     pause_ms?: number;
+    standby?: unknown;
   };
   error?: { code: string; active?: unknown; addresses?: unknown };
 }
@@ -79,14 +83,19 @@ export class LiveSocket {
   private helloTimer: ReturnType<typeof setTimeout> | undefined;
   private pingTimer: ReturnType<typeof setInterval> | undefined;
   private pongTimer: ReturnType<typeof setTimeout> | undefined;
+  private probeTimer: ReturnType<typeof setInterval> | undefined;
   private stopped = false;
   private pingedMs = 0;
   /** When the ping was sent for which the connection was given up. */
   silentSinceMs: number | undefined;
   /** The node that the socket is, or was, connected to. */
   private node = "";
+  /** Where the socket leads: `node`, or the standby at which it waits. */
+  private target = "";
   /** Who the last node said is the active one. */
   private told: unknown;
+  /** The standby that the last node named. It is tried once. */
+  private standby: string | undefined;
   /** The last node closed the connection because it does not serve. */
   private refused = false;
   private seeking = false;
@@ -136,6 +145,7 @@ export class LiveSocket {
 
   /** Ends the pause between two tries, if there is one. */
   readonly retryNow = (): void => {
+    if (this.probeTimer !== undefined) this.lost(0);
     if (this.stopped || this.socket) return;
     clearTimeout(this.retryTimer);
     if (this.seeking) hurry();
@@ -153,8 +163,29 @@ export class LiveSocket {
 
   /** Connects, to the active node if there are two. */
   private next(): void {
-    if (paired()) void this.seek();
-    else this.connect();
+    const { standby } = this;
+    this.standby = undefined;
+    if (!paired()) this.connect();
+    else if (standby && standby !== here() && this.node === here() && currentSite() === null)
+      this.awaitTakeover(standby);
+    else void this.seek();
+  }
+
+  /** Waits at the standby, which answers as soon as it has taken over. That saves a search's connection and its polling. */
+  private awaitTakeover(standby: string): void {
+    this.attempt = 0;
+    this.options.onStatus("waiting", null);
+    this.open(standby);
+    if (!this.socket) return;
+    const askLostNode = async () => {
+      const timer = this.probeTimer;
+      if ((await probe(this.node))?.role !== "active" || timer !== this.probeTimer) return;
+      this.clearTimers();
+      this.detach();
+      this.connect();
+    };
+    this.probeTimer = setInterval(askLostNode, LOST_NODE_PROBE_MS);
+    if (!this.refused) void askLostNode();
   }
 
   private async seek(): Promise<void> {
@@ -179,26 +210,40 @@ export class LiveSocket {
     this.open();
   }
 
-  private open(): void {
+  /** Connects to the node in use, or to a standby, which becomes the node in use when it welcomes the socket. */
+  private open(standby?: string): void {
     this.node = here();
+    this.target = standby ?? this.node;
     const site = currentSite() === null ? "" : `&site=${currentSite()}`;
+    const query = `notifications=true&selective=true${site}${standby ? "&takeover=true" : ""}`;
     let socket: WebSocket;
     try {
-      socket = new WebSocket(`${this.node.replace(/^http/, "ws")}/api/v1/ws?notifications=true&selective=true${site}`);
+      socket = new WebSocket(`${this.target.replace(/^http/, "ws")}/api/v1/ws?${query}`);
     } catch {
       // A page that was loaded before the pair existed may not go to the other node.
       this.lost(0);
       return;
     }
     this.socket = socket;
-    this.helloTimer = setTimeout(() => this.lost(0), paired() ? PAIR_HELLO_TIMEOUT_MS : HELLO_TIMEOUT_MS);
-    departure().addEventListener("abort", () => this.socket === socket && this.lost(0));
+    this.helloTimer = setTimeout(() => this.lost(0), paired() && !standby ? PAIR_HELLO_TIMEOUT_MS : HELLO_TIMEOUT_MS);
+    this.endOnDeparture(socket);
     socket.onopen = () => {
       const pos = this.options.pos();
       this.send({ op: "hello", token: this.options.token(), ...(pos === null ? {} : { pos }) });
     };
     socket.onmessage = (message) => this.receive(String(message.data));
     socket.onclose = ({ code }) => this.lost(code);
+  }
+
+  /** Ends the socket when the page leaves the node in use, unless it goes to the standby at which the socket waits. */
+  private endOnDeparture(socket: WebSocket): void {
+    departure().addEventListener("abort", () => {
+      if (this.socket !== socket) return;
+      if (this.target === this.node || this.target !== here()) return this.lost(0);
+      this.node = this.target;
+      this.stopProbing();
+      this.endOnDeparture(socket);
+    });
   }
 
   private send(frame: Record<string, unknown>): void {
@@ -239,6 +284,7 @@ export class LiveSocket {
       this.lost(CLOSE_NOT_ACTIVE);
     } else if (ok?.session_id !== undefined) {
       learn(ok.addresses);
+      [this.standby] = clean([ok.standby]);
       this.canWatch = ok.selective === true;
       this.welcomed(ok.pos ?? "0", ok.resumed === true, ok.pause_ms ?? 0);
     }
@@ -250,7 +296,7 @@ export class LiveSocket {
     this.attempt = 0;
     this.silentSinceMs = undefined;
     this.pingedMs = Date.now();
-    settle(this.node);
+    settle(this.target);
     this.options.onHello({ pos, resumed, selective: this.canWatch, pauseMs });
     this.options.onStatus("online", null);
     const everyMs = currentSite() !== null ? SITE_PING_EVERY_MS : paired() ? PAIR_PING_EVERY_MS : PING_EVERY_MS;
@@ -275,6 +321,11 @@ export class LiveSocket {
   private stopAwaitingPong(): void {
     clearTimeout(this.pongTimer);
     this.pongTimer = undefined;
+  }
+
+  private stopProbing(): void {
+    clearInterval(this.probeTimer);
+    this.probeTimer = undefined;
   }
 
   private over(): void {
@@ -334,6 +385,7 @@ export class LiveSocket {
     clearTimeout(this.retryTimer);
     clearTimeout(this.helloTimer);
     this.stopAwaitingPong();
+    this.stopProbing();
     clearInterval(this.pingTimer);
   }
 }

@@ -18,7 +18,7 @@ use super::organisation::{Employee, message};
 use crate::client::{Call, Http};
 use crate::error::BenchError;
 use crate::follow::{Found, follow, is_passing};
-use crate::limits::{BENCH_OPENING_MAX, BENCH_PAGE_MAX};
+use crate::limits::{BENCH_OPENING_MAX, BENCH_PAGE_MAX, BENCH_TAKEOVER_PAGES_MAX};
 use crate::nodes::{NodeIndex, Nodes, Reach};
 use crate::scan::as_number;
 use crate::socket::{Hello, SharedBuffer, Socket, Turn, shared_buffer};
@@ -52,6 +52,8 @@ pub(super) struct Office {
     /// Bounds the pages that are opening or returning. Each keeps its place until it is done, so they finish one after the other.
     /// Thousands that wait in `follow` would take the load generator's thread with their polling.
     arrivals: Semaphore,
+    /// Bounds the pages that wait at a standby, which do not poll.
+    takeovers: Semaphore,
     /// Bounds the HTTP connections. The load generator has no open files to spare for idle ones.
     lines: Semaphore,
     /// Locked while a single server is started again, at another address.
@@ -73,6 +75,7 @@ impl Office {
             buffer: shared_buffer(),
             general,
             arrivals: Semaphore::new(BENCH_OPENING_MAX),
+            takeovers: Semaphore::new(BENCH_TAKEOVER_PAGES_MAX),
             lines: Semaphore::new(BENCH_OPENING_MAX),
             address: RwLock::default(),
             stats: Stats::new(Latency::Answer),
@@ -130,6 +133,8 @@ pub(super) struct Page {
     office: Rc<Office>,
     pub(super) employee: Employee,
     pub(super) node: Cell<NodeIndex>,
+    /// The standby that its node has named.
+    standby: Cell<Option<NodeIndex>>,
     /// Its WebSocket's own address: one has too few ports for a large company.
     source: IpAddr,
     pos: Cell<Option<u64>>,
@@ -152,6 +157,7 @@ impl Page {
             office: office.clone(),
             employee,
             node: Cell::new(node),
+            standby: Cell::default(),
             source,
             pos: Cell::default(),
             known: RefCell::default(),
@@ -274,11 +280,42 @@ impl Page {
         }
     }
 
+    fn hello(&self) -> Hello<'_> {
+        Hello { token: &self.employee.person.token, pos: self.pos.get(), source: Some(self.source) }
+    }
+
     async fn connect(&self, reach: Reach) -> Result<Found, BenchError> {
-        let hello = Hello { token: &self.employee.person.token, pos: self.pos.get(), source: Some(self.source) };
-        let found = follow(&self.office.nodes, (&hello, SOCKET_QUERY), &self.office.buffer, &|| reach).await?;
+        let found = follow(&self.office.nodes, (&self.hello(), SOCKET_QUERY), &self.office.buffer, &|| reach).await?;
+        Ok(self.welcomed(found))
+    }
+
+    fn welcomed(&self, found: Found) -> Found {
         self.node.set(found.node);
+        self.standby.set(found.answer["standby"].as_str().and_then(|url| self.office.nodes.index_of(url)));
         self.ask(json!({"op": "watch", "user_ids": self.shown()}));
+        found
+    }
+
+    /// Waits at the standby until that takes over. `None` if there is none, or it does not.
+    async fn await_takeover(&self) -> Option<Found> {
+        let (node, nodes) = (self.standby.take()?, &self.office.nodes);
+        let _place = self.office.takeovers.acquire().await;
+        // A browser also asks the node that it has lost, which refuses the connection.
+        drop(nodes.endpoint_of(self.node.get()).connect(None).await);
+        let (hello, query) = (self.hello(), format!("{SOCKET_QUERY}&takeover=true"));
+        let (socket, answer) =
+            Socket::connect_with(&nodes.endpoint_of(node), (&hello, &query), &self.office.buffer).await.ok()?;
+        nodes.prefer(node);
+        Some(self.welcomed(Found { node, socket, answer }))
+    }
+
+    /// Looks for any node that serves.
+    async fn search(&self) -> Result<Found, BenchError> {
+        let found = self.connect(Reach::Any).await?;
+        if self.office.nodes.count() > 1 {
+            // A browser asks this first, to learn whether the node serves.
+            self.over_http(async |http| self.call(http, Method::GET, "/server").await).await?;
+        }
         Ok(found)
     }
 
@@ -319,12 +356,12 @@ impl Page {
     /// Finds a node that serves, and catches up.
     async fn come_back(self: &Rc<Self>) -> Result<Socket, BenchError> {
         drop(self.office.address.read().await);
+        let taken_over = self.await_takeover().await;
         let _place = self.office.arrivals.acquire().await;
-        let Found { socket, answer, .. } = self.connect(Reach::Any).await?;
-        if self.office.nodes.count() > 1 {
-            // A browser asks this first, to learn whether the node serves.
-            self.over_http(async |http| self.call(http, Method::GET, "/server").await).await?;
-        }
+        let Found { socket, answer, .. } = match taken_over {
+            Some(found) => found,
+            None => self.search().await?,
+        };
         if answer["resumed"] == true {
             let (page, pause) = (self.clone(), Duration::from_millis(answer["pause_ms"].as_u64().unwrap_or(0)));
             self.office.spawn(async move {
