@@ -46,6 +46,7 @@ impl Service {
             tokio::spawn(operator.run_local(self.local)),
         ];
         let chores = tokio::spawn(chores(self.app.clone()));
+        let flushes = tokio::spawn(self.app.hub.clone().flush_deferred());
         let truth = tokio::spawn(addresses::keep_true(self.app.clone(), urls));
         let backups = tokio::spawn(self.app.backups.clone().run(self.app.stopping.clone()));
         let files = tokio::spawn(self.app.files.clone().keep_tidy());
@@ -75,7 +76,7 @@ impl Service {
         if tokio::time::timeout_at(deadline, tasks.wait()).await.is_err() {
             tracing::warn!(connections = tasks.len(), "some connections did not close in time");
         }
-        [chores, truth, answering, files].iter().for_each(JoinHandle::abort);
+        [chores, flushes, truth, answering, files].iter().for_each(JoinHandle::abort);
         figures.await.map_err(failed)?;
         // The indexer has the lowest priority, so a busy machine can starve it. It resumes at the next start.
         tokio::time::timeout_at(deadline, search).await.unwrap_or(Ok(())).map_err(failed)?;

@@ -152,6 +152,10 @@ pub const PRESENCE_CROWD_CHANGES: usize = 100;
 pub const PRESENCE_CROWD_TICKS: u32 = 10;
 /// The most delivery shards. There is one per core.
 pub const HUB_SHARDS_MAX: usize = 16;
+/// The shortest time between two wake-ups of a large channel's sessions for new messages: too short for a reader to notice.
+pub const FLUSH_INTERVAL_MS: u64 = 25;
+/// Queued bytes at which a session is woken before that. Far below [`SESSION_QUEUE_BYTES_MAX`], so that waiting closes nobody.
+pub const FLUSH_QUEUE_BYTES: usize = 256 << 10;
 /// Sessions of a channel from which its shards deliver in parallel. For fewer, waking the threads costs more than it saves.
 pub const HUB_PARALLEL_SESSIONS_MIN: usize = 8_000;
 

@@ -111,6 +111,28 @@ async fn a_selective_connection_gets_the_counts_of_a_large_channel_and_its_own_r
 }
 
 #[tokio::test]
+async fn a_burst_in_a_large_channel_reaches_every_connection_in_order_without_further_traffic() {
+    let (_server, owner) = Server::start_set_up(Options::plain()).await;
+    let (talk, mut sender, mut readers) = (owner.channel("public", &[]).await, Ws::connect(&owner.api).await, vec![]);
+    for _ in 0..60 {
+        readers.push(Ws::selective(&owner.api, None).await);
+    }
+    for seq in 1..=20 {
+        let sent = sender.ask(json!({"op": "send", "channel_id": talk, "client_id": client_id(), "body": "go"})).await;
+        assert_eq!(sent["seq"], seq);
+    }
+    let read_all = async {
+        for reader in &mut readers {
+            for seq in 1..=20 {
+                assert_eq!(reader.event("message.created").await["message"]["seq"], seq);
+            }
+        }
+    };
+    // A ping would flush a queue too, but the last one only after 30 s.
+    tokio::time::timeout(std::time::Duration::from_secs(20), read_all).await.unwrap();
+}
+
+#[tokio::test]
 async fn in_a_crowd_a_selective_connection_hears_only_of_watched_accounts_and_that_members_changed() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let (shown, other) = (owner.invite("member", &[]).await, owner.invite("member", &[]).await);

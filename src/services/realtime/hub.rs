@@ -29,6 +29,7 @@ use super::changes::{Change, Changes};
 use super::counts::PendingCounts;
 use super::events::{PassingEvent, WatchedPerson, encode};
 use super::fetch_turns::FetchTurns;
+use super::flushes::Flushes;
 use super::notification::Notification;
 use super::online::OnlineMentions;
 use super::outbox::CloseReason;
@@ -58,6 +59,7 @@ struct State {
     /// The sessions of bots with a token.
     sponsored: Subscribers,
     fetches: FetchTurns,
+    flushes: Flushes,
     watchers: Watchers,
     counts: PendingCounts,
     /// The users who are connected to the other nodes of a cluster, or to other sites.
@@ -89,6 +91,8 @@ pub struct Hub {
     deliveries: Arc<AtomicU64>,
     /// Wakes whoever waits in [`Hub::next_changes`].
     changed: Arc<Notify>,
+    /// Wakes [`Hub::flush_deferred`].
+    flush_due: Arc<Notify>,
     /// How many messages each person may send a minute; 0: as the configuration says.
     messages_per_minute: Arc<AtomicU32>,
     /// Set once a link to another site listens.

@@ -7,6 +7,7 @@ mod changes;
 mod counts;
 mod events;
 mod fetch_turns;
+mod flushes;
 mod hub;
 mod notification;
 mod online;

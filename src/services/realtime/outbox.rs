@@ -70,6 +70,21 @@ pub(super) struct Outbox {
 impl Outbox {
     /// Adds a frame. Returns the connection's waker if it sleeps, to be woken when the whole batch is delivered.
     pub(super) fn push(&self, frame: Bytes) -> Option<Waker> {
+        self.push_and_wake_from(frame, 0)
+    }
+
+    /// Adds a frame that can wait for the next [`Outbox::push`] or [`Outbox::flush`], unless much is queued.
+    pub(super) fn push_deferred(&self, frame: Bytes) -> Option<Waker> {
+        self.push_and_wake_from(frame, limits::FLUSH_QUEUE_BYTES)
+    }
+
+    /// The connection's waker, if it sleeps although frames wait.
+    pub(super) fn flush(&self) -> Option<Waker> {
+        let mut waiting = self.waiting.lock();
+        if waiting.frames.is_empty() { None } else { waiting.waker.take() }
+    }
+
+    fn push_and_wake_from(&self, frame: Bytes, bytes_min: usize) -> Option<Waker> {
         let mut waiting = self.waiting.lock();
         if waiting.close.is_some() {
             return None;
@@ -82,7 +97,7 @@ impl Outbox {
         } else {
             waiting.frames.push_back(frame);
         }
-        waiting.waker.take()
+        if waiting.bytes < bytes_min { None } else { waiting.waker.take() }
     }
 
     /// Ends the connection once what waits has been written.
@@ -149,6 +164,23 @@ mod tests {
         assert_eq!(outbox.take(&mut frames, Waker::noop()), None);
         assert_eq!(frames.len(), 1);
         assert_eq!(outbox.take(&mut VecDeque::new(), Waker::noop()), Some(CloseReason::ShuttingDown));
+    }
+
+    #[test]
+    fn deferred_frames_wait_for_a_flush_another_frame_or_a_large_queue() {
+        let deferred = || {
+            let outbox = Outbox::default();
+            outbox.take(&mut VecDeque::new(), Waker::noop());
+            assert!(outbox.flush().is_none(), "nothing waits");
+            assert!(outbox.push_deferred(Bytes::from_static(b"first")).is_none());
+            outbox
+        };
+        assert!(deferred().flush().is_some());
+        assert!(deferred().push_deferred(Bytes::from(vec![0; limits::FLUSH_QUEUE_BYTES])).is_some());
+        let (outbox, mut frames) = (deferred(), VecDeque::new());
+        assert!(outbox.push(Bytes::from_static(b"second")).is_some());
+        outbox.take(&mut frames, Waker::noop());
+        assert_eq!(frames, ["first", "second"]);
     }
 
     #[test]

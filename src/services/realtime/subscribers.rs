@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use bytes::Bytes;
 
+use super::outbox::Outbox;
 use super::session::Session;
 use super::shards::{self, Shard};
 use crate::limits::{HUB_PARALLEL_SESSIONS_MIN, WS_PING_SECONDS};
@@ -63,13 +64,33 @@ impl Subscribers {
         frame: &Bytes,
         wakes: &mut Vec<Waker>,
     ) -> usize {
+        self.deliver_by(Outbox::push, wanted, frame, wakes)
+    }
+
+    /// Queues a frame for all sessions, to be written after [`Subscribers::flush`] at the latest. Returns how many they are.
+    pub(super) fn deliver_deferred(&self, frame: &Bytes, wakes: &mut Vec<Waker>) -> usize {
+        self.deliver_by(Outbox::push_deferred, |_| true, frame, wakes)
+    }
+
+    /// The wakers of the sessions that have deferred frames.
+    pub(super) fn flush(&self) -> impl Iterator<Item = Waker> {
+        self.iter().filter_map(|session| session.outbox.flush())
+    }
+
+    fn deliver_by(
+        &self,
+        push: impl Fn(&Outbox, Bytes) -> Option<Waker> + Sync,
+        wanted: impl Fn(&Session) -> bool + Sync,
+        frame: &Bytes,
+        wakes: &mut Vec<Waker>,
+    ) -> usize {
         if self.len() < HUB_PARALLEL_SESSIONS_MIN {
-            return push_to(self.iter().filter(|session| wanted(session)), frame, wakes);
+            return push_by(&push, self.iter().filter(|session| wanted(session)), frame, wakes);
         }
         let delivered = shards::map(|shard| {
             // With one copy of the frame, the cores would contend for its reference count.
             let (frame, mut wakes) = (Bytes::copy_from_slice(frame), Vec::new());
-            (push_to(self.of_shard(shard).filter(|session| wanted(session)), &frame, &mut wakes), wakes)
+            (push_by(&push, self.of_shard(shard).filter(|session| wanted(session)), &frame, &mut wakes), wakes)
         });
         let count = delivered.iter().map(|(count, _)| count).sum();
         wakes.extend(delivered.into_iter().flat_map(|(_, wakes)| wakes));
@@ -93,7 +114,16 @@ pub(super) fn push_to<'a>(
     frame: &Bytes,
     wakes: &mut Vec<Waker>,
 ) -> usize {
-    sessions.map(|session| wakes.extend(session.outbox.push(frame.clone()))).count()
+    push_by(Outbox::push, sessions, frame, wakes)
+}
+
+fn push_by<'a>(
+    push: impl Fn(&Outbox, Bytes) -> Option<Waker>,
+    sessions: impl Iterator<Item = &'a Arc<Session>>,
+    frame: &Bytes,
+    wakes: &mut Vec<Waker>,
+) -> usize {
+    sessions.map(|session| wakes.extend(push(&session.outbox, frame.clone()))).count()
 }
 
 /// All sessions, spread evenly over the seconds of the ping interval.

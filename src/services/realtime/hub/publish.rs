@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::atomic::Ordering;
 use std::task::Waker;
+use std::time::Instant;
 
 use bytes::{Bytes, BytesMut};
 use holdfast_base::clock::now_ms;
@@ -19,7 +20,7 @@ use crate::realtime::events::{PassingEvent, encode, encode_event};
 use crate::realtime::outbox::CloseReason;
 use crate::realtime::ring::{Content, Kept, Ring};
 use crate::realtime::send_json::write_event;
-use crate::realtime::subscribers::push_to;
+use crate::realtime::subscribers::{Subscribers, push_to};
 
 impl State {
     /// Notes whom `@online` means in a message that was written at `at_ms`.
@@ -46,6 +47,13 @@ impl State {
         }
         let is_large =
             |channel| self.channels.get(&channel).is_some_and(|it| it.len() > limits::COUNTS_LIVE_SESSIONS_MAX);
+        if let Event::MessageCreated { message } = event
+            && let channel = message.heard_in()
+            && is_large(channel)
+            && self.flushes.defer(channel, Instant::now())
+        {
+            return self.channels.get(&channel).map_or(0, |sessions| sessions.deliver_deferred(frame, wakes));
+        }
         if let Some((channel, actor)) = self.counts.hold(event, is_large) {
             let own = actor.and_then(|actor| self.users.get(&actor)).into_iter().flatten();
             let own = own.filter(|session| session.selective);
@@ -159,6 +167,25 @@ impl State {
     }
 }
 
+impl Hub {
+    /// Wakes the sessions of busy channels for the messages that wait. Must run as long as sessions are served.
+    pub async fn flush_deferred(self) {
+        loop {
+            let due = self.state.lock().flushes.next_due();
+            match due {
+                Some(due) => tokio::time::sleep_until(due.into()).await,
+                None => self.flush_due.notified().await,
+            }
+            let mut state = self.state.lock();
+            let channels = state.flushes.take_due(Instant::now());
+            let sessions = channels.iter().filter_map(|channel| state.channels.get(channel));
+            let wakes: Vec<Waker> = sessions.flat_map(Subscribers::flush).collect();
+            drop(state);
+            wakes.into_iter().for_each(Waker::wake);
+        }
+    }
+}
+
 impl EventSink for Hub {
     fn start_from(&self, pos: u64) {
         let mut state = self.state.lock();
@@ -204,7 +231,11 @@ impl EventSink for Hub {
             state.keep(published, Content::Frame(frame));
         }
         state.pos = state.pos.max(pos);
+        let has_flushes = state.flushes.next_due().is_some();
         drop(state);
+        if has_flushes {
+            self.flush_due.notify_one();
+        }
         if has_changes {
             self.changed.notify_one();
         }
