@@ -93,13 +93,39 @@ pub(crate) struct Gate {
     pub delivered: Cell<u64>,
     /// Wakes the sender.
     pub wake: Rc<Notify>,
+    /// The channel's latest events as the first receiver read them, by `seq`. The others only compare the bytes.
+    events: RefCell<Vec<(Vec<u8>, Delivery)>>,
+}
+
+/// What a connection needs of a `message.created` event.
+#[derive(Clone, Copy, Debug, Default)]
+struct Delivery {
+    pos: u64,
+    channel_id: u64,
+    seq: u64,
+    /// The index of its sender, if it is of this run.
+    sender: Option<u32>,
+    due_ns: Option<u64>,
 }
 
 impl Gate {
     /// The gate of a channel with so many receivers.
     pub(crate) fn new(receivers: u64) -> Rc<Self> {
         let (sent, delivered) = (Cell::new(0), Cell::new(0));
-        Rc::new(Self { receivers, window: BENCH_FANOUT_WINDOW, sent, delivered, wake: Rc::default() })
+        let events = RefCell::new(vec![Default::default(); BENCH_FANOUT_WINDOW as usize]);
+        Rc::new(Self { receivers, window: BENCH_FANOUT_WINDOW, sent, delivered, wake: Rc::default(), events })
+    }
+
+    /// The event with this `seq`, if another receiver has read exactly these bytes.
+    fn recall(&self, seq: u64, payload: &[u8]) -> Option<Delivery> {
+        let (bytes, delivery) = &self.events.borrow()[(seq % BENCH_FANOUT_WINDOW) as usize];
+        (!bytes.is_empty() && bytes == payload).then_some(*delivery)
+    }
+
+    fn remember(&self, payload: &[u8], delivery: Delivery) {
+        let slot = &mut self.events.borrow_mut()[(delivery.seq % BENCH_FANOUT_WINDOW) as usize];
+        payload.clone_into(&mut slot.0);
+        slot.1 = delivery;
     }
 
     /// Whether another message may be sent.
@@ -148,6 +174,8 @@ struct Desk {
     /// Refused as busy: to be sent again at that time.
     again: Vec<(Instant, Pending)>,
     last_pos: u64,
+    /// The `seq` of the last message that it got.
+    last_seq: u64,
     text: String,
     frame: Vec<u8>,
 }
@@ -217,6 +245,7 @@ impl Station {
             pending: Vec::new(),
             again: Vec::new(),
             last_pos,
+            last_seq: 0,
             text: String::new(),
             frame: Vec::new(),
         };
@@ -443,11 +472,21 @@ impl Desk {
     }
 
     fn take(&mut self, payload: &[u8], read_ns: &mut Option<u64>) -> Result<(), BenchError> {
+        if let Some(delivery) = self.plan.gate.as_ref().and_then(|gate| gate.recall(self.last_seq + 1, payload)) {
+            self.see(delivery, read_ns);
+            return Ok(());
+        }
         let scanned = self.scanner.scan(payload);
         let frame =
             scanned.map_err(|detail| BenchError::Protocol { op: "read an event or answer".to_owned(), detail })?;
         match frame {
-            Frame::Created(created) => self.see(&created, read_ns),
+            Frame::Created(Created { pos, channel_id, seq, client_id, body_on }) => {
+                let sender = origin(self.run, client_id).map(|(sender, _)| sender);
+                let due_ns = if self.plan.body.timestamp { timestamp(body_on) } else { None };
+                let delivery = Delivery { pos, channel_id, seq, sender, due_ns };
+                self.plan.gate.iter().for_each(|gate| gate.remember(payload, delivery));
+                self.see(delivery, read_ns);
+            }
             Frame::Sent { id, seq } => {
                 let Some(pending) = self.answered(id) else { return Ok(()) };
                 self.stats.unanswered.set(self.stats.unanswered.get() - 1);
@@ -483,15 +522,14 @@ impl Desk {
         at.map(|at| self.pending.swap_remove(at))
     }
 
-    fn see(&mut self, created: &Created<'_>, read_ns: &mut Option<u64>) {
-        self.last_pos = created.pos;
-        self.book.borrow_mut().trackers.entry(created.channel_id).or_default().see(created.seq);
+    fn see(&mut self, Delivery { pos, channel_id, seq, sender, due_ns }: Delivery, read_ns: &mut Option<u64>) {
+        (self.last_pos, self.last_seq) = (pos, seq);
+        self.book.borrow_mut().trackers.entry(channel_id).or_default().see(seq);
         // Messages that are not of this run are none of its deliveries.
-        let Some((sender, _)) = origin(self.run, created.client_id) else { return };
-        if sender == self.plan.index {
+        if sender.is_none_or(|sender| sender == self.plan.index) {
             return;
         }
-        self.stats.deliver_with(if self.plan.body.timestamp { timestamp(created.body_on) } else { None }, read_ns);
+        self.stats.deliver_with(due_ns, read_ns);
         if let Some(gate) = &self.plan.gate {
             gate.deliver();
         }

@@ -92,6 +92,15 @@ async fn play(listener: TcpListener) -> Vec<Value> {
     first
 }
 
+#[test]
+fn a_gate_recalls_only_the_same_bytes_at_the_same_seq() {
+    let gate = Gate::new(2);
+    assert!(gate.recall(5, b"").is_none());
+    gate.remember(b"event 5", Delivery { seq: 5, pos: 50, ..Delivery::default() });
+    assert_eq!(gate.recall(5, b"event 5").map(|known| (known.seq, known.pos)), Some((5, 50)));
+    assert!(gate.recall(5, b"event S").is_none() && gate.recall(6, b"event 5").is_none());
+}
+
 fn site(url: &str) -> Site {
     let stats = Rc::new(Stats::new(Latency::Answer));
     Site { nodes: Nodes::new(url, Trust::AnyCertificate).unwrap(), buffer: shared_buffer(), stats, run: 9 }
