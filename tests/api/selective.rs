@@ -107,6 +107,17 @@ async fn a_selective_connection_gets_the_counts_of_a_large_channel_and_its_own_r
     assert_eq!(kinds(actor.drain().await), own);
     assert_eq!(outside.drain().await, Vec::<Value>::new());
     assert_eq!(Ws::selective(&stranger.api, Some(away.pos)).await.drain().await, Vec::<Value>::new());
+
+    // No counts follow a deletion, neither those that were held back nor those that a resume repeats.
+    owner.say(&channel, "Wrong channel, sorry.").await;
+    member.api.put(&format!("/channels/{channel}/messages/2/reactions/%F0%9F%91%8D"), json!({})).await.expect(200);
+    plain.ask(json!({"op": "delete", "channel_id": channel, "seq": 2, "version": 1})).await;
+    member.api.put(&at("reactions/%F0%9F%8E%89"), json!({})).await.expect(200);
+    page.event("message.updated").await;
+    assert_eq!(page.event("message.counts").await["seq"], 1);
+    assert_eq!(heard(&mut page, "message.counts", "seq").await, json!([]));
+    let repeated = heard(&mut Ws::selective(&owner.api, Some(page.pos)).await, "message.counts", "seq").await;
+    assert!(repeated.as_array().is_some_and(|all| !all.is_empty() && all.iter().all(|seq| seq == 1)), "{repeated}");
     server.stop().await;
 }
 

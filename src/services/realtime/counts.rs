@@ -36,6 +36,11 @@ impl PendingCounts {
         let (channel, removed) = match *event {
             Event::MemberAdded { channel_id, .. } => (channel_id, None),
             Event::MemberRemoved { channel_id, user_id } => (channel_id, Some(user_id)),
+            // Its counts would arrive after the deletion that has removed them.
+            Event::MessageUpdated { ref message } if message.deleted_ms.is_some() => {
+                self.messages.remove(&(message.heard_in(), message.channel_id, message.seq));
+                return None;
+            }
             _ => return self.hold_count(event, is_large).map(|(channel, actor)| (channel, Some(actor))),
         };
         is_large(channel).then(|| {

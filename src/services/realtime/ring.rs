@@ -13,7 +13,7 @@ use holdfast_core::event::{Message, Quote};
 use holdfast_core::ids::ChannelId;
 use holdfast_store::node::Published;
 
-use super::events::{encode, encode_event, texts};
+use super::events::{PassingEvent, encode, encode_event, texts};
 use super::replay::{Interest, Lane, ReplayIndex, classify};
 use crate::limits;
 
@@ -93,12 +93,15 @@ impl Deletions {
         }
     }
 
+    /// What is left of a message, if it was deleted after this position.
+    fn after(&self, pos: u64, place: (ChannelId, u64)) -> Option<&Message> {
+        self.by_place.get(&place).filter(|(at, _)| *at > pos).map(|(_, left)| left)
+    }
+
     /// The frame of an event without the text of messages that were deleted after it; `None`: there is no such text in it.
     fn redact(&self, kept: &Kept, frame: &Bytes) -> Option<Bytes> {
         let subject = kept.subject?;
-        let deleted = |seq: u64| {
-            self.by_place.get(&(subject.stream, seq)).filter(|(pos, _)| *pos > kept.pos).map(|(_, left)| left)
-        };
+        let deleted = |seq: u64| self.after(kept.pos, (subject.stream, seq));
         let (own, quoted) = (deleted(subject.seq), deleted(subject.quoted_seq));
         own.or(quoted)?;
         let mut event: serde_json::Value = serde_json::from_slice(&texts(frame.clone()).next()?).ok()?;
@@ -241,7 +244,9 @@ impl Ring {
         for index in indexes {
             let (kept, _) = self.kept.get_mut(index)?;
             if selective && let Some(summary) = kept.interest.as_ref().and_then(|it| it.summary(kept.pos <= pos)) {
-                frames.push(encode(&summary));
+                let is_void = matches!(summary, PassingEvent::Counts { channel_id, seq, .. }
+                    if self.deletions.after(kept.pos, (channel_id, seq)).is_some());
+                frames.extend((!is_void).then(|| encode(&summary)));
                 continue;
             }
             let frame = match &kept.content {
