@@ -128,7 +128,7 @@ pub const POLL_SECONDS_MAX: u64 = 50;
 pub const POLL_CHUNK_EVENTS: usize = 32;
 /// Messages in one request: a quarter of the sends in which a resend is recognised.
 pub const BATCH_MESSAGES_MAX: usize = 64;
-/// How long a WebSocket with `takeover=true` waits at a standby in any case: a switchover, or noticing a dead tunnel, takes less.
+/// How long a WebSocket with `takeover=true` waits at a standby in any case: a switchover takes less.
 pub const TAKEOVER_WAIT_MS_MIN: u64 = 1_000;
 /// How long it waits while the standby does not reach the active node. Without a witness, a takeover takes 4 s.
 pub const TAKEOVER_WAIT_MS_MAX: u64 = 6_000;

@@ -64,12 +64,6 @@ enum State {
     Open(Scope, Sender),
 }
 
-impl State {
-    const fn is_of_standby(&self) -> bool {
-        matches!(self, Self::Open(Scope::Standby, _))
-    }
-}
-
 /// This node's tunnel, if it has one. Clones share it.
 #[derive(Clone, Default)]
 pub struct Upstream(Arc<watch::Sender<State>>);
@@ -103,12 +97,13 @@ impl Upstream {
     /// Whether this standby passes requests to the active node now.
     #[must_use]
     pub fn is_of_standby(&self) -> bool {
-        self.0.borrow().is_of_standby()
+        matches!(*self.0.borrow(), State::Open(Scope::Standby, _))
     }
 
-    /// Waits until it does.
-    pub(crate) async fn until_of_standby(&self) {
-        drop(self.0.subscribe().wait_for(State::is_of_standby).await);
+    /// Waits until the active node answers this standby's next probe. The tunnel to a frozen node stays open for a while.
+    pub(crate) async fn until_active_answers(&self) {
+        let mut state = self.0.subscribe();
+        while state.changed().await.is_ok() && !self.is_of_standby() {}
     }
 
     /// Keeps a tunnel open whenever the node needs one, until it is dropped. `as_standby` is the setting `pair.pass_through`.

@@ -10,7 +10,7 @@ use crate::support::pair::message;
 use crate::support::people::{client_id, log_in};
 use crate::support::{Api, Call, Load, PASSWORD, Pair, PairOptions, Person, Ws, until};
 
-async fn passes_through(api: &Api) -> bool {
+pub(super) async fn passes_through(api: &Api) -> bool {
     api.get("/server").await.expect(200)["node"]["passes_through"] == true
 }
 

@@ -32,7 +32,7 @@ async fn wait_for_takeover(app: App) {
     let is_active = async { while !app.node.serves() && role.changed().await.is_ok() {} };
     let reaches_active = async {
         tokio::time::sleep(Duration::from_millis(limits::TAKEOVER_WAIT_MS_MIN)).await;
-        app.upstream.until_of_standby().await;
+        app.upstream.until_active_answers().await;
     };
     tokio::select! {
         () = is_active => {}
