@@ -149,7 +149,7 @@ impl fmt::Display for Company {
                 "Below {TELLING_PEOPLE_MIN} people the ratios and the p99 say little: lists are not full, and few messages are sent."
             )?;
         }
-        writeln!(f, "\n{} people against {}", self.large.people, self.small.people)?;
+        writeln!(f, "\n{} people against {}: ratios, unless a unit is named", self.large.people, self.small.people)?;
         self.outcomes.iter().try_for_each(|outcome| writeln!(f, "{outcome}"))
     }
 }
