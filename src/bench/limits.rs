@@ -36,7 +36,7 @@ pub const BENCH_SEND_WINDOW: usize = 8;
 pub const BENCH_FILL_WINDOW: usize = 64;
 /// Messages of one channel that may be on their way to its members: bounds what queues in the server, so that nobody is
 /// closed as slow, and with it the latency at full speed.
-pub const BENCH_FANOUT_WINDOW: u64 = 384;
+pub const BENCH_FANOUT_WINDOW: u64 = 512;
 /// Connections that store messages before a measurement.
 pub const BENCH_FILL_CONNECTIONS: usize = 8;
 /// Uses of one invitation: what the API allows.

@@ -127,8 +127,8 @@ pub const ONLINE_MENTION_AGE_MS_MAX: u64 = 60_000;
 
 /// Sessions in a channel that are told at once how far somebody has read: in larger ones whoever wants to know asks.
 pub const READ_BY_TOLD_SESSIONS_MAX: usize = 50;
-/// Sessions in a channel up to which selective ones get every reaction, confirmation and change of members; and on a node, every change
-/// of an account.
+/// Sessions in a channel up to which each message wakes them, and selective ones get every reaction, confirmation and change of members;
+/// and on a node, every change of an account.
 pub const COUNTS_LIVE_SESSIONS_MAX: usize = 50;
 /// Missed changes of accounts up to which a selective session gets them all on a resume. Above that it gets those that it watches.
 pub const RESUME_ACCOUNTS_MAX: usize = 50;
@@ -152,12 +152,16 @@ pub const PRESENCE_CROWD_CHANGES: usize = 100;
 pub const PRESENCE_CROWD_TICKS: u32 = 10;
 /// The most delivery shards. There is one per core.
 pub const HUB_SHARDS_MAX: usize = 16;
-/// The shortest time between two wake-ups of a large channel's sessions for new messages: too short for a reader to notice.
-pub const FLUSH_INTERVAL_MS: u64 = 25;
-/// Queued bytes at which a session is woken before that. Far below [`SESSION_QUEUE_BYTES_MAX`], so that waiting closes nobody.
-pub const FLUSH_QUEUE_BYTES: usize = 256 << 10;
 /// Sessions of a channel from which its shards deliver in parallel. For fewer, waking the threads costs more than it saves.
 pub const HUB_PARALLEL_SESSIONS_MIN: usize = 8_000;
+/// The shortest time between two wake-ups of a large channel's sessions for new messages: too short for a reader to notice.
+pub const FLUSH_INTERVAL_MS: u64 = 25;
+/// The same in a flood, where fewer and larger writes save CPU time.
+pub const FLUSH_FLOOD_INTERVAL_MS: u64 = 100;
+/// The rate of a channel's events from which it is a flood: about 400 messages a second, which nobody reads as they arrive.
+pub const FLUSH_FLOOD_BYTES_PER_MS: u64 = 200;
+/// Queued bytes at which a session is woken before the interval ends. Far below [`SESSION_QUEUE_BYTES_MAX`], so that waiting closes nobody.
+pub const FLUSH_QUEUE_BYTES: usize = 256 << 10;
 
 // ---- notifications ----
 

@@ -73,8 +73,12 @@ impl Subscribers {
     }
 
     /// The wakers of the sessions that have deferred frames.
-    pub(super) fn flush(&self) -> impl Iterator<Item = Waker> {
-        self.iter().filter_map(|session| session.outbox.flush())
+    pub(super) fn flush(&self) -> Vec<Waker> {
+        let flush = |session: &Arc<Session>| session.outbox.flush();
+        if self.len() < HUB_PARALLEL_SESSIONS_MIN {
+            return self.iter().filter_map(flush).collect();
+        }
+        shards::map(|shard| self.of_shard(shard).filter_map(flush).collect::<Vec<_>>()).into_iter().flatten().collect()
     }
 
     fn deliver_by(
@@ -196,7 +200,10 @@ mod tests {
                 session.outbox.take(&mut queued, Waker::noop());
                 let expected = frames.iter().step_by(if session.selective { 1 } else { 2 }).filter(|_| at < count);
                 assert!(queued.iter().eq(expected), "session {at} of {count}: {queued:?}");
+                session.outbox.take(&mut VecDeque::new(), Waker::noop());
             }
+            assert_eq!((set.deliver_deferred(&frames[0], &mut wakes), wakes.len()), (count, count));
+            assert_eq!([set.flush().len(), set.flush().len()], [count, 0]);
         }
     }
 

@@ -50,7 +50,7 @@ impl State {
         if let Event::MessageCreated { message } = event
             && let channel = message.heard_in()
             && is_large(channel)
-            && self.flushes.defer(channel, Instant::now())
+            && self.flushes.defer(channel, frame.len(), Instant::now())
         {
             return self.channels.get(&channel).map_or(0, |sessions| sessions.deliver_deferred(frame, wakes));
         }
@@ -171,7 +171,7 @@ impl Hub {
     /// Wakes the sessions of busy channels for the messages that wait. Must run as long as sessions are served.
     pub async fn flush_deferred(self) {
         loop {
-            let due = self.state.lock().flushes.next_due();
+            let due = self.state.lock().flushes.next_due(Instant::now());
             match due {
                 Some(due) => tokio::time::sleep_until(due.into()).await,
                 None => self.flush_due.notified().await,
@@ -231,7 +231,7 @@ impl EventSink for Hub {
             state.keep(published, Content::Frame(frame));
         }
         state.pos = state.pos.max(pos);
-        let has_flushes = state.flushes.next_due().is_some();
+        let has_flushes = !state.flushes.is_empty();
         drop(state);
         if has_flushes {
             self.flush_due.notify_one();
