@@ -7,10 +7,11 @@ use holdfast_core::sites;
 use holdfast_core::sites::commands::Action;
 use holdfast_core::sites::packet::{FileRequest, Position};
 use holdfast_core::sites::sender::Sender;
+use holdfast_store::node::Burst;
 
 use crate::envelope::Frame;
 use crate::health::FaultKind;
-use crate::limits::{LANE_BYTES, TICK};
+use crate::limits::{BURST_PACKET_INTERVAL, LANE_BYTES, TICK};
 use crate::{Result, Sites, random};
 
 /// The timing of a carrier.
@@ -73,6 +74,26 @@ impl Sites {
     }
 }
 
+/// Slows a link down during a burst of local writes: packing a message for each peer costs a third as much as accepting it.
+#[derive(Default)]
+struct Throttle {
+    burst: Burst,
+    /// When facts were last sent.
+    last: Option<Instant>,
+}
+
+impl Throttle {
+    /// Whether facts may be sent now. `has_facts`: some are ready, and count as sent if this returns true.
+    fn admit(&mut self, has_facts: bool, applied: u64, now: Instant) -> bool {
+        let is_burst = self.burst.is_waited_for(applied, now);
+        let is_admitted = has_facts && !(is_burst && self.last.is_some_and(|last| now < last + BURST_PACKET_INTERVAL));
+        if is_admitted {
+            self.last = Some(now);
+        }
+        is_admitted
+    }
+}
+
 pub(crate) struct Outbox {
     sites: Sites,
     pace: Pace,
@@ -83,13 +104,14 @@ pub(crate) struct Outbox {
     receipt: (Option<Position>, u64),
     requests: Vec<FileRequest>,
     next_heartbeat: Instant,
+    throttle: Throttle,
 }
 
 impl Outbox {
     pub(crate) fn new(sites: &Sites, peer: u32, pace: Pace, encrypt: bool) -> Result<Self> {
         let (sender, next_heartbeat) = (Sender::new(sites.view(), peer, random()?)?, Instant::now());
-        let (in_flight, receipt, requests) = Default::default();
-        Ok(Self { sites: sites.clone(), pace, encrypt, sender, in_flight, receipt, requests, next_heartbeat })
+        let (in_flight, receipt, requests, throttle) = Default::default();
+        Ok(Self { sites: sites.clone(), pace, encrypt, sender, in_flight, receipt, requests, next_heartbeat, throttle })
     }
 
     /// Whether the last packet was full, so that the next one need not wait.
@@ -104,8 +126,9 @@ impl Outbox {
         let has_rewound = self.sender.rewind_if_stuck(view)?;
         self.in_flight.retain(|position| !has_rewound && Some(*position) > state.acked);
         let receipt = (state.reached.last().map(|last| last.position), state.stuck);
-        let facts = self.in_flight.len() < self.pace.window
+        let has_facts = self.in_flight.len() < self.pace.window
             && self.sender.sent.is_none_or(|sent| !sent.covers(site.head.index));
+        let facts = self.throttle.admit(has_facts, self.sites.node.applied_index(), Instant::now());
         let digests = may_beat && Instant::now() >= self.next_heartbeat;
         let is_due = facts || digests || has_rewound || receipt != self.receipt || requests != self.requests;
         if !is_due || state.link.is_none() || self.sites.shared.health.has(peer, FaultKind::Cloned) {
@@ -119,5 +142,27 @@ impl Outbox {
             self.next_heartbeat = Instant::now() + self.pace.heartbeat;
         }
         Ok(Some(sealed))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_burst_slows_a_link_but_never_stops_it_and_only_for_a_limited_time() {
+        let (mut throttle, start, mut applied) = (Throttle::default(), Instant::now(), 0);
+        let mut packets_in = |second: u64, rate: u64| {
+            let is_admitted = |tick: &u64| {
+                applied += rate / 50;
+                throttle.admit(true, applied, start + Duration::from_millis(second * 1_000 + tick * 20))
+            };
+            (0..50).filter(is_admitted).count()
+        };
+        let rates = [5_000; 2].into_iter().chain([40_000; 20]);
+        let packets: Vec<usize> = (0..).zip(rates).map(|(second, rate)| packets_in(second, rate)).collect();
+        assert_eq!(packets[..2], [50; 2]);
+        assert_eq!(packets[3..17], [2; 14]);
+        assert_eq!(packets[18..], [50; 4]);
     }
 }

@@ -128,6 +128,12 @@ pub const APPLY_CHUNK_ENTRIES: usize = 128;
 pub const REPLAY_CHUNK_ENTRIES: usize = 1_024;
 /// Such chunks that may wait: bounds the memory of a long replay.
 pub const REPLAY_CHUNKS_WAITING_MAX: usize = 8;
+/// Records a second from which a load counts as a burst: far more than people write.
+pub const BURST_RECORDS_PER_SECOND: u64 = 10_000;
+/// The shortest time over which that rate is measured, in milliseconds.
+pub const BURST_SAMPLE_MS: u64 = 500;
+/// How long the search index and links to other sites wait for a burst to end, in milliseconds. After that they work beside it.
+pub const BURST_MS_MAX: u64 = 15_000;
 
 // ---- the pair ----
 

@@ -7,6 +7,7 @@
 //! [`Consensus`].
 
 mod apply;
+mod burst;
 mod consensus;
 mod contents;
 mod disk;
@@ -32,6 +33,7 @@ use parking_lot::{Mutex, RwLock};
 use prost::Message as _;
 use tokio::sync::oneshot;
 
+pub use burst::Burst;
 pub use consensus::{Consensus, LogTask, TaskDone};
 pub use queue::{QueueState, Received, dated};
 pub use start::{Execution, NodeOptions, StartError, StartReport, applied_on_disk};
