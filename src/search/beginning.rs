@@ -67,8 +67,10 @@ impl Weight for Begun {
     }
 }
 
-/// Messages that are looked at together: about what a page of a frequent prefix needs.
+/// The most messages that are looked at together.
 const WINDOW: usize = 2_048;
+/// The first window, which doubles from there: a page of a frequent prefix takes only a few messages from each segment.
+const FIRST_WINDOW: usize = 64;
 
 /// The messages of several words, in their order. They are collected a window at a time, which is cheaper than a heap of the words.
 struct Any {
@@ -94,7 +96,8 @@ impl Any {
     /// Moves the window to `target`, or further if no word is there.
     fn refill(&mut self, target: DocId) {
         let start = self.heads.iter().copied().min().unwrap_or(TERMINATED).max(target);
-        self.window = start..TERMINATED.min(start + WINDOW as DocId);
+        let length = (2 * self.window.len()).clamp(FIRST_WINDOW, WINDOW);
+        self.window = start..TERMINATED.min(start + length as DocId);
         self.found.fill(0);
         for (head, word) in self.heads.iter_mut().zip(&mut self.words) {
             if *head < start {
@@ -189,7 +192,7 @@ mod tests {
                 let expected = all(theirs.scorer(reader, 1.0).unwrap());
                 assert_eq!(all(ours.scorer(reader, 1.0).unwrap()), expected, "{beginning}");
                 let mut docs = ours.scorer(reader, 1.0).unwrap();
-                for target in [2_047, 2_048, 3_000, 5_950, 17_998, TERMINATED] {
+                for target in [63, 64, 191, 192, 2_047, 2_048, 3_000, 5_950, 17_998, TERMINATED] {
                     let behind = expected.iter().copied().find(|doc| *doc >= target).unwrap_or(TERMINATED);
                     assert_eq!((docs.seek(target.max(docs.doc())), docs.doc()), (behind, behind), "{beginning}");
                 }

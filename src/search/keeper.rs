@@ -7,13 +7,12 @@ use std::time::{Duration, Instant};
 
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::work::{AtWork, WorkBoard, WorkName, WorkProgress, WorkUnit};
-use holdfast_store::node::Node;
+use holdfast_store::node::{Burst, Node};
 use jiff::civil::time;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
 use tokio_util::sync::CancellationToken;
 
-use super::burst::Burst;
 use super::contents::Mark;
 use super::error::SearchError;
 use super::trouble::Trouble;
@@ -154,6 +153,7 @@ impl Keeper {
             Some(writing) => writing,
             None => self.open()?,
         };
+        self.shared.standing.lock().begin_turn(Instant::now());
         let is_behind = self.follow(&mut writing)?;
         let is_filling = self.fill(&mut writing, stop)?;
         if writing.is_waiting() {
@@ -280,7 +280,7 @@ impl Keeper {
         let committed = standing.committed;
         *standing =
             Standing { is_whole: writing.at.filled.is_none() && !is_behind, done, total, committed, ..*standing };
-        standing.failure = None;
+        (standing.failure, standing.is_busy) = (None, false);
         self.shared.findable.send_replace(writing.at.log_index);
         Ok(())
     }

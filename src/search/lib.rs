@@ -6,7 +6,7 @@
 //! | `attached` | its files, and the text that is in them |
 //! | `fields`, `columns`, `folder`, `numbers`, `position` | the index on the disk, in `search/` |
 //! | `heard`, `replay` | which messages have changed: from the apply thread, from the log |
-//! | `writing`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
+//! | `writing`, `merges`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
 //! | `language`, `query`, `part`, `asked` | what was typed; its patterns; what it means for who asks |
 //! | `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
 //! | `names`, `pinyin`, `signature`, `book`, `rosters` | people and channels by their names; the members of a channel in their order |
@@ -21,7 +21,6 @@ mod asked;
 mod attached;
 mod beginning;
 mod book;
-mod burst;
 mod columns;
 mod contents;
 mod embeddings;
@@ -35,6 +34,7 @@ mod keyword;
 mod language;
 pub mod limits;
 mod matcher;
+mod merges;
 mod names;
 mod numbers;
 mod part;
@@ -126,6 +126,20 @@ pub struct Standing {
     pub(crate) failure: Option<&'static str>,
     /// When it was committed last.
     committed: Option<Instant>,
+    /// A commit is running that closely follows the last one.
+    is_busy: bool,
+}
+
+impl Standing {
+    /// Whether a search goes ahead without the next commit. A busy server commits slowly, and all searches would wait for that.
+    fn is_recent(&self, now: Instant) -> bool {
+        self.is_busy || self.committed.is_some_and(|at| now < at + Duration::from_millis(SEARCH_RECENT_MS))
+    }
+
+    /// Notes that the index starts to take changes.
+    fn begin_turn(&mut self, now: Instant) {
+        self.is_busy = self.is_recent(now);
+    }
 }
 
 impl Shared {
@@ -215,9 +229,8 @@ impl SearchIndex {
             return;
         }
         self.0.heard.wake();
-        let Standing { is_whole, failure, committed, .. } = self.standing();
-        let is_recent = committed.is_some_and(|at| at.elapsed() < Duration::from_millis(SEARCH_RECENT_MS));
-        if is_whole && failure.is_none() && !is_recent {
+        let standing = self.standing();
+        if standing.is_whole && standing.failure.is_none() && !standing.is_recent(Instant::now()) {
             // Only for the next commit: while people write, each one lacks the newest changes.
             drop(tokio::time::timeout(Duration::from_millis(SEARCH_CATCH_UP_MS_MAX), findable.changed()).await);
         }
@@ -255,5 +268,21 @@ impl SearchIndex {
         if let Ok(Err(error)) = tokio::task::spawn_blocking(move || self.0.folder.empty()).await {
             tracing::warn!(%error, "the search index is switched off, but still on the disk");
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_search_waits_for_a_commit_after_a_pause_but_not_for_a_slow_one_of_a_busy_server() {
+        let (start, recent) = (Instant::now(), Duration::from_millis(SEARCH_RECENT_MS));
+        let mut quiet = Standing { committed: Some(start), ..Standing::default() };
+        let mut busy = quiet;
+        assert!(quiet.is_recent(start + recent / 2));
+        quiet.begin_turn(start + recent);
+        busy.begin_turn(start + recent / 2);
+        assert_eq!([quiet, busy].map(|standing| standing.is_recent(start + 2 * recent)), [false, true]);
     }
 }

@@ -84,10 +84,6 @@ pub const SEARCH_COMMIT_CHANGES: usize = 2_000;
 pub const SEARCH_RECENT_MS: u64 = 1_500;
 /// How long a search waits for the commit that it has asked for, in milliseconds.
 pub const SEARCH_CATCH_UP_MS_MAX: u64 = 1_000;
-/// Records a second from which a load counts as a burst: far more than people write.
-pub const SEARCH_BURST_RECORDS_PER_SECOND: u64 = 10_000;
-/// How long the index waits for a burst to end, in milliseconds. After that it works beside it.
-pub const SEARCH_BURST_MS_MAX: u64 = 15_000;
 /// Changed messages that wait for the index in memory (32 bytes each). Beyond that it reads from the log what has changed.
 pub const SEARCH_WAITING_MAX: usize = 500_000;
 /// Records of the log that are looked through at once for changed messages.
@@ -102,8 +98,12 @@ pub const SEARCH_BUFFER_BYTES: usize = 15_000_000;
 pub const SEARCH_BEGINNING_WORDS_MAX: usize = 4_096;
 /// How far the index steps back (`nice`): while chat needs the whole machine it only just goes on, and catches up afterwards.
 pub const SEARCH_NICE: i32 = 19;
-/// Messages in a part of the index that is still merged with others. A merge takes about 55 bytes of memory for each.
+/// Messages that make a full segment of the index; it can have up to half as many more. A merge takes about 55 bytes of memory for each.
 pub const SEARCH_MERGE_MESSAGES_MAX: usize = 2_000_000;
+/// Messages in a segment that is still merged with seven of its size. Larger ones wait until together they make a full one.
+pub const SEARCH_MERGE_SMALL_MESSAGES_MAX: usize = 100_000;
+/// The share of deleted messages from which a segment is rewritten before the nightly sweep.
+pub const SEARCH_MERGE_DELETED_RATIO: f32 = 0.2;
 /// How long the index waits after a failure, in milliseconds: a full disk has room again only after somebody has made some.
 pub const SEARCH_RETRY_MS: u64 = 5_000;
 /// Failures one after the other, with room on the disk, after which the index is made anew.

@@ -124,6 +124,9 @@ impl Segment {
 
     /// Passes over the messages from this id on at once: the newest come first.
     fn go_before(&mut self, end: u64) {
+        if self.columns.id.max_value() < end {
+            return;
+        }
         let count = self.columns.id.num_vals();
         let (mut low, mut high) = (0, count);
         while low < high {
@@ -169,11 +172,13 @@ impl Walk {
         let channels = Numbered::of(asked.channels.iter().map(|id| id.0), &opened);
         let mut ahead = BinaryHeap::new();
         for (at, reader) in searcher.segment_readers().iter().enumerate() {
-            let Some(oldest) = reader.max_doc().checked_sub(1) else { continue };
+            if reader.max_doc() == 0 {
+                continue;
+            }
             let Columns { id, channel, .. } = &*opened.columns.of(reader)?;
             let may_have_own = (channel.min_value()..=channel.max_value()).any(|number| channels.has(number));
-            if may_have_own && id.get_val(oldest) < asked.ids.end {
-                ahead.push(Ahead { newest: id.get_val(0), at: At::Closed(at) });
+            if may_have_own && id.min_value() < asked.ids.end {
+                ahead.push(Ahead { newest: id.max_value(), at: At::Closed(at) });
             }
         }
         let filter = Filter { channels, senders, ids: asked.ids.clone(), among: asked.among.clone() };

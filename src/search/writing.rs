@@ -13,7 +13,6 @@ use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewExt};
 use holdfast_store::oplog::{LogPosition, LogReader};
 use tantivy::indexer::IndexWriterOptions;
-use tantivy::merge_policy::LogMergePolicy;
 use tantivy::{IndexWriter, TantivyDocument};
 
 use super::attached::{Attached, Attachments, Place};
@@ -21,9 +20,10 @@ use super::error::SearchError;
 use super::fields::FORMAT;
 use super::folder::Opened;
 use super::heard::Change;
+use super::merges::Merges;
 use super::position::{Filled, Position};
 use crate::limits::{
-    PAGE_CHUNK_ROWS, SEARCH_BUFFER_BYTES, SEARCH_MERGE_MESSAGES_MAX, SEARCH_NICE, SEARCH_POSITION_RECORDS,
+    PAGE_CHUNK_ROWS, SEARCH_BUFFER_BYTES, SEARCH_MERGE_SMALL_MESSAGES_MAX, SEARCH_NICE, SEARCH_POSITION_RECORDS,
 };
 
 /// An index that is written.
@@ -71,12 +71,7 @@ impl Writing {
             .memory_budget_per_thread(SEARCH_BUFFER_BYTES)
             .build();
         let writer = behind_chat(|| opened.index.writer_with_options(options))??;
-        let mut merges = LogMergePolicy::default();
-        merges.set_min_num_segments(8);
-        merges.set_min_layer_size(2_000);
-        merges.set_max_docs_before_merge(SEARCH_MERGE_MESSAGES_MAX);
-        merges.set_del_docs_ratio_before_merge(0.2);
-        writer.set_merge_policy(Box::new(merges));
+        writer.set_merge_policy(Box::new(Merges::new(false)));
         let proven = (at.log_index, at.log_chain.clone());
         let channels = HashMap::new();
         Ok(Self {
@@ -175,6 +170,9 @@ impl Writing {
             filled = Filled { channel: channel.0, seq, messages: filled.messages + 1 };
         }
         self.at.filled = (rows.len() == PAGE_CHUNK_ROWS).then_some(filled);
+        if self.at.filled.is_none() && filled.messages > SEARCH_MERGE_SMALL_MESSAGES_MAX as u64 {
+            self.writer.set_merge_policy(Box::new(Merges::new(true)));
+        }
         Ok(self.at.filled.is_some())
     }
 
