@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use holdfast_base::clock::{now_ms, now_seconds};
 use holdfast_base::ops::disk::size_text;
-use holdfast_core::chat::Reply;
 use holdfast_core::command::{Actor, Command, Envelope, LEVEL, NotePair, PairEvent, UpdatePair};
 use holdfast_core::failover::{Epoch, Member, Order, Role};
 use holdfast_core::pair;
@@ -17,6 +16,7 @@ use prost::Message as _;
 
 use super::cluster::founding::JoinMark;
 use super::context::{Context, Said};
+use super::edit::edit_settings;
 use super::invite::{Admitted, Invitation, Inviter, Invites, JoinDesk, NewMember};
 use super::net::BoxFuture;
 use super::notices::troubled;
@@ -97,17 +97,8 @@ impl Desk {
         if addresses.is_empty() { Err(DeskError::new("pair_address", unknown)) } else { Ok(addresses) }
     }
 
-    /// Proposes a change of the pair and waits until it is committed and known here.
-    async fn update(&self, actor: Actor, update: UpdatePair) -> Result<PairSettings, DeskError> {
-        let envelope = Envelope { actor: Some(actor), command: Some(Command::UpdatePair(update)) };
-        match self.node.propose(&envelope).await?.outcome {
-            Ok(Reply::Pair(_)) => {}
-            Ok(_) => return Err(DeskError::failed("unexpected answer")),
-            Err(refusal) => return Err(DeskError::new("pair_refused", refusal_text(&refusal))),
-        }
-        let settings = self.context.settings.refresh(&self.node).map_err(DeskError::failed)?;
-        self.context.driver.settings_changed();
-        Ok((*settings).clone())
+    async fn edit(&self, actor: &Actor, change: impl Fn(&mut UpdatePair) + Send + Sync) -> Result<(), ProposeError> {
+        edit_settings((&self.context, &self.node), actor, change).await.map(drop)
     }
 
     /// Makes this node the first member of its pair, if it is in none.
@@ -126,10 +117,11 @@ impl Desk {
         if settings.member(own).is_some_and(|known| PairMember { name: known.name.clone(), ..me.clone() } == *known) {
             return Ok(());
         }
-        let mut update = settings.to_update();
-        update.members.retain(|member| member.number != u32::from(own));
-        update.members.push(me);
-        self.update(actor, update).await.map(|_| ())
+        let change = |update: &mut UpdatePair| {
+            update.members.retain(|member| member.number != u32::from(own));
+            update.members.push(me.clone());
+        };
+        Ok(self.edit(&actor, change).await?)
     }
 
     /// As long as this node is the active: keeps what the settings say of the members true, as they change with an upgrade
@@ -148,7 +140,13 @@ impl Desk {
             if refused.as_ref() == Some(&update) {
                 continue; // the rules said no; they will say it again
             }
-            if let Err(error) = self.update(Actor::system(), update.clone()).await {
+            // After another change, the next look decides again.
+            let change = |current: &mut UpdatePair| {
+                if current.version == update.version {
+                    current.clone_from(&update);
+                }
+            };
+            if let Err(error) = self.edit(&Actor::system(), change).await.map_err(DeskError::from) {
                 tracing::warn!(%error, "cannot save the members' details in the pair's settings");
                 refused = Some(update);
             }
@@ -218,15 +216,8 @@ impl Desk {
         if let Some(cluster) = self.context.cluster.get() {
             cluster.announce(new.member, upstreams.as_deref()).await?;
         }
-        let settings = self.context.settings.refresh(&self.node).map_err(DeskError::failed)?;
-        let mut update = settings.to_update();
         let retired = self.retired_by(new.retired_member);
-        update.members.retain(|member| Some(member.number) != retired);
-        if new.kind == PairMemberKind::Witness {
-            // A new witness takes the place of the old one.
-            update.members.retain(|member| member.kind() != PairMemberKind::Witness);
-        }
-        update.members.push(PairMember {
+        let member = PairMember {
             number: new.member.into(),
             kind: new.kind.into(),
             addresses: new.addresses,
@@ -234,8 +225,23 @@ impl Desk {
             fingerprint: new.fingerprint.to_vec().into(),
             name: new.name.clone(),
             level: new.level,
-        });
-        let settings = self.update(Actor::system(), update).await?;
+        };
+        let change = |update: &mut UpdatePair| {
+            if update.members.iter().any(|other| other.number == member.number) {
+                return;
+            }
+            update.members.retain(|other| Some(other.number) != retired);
+            if new.kind == PairMemberKind::Witness {
+                // A new witness takes the place of the old one.
+                update.members.retain(|other| other.kind() != PairMemberKind::Witness);
+            }
+            update.members.push(member.clone());
+        };
+        if !edit_settings((&self.context, &self.node), &Actor::system(), change).await? {
+            let text = "another machine joined through another node at the same time: run the command again";
+            return Err(DeskError::new("pair_refused", text));
+        }
+        let settings = self.context.settings.latest();
         let kind = if upstreams.is_some() { "read replica" } else { self.name_of(new.kind) };
         self.note(PairEvent::Joined, (new.member, format!("{} as {kind}, version {}", new.name, new.version)));
         let tls_dir = self.context.place.data.join("tls");
@@ -449,9 +455,7 @@ impl Group {
         if settings.member(member).is_none() {
             return Err(DeskError::new("pair_member_not_found", format!("there is no member {member}")));
         }
-        let mut update = settings.to_update();
-        update.members.retain(|one| one.number != u32::from(member));
-        self.desk.update(actor.clone(), update).await?;
+        self.edit(&actor, |update| update.members.retain(|one| one.number != u32::from(member))).await?;
         self.audit_order(actor, PairEvent::Left, (member, String::new()));
         Ok(member)
     }
@@ -556,6 +560,18 @@ impl Group {
         let mut update = self.settings().to_update();
         change(&mut update);
         update
+    }
+
+    /// Changes what the members agree on, whatever its version is, and waits until that is committed.
+    ///
+    /// # Errors
+    /// A refusal, or a node that takes no writes.
+    pub async fn edit(
+        &self,
+        actor: &Actor,
+        change: impl Fn(&mut UpdatePair) + Send + Sync,
+    ) -> Result<(), ProposeError> {
+        self.desk.edit(actor, change).await
     }
 
     /// What the members agree on, as this node knows it.

@@ -26,6 +26,7 @@ mod control;
 mod desk;
 mod driver;
 mod durable;
+mod edit;
 mod face;
 mod files;
 mod follower;

@@ -118,6 +118,10 @@ pub const CONTROL_DIAL_MS_MAX: u64 = 3_000;
 pub const DIAL_HEAD_START_MS: u64 = 250;
 /// How often the active looks whether the pair's settings say of the members what these say of themselves.
 pub const PAIR_TRUTH_MS: u64 = 2_000;
+/// Attempts to change the settings while other changes come first. The pauses between them add up to about 2 s.
+pub const SETTINGS_ATTEMPTS_MAX: u64 = 15;
+/// The pause after the first of those attempts, in milliseconds. Each later one is that much longer.
+pub const SETTINGS_RETRY_MS: u64 = 20;
 
 // ---- asking the other data node ----
 

@@ -1,7 +1,9 @@
-//! A new node serves from its first second, through a node that has the data.
+//! New nodes: several join at once, and each serves from its first second, through a node that has the data.
+
+use serde_json::Value;
 
 use crate::support::files::{read, send_file};
-use crate::support::raft::{self, Cluster, with_fixed_port};
+use crate::support::raft::{self, Cluster, listed, with_fixed_port};
 use crate::support::{Options, Server, Ws, until};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -32,4 +34,31 @@ async fn a_node_without_its_data_passes_requests_and_sockets_through() {
     cluster.nodes[1].start_again().await;
     cluster.until_status(1, "it serves by itself", |status| status["serves"] == true).await;
     assert_eq!(there.history(&channel).await, owner.history(&channel).await);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn machines_join_at_the_same_time_while_the_settings_change() {
+    let mut cluster = Cluster::start(1).await;
+    let first = &cluster.nodes[0];
+    let replica = first.command(&["cluster", "invite", "--json", "--replica"]).run().await.json();
+    let invitations =
+        [raft::invite(first).await, replica["invitation"].as_str().unwrap().to_owned(), raft::invite(first).await];
+    let mut new = [(); 3].map(|()| Server::prepare(with_fixed_port(Options::plain())));
+    let joins = new.iter().zip(&invitations).map(|(node, it)| node.command(&["cluster", "join", "--yes", it]).run());
+    let level = holdfast::core::command::LEVEL.to_string();
+    let changes = [&level, "0"].repeat(4);
+    let changes = changes.iter().map(|held| first.command(&["pair", "set", "--level-held", held]).run());
+    for finished in futures_util::future::join_all(changes.chain(joins).collect::<Vec<_>>()).await {
+        finished.expect(0);
+    }
+
+    for node in &mut new {
+        node.start_again().await;
+    }
+    cluster.nodes.extend(new);
+    let count = |status: &Value, role: &str| listed(status).iter().filter(|node| node[role] == true).count();
+    let is_settled = |status: &Value| (count(status, "voter"), count(status, "replica")) == (3, 1);
+    let status = cluster.until_status(0, "three vote, and one is a replica", is_settled).await;
+    let number = &cluster.until_status(2, "the replica serves", |status| status["serves"] == true).await["member"];
+    assert!(listed(&status).iter().any(|node| node["number"] == *number && node["replica"] == true), "{status}");
 }

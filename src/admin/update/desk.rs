@@ -455,13 +455,13 @@ impl Updates {
         }
         let settings = group.settings();
         if what == UpdateAct::Begin && settings.version() > 0 && settings.to_update().level_held.is_none() {
-            self.propose(actor, Command::UpdatePair(group.change(|update| update.level_held = Some(level)))).await?;
+            group.edit(actor, |update| update.level_held = Some(level)).await?;
         }
         // The standby is back at the old level and keeps the pair there. Version 0.1.0 would report a leftover hold as a problem.
         let other = group.other_data().and_then(|other| settings.member(other));
         let is_spare = settings.to_update().level_held.zip(other).is_some_and(|(held, other)| other.level <= held);
         if what == UpdateAct::Back && is_spare {
-            self.propose(actor, Command::UpdatePair(group.change(|update| update.level_held = None))).await?;
+            group.edit(actor, |update| update.level_held = None).await?;
         }
         self.note_if_possible(actor, what, run).await
     }
@@ -557,7 +557,7 @@ impl Updates {
             self.write_rollout(Rollout { phase: RolloutPhase::Accepted.into(), ..rollout }).await?;
         }
         if is_active && settings.to_update().level_held.is_some() {
-            self.propose(&actor, Command::UpdatePair(group.change(|update| update.level_held = None))).await?;
+            group.edit(&actor, |update| update.level_held = None).await?;
         }
         let (Some(state), Some(back)) = (&state, back) else { return Ok(()) };
         if is_active {

@@ -125,6 +125,7 @@ impl Inviter {
     async fn decide(&self, peer: &PeerHello, request: &JoinRequest) -> Result<JoinAnswer, Refused> {
         let from = (peer.address.ip(), now_ms());
         let claim = self.invites.claim(&request.token, request.kind, from).map_err(|refusal| told(&refusal))?;
+        let _admitting = self.invites.admitting.lock().await;
         let member = self.desk.next_number(request).await?;
         let cluster = self.pki.membership().cluster;
         let now_seconds = i64::try_from(now_ms() / 1000).unwrap_or(i64::MAX);

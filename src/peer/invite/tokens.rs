@@ -40,6 +40,8 @@ struct Token {
 pub struct Invites {
     tokens: Mutex<Vec<Token>>,
     limiter: LoginLimiter,
+    /// Held from choosing a new member's number until it is logged, so that no two machines get the same.
+    pub(super) admitting: tokio::sync::Mutex<()>,
 }
 
 impl std::fmt::Debug for Invites {
@@ -58,7 +60,7 @@ impl Default for Invites {
             address: BucketRate { burst: limits::PAIR_JOIN_BURST, refill_seconds: limits::PAIR_JOIN_REFILL_SECONDS },
             buckets_max: limits::PAIR_JOIN_BUCKETS_MAX,
         };
-        Self { tokens: Mutex::default(), limiter: LoginLimiter::new(rates) }
+        Self { tokens: Mutex::default(), limiter: LoginLimiter::new(rates), admitting: tokio::sync::Mutex::default() }
     }
 }
 

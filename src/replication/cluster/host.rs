@@ -4,7 +4,7 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use holdfast_cluster::{ClusterSeed, FileShare, Host, Listed};
-use holdfast_core::command::{Actor, Command, Envelope, NotePair, PairEvent};
+use holdfast_core::command::{Actor, NotePair, PairEvent, UpdatePair};
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::rows::PairMemberKind;
 use holdfast_store::node::{Execution, Node};
@@ -13,6 +13,7 @@ use super::files::OtherNodes;
 use super::share::ClusterFiles;
 use crate::bootstrap::{self, blocking};
 use crate::context::Context;
+use crate::edit::edit_settings;
 use crate::link::{Link, LinkError};
 use crate::net::BoxFuture;
 use crate::settings::{PairSettings, SettingsCache};
@@ -69,20 +70,15 @@ impl Host for ClusterHost {
 
     fn retire(&self, member: Member) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            let mut update = self.settings.latest().to_update();
-            let count = update.members.len();
-            update.members.retain(|one| one.number != u32::from(member));
-            let Some(context) = self.context.upgrade().filter(|_| update.members.len() < count) else { return };
-            let envelope = Envelope { actor: Some(Actor::system()), command: Some(Command::UpdatePair(update)) };
-            match self.node.propose(&envelope).await.map(|answer| answer.outcome) {
-                Ok(Ok(_)) => {
+            let Some(context) = self.context.upgrade() else { return };
+            let change = |update: &mut UpdatePair| update.members.retain(|one| one.number != u32::from(member));
+            match edit_settings((&context, &self.node), &Actor::system(), change).await {
+                Ok(true) => {
                     let note = NotePair { what: PairEvent::Left.into(), member: member.into(), ..NotePair::default() };
                     context.notices.write_later(note);
-                    let (settings, node) = (self.settings.clone(), self.node.clone());
-                    // A failure is logged where the settings are refreshed regularly.
-                    drop(blocking(&context, move || settings.refresh(&node)).await);
                 }
-                failed => tracing::debug!(member, ?failed, "a node could not be removed from the settings yet"),
+                Ok(false) => {}
+                Err(error) => tracing::debug!(member, ?error, "a node could not be removed from the settings yet"),
             }
         })
     }

@@ -7,6 +7,7 @@ use holdfast_api::extract::{Admin, Auditor, ClientAddress, IfMatchUnlessOperator
 use holdfast_api::routes::people::login::proven;
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_core::chat::factors;
+use holdfast_core::command::UpdatePair;
 use holdfast_core::event;
 use holdfast_core::ids::UserId;
 use holdfast_core::rows::{PairMemberKind, PairTimings, Role};
@@ -165,8 +166,7 @@ pub(crate) async fn update(
     if body.changes_failover() {
         app.group.require_pair().map_err(|error| refused(&error))?;
     }
-    let command = app.group.change(|update| {
-        update.version = version.unwrap_or(update.version);
+    let change = |update: &mut UpdatePair| {
         let timings: &mut PairTimings = update.timings.get_or_insert_default();
         let fields = [
             (&mut timings.heartbeat_ms, body.heartbeat_ms),
@@ -179,13 +179,18 @@ pub(crate) async fn update(
             *field = wanted.unwrap_or(*field);
         }
         update.auto_promote = body.auto_promote.unwrap_or(update.auto_promote);
-        update.reference = body.reference.unwrap_or_else(|| update.reference.clone());
+        update.reference = body.reference.clone().unwrap_or_else(|| update.reference.clone());
         update.level_held = match body.level_held {
             None => update.level_held,
             Some(0) => None,
             held => held,
         };
-    });
+    };
+    let Some(version) = version else {
+        app.group.edit(&caller.in_full(), change).await?;
+        return Ok(axum::Json((&app.group.settings().0).into()));
+    };
+    let command = UpdatePair { version, ..app.group.change(change) };
     // Through the rules like every change: a stale version is told with the settings as they are.
     let reply = app.act(caller, holdfast_core::command::Command::UpdatePair(command)).await?;
     holdfast_api::expect_reply!(reply, holdfast_core::chat::Reply::Pair(pair) => axum::Json(pair))

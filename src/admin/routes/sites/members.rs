@@ -87,6 +87,7 @@ pub(crate) async fn invite(
     Owner(caller): Owner,
     Json(request): Json<SiteInviteRequest>,
 ) -> Result<axum::Json<SiteInvitation>, ApiError> {
+    let _inviting = app.sites.turn_to_invite().await;
     let (own, view) = (app.sites.own()?, app.node.projection());
     let (number, name) = (sites::next_number(&own), checked_name("site", &request.site)?);
     let mut site = SiteInfo { number, name, branch: request.branch, ..SiteInfo::default() };
