@@ -107,11 +107,20 @@ impl Drop for Server {
 }
 
 /// A port that nobody listens on at this moment. Not one of those that the system gives to outgoing connections (from
-/// 32768 on): it must still be free when a node that was killed starts again.
+/// 32768 on): it must still be free when a node that was killed starts again. An abstract socket with its number keeps
+/// every test from choosing it again until this process ends.
 pub(crate) fn free_port() -> u16 {
+    use std::os::linux::net::SocketAddrExt as _;
+    use std::os::unix::net::{SocketAddr, UnixDatagram};
+
+    static RESERVED: std::sync::Mutex<Vec<UnixDatagram>> = std::sync::Mutex::new(Vec::new());
     loop {
         let port = 12_000 + (uuid::Uuid::new_v4().as_u128() % 20_000) as u16;
-        if std::net::TcpListener::bind(("127.0.0.1", port)).is_ok() {
+        let name = SocketAddr::from_abstract_name(format!("holdfast-test-port-{port}")).unwrap();
+        if let Ok(reservation) = UnixDatagram::bind_addr(&name)
+            && std::net::TcpListener::bind(("127.0.0.1", port)).is_ok()
+        {
+            RESERVED.lock().unwrap().push(reservation);
             return port;
         }
     }

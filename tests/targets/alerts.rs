@@ -7,8 +7,9 @@ use std::process::{Command, Stdio};
 use holdfast::bench::client::{Endpoint, Trust};
 use serde_json::{Value, json};
 
+use crate::support::server::free_port;
 use crate::support::{Api, Call, Options, Person, Server, until};
-use crate::targets::servers::{Running, free_port, installed};
+use crate::targets::servers::{Running, installed};
 
 const MANUAL: &str = include_str!("../../docs/INTEGRATIONS.md");
 

@@ -10,8 +10,9 @@ use holdfast::backup::target::{Level, SftpSettings, Target, WebdavSettings};
 use tempfile::TempDir;
 
 use super::odd::{codes, keeps_files};
-use super::servers::{Running, free_port, installed, patience};
+use super::servers::{Running, installed, patience};
 use super::suite::runtime;
+use crate::support::server::free_port;
 
 /// A server's folder, its configuration in it, and its port.
 struct Home {

@@ -6,8 +6,9 @@ use std::time::{Duration, Instant};
 use holdfast::backup::repository::Place as _;
 use holdfast::backup::target::{Patience, S3Settings, SftpSettings, Target, TargetError, WebdavSettings};
 
-use super::servers::{Dav, Small, Ssh, Store, free_port};
+use super::servers::{Dav, Small, Ssh, Store};
 use super::suite::{Interrupted, MEBIBYTE, content, nothing_unfinished, runtime};
+use crate::support::server::free_port;
 
 fn hasty() -> Patience {
     Patience { timeout: Duration::from_secs(1), retries: 1, ..Patience::default() }

@@ -3,7 +3,7 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -11,6 +11,8 @@ use std::time::{Duration, Instant};
 
 use holdfast::backup::target::{Patience, S3Settings, SftpSettings, WebdavSettings};
 use tempfile::TempDir;
+
+use crate::support::server::free_port;
 
 /// Long enough for a busy machine, short enough for a test of silence.
 pub(crate) fn patience() -> Patience {
@@ -24,11 +26,6 @@ pub(crate) fn installed(name: &str) -> PathBuf {
     let program = place.join("bin").join(name);
     assert!(program.exists(), "{} is not there: run `make backup-servers`", program.display());
     program
-}
-
-/// A port that nobody has at the moment.
-pub(crate) fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
 
 /// A process that ends with its owner, and its descendants with it.

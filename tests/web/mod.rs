@@ -12,7 +12,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::support::raft::Cluster;
-use crate::support::server::Options;
+use crate::support::server::{Options, free_port};
 
 /// How long the whole conversation may take on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(900);
@@ -298,11 +298,6 @@ fn the_keyboard_alone_does_it_all_in_english() {
 #[test]
 fn the_keyboard_alone_does_it_all_in_chinese() {
     with_a_server("keyboard.mjs", &[("HOLDFAST_LANGUAGE", "zh-CN")]);
-}
-
-/// A port that nobody listens on at this moment: the addresses of a pair are fixed before its nodes start.
-fn free_port() -> u16 {
-    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
 
 /// Two paired nodes.
