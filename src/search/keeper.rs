@@ -15,8 +15,9 @@ use tokio_util::sync::CancellationToken;
 
 use super::contents::Mark;
 use super::error::SearchError;
+use super::rebuild::count_messages;
 use super::trouble::Trouble;
-use super::writing::{Writing, count_messages};
+use super::writing::Writing;
 use super::{Shared, Standing, replay, walk};
 use crate::limits::{
     SEARCH_COMMIT_EVERY_MS, SEARCH_COMMIT_MS_MAX, SEARCH_FAILURES_MAX, SEARCH_FILL_MS, SEARCH_LOG_RECORDS,
@@ -207,7 +208,8 @@ impl Keeper {
     fn anew(&self) -> Result<Writing, SearchError> {
         let opened = Arc::new(self.shared.folder.create()?);
         let heard = self.shared.heard.take();
-        let mut writing = Writing::anew(Arc::clone(&opened), (self.shared.cluster.clone(), heard.to), now_ms())?;
+        let at = (self.shared.cluster.clone(), heard.to);
+        let mut writing = Writing::anew(Arc::clone(&opened), self.node.projection(), at, now_ms())?;
         // From now on it is known whose it is, and how far.
         writing.commit(self.node.log())?;
         self.shared.put(Some(opened));

@@ -6,7 +6,7 @@
 //! | `attached` | its files, and the text that is in them |
 //! | `fields`, `columns`, `folder`, `numbers`, `position` | the index on the disk, in `search/` |
 //! | `heard`, `replay` | which messages have changed: from the apply thread, from the log |
-//! | `writing`, `merges`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
+//! | `writing`, `rebuild`, `merges`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
 //! | `language`, `query`, `part`, `asked` | what was typed; its patterns; what it means for who asks |
 //! | `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
 //! | `names`, `pinyin`, `signature`, `book`, `rosters` | people and channels by their names; the members of a channel in their order |
@@ -42,6 +42,7 @@ mod passage;
 mod pinyin;
 mod position;
 mod query;
+mod rebuild;
 mod replay;
 mod rosters;
 mod signature;

@@ -92,6 +92,10 @@ pub const SEARCH_LOG_RECORDS: u64 = 50_000;
 pub const SEARCH_POSITION_RECORDS: u64 = 5_000;
 /// How long the index is filled from old messages before it takes the new ones, in milliseconds: they are found meanwhile, too.
 pub const SEARCH_FILL_MS: u64 = 1_000;
+/// About so many of the newest messages are indexed first in a rebuild: half a full segment, so that they end up in one.
+pub const SEARCH_RECENT_MESSAGES: u64 = SEARCH_MERGE_MESSAGES_MAX as u64 / 2;
+/// Messages that are read among that many, to estimate where the newest begin.
+pub const SEARCH_RECENT_SAMPLES: u64 = 200;
 /// Memory in which the index gathers texts before they go to the disk; the least that the library takes, and enough for a second.
 pub const SEARCH_BUFFER_BYTES: usize = 15_000_000;
 /// Words that begin in the same way and are read side by side in one part of the index: about 2 KB each.

@@ -33,6 +33,8 @@ pub(super) struct Matcher {
     bytes: Vec<Option<Bits>>,
     /// For each byte, the gaps after which it can start a pattern. Most of a text is passed over by this alone.
     openers: Vec<Gaps>,
+    /// Some pattern can start within a unit. Otherwise, the first byte of a unit decides.
+    opens_inside: bool,
     /// For each gap, the bytes that may follow it.
     follows: Vec<Bits>,
     /// For each gap, the last bytes that may come before it.
@@ -50,6 +52,7 @@ impl Matcher {
             patterns: Vec::new(),
             bytes: vec![None; 256],
             openers: vec![Gaps::default(); 256],
+            opens_inside: patterns.iter().any(|pattern| pattern.steps[0].before.has(Gap::Inside)),
             follows: vec![none.clone(); Gap::ALL.len()],
             ends: vec![none.clone(); Gap::ALL.len()],
             none,
@@ -88,6 +91,9 @@ impl Matcher {
         let (units, folded) = (text.all(), text.text(text.all()).as_bytes());
         for (index, unit) in units.iter().enumerate() {
             let (first, end) = (unit.folded.start as usize, unit.folded.end as usize);
+            if is_idle && !self.opens_inside && !self.openers[usize::from(folded[first])].has(unit.gap) {
+                continue;
+            }
             for (at, byte) in (first..end).zip(&folded[first..end]) {
                 let (byte, before) = (usize::from(*byte), if at == first { unit.gap } else { Gap::Inside });
                 if is_idle && !self.openers[byte].has(before) {

@@ -1,4 +1,4 @@
-//! Which segments of the index are merged. A rebuild reads channel by channel, so each of its segments spans all times and every search
+//! Which segments of the index are merged. A rebuild reads channel by channel, so its segments overlap in time and a search for rare words
 //! opens them all: their number must not depend on how fast the rebuild ran. The size of a merge is bounded, because it takes memory.
 
 use std::sync::atomic::{AtomicBool, Ordering};

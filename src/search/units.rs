@@ -95,8 +95,9 @@ impl Units {
         let found = Self { folded: String::with_capacity(text.len()), units: Vec::with_capacity(text.len() / 3) };
         let mut builder = Builder { found, between: String::new(), is_hump: false };
         let (mut before, mut shown) = (' ', 0);
-        let mut rest = text.char_indices();
-        while let Some((start, c)) = rest.next() {
+        let mut rest = text.chars();
+        while let Some(c) = rest.next() {
+            let start = text.len() - rest.as_str().len() - c.len_utf8();
             let mut place = shown..shown + c.len_utf16() as u32;
             let mut end = start + c.len_utf8();
             while let Some(mark) = rest.as_str().chars().next().filter(|next| belongs_to_the_one_before(*next)) {
@@ -108,7 +109,14 @@ impl Units {
             (before, shown) = (c, place.end);
             let alone = end == start + c.len_utf8();
             match c {
-                c if alone && c.is_ascii() => builder.push(c.to_ascii_lowercase(), &place),
+                'a'..='z' | 'A'..='Z' if alone => {
+                    builder.push_as(Kind::Word, c.to_ascii_lowercase(), &place);
+                    let (letters, after) = rest.as_str().split_at(plain_letters(rest.as_str()));
+                    (before, shown) = (letters.chars().next_back().unwrap_or(c), shown + letters.len() as u32);
+                    builder.continue_word(letters);
+                    rest = after.chars();
+                }
+                c if alone && c.is_ascii() => builder.push(c, &place),
                 '，' if alone => builder.separate(',', &place),
                 '。' | '、' | '？' | '！' | '：' if alone => builder.separate('.', &place),
                 // These are composed already, and no other way to write something else.
@@ -118,7 +126,7 @@ impl Units {
                 | '\u{ac00}'..='\u{d7a3}'
                     if alone =>
                 {
-                    builder.push(simplified(c), &place);
+                    builder.push_as(Kind::Sign, simplified(c), &place);
                 }
                 _ => {
                     let form = text.get(start..end).map(text::search_form).unwrap_or_default();
@@ -164,7 +172,24 @@ struct Builder {
 
 impl Builder {
     fn push(&mut self, c: char, place: &Range<u32>) {
-        let Some(kind) = kind_of(c) else { return self.separate(c, place) };
+        match kind_of(c) {
+            Some(kind) => self.push_as(kind, c, place),
+            None => self.separate(c, place),
+        }
+    }
+
+    /// Appends lowercase ASCII letters to the word that has just been pushed.
+    fn continue_word(&mut self, letters: &str) {
+        self.found.folded.push_str(letters);
+        if let Some(word) = self.found.units.last_mut() {
+            let count = letters.len() as u32;
+            (word.folded.end, word.shown.end, word.chars) =
+                (word.folded.end + count, word.shown.end + count, word.chars + count);
+        }
+    }
+
+    #[inline]
+    fn push_as(&mut self, kind: Kind, c: char, place: &Range<u32>) {
         let is_hump = std::mem::take(&mut self.is_hump) && kind == Kind::Word;
         let start = self.found.folded.len() as u32;
         self.found.folded.push(c);
@@ -202,6 +227,12 @@ impl Builder {
         self.found.units.push(Unit { kind: Kind::Suffix, gap: Gap::Touching, separator: None, folded, shown, chars });
         self.between.clear();
     }
+}
+
+/// The number of lowercase ASCII letters at the start of a text, without a last one that an accent may follow.
+fn plain_letters(text: &str) -> usize {
+    let count = text.bytes().take_while(u8::is_ascii_lowercase).count();
+    if text.as_bytes().get(count).is_none_or(u8::is_ascii) { count } else { count.saturating_sub(1) }
 }
 
 /// Whether a capital letter begins a part of a name, as the `S` of `orderService` and of `HTTPServer` do, but not the `L` of `URLs`.
@@ -266,4 +297,25 @@ fn is_unspaced(c: char) -> bool {
         | '\u{2600}'..='\u{27bf}' | '\u{2e80}'..='\u{2fdf}' | '\u{3005}'..='\u{3007}' | '\u{3041}'..='\u{30fa}'
         | '\u{30fc}'..='\u{31ff}' | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{ac00}'..='\u{d7ff}'
         | '\u{f900}'..='\u{faff}' | '\u{1f000}'..='\u{1faff}' | '\u{20000}'..='\u{3ffff}')
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    #[test]
+    fn simplified_forms_of_ideographs_are_signs() {
+        assert!(('\u{4e00}'..='\u{9fff}').all(|c| kind_of(simplified(c)) == Some(Kind::Sign)));
+    }
+
+    proptest! {
+        /// Full-width letters take the general path, one by one.
+        #[test]
+        fn runs_of_ascii_letters_give_the_same_units_as_single_letters(text in "([a-cA-C]{1,6}|[ 1+#的é\u{301}\u{ad}👍]){0,20}") {
+            let wide = |c: char| if c.is_ascii_alphabetic() { char::from_u32(c as u32 + 0xfee0).unwrap() } else { c };
+            prop_assert_eq!(Units::of(&text), Units::of(&text.chars().map(wide).collect::<String>()));
+        }
+    }
 }

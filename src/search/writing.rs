@@ -21,15 +21,17 @@ use super::fields::FORMAT;
 use super::folder::Opened;
 use super::heard::Change;
 use super::merges::Merges;
-use super::position::{Filled, Position};
+use super::position::Position;
+use super::rebuild::first_pass;
 use crate::limits::{
     PAGE_CHUNK_ROWS, SEARCH_BUFFER_BYTES, SEARCH_MERGE_SMALL_MESSAGES_MAX, SEARCH_NICE, SEARCH_POSITION_RECORDS,
+    SEARCH_RECENT_MESSAGES,
 };
 
 /// An index that is written.
 pub(super) struct Writing {
     pub(super) opened: Arc<Opened>,
-    writer: IndexWriter<TantivyDocument>,
+    pub(super) writer: IndexWriter<TantivyDocument>,
     /// How far it is with what was put in since the last commit.
     pub(super) at: Position,
     /// How far the last commit is.
@@ -56,15 +58,16 @@ impl Writing {
     /// Begins with an empty index, which is to have every message there is. The state is at `log_index`.
     pub(super) fn anew(
         opened: Arc<Opened>,
+        view: &impl View,
         (cluster, log_index): (String, u64),
         now_ms: u64,
     ) -> Result<Self, SearchError> {
-        let filled = Some(Filled::default());
+        let filled = Some(first_pass(view, SEARCH_RECENT_MESSAGES)?);
         let at = Position { format: FORMAT, cluster, log_index, filled, swept_ms: now_ms, ..Position::default() };
         Self::begin(opened, at)
     }
 
-    fn begin(opened: Arc<Opened>, at: Position) -> Result<Self, SearchError> {
+    pub(super) fn begin(opened: Arc<Opened>, at: Position) -> Result<Self, SearchError> {
         let options = IndexWriterOptions::builder()
             .num_worker_threads(1)
             .num_merge_threads(1)
@@ -159,17 +162,21 @@ impl Writing {
             let first = Key::Files(ChannelId(filled.channel), filled.seq.saturating_add(1));
             for (key, row) in view.rows::<rows::Files>(first..=Key::Files(*last, *end), Direction::Up, rows.len())? {
                 if let Key::Files(channel, seq) = key {
-                    attached.insert((channel, seq), files.read((channel, seq), &row));
+                    attached.insert((channel, seq), row);
                 }
             }
         }
         for (key, row) in &rows {
             let Key::Message(channel, seq) = *key else { continue };
-            let own = attached.remove(&(channel, seq)).unwrap_or_default();
-            self.add(view, (channel, seq), (row, &own))?;
-            filled = Filled { channel: channel.0, seq, messages: filled.messages + 1 };
+            (filled.channel, filled.seq) = (channel.0, seq);
+            if filled.takes(row.id) {
+                let own =
+                    attached.remove(&(channel, seq)).map_or_else(Vec::new, |own| files.read((channel, seq), &own));
+                self.add(view, (channel, seq), (row, &own))?;
+                filled.messages += 1;
+            }
         }
-        self.at.filled = (rows.len() == PAGE_CHUNK_ROWS).then_some(filled);
+        self.at.filled = if rows.len() == PAGE_CHUNK_ROWS { Some(filled) } else { filled.next_pass() };
         if self.at.filled.is_none() && filled.messages > SEARCH_MERGE_SMALL_MESSAGES_MAX as u64 {
             self.writer.set_merge_policy(Box::new(Merges::new(true)));
         }
@@ -251,18 +258,4 @@ fn behind_chat<T: Send>(begin: impl FnOnce() -> T + Send) -> Result<T, SearchErr
         thread.join()
     });
     begun.map_err(|_| SearchError::Broken("the library has ended its thread".to_owned()))
-}
-
-/// How many messages the state has.
-pub(super) fn count_messages(view: &impl View) -> Result<u64, SearchError> {
-    let (mut total, mut first) = (0, 0);
-    loop {
-        let range = Key::ChannelHead(ChannelId(first))..=Key::ChannelHead(ChannelId(u64::MAX));
-        let rows = view.rows::<rows::ChannelHead>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
-        total += rows.iter().map(|(_, head)| head.last_seq).sum::<u64>();
-        match rows.last() {
-            Some((Key::ChannelHead(id), _)) if rows.len() == PAGE_CHUNK_ROWS => first = id.0 + 1,
-            _ => return Ok(total),
-        }
-    }
 }

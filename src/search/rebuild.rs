@@ -1,0 +1,114 @@
+//! Plans a rebuild of the index. The state has the messages channel by channel, so segments that are filled in that order each span all times,
+//! and every search opens them all. A large index therefore takes the newest messages in a pass of their own: they are found first, and
+//! most searches need no other segment.
+
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+
+use super::position::Filled;
+use crate::limits::{PAGE_CHUNK_ROWS, SEARCH_RECENT_SAMPLES};
+
+/// Visits each channel and thread with the number of its messages.
+fn each_stream(
+    view: &impl View,
+    mut visit: impl FnMut(ChannelId, u64) -> Result<(), ViewError>,
+) -> Result<(), ViewError> {
+    let mut first = 0;
+    loop {
+        let range = Key::ChannelHead(ChannelId(first))..=Key::ChannelHead(ChannelId(u64::MAX));
+        let rows = view.rows::<rows::ChannelHead>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
+        for (key, head) in &rows {
+            if let Key::ChannelHead(id) = key {
+                visit(*id, head.last_seq)?;
+                first = id.0.saturating_add(1);
+            }
+        }
+        if rows.len() < PAGE_CHUNK_ROWS {
+            return Ok(());
+        }
+    }
+}
+
+/// How many messages the state has.
+pub(super) fn count_messages(view: &impl View) -> Result<u64, ViewError> {
+    let mut total = 0;
+    each_stream(view, |_, messages| {
+        total += messages;
+        Ok(())
+    })?;
+    Ok(total)
+}
+
+/// The first pass, which takes about the `recent` newest messages. It takes all if there are at most twice as many.
+pub(super) fn first_pass(view: &impl View, recent: u64) -> Result<Filled, ViewError> {
+    if count_messages(view)? <= 2 * recent {
+        return Ok(Filled::default());
+    }
+    let step = recent.div_ceil(SEARCH_RECENT_SAMPLES);
+    let (mut ids, mut seq) = (Vec::new(), 1);
+    each_stream(view, |stream, messages| {
+        while seq <= messages {
+            ids.extend(view.row::<rows::Message>(Key::Message(stream, seq))?.map(|row| row.id));
+            seq += step;
+        }
+        seq -= messages;
+        Ok(())
+    })?;
+    ids.sort_unstable();
+    let from_id = ids.iter().rev().nth((recent / step) as usize).copied().unwrap_or(0);
+    Ok(Filled { from_id, ..Filled::default() })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::super::position::Position;
+    use super::super::sources::tests::Fixture;
+    use super::super::writing::Writing;
+    use super::*;
+
+    /// Three channels, of which the first two fell silent long ago.
+    fn three_channels() -> Fixture {
+        let mut fixture = Fixture::new();
+        for (channel, messages) in [(1, 300), (2, 7), (3, 1_500)] {
+            (0..messages).for_each(|_| _ = fixture.send(ChannelId(channel), "tea"));
+        }
+        fixture
+    }
+
+    #[test]
+    fn a_small_index_is_filled_in_one_pass() {
+        let fixture = three_channels();
+        assert_eq!(count_messages(&fixture.view).unwrap(), 1_807);
+        assert_eq!(first_pass(&fixture.view, 904).unwrap(), Filled::default());
+    }
+
+    #[test]
+    fn the_newest_messages_come_first_and_none_is_taken_twice() {
+        let fixture = three_channels();
+        let shared = &fixture.search.0;
+        let opened = Arc::new(shared.folder.create().unwrap());
+        let filled = Some(first_pass(&fixture.view, 500).unwrap());
+        let mut writing = Writing::begin(opened, Position { filled, ..Position::default() }).unwrap();
+        let mut passes = Vec::new();
+        while let Some(before) = writing.at.filled {
+            writing.fill(&fixture.view, &shared.attachments).unwrap();
+            passes.extend(writing.at.filled.filter(|now| now.from_id != before.from_id));
+        }
+        let [Filled { messages, before_id: Some(before_id), .. }] = passes[..] else { panic!("{passes:?}") };
+        assert!((490..=510).contains(&messages), "{messages}");
+        assert_eq!(before_id, (1_501 - messages) * 1_000 + 3);
+        writing.writer.commit().unwrap();
+        writing.opened.reload().unwrap();
+        assert_eq!(writing.opened.reader.searcher().num_docs(), 1_807);
+    }
+
+    #[test]
+    fn a_position_without_passes_takes_every_message() {
+        let filled: Filled = serde_json::from_str(r#"{"channel":1,"seq":2,"messages":3}"#).unwrap();
+        assert!(filled.takes(0) && filled.takes(u64::MAX) && filled.next_pass().is_none());
+    }
+}
