@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_core::sites;
 use holdfast_core::sites::commands::Action;
+use holdfast_core::sites::pack::Room;
 use holdfast_core::sites::packet::{FileRequest, Position};
 use holdfast_core::sites::sender::Sender;
 use holdfast_store::node::Burst;
@@ -30,10 +31,14 @@ pub(crate) const DIRECT: Pace =
 pub(crate) const BROKER: Pace = Pace { window: 32, ..DIRECT };
 pub(crate) const FOLDER: Pace = Pace { delay: TICK, heartbeat: Duration::from_secs(10), window: 64 };
 
+/// Room for facts in both lanes.
+pub(crate) const FULL: Room = Room::each(LANE_BYTES);
+const CONTROL_ONLY: Room = Room { chat: 0, ..FULL };
+
 /// What goes into a packet.
 #[derive(Default)]
 pub(crate) struct Contents {
-    pub(crate) facts: bool,
+    pub(crate) room: Room,
     pub(crate) digests: bool,
     pub(crate) requests: Vec<FileRequest>,
     /// Also lists the files of the facts, up to this size.
@@ -51,9 +56,9 @@ impl Sites {
         let offers_up_to = contents.offers_up_to;
         loop {
             let (mut next, digests, requests) = (*sender, contents.digests, contents.requests.clone());
-            let bytes = if contents.facts { LANE_BYTES } else { 0 };
+            let room = contents.room;
             let packed = self.blocking(move |this| {
-                let Some(mut packet) = next.next(this.view(), bytes, digests)? else { return Ok(None) };
+                let Some(mut packet) = next.next(this.view(), room, digests)? else { return Ok(None) };
                 packet.receipt.files = requests;
                 let offers = offers_up_to
                     .iter()
@@ -74,23 +79,27 @@ impl Sites {
     }
 }
 
-/// Slows a link down during a burst of local writes: packing a message for each peer costs a third as much as accepting it.
+/// Holds chat back during a burst of local writes: packing a message for each peer costs a third as much as accepting it. Changes to
+/// accounts and memberships go on.
 #[derive(Default)]
 struct Throttle {
     burst: Burst,
-    /// When facts were last sent.
-    last: Option<Instant>,
+    /// When the control lane is sent next; `None` outside a burst.
+    due: Option<Instant>,
 }
 
 impl Throttle {
-    /// Whether facts may be sent now. `has_facts`: some are ready, and count as sent if this returns true.
-    fn admit(&mut self, has_facts: bool, applied: u64, now: Instant) -> bool {
-        let is_burst = self.burst.is_waited_for(applied, now);
-        let is_admitted = has_facts && !(is_burst && self.last.is_some_and(|last| now < last + BURST_PACKET_INTERVAL));
-        if is_admitted {
-            self.last = Some(now);
+    /// The room for facts in a packet that is sent now. `has_more_control`: the last packet's control lane was full.
+    fn room(&mut self, has_more_control: bool, applied: u64, now: Instant) -> Room {
+        if !self.burst.is_waited_for(applied, now) {
+            self.due = None;
+            return FULL;
         }
-        is_admitted
+        if !has_more_control && self.due.is_some_and(|due| now < due) {
+            return Room::default();
+        }
+        self.due = Some(now + BURST_PACKET_INTERVAL);
+        CONTROL_ONLY
     }
 }
 
@@ -119,6 +128,19 @@ impl Outbox {
         self.sender.sent.is_some_and(|sent| !sent.covers(sent.head.index))
     }
 
+    /// Asks the throttle, and logs when it starts or stops holding chat back.
+    fn allowed_room(&mut self) -> Room {
+        let has_more_control = self.sender.sent.is_some_and(|sent| sent.control.row <= sent.head.index);
+        let (was_holding, site) = (self.throttle.due.is_some(), self.sender.peer);
+        let room = self.throttle.room(has_more_control, self.sites.node.applied_index(), Instant::now());
+        match (was_holding, self.throttle.due.is_some()) {
+            (false, true) => tracing::info!(site, "messages for a site are held back during a burst of writes"),
+            (true, false) => tracing::info!(site, "messages for a site are sent again"),
+            _ => {}
+        }
+        room
+    }
+
     /// The next packet, if one is due.
     pub(crate) async fn poll(&mut self, requests: Vec<FileRequest>, may_beat: bool) -> Result<Option<Vec<u8>>> {
         let (view, peer) = (self.sites.view(), self.sender.peer);
@@ -128,13 +150,15 @@ impl Outbox {
         let receipt = (state.reached.last().map(|last| last.position), state.stuck);
         let has_facts = self.in_flight.len() < self.pace.window
             && self.sender.sent.is_none_or(|sent| !sent.covers(site.head.index));
-        let facts = self.throttle.admit(has_facts, self.sites.node.applied_index(), Instant::now());
+        let allowed = self.allowed_room();
+        let room = if has_facts { allowed } else { Room::default() };
+        let facts = room != Room::default();
         let digests = may_beat && Instant::now() >= self.next_heartbeat;
         let is_due = facts || digests || has_rewound || receipt != self.receipt || requests != self.requests;
         if !is_due || state.link.is_none() || self.sites.shared.health.has(peer, FaultKind::Cloned) {
             return Ok(None);
         }
-        let contents = Contents { facts, digests, requests, offers_up_to: None };
+        let contents = Contents { room, digests, requests, offers_up_to: None };
         let (sealed, _) = self.sites.next_packet(&mut self.sender, &contents, self.encrypt).await?;
         self.in_flight.extend(self.sender.sent.filter(|_| facts));
         (self.receipt, self.requests) = (receipt, contents.requests);
@@ -149,20 +173,29 @@ impl Outbox {
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_burst_slows_a_link_but_never_stops_it_and_only_for_a_limited_time() {
+    /// For each second at these rates of writes, how many of its 50 packets may have chat, and how many may have control facts.
+    fn packets(rates: impl IntoIterator<Item = u64>, has_more_control: bool) -> Vec<(usize, usize)> {
         let (mut throttle, start, mut applied) = (Throttle::default(), Instant::now(), 0);
-        let mut packets_in = |second: u64, rate: u64| {
-            let is_admitted = |tick: &u64| {
+        let in_second = |(second, rate): (u64, u64)| {
+            let room = |tick: u64| {
                 applied += rate / 50;
-                throttle.admit(true, applied, start + Duration::from_millis(second * 1_000 + tick * 20))
+                throttle.room(has_more_control, applied, start + Duration::from_millis(second * 1_000 + tick * 20))
             };
-            (0..50).filter(is_admitted).count()
+            (0..50).map(room).fold((0, 0), |(chat, control), it| (chat + it.chat.min(1), control + it.control.min(1)))
         };
-        let rates = [5_000; 2].into_iter().chain([40_000; 20]);
-        let packets: Vec<usize> = (0..).zip(rates).map(|(second, rate)| packets_in(second, rate)).collect();
-        assert_eq!(packets[..2], [50; 2]);
-        assert_eq!(packets[3..17], [2; 14]);
-        assert_eq!(packets[18..], [50; 4]);
+        (0..).zip(rates).map(in_second).collect()
+    }
+
+    #[test]
+    fn a_burst_holds_back_only_chat_and_only_for_a_limited_time() {
+        let packets = packets([5_000; 2].into_iter().chain([40_000; 20]), false);
+        assert_eq!(packets[..2], [(50, 50); 2]);
+        assert_eq!(packets[3..17], [(0, 2); 14]);
+        assert_eq!(packets[18..], [(50, 50); 4]);
+    }
+
+    #[test]
+    fn a_backlog_of_the_control_lane_is_not_slowed_down() {
+        assert_eq!(packets([40_000; 3], true)[1..], [(0, 50); 2]);
     }
 }

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use holdfast_base::clock::now_ms;
+use holdfast_core::sites::pack::Room;
 use holdfast_core::sites::packet::FileRequest;
 use holdfast_core::sites::receive::Fit;
 use holdfast_core::sites::sender::Sender;
@@ -10,7 +11,7 @@ use crate::envelope::Frame;
 use crate::folder::{PACKET, PART};
 pub use crate::folder::{list, read, write};
 use crate::limits::STICK_REQUESTS_MAX;
-use crate::outbox::Contents;
+use crate::outbox::{Contents, FULL};
 use crate::{Result, Sites, random};
 
 /// How far an export has come: facts, then digests and requests for files, then the files that the peer has requested.
@@ -97,7 +98,8 @@ impl Sites {
 
     async fn export_packet(&self, at: &mut Progress, encrypt: bool) -> Result<Vec<u8>> {
         let (facts, first_digest) = (at.sender.sent.is_none_or(|sent| !sent.covers(at.head)), at.sender.next_digest);
-        let mut contents = Contents { facts, digests: !facts && !at.digests_done, ..Contents::default() };
+        let room = if facts { FULL } else { Room::default() };
+        let mut contents = Contents { room, digests: !facts && !at.digests_done, ..Contents::default() };
         if !facts && at.digests_done {
             contents.requests = self.requests(at.sender.peer, Bytes::new(), STICK_REQUESTS_MAX).await?;
             at.requests_done = true;

@@ -27,8 +27,25 @@ pub struct Request {
     pub peer: u32,
     /// The last position sent.
     pub after: Option<Position>,
-    /// The packet is full at this size. With 0 it has only a receipt.
-    pub bytes: usize,
+    /// How much it may have.
+    pub room: Room,
+}
+
+/// The sizes at which the lanes of a packet are full, in bytes. By default it has only a receipt.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Room {
+    /// The control lane.
+    pub control: usize,
+    /// The chat lane. It needs room in the control lane.
+    pub chat: usize,
+}
+
+impl Room {
+    /// The same size for both lanes.
+    #[must_use]
+    pub const fn each(bytes: usize) -> Self {
+        Self { control: bytes, chat: bytes }
+    }
 }
 
 /// The next packet. `None` if the journal does not reach back far enough, so that a fill has to be logged first.
@@ -45,9 +62,10 @@ pub fn pack(view: &dyn View, request: Request) -> Read<Option<Packet>> {
         let mut upto = after.unwrap_or(Position { chat: start, control: start, head: site.head });
         let mut packet = Packet { after, receipt: receipt(view, &site, request.peer, &state)?, ..Packet::default() };
         // Chat is read first, so that the control lane has every removal that its authors had seen.
-        let mut chat = Reader::new(view, site, &state, request, upto.chat);
+        let mut chat = Reader::new(view, site, &state, (request.peer, request.room.chat), upto.chat);
         chat.read(Lane::Chat)?;
-        let mut control = Reader::new(view, own(view)?.unwrap_or(site), &state, request, upto.control);
+        let mut control =
+            Reader::new(view, own(view)?.unwrap_or(site), &state, (request.peer, request.room.control), upto.control);
         control.read(Lane::Control)?;
         if own(view)?.is_none_or(|now| (now.rezoned, now.trimmed) != (site.rezoned, site.trimmed)) {
             continue;
@@ -58,7 +76,7 @@ pub fn pack(view: &dyn View, request: Request) -> Read<Option<Packet>> {
             packet.facts.append(&mut chat.facts);
             control.left_out.append(&mut chat.left_out);
         }
-        if request.bytes > 0 {
+        if request.room.control > 0 {
             upto.head = control.site.head;
         }
         return Ok(Some(Packet { upto, left_out: control.left_out.into_iter().collect(), ..packet }));
@@ -121,9 +139,9 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    fn new(view: &'a dyn View, site: Site, state: &'a SitePeer, request: Request, cursor: Cursor) -> Self {
+    fn new(view: &'a dyn View, site: Site, state: &'a SitePeer, (peer, room): (u32, usize), cursor: Cursor) -> Self {
         let (facts, left_out, scopes, taken) = Default::default();
-        Self { view, site, state, peer: request.peer, room: request.bytes, cursor, facts, left_out, scopes, taken }
+        Self { view, site, state, peer, room, cursor, facts, left_out, scopes, taken }
     }
 
     fn read(&mut self, lane: Lane) -> Read<()> {

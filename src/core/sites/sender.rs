@@ -1,7 +1,7 @@
 //! The sending side of one link: where it stands in the journal, and when it goes back. It is not stored, because a new one starts at
 //! the peer's last receipt.
 
-use super::pack::{self, Request};
+use super::pack::{self, Request, Room};
 use super::packet::{Packet, Position};
 use super::{Read, peer};
 use crate::view::View;
@@ -39,9 +39,9 @@ impl Sender {
         Ok(is_stuck)
     }
 
-    /// The next packet, with about `bytes` in each lane. `None` if a fill has to be logged first.
-    pub fn next(&mut self, view: &dyn View, bytes: usize, with_digests: bool) -> Read<Option<Packet>> {
-        let Some(mut packet) = pack::pack(view, Request { peer: self.peer, after: self.sent, bytes })? else {
+    /// The next packet. `None` if a fill has to be logged first.
+    pub fn next(&mut self, view: &dyn View, room: Room, with_digests: bool) -> Read<Option<Packet>> {
+        let Some(mut packet) = pack::pack(view, Request { peer: self.peer, after: self.sent, room })? else {
             return Ok(None);
         };
         if with_digests {

@@ -18,7 +18,7 @@ use super::spool::Spool;
 use super::{Folder, PACKET, PART};
 use crate::health::FaultKind;
 use crate::limits::{FOLDER_FILES_MAX, ONE_WAY_DELAY, ONE_WAY_HEARTBEAT, TICK};
-use crate::outbox::Contents;
+use crate::outbox::{Contents, FULL};
 use crate::{Result, failed};
 
 pub(super) async fn receive(folder: Folder, link: &Link) -> Result<()> {
@@ -112,7 +112,7 @@ impl Gateway<'_> {
             return Ok(false);
         }
         let contents = Contents {
-            facts: true,
+            room: FULL,
             offers_up_to: Some(self.link.file_bytes_max.unwrap_or(u64::MAX)),
             ..Contents::default()
         };

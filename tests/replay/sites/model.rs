@@ -8,6 +8,7 @@ use holdfast::core::keys::Key;
 use holdfast::core::rows::Value;
 use holdfast::core::sites::commands::{Action, Place, Resolve, SetZone};
 use holdfast::core::sites::name::Kind;
+use holdfast::core::sites::pack::Room;
 use holdfast::core::sites::packet::Packet;
 use holdfast::core::sites::{bit, conflicts, files, verify};
 use holdfast::core::view::{View as _, Write};
@@ -191,7 +192,8 @@ impl Model {
                 } else {
                     [0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2][self.pick(12)]
                 };
-                let sent = self.pack(at, to, bytes);
+                let sent =
+                    self.pack(at, to, Room { control: bytes, chat: if ms.is_multiple_of(16) { 0 } else { bytes } });
                 self.flying.extend(std::iter::repeat_n(sent, copies));
             }
             126..189 if !self.flying.is_empty() => {
@@ -211,9 +213,9 @@ impl Model {
         }
     }
 
-    fn pack(&mut self, at: usize, to: u32, bytes: usize) -> InFlight {
+    fn pack(&mut self, at: usize, to: u32, room: Room) -> InFlight {
         let replica = &mut self.replicas[at];
-        let packet = replica.site.pack(to, bytes);
+        let packet = replica.site.pack_lanes(to, room);
         let knows = self.oracle.check_packet(to, &packet, &replica.knows);
         InFlight { from: replica.site.own().number, to, packet, knows }
     }
@@ -239,7 +241,7 @@ impl Model {
         self.pass(1_000);
         let is_quiet = (0..30).any(|_| {
             let logged = self.links.clone().into_iter().filter(|&(from, to)| {
-                let sent = self.pack(from as usize, to, EVERYTHING);
+                let sent = self.pack(from as usize, to, Room::each(EVERYTHING));
                 self.deliver(to as usize, &sent)
             });
             logged.count() == 0

@@ -6,6 +6,7 @@ use holdfast::core::refusal::RefusalCode;
 use holdfast::core::rows::{MemberRole, Role};
 use holdfast::core::sites::commands::{Action, Resolve};
 use holdfast::core::sites::name::{Kind, Name};
+use holdfast::core::sites::pack::Room;
 use holdfast::core::sites::packet::Fact;
 use holdfast::core::sites::{Cell, Stamp, Version, conflicts, journal};
 
@@ -74,6 +75,20 @@ fn a_removal_overtakes_a_backlog() {
     let first = sites[0].pack(1, 1_000);
     sites[1].receive(0, &first);
     assert!(sites[1].user(mia).unwrap().disabled && sites[1].texts(general).len() < 20);
+}
+
+#[test]
+fn a_removal_arrives_while_chat_is_held_back_and_the_chat_follows() {
+    let (mut sites, mia, general) = three(false);
+    let before = sites[1].texts(general).len();
+    (0..200).for_each(|number| drop(sites[0].ok(by(mia), message(general, number, "backlog"))));
+    sites[0].admin(sites[0].update_user(mia, |update| update.disabled = Some(true)));
+    let control = sites[0].pack_lanes(1, Room { control: EVERYTHING, chat: 0 });
+    sites[1].receive(0, &control);
+    assert_eq!((sites[1].user(mia).unwrap().disabled, sites[1].texts(general).len()), (true, before));
+    let rest = sites[0].pack(1, EVERYTHING);
+    sites[1].receive(0, &rest);
+    assert_eq!(sites[1].texts(general), sites[0].texts(general));
 }
 
 #[test]

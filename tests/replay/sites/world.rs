@@ -12,6 +12,7 @@ use holdfast::core::keys::Key;
 use holdfast::core::machine::Applied;
 use holdfast::core::rows::{self, Value};
 use holdfast::core::sites::commands::{Action, Init, Invite, Place, Receive, SetZone, SiteInfo};
+use holdfast::core::sites::pack::Room;
 use holdfast::core::sites::packet::Packet;
 use holdfast::core::sites::row::{self, SiteKeys};
 use holdfast::core::sites::sender::Sender;
@@ -125,12 +126,16 @@ impl Site {
     }
 
     pub(super) fn pack(&mut self, peer: u32, bytes: usize) -> Packet {
+        self.pack_lanes(peer, Room::each(bytes))
+    }
+
+    pub(super) fn pack_lanes(&mut self, peer: u32, room: Room) -> Packet {
         let random = self.node.now_ms.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ self.node.index << 20;
         let sender = self.senders.entry(peer).or_insert_with(|| Sender::new(&self.node.view, peer, random).unwrap());
         sender.rewind_if_stuck(&self.node.view).unwrap();
-        sender.next(&self.node.view, bytes, true).unwrap().unwrap_or_else(|| {
+        sender.next(&self.node.view, room, true).unwrap().unwrap_or_else(|| {
             self.ok(Actor::system(), Action::Fill(peer));
-            self.pack(peer, bytes)
+            self.pack_lanes(peer, room)
         })
     }
 
