@@ -10,6 +10,9 @@ use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use super::position::Filled;
 use crate::limits::{PAGE_CHUNK_ROWS, SEARCH_RECENT_SAMPLES};
 
+/// 2^64 divided by the golden ratio, whose multiples spread evenly.
+const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
+
 /// Visits each channel and thread with the number of its messages.
 fn each_stream(
     view: &impl View,
@@ -47,13 +50,15 @@ pub(super) fn first_pass(view: &impl View, recent: u64) -> Result<Filled, ViewEr
         return Ok(Filled::default());
     }
     let step = recent.div_ceil(SEARCH_RECENT_SAMPLES);
-    let (mut ids, mut seq) = (Vec::new(), 1);
+    // One sample in each step, at a varying offset: even spacing would hit channels of equal length at the same places.
+    let offset = |sample: u64| ((sample.wrapping_mul(GOLDEN_RATIO) >> 32) * step) >> 32;
+    let mut samples = (0..).map(|sample| sample * step + offset(sample)).peekable();
+    let (mut ids, mut passed) = (Vec::new(), 0);
     each_stream(view, |stream, messages| {
-        while seq <= messages {
-            ids.extend(view.row::<rows::Message>(Key::Message(stream, seq))?.map(|row| row.id));
-            seq += step;
+        while let Some(at) = samples.next_if(|at| *at < passed + messages) {
+            ids.extend(view.row::<rows::Message>(Key::Message(stream, at - passed + 1))?.map(|row| row.id));
         }
-        seq -= messages;
+        passed += messages;
         Ok(())
     })?;
     ids.sort_unstable();
@@ -104,6 +109,16 @@ mod tests {
         writing.writer.commit().unwrap();
         writing.opened.reload().unwrap();
         assert_eq!(writing.opened.reader.searcher().num_docs(), 1_807);
+    }
+
+    #[test]
+    fn channels_of_equal_length_do_not_distort_the_estimate() {
+        let mut fixture = Fixture::new();
+        for channel in 1..=400 {
+            (0..20).for_each(|_| _ = fixture.send(ChannelId(channel), "tea"));
+        }
+        // The newest quarter of each channel begins at its 16th message.
+        assert!((15..=16).contains(&(first_pass(&fixture.view, 2_000).unwrap().from_id / 1_000)));
     }
 
     #[test]
