@@ -5,7 +5,7 @@
 //! | `engine` | the only module that names openraft: its log, state machine and network |
 //! | `relay`, `forward`, `barrier` | writes from any node, exactly once; reads that see everything acknowledged |
 //! | `peers`, `server`, `wire`, `identity` | links between the nodes, and who may use them |
-//! | `membership`, `steward` | what the leader does about learners, replacements and backups |
+//! | `membership`, `steward`, `claims` | what the leader does about joins, learners, replacements and backups |
 //! | `layout`, `placement` | which nodes hold files; zones and draining |
 //! | `replica` | read replicas, which take committed records from any node and have no engine |
 //! | `health`, `summary` | whether this node serves, stands for election or needs a snapshot; the status |
@@ -14,6 +14,7 @@
 
 mod barrier;
 mod batch;
+mod claims;
 mod engine;
 mod forward;
 mod health;

@@ -51,6 +51,8 @@ pub const CLUSTER_DISK_HANGS_MS: u64 = 2_000;
 pub const CLUSTER_COMPARE_MS: u64 = 1_000;
 /// Milliseconds that a leadership transfer or a change of the membership may take.
 pub const CLUSTER_CHANGE_MS_MAX: u64 = 4_000;
+/// Milliseconds for which the leader reserves a new member's number for its role: longer than logging both may take.
+pub const CLUSTER_CLAIM_MS: u64 = 10_000;
 /// Milliseconds for which a process is refused as the second with its number before it gives up for good. A restart is let in sooner.
 pub const CLUSTER_DUPLICATE_MS_MAX: u64 = 10_000;
 /// Milliseconds for which the node that makes the backups may be unfit before another is named.

@@ -39,6 +39,8 @@ pub enum OrderRefusal {
     Replica = 10,
     /// A read replica cannot follow itself, or only replicas that depend on it.
     OwnUpstream = 11,
+    /// The number that a new member is to get belongs to another machine.
+    NumberTaken = 12,
 }
 
 /// One record of the membership.

@@ -18,6 +18,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
+use crate::claims::Claims;
 use crate::engine::{Engine, EngineView};
 use crate::forward::Submission;
 use crate::health::Health;
@@ -89,6 +90,7 @@ impl ClusterSeed {
             engine: OnceLock::new(),
             health: Mutex::new(health),
             changing: tokio::sync::Mutex::new(()),
+            claims: Mutex::default(),
             gossip,
             heard: Mutex::new(Some(heard)),
             submissions: Mutex::new(Some(self.submissions)),
@@ -104,6 +106,7 @@ pub(crate) struct Shared {
     pub(crate) started: Instant,
     pub(crate) is_replica: bool,
     pub(crate) stored: Mutex<Stored>,
+    pub(crate) claims: Mutex<Claims>,
     pub(crate) node: Node,
     pub(crate) host: Arc<dyn Host>,
     pub(crate) vote: Arc<VoteFile>,
@@ -398,10 +401,6 @@ impl Cluster {
     /// # Errors
     /// [`OrderRefusal`].
     pub async fn announce(&self, member: Member, upstreams: Option<&[Member]>) -> Result<(), OrderRefusal> {
-        // A replica that failed to join may have left its number in the layout.
-        if upstreams.is_none() && self.0.refresh().await.replica(member).is_none() {
-            return Ok(());
-        }
         let (joins_as_replica, upstreams) =
             (Some(upstreams.is_some()), Order::about(upstreams.unwrap_or_default()).nodes);
         self.order(Order { joins_as_replica, upstreams, ..Order::about(&[member]) }).await

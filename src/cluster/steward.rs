@@ -124,7 +124,15 @@ pub(crate) async fn carry_out(shared: &Shared, engine: &Engine, order: &Order) -
         return transfer(shared, engine, Some(number(to)?).filter(|to| *to > 0)).await;
     }
     let nodes = order.nodes.iter().copied().map(number).collect::<Result<Vec<_>, _>>()?;
+    claim(shared, order, &nodes)?;
+    // Only a replica that failed to join leaves something in the layout that a new node must clear.
+    if let (Some(false), &[new]) = (order.joins_as_replica, &nodes[..])
+        && shared.refresh().await.replica(new).is_none()
+    {
+        return Ok(());
+    }
     let _changing = shared.changing.lock().await;
+    claim(shared, order, &nodes)?;
     shared.refresh().await;
     let (facts, current) = facts(shared, engine).await.ok_or(OrderRefusal::NoLeader)?;
     let (mut layout, all) = ((*current).clone(), layout::with_replicas(facts.members.clone(), &current));
@@ -168,6 +176,16 @@ pub(crate) async fn carry_out(shared: &Shared, engine: &Engine, order: &Order) -
     } else {
         engine.change(Change::Seats(seats)).await.map_err(|_| OrderRefusal::NoLeader)
     }
+}
+
+/// If the order announces a new member, reserves its number or renews that.
+fn claim(shared: &Shared, order: &Order, nodes: &[Member]) -> Result<(), OrderRefusal> {
+    let (Some(is_replica), &[new]) = (order.joins_as_replica, nodes) else { return Ok(()) };
+    let is_used = shared.host.is_retired(new) || shared.host.members().iter().any(|member| member.number == new);
+    if is_used || !shared.claims.lock().take(new, is_replica.then(|| order.upstreams.clone()), Instant::now()) {
+        return Err(OrderRefusal::NumberTaken);
+    }
+    Ok(())
 }
 
 /// Carries out an order that is about the layout alone. `all` has every member.

@@ -107,6 +107,8 @@ pub const PAIR_JOIN_ALL_REFILL_SECONDS: u32 = 1;
 pub const PAIR_JOIN_BUCKETS_MAX: usize = 1_024;
 /// How long the whole joining may take on either side: the log command that admits a member waits for a sync.
 pub const PAIR_JOIN_SECONDS_MAX: u64 = 30;
+/// The pause before a join tries again because another machine has got its number, in milliseconds.
+pub const PAIR_JOIN_RETRY_MS: u64 = 100;
 /// Bytes of a message on a question link: an answer with its head, or a request with its longest header.
 pub const PEER_QUESTION_BYTES_MAX: usize = PEER_ANSWER_BYTES_MAX + (64 << 10);
 /// Headers of such an answer: those that belong to the body or to the request.

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use holdfast_base::clock::{now_ms, now_seconds};
 use holdfast_base::ops::disk::size_text;
+use holdfast_cluster::OrderRefusal;
 use holdfast_core::command::{Actor, Command, Envelope, LEVEL, NotePair, PairEvent, UpdatePair};
 use holdfast_core::failover::{Epoch, Member, Order, Role};
 use holdfast_core::pair;
@@ -17,7 +18,7 @@ use prost::Message as _;
 use super::cluster::founding::JoinMark;
 use super::context::{Context, Said};
 use super::edit::edit_settings;
-use super::invite::{Admitted, Invitation, Inviter, Invites, JoinDesk, NewMember};
+use super::invite::{Admitted, Invitation, InviteError, Inviter, Invites, JoinDesk, NewMember};
 use super::net::BoxFuture;
 use super::notices::troubled;
 use super::pki::{self, PairPki};
@@ -238,8 +239,7 @@ impl Desk {
             update.members.push(member.clone());
         };
         if !edit_settings((&self.context, &self.node), &Actor::system(), change).await? {
-            let text = "another machine joined through another node at the same time: run the command again";
-            return Err(DeskError::new("pair_refused", text));
+            return Err(OrderRefusal::NumberTaken.into());
         }
         let settings = self.context.settings.latest();
         let kind = if upstreams.is_some() { "read replica" } else { self.name_of(new.kind) };
@@ -379,7 +379,10 @@ impl Group {
             self.context.renewal.look_again();
         }
         let invitation =
-            desk.invites.invite(&pki, desk.own_addresses()?, (kind, now_ms())).map_err(DeskError::failed)?;
+            desk.invites.invite(&pki, desk.own_addresses()?, (kind, now_ms())).map_err(|error| match error {
+                InviteError::TooMany => DeskError::new("pair_refused", error.to_string()),
+                _ => DeskError::failed(error),
+            })?;
         self.audit_order(actor, PairEvent::Invited, (0, desk.name_of(kind).to_owned()));
         Ok(invitation)
     }

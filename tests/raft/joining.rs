@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::operation::refuse;
 use crate::support::files::{read, send_file};
 use crate::support::raft::{self, Cluster, listed, with_fixed_port};
 use crate::support::{Options, Server, Ws, until};
@@ -61,4 +62,30 @@ async fn machines_join_at_the_same_time_while_the_settings_change() {
     let status = cluster.until_status(0, "three vote, and one is a replica", is_settled).await;
     let number = &cluster.until_status(2, "the replica serves", |status| status["serves"] == true).await["member"];
     assert!(listed(&status).iter().any(|node| node["number"] == *number && node["replica"] == true), "{status}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn machines_that_join_through_different_nodes_at_once_get_their_own_roles() {
+    let cluster = Cluster::start(3).await;
+    let mut joins = Vec::new();
+    for (inviter, role) in cluster.nodes.iter().cycle().zip(["replica", "node"].repeat(4)) {
+        let flags: &[&str] = if role == "replica" { &["--replica"] } else { &[] };
+        let made = inviter.command(&[&["cluster", "invite", "--json"], flags].concat()).run().await.json();
+        let (machine, name) = (Server::prepare(with_fixed_port(Options::plain())), format!("{role}-{}", joins.len()));
+        let join =
+            machine.command(&["cluster", "join", "--yes", "--name", &name, made["invitation"].as_str().unwrap()]);
+        joins.push(async move { (join.run().await, machine) });
+    }
+    for (finished, _) in futures_util::future::join_all(joins).await {
+        finished.expect(0);
+    }
+    let status = cluster.until_status(0, "all are listed", |status| listed(status).len() == 11).await;
+    for node in listed(&status) {
+        assert_eq!(node["replica"], node["name"].as_str().unwrap().starts_with("replica-"), "{status}");
+    }
+
+    for _ in 0..4 {
+        raft::invite(&cluster.nodes[0]).await;
+    }
+    refuse(&cluster.nodes[0], &["cluster", "invite"], "status 409").await;
 }

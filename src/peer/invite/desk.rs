@@ -8,14 +8,17 @@ use bytes::Bytes;
 use holdfast_base::clock::now_ms;
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::rows::PairMemberKind;
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
 
-use super::tokens::{Invites, TokenRefusal};
+use super::tokens::{Claim, Invites, TokenRefusal};
 use crate::limits;
 use crate::link::{Link, LinkError, PeerHello};
 use crate::net::BoxFuture;
 use crate::pki::{Fingerprint, PairPki, PkiError, WebCa, fingerprint};
 use crate::wire::{JoinAnswer, JoinMessage, JoinRequest, Refused};
+
+/// The code with which a [`JoinDesk`] refuses a number that another machine has got. The join is tried again with the next one.
+pub const NUMBER_TAKEN: &str = "pair_number_used";
 
 /// A machine that held a valid token, with the certificate that it is about to get.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -126,6 +129,23 @@ impl Inviter {
         let from = (peer.address.ip(), now_ms());
         let claim = self.invites.claim(&request.token, request.kind, from).map_err(|refusal| told(&refusal))?;
         let _admitting = self.invites.admitting.lock().await;
+        let until = Instant::now() + Duration::from_secs(limits::PAIR_JOIN_SECONDS_MAX / 2);
+        loop {
+            match self.admit(request, &claim).await {
+                Err(refused) if refused.code == NUMBER_TAKEN && Instant::now() < until => {
+                    sleep(Duration::from_millis(limits::PAIR_JOIN_RETRY_MS)).await;
+                }
+                Err(refused) => return Err(refused),
+                Ok(answer) => {
+                    claim.spend();
+                    return Ok(answer);
+                }
+            }
+        }
+    }
+
+    /// Signs a certificate for the next number, and has the new member logged.
+    async fn admit(&self, request: &JoinRequest, claim: &Claim) -> Result<JoinAnswer, Refused> {
         let member = self.desk.next_number(request).await?;
         let cluster = self.pki.membership().cluster;
         let now_seconds = i64::try_from(now_ms() / 1000).unwrap_or(i64::MAX);
@@ -147,7 +167,6 @@ impl Inviter {
             Some(upstreams) => self.desk.admit_replica(new, upstreams).await?,
             None => self.desk.admit(new).await?,
         };
-        claim.spend();
         // Keys go to data nodes only, whatever the desk hands out.
         let data = request.kind == PairMemberKind::Data;
         let web_ca = admitted.web_ca.filter(|_| data);

@@ -12,7 +12,7 @@ mod join;
 mod tokens;
 
 pub use blob::Invitation;
-pub use desk::{Admitted, Inviter, JoinDesk, NewMember};
+pub use desk::{Admitted, Inviter, JoinDesk, NUMBER_TAKEN, NewMember};
 pub use error::{InviteError, JoinError};
 pub use join::{Applicant, join};
 pub use tokens::{Invites, OpenInvite};

@@ -69,6 +69,9 @@ impl From<OrderRefusal> for DeskError {
                 "cluster_own_upstream",
                 "a read replica cannot follow itself, or only replicas that depend on it: name other nodes",
             ),
+            OrderRefusal::NumberTaken => {
+                (crate::invite::NUMBER_TAKEN, "another machine is joining at the same time: run the command again")
+            }
             OrderRefusal::ZoneNotFound => {
                 ("cluster_zone_not_found", "no voter or learner is in this zone: see `holdfast cluster status`")
             }
