@@ -143,6 +143,10 @@ pub const SITE_EVENT_SHOWN_MS: u64 = 86_400_000;
 pub const SITE_VERIFY_SECONDS_MAX: u64 = 1_800;
 /// A peer that was heard within this time counts as connected. Heartbeats are logged once a minute.
 pub const SITE_HEARD_RECENTLY_MS: u64 = 120_000;
+/// Attempts to invite a site while other invitations take its number: one for each number that there is.
+pub const SITE_INVITE_ATTEMPTS_MAX: u32 = 64;
+/// The pause between them, in which this node applies the other invitation.
+pub const SITE_INVITE_RETRY: Duration = Duration::from_millis(50);
 /// How long a test of a link waits for a receipt.
 pub const SITE_TEST_WAIT: Duration = Duration::from_secs(8);
 /// Journal rows that the status counts. A larger backlog is estimated.

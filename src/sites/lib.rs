@@ -65,7 +65,6 @@ struct Shared {
     presence: presence::Reports,
     /// The hash of the ticket of the page on which this site has joined.
     join_ticket: Mutex<Option<blake3::Hash>>,
-    inviting: tokio::sync::Mutex<()>,
     /// Random for each time that this node leads.
     run: AtomicU64,
     serial: AtomicU64,
@@ -94,11 +93,6 @@ impl Sites {
 
     fn view(&self) -> &Projection {
         self.node.projection()
-    }
-
-    /// To be held from choosing a new site's number until it is logged, so that no two sites get the same.
-    pub async fn turn_to_invite(&self) -> tokio::sync::MutexGuard<'_, ()> {
-        self.shared.inviting.lock().await
     }
 
     /// This site; `not_a_site` if the installation is none.

@@ -76,13 +76,3 @@ async fn a_joined_site_is_not_taken_for_an_empty_server() {
     assert!(!second.server.data().join("setup-link.txt").exists());
     assert_eq!(second.sign_in(&owner).await.history(&channel).await.len(), 1);
 }
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn sites_that_are_invited_at_the_same_time_get_their_own_numbers() {
-    let ((first, ..), folder) = (Site::first().await, tempfile::tempdir().unwrap());
-    let invite = async |name: &str| first.ok(&["invite", name, "--out", text(&folder.path().join(name))]).await;
-    futures_util::future::join_all(["Chengdu", "Guangzhou", "Harbin", "Wuhan"].map(invite)).await;
-    let status = first.status().await.unwrap();
-    let numbers = status["peers"].as_array().unwrap().iter().map(|peer| peer["number"].as_u64().unwrap());
-    assert_eq!(numbers.collect::<std::collections::BTreeSet<_>>().len(), 4, "{status}");
-}

@@ -1,7 +1,7 @@
 //! Hub, ring and mesh while sites are killed, and sites that are a pair or a cluster.
 
 use crate::support::server::Server;
-use crate::support::sites::{Site, node, send_many, texts};
+use crate::support::sites::{Site, node, send_many, text, texts};
 use crate::support::wait::until;
 use crate::support::{files, pair, raft};
 
@@ -113,4 +113,19 @@ async fn a_pair_fills_a_cluster_through_failovers() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_cluster_fills_a_pair_through_failovers() {
     a_fill_survives_failovers(true).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn sites_that_are_invited_at_the_same_time_on_any_node_get_their_own_numbers() {
+    let ((first, ..), folder) = (Site::first().await, tempfile::tempdir().unwrap());
+    let (others, _) = grow(&first, true).await;
+    let nodes = others.iter().chain([&first.server]).cycle();
+    let invite = async |(name, node): (&str, &Server)| {
+        node.command(&["site", "invite", name, "--out", text(&folder.path().join(name))]).run().await.expect(0);
+    };
+    let names = ["Chengdu", "Guangzhou", "Harbin", "Lhasa", "Wuhan", "Xiamen"];
+    futures_util::future::join_all(names.into_iter().zip(nodes).map(invite)).await;
+    let status = first.status().await.unwrap();
+    let numbers = status["peers"].as_array().unwrap().iter().map(|peer| peer["number"].as_u64().unwrap());
+    assert_eq!(numbers.collect::<std::collections::BTreeSet<_>>().len(), names.len(), "{status}");
 }

@@ -6,6 +6,7 @@ use holdfast_api::extract::{Auditor, ClientAddress, Json};
 use holdfast_api::{ApiError, AtMachine, Problem};
 use holdfast_core::chat::users;
 use holdfast_core::keys::Key;
+use holdfast_core::refusal::RefusalCode;
 use holdfast_core::sites::commands::{Action, Init, Invite, SiteInfo};
 use holdfast_core::sites::row::SiteKeys;
 use holdfast_core::sites::{self, zones};
@@ -17,6 +18,7 @@ use utoipa::ToSchema;
 
 use super::{Owner, SitesStatus, change, checked_name, find_site, invalid};
 use crate::AdminState;
+use crate::limits::{SITE_INVITE_ATTEMPTS_MAX, SITE_INVITE_RETRY};
 
 /// This site, the other sites and the links to them.
 #[utoipa::path(get, path = "/admin/sites", tag = "sites", security(("bearer" = [])),
@@ -87,11 +89,29 @@ pub(crate) async fn invite(
     Owner(caller): Owner,
     Json(request): Json<SiteInviteRequest>,
 ) -> Result<axum::Json<SiteInvitation>, ApiError> {
-    let _inviting = app.sites.turn_to_invite().await;
+    let mut attempts = 1;
+    loop {
+        match invite_as_next(&app, caller, &request).await {
+            // Another invitation has taken the number, perhaps on another node.
+            Err(error) if error.code() == RefusalCode::StaleVersion.as_str() && attempts < SITE_INVITE_ATTEMPTS_MAX => {
+                tokio::time::sleep(SITE_INVITE_RETRY).await;
+                attempts += 1;
+            }
+            result => return result.map(axum::Json),
+        }
+    }
+}
+
+/// Adds a site under the next number that this node knows to be free.
+async fn invite_as_next(
+    app: &AdminState,
+    caller: Caller,
+    request: &SiteInviteRequest,
+) -> Result<SiteInvitation, ApiError> {
     let (own, view) = (app.sites.own()?, app.node.projection());
     let (number, name) = (sites::next_number(&own), checked_name("site", &request.site)?);
     let mut site = SiteInfo { number, name, branch: request.branch, ..SiteInfo::default() };
-    let replaced = request.replace.then(|| super::find_peer(&app, &request.site)).transpose()?;
+    let replaced = request.replace.then(|| super::find_peer(app, &request.site)).transpose()?;
     let replaces = replaced.as_ref().map(|old| old.number);
     if let Some(old) = replaced {
         if sites::takeover::successor(view, old.number)?.is_none() {
@@ -110,7 +130,7 @@ pub(crate) async fn invite(
     app.act(caller, Action::Invite(Invite { site, zones, replaces }).into()).await?;
     let sealed =
         app.look(move |app| invitation::seal(&sites::invitation(app.node.projection(), &own, number, keys)?)).await?;
-    Ok(axum::Json(SiteInvitation { invitation: sealed.text, passphrase: sealed.passphrase }))
+    Ok(SiteInvitation { invitation: sealed.text, passphrase: sealed.passphrase })
 }
 
 /// An invitation for this server.
