@@ -98,8 +98,13 @@ impl Desk {
         if addresses.is_empty() { Err(DeskError::new("pair_address", unknown)) } else { Ok(addresses) }
     }
 
+    /// Logs the change even if it leaves the settings as they are, so that it is audited, and refused on a standby.
     async fn edit(&self, actor: &Actor, change: impl Fn(&mut UpdatePair) + Send + Sync) -> Result<(), ProposeError> {
-        edit_settings((&self.context, &self.node), actor, change).await.map(drop)
+        let always = |update: &mut UpdatePair| {
+            change(update);
+            true
+        };
+        edit_settings((&self.context, &self.node), actor, always).await.map(drop)
     }
 
     /// Makes this node the first member of its pair, if it is in none.
@@ -143,11 +148,12 @@ impl Desk {
             }
             // After another change, the next look decides again.
             let change = |current: &mut UpdatePair| {
-                if current.version == update.version {
-                    current.clone_from(&update);
-                }
+                let is_same_version = current.version == update.version;
+                current.clone_from(&update);
+                is_same_version
             };
-            if let Err(error) = self.edit(&Actor::system(), change).await.map_err(DeskError::from) {
+            let saved = edit_settings((&self.context, &self.node), &Actor::system(), change).await;
+            if let Err(error) = saved.map_err(DeskError::from) {
                 tracing::warn!(%error, "cannot save the members' details in the pair's settings");
                 refused = Some(update);
             }
@@ -229,7 +235,7 @@ impl Desk {
         };
         let change = |update: &mut UpdatePair| {
             if update.members.iter().any(|other| other.number == member.number) {
-                return;
+                return false;
             }
             update.members.retain(|other| Some(other.number) != retired);
             if new.kind == PairMemberKind::Witness {
@@ -237,6 +243,7 @@ impl Desk {
                 update.members.retain(|other| other.kind() != PairMemberKind::Witness);
             }
             update.members.push(member.clone());
+            true
         };
         if !edit_settings((&self.context, &self.node), &Actor::system(), change).await? {
             return Err(OrderRefusal::NumberTaken.into());

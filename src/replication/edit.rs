@@ -14,18 +14,17 @@ use crate::context::Context;
 use crate::limits::{SETTINGS_ATTEMPTS_MAX, SETTINGS_RETRY_MS};
 use crate::settings::PairSettings;
 
-/// Applies `change` to the current settings, and waits until the result is committed and known here. Returns whether it changed anything.
+/// Applies `change` to the current settings, and waits until the result is committed and known here. Returns false, and logs nothing, if
+/// `change` does.
 pub(crate) async fn edit_settings(
     (context, node): (&Context, &Node),
     actor: &Actor,
-    change: impl Fn(&mut UpdatePair) + Send + Sync,
+    change: impl Fn(&mut UpdatePair) -> bool + Send + Sync,
 ) -> Result<bool, ProposeError> {
     let mut attempts = 1;
     loop {
-        let current = refreshed(context, node).await?.to_update();
-        let mut update = current.clone();
-        change(&mut update);
-        if update == current {
+        let mut update = refreshed(context, node).await?.to_update();
+        if !change(&mut update) {
             return Ok(false);
         }
         let envelope = Envelope { actor: Some(actor.clone()), command: Some(Command::UpdatePair(update)) };

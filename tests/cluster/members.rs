@@ -199,3 +199,13 @@ async fn corrected_rules_apply_as_soon_as_both_nodes_know_them() {
     until("joining is audited", async || (joins(&pair, 1).await > 0).then_some(())).await;
     pair.finish().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_setting_that_is_set_to_its_value_is_still_a_change() {
+    let pair = Pair::start(PairOptions::default()).await;
+    let set =
+        async |node: usize| pair.nodes[node].command(&["pair", "set", "--solo-after-ms", "900", "--json"]).run().await;
+    let [first, second] = [set(0).await, set(0).await].map(|done| done.json()["version"].as_u64().unwrap());
+    assert!(second > first, "{first}, {second}");
+    set(1).await.expect(1);
+}

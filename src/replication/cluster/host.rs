@@ -71,7 +71,9 @@ impl Host for ClusterHost {
     fn retire(&self, member: Member) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let Some(context) = self.context.upgrade() else { return };
-            let change = |update: &mut UpdatePair| update.members.retain(|one| one.number != u32::from(member));
+            let change = |update: &mut UpdatePair| {
+                update.members.extract_if(.., |one| one.number == u32::from(member)).count() > 0
+            };
             match edit_settings((&context, &self.node), &Actor::system(), change).await {
                 Ok(true) => {
                     let note = NotePair { what: PairEvent::Left.into(), member: member.into(), ..NotePair::default() };
