@@ -2,7 +2,8 @@
 //! changes: so it stays open for as long as the part is there.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::ops::RangeInclusive;
+use std::sync::{Arc, OnceLock};
 
 use holdfast_core::ids::ChannelId;
 use parking_lot::Mutex;
@@ -12,6 +13,7 @@ use tantivy::{DocId, Searcher, SegmentReader, TantivyError};
 
 use super::attached::Place;
 use super::numbers::Numbers;
+use crate::limits::SEARCH_ZONE_MESSAGES;
 
 type Column = Arc<dyn ColumnValues<u64>>;
 
@@ -22,6 +24,8 @@ pub(super) struct Columns {
     pub(super) sender: Column,
     thread: Column,
     seq: Column,
+    /// A zone map: the lowest and highest channel number of each run of [`SEARCH_ZONE_MESSAGES`], once a search has needed them.
+    zones: Box<[OnceLock<(u32, u32)>]>,
 }
 
 impl Columns {
@@ -29,6 +33,21 @@ impl Columns {
     pub(super) fn place(&self, doc: DocId, numbers: &Numbers) -> Option<Place> {
         let stream = self.thread.get_val(doc).checked_sub(1).unwrap_or_else(|| self.channel.get_val(doc));
         numbers.id(stream as u32).map(|stream| (ChannelId(stream), self.seq.get_val(doc)))
+    }
+
+    /// The first message from `doc` on that the zone map does not rule out. `has_any` tells whether a range of channel numbers has a
+    /// wanted one. Only the zone of `doc` is computed, so a search for a rare word does not read the whole column.
+    pub(super) fn skip_zones(&self, doc: DocId, has_any: impl Fn(RangeInclusive<u64>) -> bool) -> DocId {
+        let zone = doc / SEARCH_ZONE_MESSAGES;
+        let (start, zones) = (zone * SEARCH_ZONE_MESSAGES, &self.zones[zone as usize..]);
+        zones[0].get_or_init(|| {
+            let docs = start..self.channel.num_vals().min(start + SEARCH_ZONE_MESSAGES);
+            let numbers = docs.map(|doc| self.channel.get_val(doc) as u32);
+            numbers.fold((u32::MAX, 0), |(low, high), number| (low.min(number), high.max(number)))
+        });
+        let known = zones.iter().map_while(OnceLock::get);
+        let skipped = known.take_while(|(low, high)| !has_any(u64::from(*low)..=u64::from(*high))).count();
+        doc.max(start + skipped as u32 * SEARCH_ZONE_MESSAGES)
     }
 }
 
@@ -49,6 +68,7 @@ impl OpenColumns {
             sender: column("sender")?,
             thread: column("thread")?,
             seq: column("seq")?,
+            zones: (0..reader.max_doc().div_ceil(SEARCH_ZONE_MESSAGES)).map(|_| OnceLock::new()).collect(),
         });
         self.0.lock().insert(reader.segment_id(), Arc::clone(&columns));
         Ok(columns)

@@ -38,6 +38,8 @@ pub const SEARCH_TEXT_BYTES_MAX: usize = 4 << 20;
 pub const SEARCH_LOADED_BYTES_PER_BYTE: usize = 16;
 /// Messages that a search passes over in one part of the index before it asks whether the others have newer ones.
 pub const SEARCH_STRIDE_MESSAGES: usize = 16;
+/// Consecutive messages of a segment that a search skips together if it covers none of their channels, as after a flood of alerts.
+pub const SEARCH_ZONE_MESSAGES: u32 = 256;
 /// Places in one message that are marked: more than anybody looks at.
 pub const SEARCH_HIGHLIGHTS_MAX: usize = 50;
 /// The passage of a file from its first match on, in code units of UTF-16: about two lines in the list of results.

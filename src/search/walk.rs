@@ -2,7 +2,7 @@
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeSet, BinaryHeap};
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -32,22 +32,30 @@ pub(super) struct Proposed {
     pub(super) seq: u64,
 }
 
-/// Running numbers, as bits.
-pub(super) struct Numbered(Vec<u64>);
+/// A set of running numbers.
+pub(super) struct Numbered {
+    bits: Vec<u64>,
+    sorted: Vec<u32>,
+}
 
 impl Numbered {
     pub(super) fn of(ids: impl Iterator<Item = u64>, opened: &Opened) -> Self {
-        let mut bits = vec![0; opened.numbers.len() / 64 + 1];
-        for number in ids.filter_map(|id| opened.numbers.find(id)) {
-            if let Some(word) = bits.get_mut(number as usize / 64) {
-                *word |= 1 << (number % 64);
-            }
+        let mut sorted: Vec<u32> = ids.filter_map(|id| opened.numbers.find(id)).collect();
+        sorted.sort_unstable();
+        let mut bits = vec![0; sorted.last().map_or(0, |last| *last as usize / 64 + 1)];
+        for number in &sorted {
+            bits[*number as usize / 64] |= 1 << (number % 64);
         }
-        Self(bits)
+        Self { bits, sorted }
     }
 
     pub(super) fn has(&self, number: u64) -> bool {
-        self.0.get(number as usize / 64).is_some_and(|word| word & (1 << (number % 64)) != 0)
+        self.bits.get(number as usize / 64).is_some_and(|word| word & (1 << (number % 64)) != 0)
+    }
+
+    fn has_any(&self, range: RangeInclusive<u64>) -> bool {
+        let first = self.sorted.partition_point(|number| u64::from(*number) < *range.start());
+        self.sorted.get(first).is_some_and(|number| range.contains(&u64::from(*number)))
     }
 }
 
@@ -140,12 +148,13 @@ impl Segment {
 
     /// Goes on to the next message that fits, the present one included, or a stride towards it. `None` at the end.
     fn stride(mut self: Box<Self>, filter: &Filter) -> Option<Ahead> {
-        let mut doc = self.scorer.doc();
-        for _ in 0..SEARCH_STRIDE_MESSAGES {
-            if doc == TERMINATED || self.is_fitting(doc, filter) {
+        let (mut doc, mut misses) = (self.scorer.doc(), 0);
+        while doc != TERMINATED && !self.is_fitting(doc, filter) {
+            if misses == SEARCH_STRIDE_MESSAGES {
+                doc = self.scorer.seek(self.columns.skip_zones(doc, |numbers| filter.channels.has_any(numbers)));
                 break;
             }
-            doc = self.scorer.advance();
+            (doc, misses) = (self.scorer.advance(), misses + 1);
         }
         (doc != TERMINATED).then(|| Ahead { newest: self.columns.id.get_val(doc), at: At::Message(self) })
     }
@@ -176,8 +185,7 @@ impl Walk {
                 continue;
             }
             let Columns { id, channel, .. } = &*opened.columns.of(reader)?;
-            let may_have_own = (channel.min_value()..=channel.max_value()).any(|number| channels.has(number));
-            if may_have_own && id.min_value() < asked.ids.end {
+            if channels.has_any(channel.min_value()..=channel.max_value()) && id.min_value() < asked.ids.end {
                 ahead.push(Ahead { newest: id.max_value(), at: At::Closed(at) });
             }
         }
@@ -304,26 +312,30 @@ mod tests {
     use super::*;
     use holdfast_core::rows;
 
-    #[test]
-    fn the_few_messages_that_one_may_read_come_in_order_out_of_parts_that_overlap() {
-        const MESSAGES: u64 = 6_000;
+    const MESSAGES: u64 = 6_000;
+
+    /// Compares each walk with a plain filter, in an index of three segments that overlap in time.
+    fn check_walks(channel_of: impl Fn(u64) -> ChannelId) {
         let data = tempfile::tempdir().unwrap();
         let opened = Arc::new(Folder::new(data.path()).create().unwrap());
         let mut writer = opened.index.writer_with_num_threads::<TantivyDocument>(1, 15_000_000).unwrap();
-        let channel_of = |id: u64| ChannelId(if id.is_multiple_of(401) { 9 } else { 1 + id % 3 });
         for part in 0..3 {
             for id in (1..=MESSAGES).filter(|id| id % 3 == part) {
-                let message = rows::Message { id, sender: 77, body: "绿茶".to_owned(), ..rows::Message::default() };
+                let message =
+                    rows::Message { id, sender: 77, body: "绿茶 tea".to_owned(), ..rows::Message::default() };
                 let place = (channel_of(id), (channel_of(id), id));
                 writer.add_document(opened.fields.document(place, (&message, &[]), &opened.numbers).unwrap()).unwrap();
             }
             writer.commit().unwrap();
         }
         opened.reload().unwrap();
-        for channels in [&[9][..], &[3], &[1, 9], &[5]] {
+        for (words, channels) in [&["茶"][..], &["绿茶"], &["茶", "tea"], &[]]
+            .into_iter()
+            .flat_map(|words| [&[9][..], &[3], &[1, 9], &[5]].map(|channels| (words, channels)))
+        {
             for ids in [0..u64::MAX, 802..4_010, 0..2, MESSAGES..u64::MAX] {
                 let asked = Asked {
-                    parts: Part::new("茶", Fit::Partial).into_iter().collect(),
+                    parts: words.iter().filter_map(|word| Part::new(word, Fit::Partial)).collect(),
                     channels: channels.iter().copied().map(ChannelId).collect(),
                     scope: Scope::Joined,
                     senders: None,
@@ -337,8 +349,24 @@ mod tests {
                 let mut walk = Walk::begin(Arc::clone(&opened), &asked).unwrap();
                 let all = (1..=MESSAGES).rev().map(|id| Proposed { id, stream: channel_of(id), seq: id });
                 let expected = all.filter(|one| ids.contains(&one.id) && channels.contains(&one.stream.0));
-                assert!(std::iter::from_fn(|| walk.next().unwrap()).eq(expected), "{channels:?}, {ids:?}");
+                assert!(std::iter::from_fn(|| walk.next().unwrap()).eq(expected), "{words:?}, {channels:?}, {ids:?}");
             }
         }
+    }
+
+    #[test]
+    fn the_few_messages_that_one_may_read_come_in_order_out_of_parts_that_overlap() {
+        check_walks(|id| ChannelId(if id.is_multiple_of(401) { 9 } else { 1 + id % 3 }));
+    }
+
+    #[test]
+    fn skipping_the_zones_of_other_channels_loses_no_message() {
+        // 5,233 is the last message of a zone, and 5,232 the first of one.
+        check_walks(|id| match id {
+            5_233 | 5_232 | 2_930 => ChannelId(9),
+            0..1_000 => ChannelId(1),
+            1_000..5_000 => ChannelId(2),
+            _ => ChannelId(3),
+        });
     }
 }
