@@ -78,6 +78,8 @@ pub const STATE_COMPRESS_FROM_BYTES: usize = 256;
 pub const STATE_UNIT_BYTES_MAX: usize = 64 << 20;
 /// Decoded rows and blocks that readers keep, estimated in bytes.
 pub const STATE_CACHE_BYTES: usize = 48 << 20;
+/// Cached lists of memberships, estimated in bytes: those of a few hundred users who are searching or starting a page.
+pub const STATE_LIST_CACHE_BYTES: usize = 4 << 20;
 /// A kind with this many stored keys gets no filter: checkpoints would wait too long for its build. The largest filter takes 1 MiB.
 pub const STATE_FILTER_KEYS_MAX: usize = 1 << 18;
 /// Rows that the apply thread remembers between two commits: those of a chunk of sends fit, and stay in the CPU's cache.

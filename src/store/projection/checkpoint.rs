@@ -179,12 +179,14 @@ impl Shared {
         let bytes = plan.batch.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, Vec::len)).sum::<usize>();
         let touched = plan.units.iter().map(|unit| unit.key).collect::<HashSet<_>>();
         let cached = self.cache.begin(Arc::new(touched));
+        self.lists.begin(Arc::new(plan.units.iter().filter_map(|unit| UnitKey::list_of(&unit.rows.0)).collect()));
         let applying = Instant::now();
         self.store.apply(plan.batch)?;
         let syncing = Instant::now();
         self.store.sync()?;
         let synced = Instant::now();
         self.cache.finish(fresh_rows(&frozen, &plan.units, cached));
+        self.lists.finish(Vec::new());
         self.extend_filters(plan.units.iter().map(|unit| &unit.rows.0));
         self.durable_index.store(frozen.applied.index, Ordering::Release);
         let report = CheckpointReport {

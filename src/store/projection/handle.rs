@@ -68,6 +68,8 @@ pub(crate) struct Shared {
     pub(crate) store: Box<dyn Store>,
     pub(crate) layers: RwLock<Layers>,
     pub(crate) cache: UnitCache,
+    /// The stored memberships of each user, by [`UnitKey::list_of`]. Every search and several requests of a page's start read them all.
+    pub(crate) lists: UnitCache,
     /// By kind of key.
     pub(crate) filter_demand: [Demand; Key::KINDS],
     /// Held while an entry is committed: there is one writer.
@@ -89,6 +91,7 @@ impl Shared {
             store,
             layers: RwLock::new(Layers::on(applied, hash)),
             cache: UnitCache::new(owner.sizes.cache_bytes),
+            lists: UnitCache::new(limits::STATE_LIST_CACHE_BYTES),
             filter_demand: std::array::from_fn(|_| Demand::default()),
             writer: Mutex::default(),
             gate: Mutex::default(),

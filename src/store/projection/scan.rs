@@ -5,6 +5,7 @@ use std::iter::Peekable;
 use std::ops::{Bound, RangeInclusive};
 use std::sync::Arc;
 
+use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::Value;
 use holdfast_core::view::{Direction, StateHash};
@@ -15,7 +16,7 @@ use super::loaded::Loaded;
 use super::meta::META_KEY;
 use super::overlay::Overlay;
 use super::store::{ByteRange, Store};
-use super::unit::{self, UnitKey};
+use super::unit::{self, Rows, UnitKey};
 use crate::limits;
 
 /// How often a scan starts again because an overlay was frozen meanwhile, before it holds checkpoints to get through.
@@ -58,8 +59,22 @@ impl Shared {
         let frozen = frozen.as_deref().map(|frozen| query.changes(frozen)).into_iter().flatten();
         let layers =
             [(Box::new(window.into_iter()) as Changes<'_>).peekable(), (Box::new(frozen) as Changes<'_>).peekable()];
-        let rows = merge(query, layers, Cursor::new(self, query))?;
-        Ok((freezes, rows))
+        let stored = match query.list() {
+            Some(list) => Cursor::over(self, query, self.list(list, query)?),
+            None => Cursor::new(self, query),
+        };
+        Ok((freezes, merge(query, layers, stored)?))
+    }
+
+    /// The stored rows of a query for a whole list, from the cache if it has them.
+    fn list(&self, list: UnitKey, query: &Query) -> Result<Loaded, ProjectionError> {
+        if let Some(rows) = self.lists.get(list) {
+            return Ok(rows);
+        }
+        let (ticket, mut stored) = (self.lists.ticket(), Cursor::new(self, query));
+        let rows = std::iter::from_fn(|| stored.next_row().transpose()).collect::<Result<Rows, _>>()?.into();
+        self.lists.offer(list, &rows, ticket);
+        Ok(rows)
     }
 
     /// See [`super::Projection::full_state_hash`].
@@ -97,6 +112,16 @@ struct Query {
 }
 
 impl Query {
+    /// The cached list, if it asks for all memberships of one user in ascending order.
+    fn list(&self) -> Option<UnitKey> {
+        let (first, last) = (self.range.start(), self.range.end());
+        let is_whole = matches!(
+            (first, last),
+            (Key::Membership(user, ChannelId(0)), Key::Membership(same, ChannelId(u64::MAX))) if user == same
+        );
+        UnitKey::list_of(first).filter(|_| is_whole && self.direction == Direction::Up && self.limit == usize::MAX)
+    }
+
     fn changes<'a>(&self, overlay: &'a Overlay) -> Changes<'a> {
         let changes = overlay.rows.range(self.range.clone()).map(|(key, slot)| (*key, slot.value()));
         match self.direction {
@@ -185,6 +210,11 @@ impl<'a> Cursor<'a> {
             }
         };
         Self { shared, query, source, rows: Loaded::Absent, left: 0..0 }
+    }
+
+    /// Over rows that are already loaded.
+    fn over(shared: &'a Shared, query: &'a Query, rows: Loaded) -> Self {
+        Self { shared, query, source: Source::Listed(Vec::new().into_iter()), left: rows.places(&query.range), rows }
     }
 
     fn next_row(&mut self) -> Result<Option<(Key, Value)>, ProjectionError> {

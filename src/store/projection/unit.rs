@@ -13,6 +13,7 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::records::Layout;
 use holdfast_core::rows::Value;
@@ -44,6 +45,11 @@ impl UnitKey {
     /// The unit that holds a row.
     pub(crate) const fn of(key: &Key) -> Self {
         Self(key.block(STATE_BLOCK_ROWS).0)
+    }
+
+    /// What the list of all memberships of a user is cached under, given one of them.
+    pub(crate) const fn list_of(key: &Key) -> Option<Self> {
+        if let Key::Membership(user, _) = key { Some(Self(Key::Membership(*user, ChannelId(0)))) } else { None }
     }
 
     /// A row's slot within its unit.

@@ -2,12 +2,13 @@
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use holdfast_core::rows::Message;
+use holdfast_core::rows::{Membership, Message};
 use holdfast_core::view::{Direction, ViewExt};
 
 use super::*;
 
 const CHANNELS: u64 = 4;
+const MEMBERSHIPS: u64 = 3;
 const ENTRIES: u64 = 6_000;
 
 /// Readers check, for every channel: once the head says `n`, messages `1..=n` are there and each is its own; the newest
@@ -37,6 +38,27 @@ fn check(projection: &Projection, committed: &AtomicU64, channel: u64) {
     let middle = last / 2 + 1;
     let row = projection.row::<Message>(key(middle)).unwrap().expect("a committed message is seen");
     assert_eq!(row.id, middle);
+    let own = projection.rows::<Membership>(
+        membership(channel, 0)..=membership(channel, u64::MAX),
+        Direction::Up,
+        usize::MAX,
+    );
+    let read: Vec<u64> = own.unwrap().iter().map(|row| row.1.read_seq).collect();
+    let newest = read[read.len() - 1];
+    assert!(newest >= last, "a committed membership is seen: {read:?} after {last}");
+    assert_eq!(read, Vec::from_iter(newest.saturating_sub(MEMBERSHIPS) + 1..=newest), "none is missing or left over");
+}
+
+fn membership(user: u64, channel: u64) -> Key {
+    Key::Membership(UserId(user), ChannelId(channel))
+}
+
+/// A user joins a channel, and leaves the oldest one.
+fn move_on(view: &dyn View, user: u64, channel: u64) -> Vec<Write> {
+    let joined = put(view, membership(user, channel), Membership { read_seq: channel, ..Membership::default() }.into());
+    let key = membership(user, channel.saturating_sub(MEMBERSHIPS));
+    let left = view.get(&key).unwrap().map(|before| Write { key, before: Some(before), after: None });
+    left.into_iter().chain([joined]).collect()
 }
 
 fn race(projection: &Projection) {
@@ -69,7 +91,7 @@ fn race(projection: &Projection) {
         let _finish = Finish(&done);
         for index in 1..=ENTRIES {
             let (channel, seq) = ((index - 1) % CHANNELS + 1, (index - 1) / CHANNELS + 1);
-            let mut writes = send(projection, channel, seq);
+            let mut writes = [send(projection, channel, seq), move_on(projection, channel, seq)].concat();
             writes.push(put(projection, Key::ChannelHead(ChannelId(1_000)), head(index)));
             writes.push(put(projection, Key::ChannelHead(ChannelId(1_001)), head(index)));
             projection.commit(at(index), &writes).unwrap();
@@ -92,6 +114,24 @@ fn readers_never_see_a_stale_missing_or_torn_state_on_the_memory_twin() {
 fn readers_never_see_a_stale_missing_or_torn_state_on_sled() {
     let dir = tempfile::tempdir().unwrap();
     race(&open(dir.path()));
+}
+
+#[test]
+fn a_cached_list_of_memberships_follows_every_checkpoint() {
+    let dir = tempfile::tempdir().unwrap();
+    let projection = open(dir.path());
+    let channels = || {
+        let rows = projection.scan(membership(1, 0)..=membership(1, u64::MAX), Direction::Up, usize::MAX).unwrap();
+        Vec::from_iter(rows.iter().map(|row| row.0.rank() as u64))
+    };
+    assert!(channels().is_empty());
+    for index in 1..=5_u64 {
+        let expected = Vec::from_iter(index.saturating_sub(MEMBERSHIPS) + 1..=index);
+        projection.commit(at(index), &move_on(&projection, 1, index)).unwrap();
+        assert_eq!(channels(), expected);
+        projection.checkpoint().unwrap();
+        assert_eq!([channels(), channels()], [expected.clone(), expected]);
+    }
 }
 
 #[test]
