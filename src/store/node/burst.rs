@@ -3,15 +3,17 @@
 
 use std::time::{Duration, Instant};
 
-use crate::limits::{BURST_MS_MAX, BURST_RECORDS_PER_SECOND, BURST_SAMPLE_MS};
+use crate::limits::{BURST_MS_MAX, BURST_PAUSE_MS, BURST_RECORDS_PER_SECOND, BURST_SAMPLE_MS};
 
 /// Watches the rate at which records are applied.
 #[derive(Default)]
 pub struct Burst {
     /// The applied index at the last sample, and when that was.
     sample: Option<(u64, Instant)>,
-    /// When the current burst was noticed.
-    since: Option<Instant>,
+    /// The last sample was above the rate, or the current one already is.
+    is_high: bool,
+    /// When the latest burst was first and last noticed. A short pause does not end it, or the work could wait again and again.
+    span: Option<(Instant, Instant)>,
 }
 
 impl Burst {
@@ -19,13 +21,16 @@ impl Burst {
     pub fn is_waited_for(&mut self, applied: u64, now: Instant) -> bool {
         let (before, at) = *self.sample.get_or_insert((applied, now));
         let elapsed_ms = now.duration_since(at).as_millis() as u64;
-        // One large batch is no rate.
+        // One large batch is no rate, but a sample that already has enough records need not run to its end.
+        let rate = applied.saturating_sub(before) * 1_000 / elapsed_ms.max(BURST_SAMPLE_MS);
         if elapsed_ms >= BURST_SAMPLE_MS {
-            let is_burst = applied.saturating_sub(before) * 1_000 / elapsed_ms >= BURST_RECORDS_PER_SECOND;
-            self.since = is_burst.then(|| self.since.unwrap_or(now));
-            self.sample = Some((applied, now));
+            (self.sample, self.is_high) = (Some((applied, now)), false);
         }
-        self.since.is_some_and(|since| now.duration_since(since) < Duration::from_millis(BURST_MS_MAX))
+        if rate >= BURST_RECORDS_PER_SECOND {
+            let ongoing = self.span.filter(|(_, last)| now < *last + Duration::from_millis(BURST_PAUSE_MS));
+            (self.span, self.is_high) = (Some((ongoing.map_or(now, |(first, _)| first), now)), true);
+        }
+        self.is_high && self.span.is_some_and(|(first, _)| now < first + Duration::from_millis(BURST_MS_MAX))
     }
 }
 
@@ -50,7 +55,22 @@ mod tests {
     }
 
     #[test]
+    fn a_burst_is_noticed_as_soon_as_a_sample_has_enough_records() {
+        let (mut burst, start) = (Burst::default(), Instant::now());
+        let steps = [(0, 0), (20, 4_999), (100, 5_000), (500, 5_000), (520, 5_000), (1_000, 5_000)];
+        let waits = steps.map(|(ms, applied)| burst.is_waited_for(applied, start + Duration::from_millis(ms)));
+        assert_eq!(waits, [false, false, true, true, true, false]);
+    }
+
+    #[test]
     fn a_lasting_load_is_waited_for_once() {
         assert_eq!(waits([50_000; 60]), Vec::from_iter(1..=BURST_MS_MAX / 1_000));
+    }
+
+    #[test]
+    fn only_a_long_pause_starts_the_wait_again() {
+        let stalling = [50_000, 50_000, 50_000, 0].repeat(10);
+        assert_eq!(waits(stalling.clone()).last(), Some(&(BURST_MS_MAX / 1_000)));
+        assert_eq!(waits([stalling, vec![0; 4], vec![50_000]].concat()).last(), Some(&45));
     }
 }
