@@ -33,6 +33,8 @@ pub(super) struct Matcher {
     bytes: Vec<Option<Bits>>,
     /// For each byte, the gaps after which it can start a pattern. Most of a text is passed over by this alone.
     openers: Vec<Gaps>,
+    /// For each byte, whether it can be the second of a pattern. The first byte of a Chinese character says little.
+    seconds: [bool; 256],
     /// Some pattern can start within a unit. Otherwise, the first byte of a unit decides.
     opens_inside: bool,
     /// For each gap, the bytes that may follow it.
@@ -52,6 +54,7 @@ impl Matcher {
             patterns: Vec::new(),
             bytes: vec![None; 256],
             openers: vec![Gaps::default(); 256],
+            seconds: [patterns.iter().any(|pattern| pattern.steps.len() == 1); 256],
             opens_inside: patterns.iter().any(|pattern| pattern.steps[0].before.has(Gap::Inside)),
             follows: vec![none.clone(); Gap::ALL.len()],
             ends: vec![none.clone(); Gap::ALL.len()],
@@ -69,6 +72,7 @@ impl Matcher {
         for (bit, step) in bits.clone().zip(&pattern.steps) {
             let byte = usize::from(step.byte);
             self.bytes[byte].get_or_insert_with(|| self.none.clone()).set(bit);
+            self.seconds[byte] |= bit == first + 1;
             for gap in Gap::ALL.into_iter().filter(|gap| step.before.has(*gap)) {
                 self.follows[gap as usize].set(bit);
                 if bit == first {
@@ -91,12 +95,12 @@ impl Matcher {
         let (units, folded) = (text.all(), text.text(text.all()).as_bytes());
         for (index, unit) in units.iter().enumerate() {
             let (first, end) = (unit.folded.start as usize, unit.folded.end as usize);
-            if is_idle && !self.opens_inside && !self.openers[usize::from(folded[first])].has(unit.gap) {
+            if is_idle && !self.opens_inside && !self.may_open(folded, first, unit.gap) {
                 continue;
             }
             for (at, byte) in (first..end).zip(&folded[first..end]) {
                 let (byte, before) = (usize::from(*byte), if at == first { unit.gap } else { Gap::Inside });
-                if is_idle && !self.openers[byte].has(before) {
+                if is_idle && !self.may_open(folded, at, before) {
                     continue;
                 }
                 let (fitting, follows) =
@@ -124,6 +128,12 @@ impl Matcher {
             }
         }
         self.parts.iter().map(|own| own.iter().flat_map(|pattern| places[*pattern].clone()).collect()).collect()
+    }
+
+    /// Whether a pattern may start at this byte, judged by it and the next one.
+    fn may_open(&self, folded: &[u8], at: usize, before: Gap) -> bool {
+        let second = folded.get(at + 1).copied().unwrap_or(0);
+        self.openers[usize::from(folded[at])].has(before) & self.seconds[usize::from(second)]
     }
 
     /// A pattern whose last bit is set, and that may end before this gap.

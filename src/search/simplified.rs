@@ -6,20 +6,35 @@ use std::sync::LazyLock;
 /// Pairs of characters, in lines; those that begin with `#` are for people.
 const TABLE: &str = include_str!("simplified.txt");
 
+/// The table, indexed by code point: every character of every Chinese text is looked up.
+struct Forms {
+    /// A bit for each character that has a simplified form. Most have none, and these bits stay in the processor's cache.
+    is_traditional: Vec<u64>,
+    simplified: Vec<char>,
+}
+
+static FORMS: LazyLock<Forms> = LazyLock::new(|| {
+    let pairs: Vec<char> = TABLE.lines().filter(|line| !line.starts_with('#')).flat_map(str::chars).collect();
+    let pairs = pairs.as_chunks::<2>().0.iter().map(|[from, to]| (*from as usize, *to));
+    let end = pairs.clone().map(|(from, _)| from + 1).max().unwrap_or(0);
+    let mut forms = Forms { is_traditional: vec![0; end.div_ceil(64)], simplified: vec!['\0'; end] };
+    for (from, to) in pairs {
+        forms.is_traditional[from / 64] |= 1 << (from % 64);
+        forms.simplified[from] = to;
+    }
+    forms
+});
+
 /// The simplified form of a character; itself when it has none.
 #[must_use]
+#[inline]
 pub(super) fn simplified(c: char) -> char {
-    /// By the number of the character: every one of every Chinese text is looked up.
-    static KNOWN: LazyLock<Vec<Option<char>>> = LazyLock::new(|| {
-        let pairs: Vec<char> = TABLE.lines().filter(|line| !line.starts_with('#')).flat_map(str::chars).collect();
-        let mut known = Vec::new();
-        for [from, to] in pairs.as_chunks::<2>().0 {
-            known.resize(known.len().max(*from as usize + 1), None);
-            known[*from as usize] = Some(*to);
-        }
-        known
-    });
-    KNOWN.get(c as usize).copied().flatten().unwrap_or(c)
+    let (forms, at) = (&*FORMS, c as usize);
+    if forms.is_traditional.get(at / 64).is_some_and(|bits| bits >> (at % 64) & 1 == 1) {
+        forms.simplified[at]
+    } else {
+        c
+    }
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! through the same: width, case, accents, traditional and simplified forms make no difference.
 
 use std::ops::Range;
+use std::str::Chars;
 
 use holdfast_core::text;
 use icu_properties::props::{ExtendedPictographic, GeneralCategory, GeneralCategoryGroup};
@@ -111,9 +112,8 @@ impl Units {
             match c {
                 'a'..='z' | 'A'..='Z' if alone => {
                     builder.push_as(Kind::Word, c.to_ascii_lowercase(), &place);
-                    let (letters, after) = rest.as_str().split_at(plain_letters(rest.as_str()));
-                    (before, shown) = (letters.chars().next_back().unwrap_or(c), shown + letters.len() as u32);
-                    builder.continue_word(letters);
+                    let (words, after) = rest.as_str().split_at(builder.continue_words(rest.as_str()));
+                    (before, shown) = (words.chars().next_back().unwrap_or(c), shown + words.len() as u32);
                     rest = after.chars();
                 }
                 c if alone && c.is_ascii() => builder.push(c, &place),
@@ -127,6 +127,7 @@ impl Units {
                     if alone =>
                 {
                     builder.push_as(Kind::Sign, simplified(c), &place);
+                    shown = builder.continue_signs(&mut rest, shown);
                 }
                 _ => {
                     let form = text.get(start..end).map(text::search_form).unwrap_or_default();
@@ -178,14 +179,43 @@ impl Builder {
         }
     }
 
-    /// Appends lowercase ASCII letters to the word that has just been pushed.
-    fn continue_word(&mut self, letters: &str) {
-        self.found.folded.push_str(letters);
-        if let Some(word) = self.found.units.last_mut() {
-            let count = letters.len() as u32;
-            (word.folded.end, word.shown.end, word.chars) =
-                (word.folded.end + count, word.shown.end + count, word.chars + count);
+    /// The fast path for English. Takes lowercase ASCII letters that continue the word just pushed, and further such words after single
+    /// spaces. Returns how many bytes it took.
+    fn continue_words(&mut self, text: &str) -> usize {
+        let Units { folded, units } = &mut self.found;
+        let (Some(word), mut taken) = (units.last_mut(), plain_letters(text)) else { return 0 };
+        folded.push_str(&text[..taken]);
+        let (shown, count) = (word.shown.end, taken as u32);
+        (word.folded.end, word.shown.end, word.chars) = (word.folded.end + count, shown + count, word.chars + count);
+        while let Some(next) = text[taken..].strip_prefix(' ')
+            && let count @ 1.. = plain_letters(next)
+        {
+            let (start, first, chars) = (folded.len() as u32, shown + taken as u32 + 1, count as u32);
+            folded.push_str(&next[..count]);
+            let (folded, shown) = (start..start + chars, first..first + chars);
+            units.push(Unit { kind: Kind::Word, gap: Gap::Apart, separator: None, folded, shown, chars });
+            taken += 1 + count;
         }
+        taken
+    }
+
+    /// The fast path for Chinese. Takes the ideographs that follow the sign just pushed, which ends at `shown`. Returns where they end.
+    fn continue_signs(&mut self, rest: &mut Chars<'_>, mut shown: u32) -> u32 {
+        let (Units { folded, units }, mut ahead) = (&mut self.found, rest.clone());
+        let mut next = ahead.next();
+        while let Some(c @ '\u{4e00}'..='\u{9fff}') = next {
+            let after = ahead.clone();
+            next = ahead.next();
+            if next.is_some_and(belongs_to_the_one_before) {
+                break;
+            }
+            let start = folded.len() as u32;
+            folded.push(simplified(c));
+            let (folded, place) = (start..folded.len() as u32, shown..shown + 1);
+            units.push(Unit { kind: Kind::Sign, gap: Gap::Touching, separator: None, folded, shown: place, chars: 1 });
+            (*rest, shown) = (after, shown + 1);
+        }
+        shown
     }
 
     #[inline]
@@ -263,9 +293,11 @@ fn join_groups(numbers: &mut [Unit]) {
 }
 
 /// Accents, voice marks of half width, vowels of a Korean syllable.
+#[inline]
 pub(super) fn belongs_to_the_one_before(c: char) -> bool {
     match c {
         '\0'..='\u{2ff}' | '\u{3041}'..='\u{3098}' | '\u{30a0}'..='\u{a66e}' | '\u{ac00}'..='\u{d7af}' => false,
+        '\u{3000}'..='\u{3029}' | '\u{ff00}'..='\u{ff9d}' => false,
         '\u{ff9e}' | '\u{ff9f}' | '\u{1160}'..='\u{11ff}' => true,
         c => is_mark(c),
     }
@@ -310,7 +342,18 @@ mod tests {
         assert!(('\u{4e00}'..='\u{9fff}').all(|c| kind_of(simplified(c)) == Some(Kind::Sign)));
     }
 
+    #[test]
+    fn every_mark_belongs_to_the_character_before_it() {
+        assert!(('\0'..=char::MAX).filter(|c| is_mark(*c)).all(belongs_to_the_one_before));
+    }
+
     proptest! {
+        /// The compatibility ideograph U+F901 stands for 更, and takes the general path.
+        #[test]
+        fn runs_of_ideographs_give_the_same_units_as_single_ones(text in "([更檢]{1,5}|[ a1，の\u{301}\u{fe0f}👍]){0,20}") {
+            prop_assert_eq!(Units::of(&text), Units::of(&text.replace('更', "\u{f901}")));
+        }
+
         /// Full-width letters take the general path, one by one.
         #[test]
         fn runs_of_ascii_letters_give_the_same_units_as_single_letters(text in "([a-cA-C]{1,6}|[ 1+#的é\u{301}\u{ad}👍]){0,20}") {
