@@ -3,6 +3,7 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use super::entry::Digest;
@@ -103,6 +104,9 @@ pub struct Changes<'a> {
 /// From this many writes on they are found by an index: most entries write five rows, ending all sessions many thousands.
 const INDEXED_WRITES_MIN: usize = 64;
 
+/// The writes of a send, including those of a site. They get their room in one allocation.
+const USUAL_WRITES_MAX: usize = 8;
+
 /// Sorts as the key does, and compares faster.
 #[must_use]
 #[inline]
@@ -193,6 +197,7 @@ impl<'a> Changes<'a> {
             write.after = after;
             return;
         }
+        self.writes.reserve(USUAL_WRITES_MAX.saturating_sub(self.writes.len()));
         self.writes.push(Write { key, before, after });
         match self.writes.len() {
             INDEXED_WRITES_MIN => {
@@ -208,7 +213,8 @@ impl<'a> Changes<'a> {
         if self.writes.len() >= INDEXED_WRITES_MIN {
             return self.places.get(&order(key)).copied();
         }
-        self.writes.iter().position(|write| write.key == *key)
+        // Most writes are of different kinds, which compare without a call.
+        self.writes.iter().position(|write| discriminant(&write.key) == discriminant(key) && write.key == *key)
     }
 }
 
