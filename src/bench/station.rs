@@ -91,6 +91,8 @@ pub(crate) struct Gate {
     pub sent: Cell<u64>,
     /// Deliveries.
     pub delivered: Cell<u64>,
+    /// The count of deliveries at which another message may be sent.
+    wake_at: Cell<u64>,
     /// Wakes the sender.
     pub wake: Rc<Notify>,
     /// The channel's latest events as the first receiver read them, by `seq`. The others only compare the bytes.
@@ -111,9 +113,9 @@ struct Delivery {
 impl Gate {
     /// The gate of a channel with so many receivers.
     pub(crate) fn new(receivers: u64) -> Rc<Self> {
-        let (sent, delivered) = (Cell::new(0), Cell::new(0));
+        let (sent, delivered, wake_at) = (Cell::new(0), Cell::new(0), Cell::new(receivers));
         let events = RefCell::new(vec![Default::default(); BENCH_FANOUT_WINDOW as usize]);
-        Rc::new(Self { receivers, window: BENCH_FANOUT_WINDOW, sent, delivered, wake: Rc::default(), events })
+        Rc::new(Self { receivers, window: BENCH_FANOUT_WINDOW, sent, delivered, wake_at, wake: Rc::default(), events })
     }
 
     /// The event with this `seq`, if another receiver has read exactly these bytes.
@@ -136,7 +138,8 @@ impl Gate {
     /// Counts one delivery.
     pub(crate) fn deliver(&self) {
         add(&self.delivered, 1);
-        if self.delivered.get().is_multiple_of(self.receivers) {
+        if self.delivered.get() == self.wake_at.get() {
+            add(&self.wake_at, self.receivers);
             self.wake.notify_one();
         }
     }
