@@ -81,6 +81,12 @@ impl fmt::Display for Problem {
     }
 }
 
+/// Where to run a command that a standby has refused.
+fn active_node_hint(problem: &[u8]) -> Option<String> {
+    let problem: Value = serde_json::from_slice(problem).ok()?;
+    Some(format!("run the command on the active node, {}", problem["active"].as_str()?))
+}
+
 impl fmt::Display for AdminError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -248,7 +254,10 @@ impl AdminClient {
             return Ok(body);
         }
         match serde_json::from_slice::<Problem>(&body) {
-            Ok(problem) => Err(AdminError::Problem(Box::new(Problem { status: status.as_u16(), ..problem }))),
+            Ok(problem) => {
+                let hint = problem.hint.or_else(|| active_node_hint(&body));
+                Err(AdminError::Problem(Box::new(Problem { status: status.as_u16(), hint, ..problem })))
+            }
             Err(_) => Err(self.broken(format!("status {status}"))),
         }
     }

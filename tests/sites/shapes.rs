@@ -129,3 +129,12 @@ async fn sites_that_are_invited_at_the_same_time_on_any_node_get_their_own_numbe
     let numbers = status["peers"].as_array().unwrap().iter().map(|peer| peer["number"].as_u64().unwrap());
     assert_eq!(numbers.collect::<std::collections::BTreeSet<_>>().len(), names.len(), "{status}");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_standby_that_refuses_a_site_command_names_the_active_node() {
+    let (first, ..) = Site::first().await;
+    let (standbys, _) = grow(&first, false).await;
+    let refused = standbys[0].command(&["site", "resume"]).run().await;
+    let active = format!("run the command on the active node, {}", first.server.url());
+    assert!(refused.expect(1).stderr.contains(&active), "{}", refused.stderr);
+}
