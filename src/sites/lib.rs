@@ -100,6 +100,11 @@ impl Sites {
         sites::own(self.view())?.ok_or_else(|| refused(RefusalCode::NotASite))
     }
 
+    /// The name of a site, for the log.
+    fn name_of(&self, site: u32) -> String {
+        sites::takeover::info(self.view(), site).map_or_else(|_| site.to_string(), |info| info.name)
+    }
+
     /// This site, if it may exchange packets with `peer` now.
     fn open_to(&self, peer: u32) -> Result<Site> {
         match self.own()? {

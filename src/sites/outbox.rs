@@ -131,11 +131,13 @@ impl Outbox {
     /// Asks the throttle, and logs when it starts or stops holding chat back.
     fn allowed_room(&mut self) -> Room {
         let has_more_control = self.sender.sent.is_some_and(|sent| sent.control.row <= sent.head.index);
-        let (was_holding, site) = (self.throttle.due.is_some(), self.sender.peer);
+        let (was_holding, site) = (self.throttle.due.is_some(), || self.sites.name_of(self.sender.peer));
         let room = self.throttle.room(has_more_control, self.sites.node.applied_index(), Instant::now());
         match (was_holding, self.throttle.due.is_some()) {
-            (false, true) => tracing::info!(site, "messages for a site are held back during a burst of writes"),
-            (true, false) => tracing::info!(site, "messages for a site are sent again"),
+            (false, true) => {
+                tracing::info!(site = site(), "messages for a site are held back during a burst of writes")
+            }
+            (true, false) => tracing::info!(site = site(), "messages for a site are sent again"),
             _ => {}
         }
         room

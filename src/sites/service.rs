@@ -115,6 +115,7 @@ impl Sites {
             let fault = self.shared.health.worst(site);
             if fault != sites::peer(self.view(), site)?.fault {
                 self.propose(Action::NoteFault(NoteFault { site, fault: fault.clone() })).await?;
+                let site = self.name_of(site);
                 match fault {
                     Some(fault) => {
                         tracing::warn!(site, code = fault.code, cause = fault.text, "the link to a site has a fault")

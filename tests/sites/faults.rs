@@ -63,6 +63,8 @@ async fn a_clone_is_noticed_and_stops_the_link() {
     second.sign_in(&owner).await.say(&channel, "held back").await;
     second.alarm("site_behind").await;
     assert_eq!(owner.history(&channel).await.len(), 1);
+    let log = first.server.stderr();
+    assert!(log.lines().any(|line| line.contains("site_cloned") && line.contains("Guangzhou")), "{log}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

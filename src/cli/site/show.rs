@@ -1,6 +1,7 @@
 //! The output of `holdfast site` for people.
 
 use holdfast_base::clock::now_ms;
+use holdfast_store::limits::{BURST_MS_MAX, BURST_RECORDS_PER_SECOND};
 use serde_json::Value;
 
 use crate::cli::output::{counted, table};
@@ -41,6 +42,18 @@ fn title(site: &Value) -> String {
     )
 }
 
+/// What a peer still lacks. `done` is what has not happened to it.
+fn behind(peer: &Value, done: &str) -> String {
+    let [seconds, backlog] = ["lag_seconds", "backlog"].map(|field| peer[field].as_u64().unwrap_or(0));
+    let text = format!("the changes of the last {} are not {done}", duration(seconds.max(1)));
+    let is_burst = backlog >= BURST_RECORDS_PER_SECOND * seconds.max(1) && peer["link"]["carrier"] != "manual";
+    if is_burst {
+        format!("{text}; messages wait up to {} s for a burst of writes to end", BURST_MS_MAX / 1_000)
+    } else {
+        text
+    }
+}
+
 fn peer(peer: &Value) -> String {
     let link = &peer["link"];
     if peer["removed"] == true || link["carrier"] == "none" && peer["heard_ms"].is_null() {
@@ -60,9 +73,6 @@ fn peer(peer: &Value) -> String {
     carrier.extend((link["unencrypted"] == true).then_some(", not encrypted"));
     carrier.extend(link["file_bytes_max"].as_u64().map(|bytes| format!(", files over {} MiB on demand", bytes >> 20)));
     let done = if link["one_way"] == "send" { "handed to the gateway" } else { "confirmed" };
-    let behind = || {
-        format!("the changes of the last {} are not {done}", duration(peer["lag_seconds"].as_u64().unwrap_or(0).max(1)))
-    };
     let received = counted(peer["received_facts"].as_u64().unwrap_or(0), "change");
     let result = if peer["differing"] == 0 {
         "no difference among the channels and users at rest".to_owned()
@@ -71,7 +81,7 @@ fn peer(peer: &Value) -> String {
     };
     let rows = [
         ("link", carrier),
-        ("sent", if peer["in_sync"] == true { format!("everything is {done}") } else { behind() }),
+        ("sent", if peer["in_sync"] == true { format!("everything is {done}") } else { behind(peer, done) }),
         (
             "received",
             ago(&peer["heard_ms"]).map_or("nothing yet".to_owned(), |ago| format!("{received}; last heard {ago}")),
@@ -165,4 +175,24 @@ pub(super) fn removal(removal: &Value) -> String {
         Some(joined(&removal[field])).filter(|list| !list.is_empty()).map(|list| format!("\n{text}: {list}"))
     };
     "The site is removed. Shut down its servers.".to_owned() + &notes.into_iter().filter_map(note).collect::<String>()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_backlog_is_put_down_to_a_burst_only_at_the_rate_of_one() {
+        let shown = |carrier, seconds, backlog| {
+            behind(&json!({ "link": { "carrier": carrier }, "lag_seconds": seconds, "backlog": backlog }), "confirmed")
+        };
+        assert_eq!(
+            shown("direct", 4, 90_000),
+            "the changes of the last 4 s are not confirmed; messages wait up to 15 s for a burst of writes to end"
+        );
+        assert_eq!(shown("direct", 60, 90_000), "the changes of the last 60 s are not confirmed");
+        assert_eq!(shown("manual", 4, 90_000), "the changes of the last 4 s are not confirmed");
+    }
 }
