@@ -4,8 +4,11 @@
 //! The tunnel between them speaks HTTP/2. Each request is a `CONNECT` stream with the client's address, on which the other node serves
 //! HTTP/1.1 as on any connection. So everything works as it does there: uploads, upgrades, limits and the audit log.
 
+use std::io;
 use std::ops::ControlFlow;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::{Context, Poll};
 use std::time::Duration;
 
 use axum::body::Body;
@@ -14,6 +17,7 @@ use axum::http::{HeaderName, Method, StatusCode, header};
 use axum::response::Response;
 use holdfast_core::failover::Member;
 use hyper::client::conn::{http1, http2};
+use hyper::rt::{Read, ReadBufCursor, Write};
 use hyper::upgrade::Upgraded;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use tokio::sync::watch;
@@ -197,9 +201,33 @@ async fn connect(mut sender: Sender, parts: &axum::http::request::Parts) -> Resu
     Ok(hyper::upgrade::on(response).await?)
 }
 
+/// A stream of the tunnel. When the other node closes a connection after its response, it resets the stream. Flushing then fails, and
+/// hyper would drop the part of the response that it has not read yet. A response that is really cut off still fails when it is read.
+struct TunnelStream(Upgraded);
+
+impl Read for TunnelStream {
+    fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: ReadBufCursor<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_read(cx, buffer)
+    }
+}
+
+impl Write for TunnelStream {
+    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.0).poll_write(cx, bytes)
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_flush(cx).map(|_| Ok(()))
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_shutdown(cx).map(|_| Ok(()))
+    }
+}
+
 /// Sends the request on that stream. After an upgrade, bytes are copied both ways until either side ends.
 async fn exchange(stream: Upgraded, parts: &axum::http::request::Parts, body: Body) -> Result<Response, Failure> {
-    let (mut sender, connection) = http1::handshake(stream).await?;
+    let (mut sender, connection) = http1::handshake(TunnelStream(stream)).await?;
     tokio::spawn(connection.with_upgrades());
     let mut request = Request::new(body);
     (*request.method_mut(), *request.uri_mut(), *request.headers_mut()) =

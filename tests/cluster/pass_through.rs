@@ -52,6 +52,21 @@ async fn a_client_that_reaches_only_one_node_works_whichever_is_active() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_long_response_arrives_whole_if_the_client_asks_to_close_the_connection() {
+    let pair = Pair::start(PairOptions { pass_through: true, ..PairOptions::alone() }).await;
+    let (standby, talk) = (pair.api(1, &pair.owner), pair.owner.channel("public", &[]).await);
+    for _ in 0..40 {
+        pair.owner.say(&talk, &"long ".repeat(700)).await;
+    }
+    until("the standby passes requests on", async || passes_through(&standby).await.then_some(())).await;
+    let path = format!("/api/v1/channels/{talk}/messages");
+    for _ in 0..20 {
+        let page = standby.send(Call::new("GET", &path).header("connection", "close")).await.expect(200);
+        assert_eq!(page["items"].as_array().unwrap().len(), 40);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_standby_that_is_told_not_to_pass_requests_refuses_writes() {
     let pair = Pair::start(PairOptions::alone()).await;
     let api = pair.api(1, &pair.owner);
