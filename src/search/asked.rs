@@ -111,7 +111,7 @@ impl<V: View> Asker<'_, V> {
     /// # Errors
     /// A failing state.
     pub fn understand(&self, typed: &str, scope: Scope) -> Result<Asked, ViewError> {
-        let Query { parts, filters, name } = Query::new(typed);
+        let Query { parts, filters, name, text } = Query::new(typed);
         let own = self.own_channels()?;
         let mut asked = Asked {
             parts,
@@ -134,9 +134,10 @@ impl<V: View> Asker<'_, V> {
             }
         }
         asked.name = name.map(|name| NameSearch::new(Some(&name))).filter(|name| !name.is_empty());
-        if asked.parts.is_empty() && filters.is_empty() && !typed.trim().is_empty() {
+        let text = if filters.is_empty() { typed.trim() } else { text.trim() };
+        if asked.parts.is_empty() && !text.is_empty() {
             let detail = "there is no letter, digit or picture in it that could be found".to_owned();
-            asked.not_understood.push(NotUnderstood { typed: typed.trim().to_owned(), code: "no_words", detail });
+            asked.not_understood.push(NotUnderstood { typed: text.to_owned(), code: "no_words", detail });
         }
         Ok(asked)
     }

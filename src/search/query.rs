@@ -19,6 +19,8 @@ pub(super) struct Query {
     pub(super) filters: Vec<Filter>,
     /// All words as typed, if there are no phrases or filters: they may be a name.
     pub(super) name: Option<String>,
+    /// Its words and phrases as typed, without the filters.
+    pub(super) text: String,
 }
 
 impl Query {
@@ -38,6 +40,11 @@ impl Query {
             }
             query.add_parts(Part::of_words(&words[first..]));
         }
+        let texts = pieces.iter().filter_map(|piece| match piece {
+            Piece::Word(text) | Piece::Phrase(text) => Some(text.as_str()),
+            Piece::Filter(..) => None,
+        });
+        query.text = texts.collect::<Vec<_>>().join(" ");
         query.name = (words.len() == pieces.len()).then(|| words.join(" "));
         query
     }

@@ -277,6 +277,7 @@ async fn filters_say_where_when_and_from_whom() {
         ("has:money", "unknown_value"),
         ("is:", "unknown_value"),
         ("?!", "no_words"),
+        ("from:me ???", "no_words"),
     ] {
         let answer = ask(&owner, typed, "").await;
         assert_eq!((&answer["items"], &answer["not_understood"][0]["code"]), (&json!([]), &json!(code)), "{answer}");
