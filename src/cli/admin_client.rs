@@ -84,7 +84,8 @@ impl fmt::Display for Problem {
 /// Where to run a command that a standby has refused.
 fn active_node_hint(problem: &[u8]) -> Option<String> {
     let problem: Value = serde_json::from_slice(problem).ok()?;
-    Some(format!("run the command on the active node, {}", problem["active"].as_str()?))
+    let active = problem["active"].as_str()?;
+    Some(format!("run the command on the active node, {active}; if that is down, `holdfast status` says what to do"))
 }
 
 impl fmt::Display for AdminError {

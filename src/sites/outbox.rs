@@ -137,7 +137,7 @@ impl Outbox {
             (false, true) => {
                 tracing::info!(site = site(), "messages for a site are held back during a burst of writes")
             }
-            (true, false) => tracing::info!(site = site(), "messages for a site are sent again"),
+            (true, false) => tracing::info!(site = site(), "messages for a site are no longer held back"),
             _ => {}
         }
         room

@@ -131,9 +131,12 @@ async fn sites_that_are_invited_at_the_same_time_on_any_node_get_their_own_numbe
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_standby_that_refuses_a_site_command_names_the_active_node() {
+async fn a_standby_refers_site_commands_to_the_active_node() {
     let (first, ..) = Site::first().await;
+    let second = first.linked("Guangzhou").await;
     let (standbys, _) = grow(&first, false).await;
+    let tested = standbys[0].command(&["site", "test", second.name, "--json"]).run().await.json();
+    assert_eq!(tested["items"][0]["code"], "link_untested", "{tested}");
     let refused = standbys[0].command(&["site", "resume"]).run().await;
     let active = format!("run the command on the active node, {}", first.server.url());
     assert!(refused.expect(1).stderr.contains(&active), "{}", refused.stderr);

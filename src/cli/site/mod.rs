@@ -214,7 +214,9 @@ pub(crate) fn run(global: &Global, args: &SiteArgs, output: &Output) -> Result<(
         }
         SiteCommand::Conflicts => shown(get(client, "/conflicts")?, show::conflicts),
         SiteCommand::Resolve { id, keep, rename } => {
-            shown(post(client, "/conflicts", &json!({ "id": id, "keep": keep, "rename": rename }))?, show::conflicts)
+            shown(post(client, "/conflicts", &json!({ "id": id, "keep": keep, "rename": rename }))?, |left| {
+                format!("The conflict is resolved.\n\n{}", show::conflicts(left))
+            })
         }
         SiteCommand::Verify { repair } => verify(
             &AdminClient::new(&global.data).with_timeout(crate::limits::SITE_VERIFY_SECONDS_MAX),

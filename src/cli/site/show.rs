@@ -48,7 +48,7 @@ fn behind(peer: &Value, done: &str) -> String {
     let text = format!("the changes of the last {} are not {done}", duration(seconds.max(1)));
     let is_burst = backlog >= BURST_RECORDS_PER_SECOND * seconds.max(1) && peer["link"]["carrier"] != "manual";
     if is_burst {
-        format!("{text}; messages wait up to {} s for a burst of writes to end", BURST_MS_MAX / 1_000)
+        format!("{text}; they are a burst of writes, which is sent up to {} s late", BURST_MS_MAX / 1_000)
     } else {
         text
     }
@@ -190,7 +190,7 @@ mod tests {
         };
         assert_eq!(
             shown("direct", 4, 90_000),
-            "the changes of the last 4 s are not confirmed; messages wait up to 15 s for a burst of writes to end"
+            "the changes of the last 4 s are not confirmed; they are a burst of writes, which is sent up to 15 s late"
         );
         assert_eq!(shown("direct", 60, 90_000), "the changes of the last 60 s are not confirmed");
         assert_eq!(shown("manual", 4, 90_000), "the changes of the last 4 s are not confirmed");

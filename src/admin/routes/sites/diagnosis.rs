@@ -49,7 +49,7 @@ pub(crate) async fn test(
     let mut items = match &link.broker {
         Some(broker) => Checks::of_broker(Box::pin(app.sites.test_broker(peer, broker)).await?).items,
         None if !link.addresses.is_empty() => vec![Box::pin(dial(&app, peer, &link.addresses)).await],
-        None if link.folder.is_empty() => vec![passive(&link, &state)],
+        None if link.folder.is_empty() => vec![passive(&link, &state, app.node.serves())],
         None => vec![match app.look(move |_| super::links::check_folders(&link)).await {
             Ok(()) => Check::new("link_ok", Pass, "The server can write to the folder"),
             Err(error) => Check::new("folder_unusable", Fail, error.detail()),
@@ -97,11 +97,15 @@ async fn dial(app: &AdminState, peer: u32, addresses: &[String]) -> Check {
     Check::new("link_down", Fail, &format!("Cannot connect to {}", errors.join("; ")))
 }
 
-fn passive(link: &Link, state: &SitePeer) -> Check {
+/// `is_serving`: a standby or a node that is cut off knows only how the link was.
+fn passive(link: &Link, state: &SitePeer, is_serving: bool) -> Check {
     let is_running = state.link.as_ref().is_some_and(|stored| stored.direct);
     match &state.fault {
         _ if !link.direct => {
             Check::new("link_untested", Warn, "Packets are carried by hand, so there is nothing to test")
+        }
+        _ if !is_serving => {
+            Check::new("link_untested", Warn, "This node is not active: run the test on the active node")
         }
         Some(fault) if is_running => Check::new("link_down", Fail, &fault.text),
         None if is_running && state.heard_ms + SITE_HEARD_RECENTLY_MS > now_ms() => {
