@@ -100,7 +100,7 @@ pub const SEARCH_RECENT_MESSAGES: u64 = SEARCH_MERGE_MESSAGES_MAX as u64 / 2;
 pub const SEARCH_RECENT_SAMPLES: u64 = 200;
 /// Memory in which the index gathers texts before they go to the disk; the least that the library takes, and enough for a second.
 pub const SEARCH_BUFFER_BYTES: usize = 15_000_000;
-/// Words that begin in the same way and are read side by side in one part of the index: about 2 KB each.
+/// Frequent words of a prefix that are read side by side in one segment, at about 2 KB each. Further ones are read at once.
 pub const SEARCH_BEGINNING_WORDS_MAX: usize = 4_096;
 /// How far the index steps back (`nice`): while chat needs the whole machine it only just goes on, and catches up afterwards.
 pub const SEARCH_NICE: i32 = 19;
