@@ -225,7 +225,7 @@ impl App {
         &self,
         answer: T,
     ) -> Result<axum::response::Response, ApiError> {
-        self.look(move |_| Ok(axum::response::IntoResponse::into_response(axum::Json(answer)))).await
+        self.look(move |_| page::json(&answer)).await
     }
 
     /// What phones and mail work with. `asked` is the address by which a phone came here.

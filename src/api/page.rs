@@ -2,6 +2,8 @@
 
 use std::ops::{ControlFlow, RangeInclusive};
 
+use axum::http::header::CONTENT_TYPE;
+use axum::response::{IntoResponse as _, Response};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::TypedRow;
 use holdfast_core::view::{Direction, ViewError, ViewExt};
@@ -36,6 +38,12 @@ pub struct Page<T> {
 pub struct List<T> {
     /// The items.
     pub items: Vec<T>,
+}
+
+/// Responds with a page of messages or another long value. `axum::Json` writes through `BufMut`, which is slower than a `Vec`.
+pub(crate) fn json(value: &impl Serialize) -> Result<Response, ApiError> {
+    let body = serde_json::to_vec(value).map_err(ApiError::internal)?;
+    Ok(([(CONTENT_TYPE, "application/json")], body).into_response())
 }
 
 /// How many items a page may have.

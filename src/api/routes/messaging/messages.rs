@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use axum::response::{IntoResponse as _, Response};
+use axum::response::Response;
 use holdfast_core::access::Readable;
 use holdfast_core::chat::{Reply, earlier as texts, extras, files, head, marks};
 use holdfast_core::event::{Message, Root};
@@ -135,7 +135,7 @@ pub(crate) async fn page(
     let has_after = items.last().is_some_and(|message| message.seq < last_seq);
     let is_large = items.iter().map(|message| message.body.len()).sum::<usize>() > limits::LARGE_ANSWER_BYTES;
     let page = MessagePage { items, last_seq, has_before, has_after, pos };
-    if is_large { app.encode(page).await } else { Ok(axum::Json(page).into_response()) }
+    if is_large { app.encode(page).await } else { page::json(&page) }
 }
 
 /// A page of messages that stand here and there, in the order of `places`; each has the number that a cursor names it by. Left out: what

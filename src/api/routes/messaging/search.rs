@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use axum::extract::State;
+use axum::response::Response;
 use holdfast_base::clock::now_ms;
 use holdfast_core::access::Seat;
 use holdfast_core::chat::{files, pictures};
@@ -165,7 +166,7 @@ pub(crate) async fn find(
     State(app): State<App>,
     user: Authed,
     Params(params): Params<SearchParams>,
-) -> Result<axum::Json<SearchAnswer>, ApiError> {
+) -> Result<Response, ApiError> {
     let typed = params.q.unwrap_or_default();
     if typed.chars().count() > SEARCH_CHARS_MAX {
         return Err(ApiError::invalid_query(format!("q has more than {SEARCH_CHARS_MAX} characters")));
@@ -191,7 +192,7 @@ pub(crate) async fn find(
         } else {
             app.search.find(&asker, &asked, limit).map_err(failed)?
         };
-        Ok(SearchAnswer {
+        page::json(&SearchAnswer {
             items: hits.items.iter().map(|hit| SearchHit::of(view, hit)).collect::<Result<_, _>>()?,
             next_cursor: hits.next.map(|id| id.to_string()),
             people: name.as_ref().map_or_else(|| Ok(Vec::new()), |name| people(&asker, name))?,
@@ -204,7 +205,7 @@ pub(crate) async fn find(
             index: SearchProgress::of(&app.search),
         })
     };
-    app.look(work).await.map(axum::Json)
+    app.look(work).await
 }
 
 fn failed(error: SearchError) -> ApiError {
