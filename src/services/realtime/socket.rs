@@ -52,8 +52,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     /// The next whole message in the buffer.
     pub(super) fn decode(&mut self) -> Result<Option<Incoming>, FrameError> {
         let decoded = self.decoder.decode(&mut self.input);
-        if self.input.is_empty() && self.input.capacity() > 0 {
-            self.input = BytesMut::new(); // an idle connection holds no buffer
+        // An idle connection holds no buffer. One that was read to its end has no capacity left, but is still allocated.
+        if self.input.is_empty() {
+            self.input = BytesMut::new();
         }
         decoded
     }
