@@ -124,6 +124,21 @@ async fn the_authors_in_a_list_are_fetched_by_id_and_a_guest_gets_only_colleague
 }
 
 #[tokio::test]
+async fn users_that_are_fetched_by_id_come_in_one_page() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let mut ids = Vec::new();
+    for number in 0..51 {
+        let made = owner.api.post("/bots", json!({"name": format!("Bot {number}"), "channel_ids": []})).await;
+        ids.push(made.expect(201)["bot"]["user"]["id"].as_str().unwrap().to_owned());
+    }
+    for (limit, expected) in [("", 51), ("&limit=10", 10)] {
+        let page = owner.api.get(&format!("/users?ids={}{limit}", ids.join(","))).await.expect(200);
+        assert_eq!(page["items"].as_array().unwrap().len(), expected);
+    }
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn online_means_who_was_connected_and_a_reply_and_its_copy_notify_once() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let (anna, ben) = (owner.invite("member", &[]).await, owner.invite("member", &[]).await);

@@ -22815,7 +22815,7 @@ export interface operations {
                 disabled?: boolean;
                 /** @description Only people who are not in this channel. */
                 not_in?: string;
-                /** @description Only these people: up to 200 ids, separated by commas. */
+                /** @description Only these people: up to 200 ids, separated by commas. `limit` then defaults to 200. */
                 ids?: string;
             };
             header?: never;

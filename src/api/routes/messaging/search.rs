@@ -173,7 +173,9 @@ pub(crate) async fn find(
     }
     check_limits(&typed).map_err(ApiError::invalid_query)?;
     let limit = page::limit(params.limit)?;
-    let before = params.before.as_deref().map(|cursor| page::cursor(Some(cursor))).transpose()?;
+    let before = params.before.as_deref().map(str::parse::<u64>).transpose();
+    let before =
+        before.map_err(|_| ApiError::invalid_query("before must be the next_cursor of a search".to_owned()))?;
     let zone = params.time_zone.as_deref().map(zone).transpose()?;
     let scope = if params.include_unjoined == Some(true) { Scope::Joinable } else { Scope::Joined };
     let person = user.identity.user.clone();

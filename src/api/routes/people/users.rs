@@ -44,7 +44,7 @@ pub(crate) struct UserParams {
     /// Only people who are not in this channel.
     #[param(value_type = Option<String>)]
     not_in: Option<ChannelId>,
-    /// Only these people: up to 200 ids, separated by commas.
+    /// Only these people: up to 200 ids, separated by commas. `limit` then defaults to 200.
     ids: Option<String>,
 }
 
@@ -84,7 +84,8 @@ pub(crate) async fn list(
     asking: Authed,
     Params(params): Params<UserParams>,
 ) -> Result<axum::Json<Page<User>>, ApiError> {
-    let (after, limit) = (page::cursor(params.cursor.as_deref())?, page::limit(params.limit)?);
+    let limit = page::limit(params.limit.or(params.ids.as_ref().map(|_| PAGE_ITEMS_MAX)))?;
+    let after = page::cursor(params.cursor.as_deref())?;
     if let Some(channel) = params.not_in {
         visible(&app, &asking, channel)?;
     }
