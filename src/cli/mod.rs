@@ -289,6 +289,8 @@ mod tests {
             include_str!("../../README.zh-CN.md"),
             include_str!("../../docs/OPERATIONS.md"),
             include_str!("../../docs/OPERATIONS.zh-CN.md"),
+            include_str!("../../docs/REFERENCE.md"),
+            include_str!("../../docs/REFERENCE.zh-CN.md"),
             include_str!("../../docs/BACKUPS.md"),
             include_str!("../../docs/BACKUPS.zh-CN.md"),
             include_str!("../../docs/PAIR.md"),
