@@ -5,16 +5,19 @@ usage: tests/files_speed.py HOLDFAST [MB [ROUNDS]]      needs curl, openssl and 
 
 Uploads go to nginx by PUT, which writes the file and acknowledges; Holdfast also hashes it and waits for the disk.
 """
+import contextlib
 import json
 import os
 import re
 import signal
+import socket
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
 import uuid
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -81,16 +84,30 @@ class Holdfast:
         return int(re.search(r"RssAnon:\s+(\d+)", status).group(1)) // 1024
 
 
+@contextlib.contextmanager
+def free_port() -> Iterator[int]:
+    """Reserves a port in the same way as `free_port` in src/bench/forward.rs."""
+    for port in range(24_768, 32_768):
+        with socket.socket(socket.AF_UNIX) as reservation:
+            try:
+                reservation.bind(f"\0holdfast-port-{port}".ljust(108, "."))
+                socket.create_server(("127.0.0.1", port)).close()
+            except OSError:
+                continue
+            yield port
+            return
+    sys.exit("no free port found on 127.0.0.1")
+
+
 def main() -> None:
     program, mb, rounds = sys.argv[1], int((sys.argv[2:] or ["1000"])[0]), int((sys.argv[3:] or ["5"])[0])
-    with tempfile.TemporaryDirectory(prefix="holdfast-speed-") as folder:
+    with tempfile.TemporaryDirectory(prefix="holdfast-speed-") as folder, free_port() as port:
         work = Path(folder)
         work.chmod(0o755)
         (work / "files").mkdir(mode=0o777)
         (work / "files").chmod(0o777)
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=localhost",
                         "-days", "2", "-keyout", str(work / "key"), "-out", str(work / "certificate")], check=True, capture_output=True)
-        port = 20000 + os.getpid() % 20000
         (work / "nginx.conf").write_text(NGINX.format(work=work, port=port))
         nginx = subprocess.Popen(["/usr/sbin/nginx", "-e", str(work / "error"), "-c", str(work / "nginx.conf")])
         holdfast = Holdfast(program, work)

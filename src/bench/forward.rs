@@ -8,8 +8,11 @@
 
 use std::cell::{Cell, RefCell};
 use std::net::SocketAddr;
+use std::os::linux::net::SocketAddrExt as _;
+use std::os::unix::net::{SocketAddr as UnixAddress, UnixListener};
 use std::path::Path;
 use std::rc::Rc;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -200,7 +203,7 @@ async fn pump(
 }
 
 /// A port on loopback that nobody uses, below those that the system gives to outgoing connections: so it is still free
-/// when a member that was killed wants it again.
+/// when a member that was killed wants it again. It is reserved against other benchmarks and tests until this process ends.
 ///
 /// # Errors
 /// There is none.
@@ -215,11 +218,24 @@ pub fn free_port(taken: &Cell<u16>) -> Result<u16, BenchError> {
             last => last - 1,
         };
         taken.set(port);
-        if std::net::TcpListener::bind(("127.0.0.1", port)).is_ok() {
+        if reserve_port(port).is_ok() {
             return Ok(port);
         }
     }
     Err(BenchError::options(format!("no free port found below {top} on 127.0.0.1")))
+}
+
+/// Reserves a port by binding an abstract socket that is named after it. The kernel releases that however the process ends.
+///
+/// `tests/support/ports.mjs` and `tests/files_speed.py` bind the same names. Node.js has only stream sockets, and some of its
+/// versions pad a name with zeros, so the name fills the whole address.
+fn reserve_port(port: u16) -> std::io::Result<()> {
+    static RESERVED: Mutex<Vec<UnixListener>> = Mutex::new(Vec::new());
+    let name = format!("holdfast-port-{port}");
+    let reservation = UnixListener::bind_addr(&UnixAddress::from_abstract_name(format!("{name:.<107}"))?)?;
+    drop(std::net::TcpListener::bind(("127.0.0.1", port))?);
+    RESERVED.lock().unwrap_or_else(PoisonError::into_inner).push(reservation);
+    Ok(())
 }
 
 #[cfg(test)]
@@ -309,5 +325,6 @@ mod tests {
         let taken = Cell::new(0);
         let (one, two) = (free_port(&taken).unwrap(), free_port(&taken).unwrap());
         assert!(one > two && two > 1_024);
+        assert!(free_port(&Cell::new(one + 1)).unwrap() < one, "a port stays reserved");
     }
 }

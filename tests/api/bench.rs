@@ -1,11 +1,9 @@
 //! The load generator against a server that fails under it, and whole runs that back up and restore, search, and abuse the server.
 
-use std::cell::Cell;
-
-use holdfast::bench::forward::free_port;
 use holdfast::bench::{self, BenchOptions, Scenario};
 use holdfast::ops::metrics::DURABLE_INDEX;
 
+use crate::support::server::free_port;
 use crate::support::{Options, Server, Site, until};
 
 /// Waits until `more` further records are in the log.
@@ -23,7 +21,7 @@ async fn load(server: &Server, more: u64) {
 #[tokio::test]
 async fn the_load_goes_on_by_itself_when_the_server_is_killed_and_started_again() {
     // Not one of those that outgoing connections get: it must still be free after the server was killed.
-    let site = Site { port: free_port(&Cell::new(0)).unwrap(), ..Site::default() };
+    let site = Site { port: free_port(), ..Site::default() };
     let (mut server, owner) = Server::start_set_up(Options { site, ..Options::default() }).await;
     let options = BenchOptions {
         url: Some(server.url()),

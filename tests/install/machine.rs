@@ -46,6 +46,8 @@ impl Machine {
                 "--private-network",
                 "--console=pipe",
             ])
+            // The default is the root's name, and nspawn keeps files in the host's /run under it.
+            .arg(format!("--machine=holdfast-{}", uuid::Uuid::new_v4().simple()))
             .args(["--boot", "--hostname=server", "--directory"])
             .arg(roots().join(suite))
             .arg(format!("--bind-ro={}:/mnt/stick", stick.display()))

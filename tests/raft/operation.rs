@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::support::files::{read, send_file};
 use crate::support::people::{client_id, log_in, setup_body};
 use crate::support::raft::{self, Cluster, listed, with_fixed_port};
-use crate::support::server::free_port;
+use crate::support::server::free_port_range;
 use crate::support::{Api, Call, Command, Options, PASSWORD, Person, Server, pair, until};
 
 /// Runs a command that must be refused with this code.
@@ -287,7 +287,7 @@ impl Drop for Demo {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_demo_prints_a_setup_link_that_works_and_leaves_nothing_behind() {
     let is_free = |port: u16| std::net::TcpListener::bind(("127.0.0.1", port)).is_ok();
-    let base = std::iter::repeat_with(free_port).find(|base| (*base..base + 6).all(is_free)).unwrap();
+    let base = free_port_range(6);
     let scratch = tempfile::tempdir().unwrap();
     let mut command = std::process::Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/packaging/demo-cluster.sh"));
     command.args([env!("CARGO_BIN_EXE_holdfast"), &base.to_string()]).env("TMPDIR", scratch.path());

@@ -1,12 +1,12 @@
 // One server process (HOLDFAST_PROGRAM). Its public URL is that of its proxy; the driver's own requests go to it directly.
 import assert from "node:assert/strict";
-import { randomInt, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { buffer } from "node:stream/consumers";
+import { freePorts } from "../support/ports.mjs";
 import { SiteMachine } from "../web/site-machines.mjs";
 import { startProxy } from "./proxy.mjs";
 
@@ -14,22 +14,11 @@ const scratch = mkdtempSync(`${tmpdir()}/holdfast-sdk-`);
 process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }));
 export const scratchPath = () => `${scratch}/${randomUUID()}`;
 
-/** Below the range of outgoing connections, which could take a stopped node's port. */
-let nextPort = randomInt(11_000, 19_000);
-
-async function freePort() {
-  const port = nextPort++;
-  const server = createServer().listen(port, "127.0.0.1");
-  if (!(await once(server, "listening").catch(() => false))) return freePort();
-  await once(server.close(), "close");
-  return port;
-}
-
 export class Node extends SiteMachine {
   static async create(name, { direct = false, config = "" } = {}) {
     const program = process.env.HOLDFAST_PROGRAM;
     assert(program, "set HOLDFAST_PROGRAM to the server's binary");
-    const [front, ...ports] = await Promise.all(Array.from({ length: 4 }, freePort));
+    const [front, ...ports] = await freePorts(4);
     const node = new Node({ name, ports, program, folder: scratchPath() });
     const url = direct ? node.url : `https://127.0.0.1:${front}`;
     const file = `${node.folder}/data/holdfast.toml`;

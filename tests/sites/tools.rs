@@ -8,7 +8,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use crate::support::http::Api;
 use crate::support::people::log_in;
-use crate::support::server::{free_port, program};
+use crate::support::server::{free_port_range, program};
 
 #[test]
 fn the_benchmark_measures_every_figure() {
@@ -48,7 +48,7 @@ fn measures(flags: &[&str], figures: usize) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_demo_runs_two_sites_and_leaves_nothing_behind() {
     let is_free = |port: u16| std::net::TcpListener::bind(("127.0.0.1", port)).is_ok();
-    let base = std::iter::repeat_with(free_port).find(|base| (*base..base + 4).all(is_free)).unwrap();
+    let base = free_port_range(4);
     let scratch = tempfile::tempdir().unwrap();
     let mut command = std::process::Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/packaging/demo-sites.sh"));
     command.args([env!("CARGO_BIN_EXE_holdfast"), &base.to_string()]).env("TMPDIR", scratch.path());

@@ -1,6 +1,7 @@
 //! The server as a process of its own: started, paused, killed, stopped, started again on the same directory; and the
 //! other commands of the program.
 
+use std::cell::Cell;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
@@ -106,24 +107,21 @@ impl Drop for Server {
     }
 }
 
-/// A port that nobody listens on at this moment. Not one of those that the system gives to outgoing connections (from
-/// 32768 on): it must still be free when a node that was killed starts again. An abstract socket with its number keeps
-/// every test from choosing it again until this process ends.
+/// A free port that neither another test nor an outgoing connection gets until this process ends.
 pub(crate) fn free_port() -> u16 {
-    use std::os::linux::net::SocketAddrExt as _;
-    use std::os::unix::net::{SocketAddr, UnixDatagram};
+    free_port_range(1)
+}
 
-    static RESERVED: std::sync::Mutex<Vec<UnixDatagram>> = std::sync::Mutex::new(Vec::new());
-    loop {
-        let port = 12_000 + (uuid::Uuid::new_v4().as_u128() % 20_000) as u16;
-        let name = SocketAddr::from_abstract_name(format!("holdfast-test-port-{port}")).unwrap();
-        if let Ok(reservation) = UnixDatagram::bind_addr(&name)
-            && std::net::TcpListener::bind(("127.0.0.1", port)).is_ok()
-        {
-            RESERVED.lock().unwrap().push(reservation);
-            return port;
-        }
+/// The first of `count` such ports in a row.
+pub(crate) fn free_port_range(count: u16) -> u16 {
+    let lowest = Cell::new(0);
+    let mut in_a_row = 0;
+    while in_a_row < count {
+        let previous = lowest.get();
+        let port = holdfast::bench::forward::free_port(&lowest).unwrap();
+        in_a_row = if port + 1 == previous { in_a_row + 1 } else { 1 };
     }
+    lowest.get()
 }
 
 /// Where the last `bytes` of a text begin, at a character.

@@ -10,6 +10,7 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { freePort } from "../support/ports.mjs";
 import { launch, replaceClient } from "./browser.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
 
@@ -29,8 +30,8 @@ const scratch = mkdtempSync(`${tmpdir()}/holdfast-screens-`);
 const machine = new Machine({
   folder: `${scratch}/chat`,
   program: HOLDFAST_PROGRAM,
-  port: 18448,
-  pairPort: 18449,
+  port: await freePort(),
+  pairPort: await freePort(),
 }).configure();
 const browser = await launch();
 

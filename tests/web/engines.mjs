@@ -5,9 +5,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "../support/ports.mjs";
 import { patience, WEB } from "./browser.mjs";
 
 const WebSocket = createRequire(new URL("package.json", WEB))("ws");
@@ -138,14 +139,6 @@ async function webkit({ port, width, run, ready }) {
 }
 
 const ENGINES = { qt5: (launch) => qt("PyQt5", launch), qt6: (launch) => qt("PyQt6", launch), firefox, webkit };
-
-async function freePort() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return port;
-}
 
 /** @param {keyof typeof ENGINES} name @param {number} width @returns {Promise<Page & { close: () => Promise<void> }>} */
 export async function startBrowser(name, width) {

@@ -43,10 +43,9 @@ fn spawn(data: &Path, listen: &str) -> Child {
 
 impl Server {
     fn start(data: PathBuf) -> Self {
-        let child = spawn(&data, "127.0.0.1:0");
-        let mut server = Self { child, data, listen: String::new() };
-        let url = server.url();
-        server.listen = url.trim_start_matches("https://").to_owned();
+        let listen = format!("127.0.0.1:{}", free_port());
+        let server = Self { child: spawn(&data, &listen), data, listen };
+        server.url();
         server
     }
 

@@ -3,7 +3,7 @@
 //
 // HOLDFAST_PROGRAM   the program
 // HOLDFAST_SCREENS   where the pictures go
-// HOLDFAST_PORTS     five free ports of 127.0.0.1 (default 18443 to 18447)
+// HOLDFAST_PORTS     five free ports of 127.0.0.1 (default: any)
 // HOLDFAST_ONLY      part of the names of those wanted, such as `pair.en` (default: all)
 // HOLDFAST_CLIENT    a built client, such as web-ui/dist, in place of the program's own (default: none)
 // HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
@@ -11,11 +11,12 @@
 // run: make screens
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { freePorts } from "../support/ports.mjs";
 import { launch, replaceClient } from "./browser.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
 
 const { HOLDFAST_PROGRAM, HOLDFAST_SCREENS = "target/screens", HOLDFAST_ONLY = "", HOLDFAST_CLIENT } = process.env;
-const PORTS = (process.env.HOLDFAST_PORTS ?? "18443 18444 18445 18446 18447").split(" ").map(Number);
+const PORTS = process.env.HOLDFAST_PORTS?.split(" ").map(Number) ?? (await freePorts(5));
 const PASSWORD = "harbour lantern violet 42";
 
 const PAGES = {

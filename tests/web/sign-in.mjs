@@ -9,14 +9,15 @@
 // run: node --test tests/web/sign-in.mjs   (after `npm ci && npm run build` in web-ui; needs slapd)
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { createHmac, randomInt } from "node:crypto";
+import { createHmac } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
+import { freePort } from "../support/ports.mjs";
 import { audit, fits } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http } from "./people.mjs";
@@ -56,16 +57,6 @@ const listens = (port) =>
     });
     socket.on("error", () => resolve(false));
   });
-
-/** Below the ports that the system hands out by itself. */
-const freePort = () =>
-  until("a free port", () =>
-    new Promise((resolve) => {
-      const port = randomInt(20_000, 32_768);
-      const probe = createServer().on("error", () => resolve(null));
-      probe.listen(port, "127.0.0.1", () => probe.close(() => resolve(port)));
-    }),
-  );
 
 /** Starts a server of tests/directory. */
 async function start(program, script, rest) {

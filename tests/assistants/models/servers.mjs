@@ -1,10 +1,9 @@
 // Starts llama.cpp and Ollama on loopback from HOLDFAST_MODELS, the folder that `make models` fills.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, openSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { promisify } from "node:util";
+import { freePort } from "../../support/ports.mjs";
 
 const folder = process.env.HOLDFAST_MODELS;
 assert(folder, "set HOLDFAST_MODELS, as `make test-models` does");
@@ -21,14 +20,6 @@ export async function patiently(what, condition) {
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
   assert.fail(`waited too long for: ${what}`);
-}
-
-async function freePort() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return port;
 }
 
 async function launch({ name, port, command: [program, ...words], env, readyPath }) {
