@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 use holdfast::bench::client::{Endpoint, Trust};
 use rustix::process::{Pid, Signal};
 
+use crate::support::server::print_log_tail;
+
 /// How long a start may take: a state of some ten thousand messages may have to be rebuilt on a busy machine.
 const START_SECONDS_MAX: u64 = 90;
 /// How often the state of the process is looked at.
@@ -27,6 +29,9 @@ impl Drop for Server {
     fn drop(&mut self) {
         drop(self.child.kill());
         drop(self.child.wait());
+        if std::thread::panicking() {
+            print_log_tail(&self.output);
+        }
     }
 }
 

@@ -137,6 +137,10 @@ impl Machine {
 
 impl Drop for Machine {
     fn drop(&mut self) {
+        if std::thread::panicking() {
+            let journal = self.sh("timeout 20 journalctl --no-pager --lines 40 --unit 'holdfast*'");
+            eprintln!("--- the server's last lines ---\n{}", String::from_utf8_lossy(&journal.stdout));
+        }
         // Its own way to end leaves no control groups behind; one that does not take it is ended. The signal asks systemd for it: whoever
         // asks from within is stopped as all else there is, and `nsenter` with it.
         drop(Command::new("kill").args(["-48", &self.leader]).output());

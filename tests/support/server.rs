@@ -101,8 +101,7 @@ impl Drop for Server {
     fn drop(&mut self) {
         self.kill9();
         if std::thread::panicking() {
-            let log = self.stderr();
-            eprintln!("--- the server's last lines ---\n{}", &log[tail_start(&log, 4_000)..]);
+            print_log_tail(&self.outputs.path().join("stderr"));
         }
     }
 }
@@ -124,9 +123,15 @@ pub(crate) fn free_port_range(count: u16) -> u16 {
     lowest.get()
 }
 
-/// Where the last `bytes` of a text begin, at a character.
-fn tail_start(text: &str, bytes: usize) -> usize {
-    (text.len().saturating_sub(bytes)..=text.len()).find(|at| text.is_char_boundary(*at)).unwrap_or(0)
+/// Prints the end of a server's log for a test that fails, and the first panic if that came earlier.
+pub(crate) fn print_log_tail(path: &Path) {
+    let log = std::fs::read(path).unwrap_or_default();
+    let (earlier, tail) = log.split_at(log.len().saturating_sub(4_000));
+    eprintln!("--- the last lines of {} ---", path.display());
+    for line in String::from_utf8_lossy(earlier).lines().skip_while(|line| !line.contains("panicked at")).take(2) {
+        eprintln!("{line}");
+    }
+    eprintln!("{}", String::from_utf8_lossy(tail));
 }
 
 impl Server {

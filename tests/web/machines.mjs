@@ -7,6 +7,7 @@ import { resolve } from "node:path";
 import { patience } from "./browser.mjs";
 
 const START_MS = 60_000;
+const LOG_TAIL_CHARS = 4_000;
 /** What is set for these scripts is nothing to the machines. */
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("HOLDFAST_")));
 /** Every process that runs; whoever leaves takes them along. */
@@ -24,6 +25,17 @@ const stop = (child) => {
 export const stopAll = () => running.forEach(stop);
 process.on("exit", stopAll);
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(1));
+
+/** Each machine's log, kept open because its folder may be removed before this process ends. */
+const logs = new Map();
+process.on("exit", (code) => {
+  if (!code && !process.exitCode) return;
+  for (const [{ url }, descriptor] of logs) {
+    const log = readFileSync(descriptor, "utf8");
+    const earlierPanic = /^.*panicked at.*\n.*\n/m.exec(log.slice(0, -LOG_TAIL_CHARS))?.[0] ?? "";
+    console.log(`--- the last lines of ${url} ---\n${earlierPanic}${log.slice(-LOG_TAIL_CHARS)}`);
+  }
+});
 
 export const until = patience(START_MS);
 
@@ -48,6 +60,7 @@ export class Machine {
   /** Types a line into the machine's shell and leaves it running. */
   run(line) {
     const out = openSync(`${this.folder}/said.txt`, "a");
+    if (!logs.has(this)) logs.set(this, openSync(`${this.folder}/said.txt`, "r"));
     this.child = spawn("sh", ["-c", line], { cwd: this.folder, env, detached: true, stdio: ["ignore", out, out] });
     running.add(this.child);
   }

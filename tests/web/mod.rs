@@ -7,12 +7,13 @@ mod cluster_console;
 mod embed;
 mod sites;
 
+use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::support::raft::Cluster;
-use crate::support::server::{Options, free_port};
+use crate::support::server::{Options, free_port, print_log_tail};
 
 /// How long the whole conversation may take on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(900);
@@ -30,15 +31,19 @@ impl Drop for Server {
     fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
+        if std::thread::panicking() {
+            print_log_tail(&self.data.with_extension("log"));
+        }
     }
 }
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_holdfast");
 
 fn spawn(data: &Path, listen: &str) -> Child {
+    let log = File::options().create(true).append(true).open(data.with_extension("log")).unwrap();
     let mut command = Command::new(PROGRAM);
     command.arg("serve").arg("--data").arg(data).args(["--listen", listen]);
-    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap()
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log).spawn().unwrap()
 }
 
 impl Server {
