@@ -5,7 +5,7 @@ import { Company } from "./company.mjs";
 import { History } from "./privacy/history.mjs";
 import { Probes } from "./privacy/probes.mjs";
 
-const SEEDS = (process.env.HOLDFAST_AI_SEEDS ?? "1,2").split(",");
+const SEEDS = (process.env.HOLDFAST_AI_SEEDS || "1,2").split(",");
 const STEPS = 100;
 const PROBES = ["direct", "mention", "direct", "summary", "desk", "direct", "mention", "translation", "direct", "mcp"];
 const COVERAGE = {

@@ -7,7 +7,7 @@
 //! What happens follows from a seed, which is printed; the moments within a run also depend on the machine, so a seed
 //! repeats the plan, not each instruction. To set them:
 //!
-//! - `HOLDFAST_CRASH_SEED=n`: the seed (default: from the clock).
+//! - `HOLDFAST_CRASH_SEED=n`: the seed (default: 1).
 //! - `HOLDFAST_CRASH_ROUNDS=n`: how often the server is killed (default 200). `make crash ROUNDS=5000` takes some hours.
 //!   From time to time a new data directory is begun, so that a round stays short.
 //! - `HOLDFAST_CRASH_KEEP=1`: a failed round leaves its data directory behind and says where.

@@ -113,8 +113,7 @@ fn number_from(name: &str) -> Option<u64> {
 
 #[test]
 fn rounds_of_kills_lose_nothing_and_double_nothing() {
-    let clock = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).expect("it is after 1970");
-    let seed = number_from("HOLDFAST_CRASH_SEED").unwrap_or(clock.as_millis() as u64 % 1_000_000);
+    let seed = number_from("HOLDFAST_CRASH_SEED").unwrap_or(1);
     let rounds = number_from("HOLDFAST_CRASH_ROUNDS").map_or(ROUNDS, |rounds| rounds as usize);
     println!("HOLDFAST_CRASH_SEED={seed} HOLDFAST_CRASH_ROUNDS={rounds}");
     let started = Instant::now();

@@ -125,6 +125,7 @@ fn random_troubles_lose_nothing() {
         // A process that waits for a frozen disk cannot even be killed.
         let _thawed = [Thawed(&disks[0]), Thawed(&disks[1])];
         let (rounds, seed) = (number("HOLDFAST_TROUBLES", 5), number("HOLDFAST_TROUBLES_SEED", 1));
+        eprintln!("HOLDFAST_TROUBLES_SEED={seed} HOLDFAST_TROUBLES={rounds}");
         let mut random = Random::new(seed, 0);
         let troubled = Troubled { lan: lan.clone(), pair: &pair, disks: &disks };
         let load = Load::start(&pair, "w", &[Place::A, Place::B], 2);

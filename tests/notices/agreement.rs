@@ -296,7 +296,9 @@ async fn the_page_the_phone_and_email_notify_the_same_people_of_the_same_things_
     let (mut server, owner) = Server::start_set_up(Options::default()).await;
     turn_on(&owner, "text").await;
     put(&owner.api, "/admin/mail", smtpd.body(json!({}))).await.expect(200);
-    let seeds = std::env::var("SEED").map_or(0..SEEDS, |seed| seed.parse().map(|seed| seed..seed + 1).unwrap());
+    let chosen = std::env::var("SEED").ok().filter(|text| !text.is_empty());
+    let seeds = chosen.map_or(0..SEEDS, |seed| seed.parse().map(|seed| seed..seed + 1).unwrap());
+    eprintln!("seeds {seeds:?}; SEED=n runs one");
     let histories = join_all(seeds.map(|seed| History::run(seed, &server, &owner))).await;
     let mut mails = 0;
     for mut history in histories {

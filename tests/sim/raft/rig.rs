@@ -51,6 +51,7 @@ impl Rig {
 
     /// A cluster of one node, with clients at work.
     pub(crate) fn start_alone(seed: u64, mutant: Option<Mutant>) -> Self {
+        eprintln!("seed {seed}");
         clock::reset();
         let place = run::scratch();
         let dirs: Vec<_> = (0..NODES).map(|me| place.path().join(name(me))).collect();
