@@ -500,6 +500,18 @@ impl BenchOptions {
 /// # Errors
 /// It could not be run. That messages were lost is not such an error: see [`BenchReport::passed`].
 pub fn run(options: BenchOptions) -> Result<BenchReport, BenchError> {
+    run_until(options, None)
+}
+
+/// [`run`] for tests: a plain [`Scenario::Send`] goes on until the sender of `end` is used or dropped, not for a fixed time.
+///
+/// # Errors
+/// It could not be run.
+#[doc(hidden)]
+pub fn run_until(
+    options: BenchOptions,
+    end: Option<tokio::sync::oneshot::Receiver<()>>,
+) -> Result<BenchReport, BenchError> {
     options.check()?;
     let thread = std::thread::Builder::new().name("bench".to_owned()).spawn(move || {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -507,7 +519,7 @@ pub fn run(options: BenchOptions) -> Result<BenchReport, BenchError> {
         let local = tokio::task::LocalSet::new();
         local.block_on(&runtime, async {
             tokio::select! {
-                report = scenarios::run(&options) => report,
+                report = scenarios::run(&options, end) => report,
                 () = interrupted() => Err(BenchError::Interrupted),
             }
         })

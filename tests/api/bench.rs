@@ -1,21 +1,25 @@
 //! The load generator against a server that fails under it, and whole runs that back up and restore, search, and abuse the server.
 
 use holdfast::bench::{self, BenchOptions, Scenario};
-use holdfast::ops::metrics::DURABLE_INDEX;
+use holdfast::ops::metrics::{DURABLE_INDEX, SESSIONS};
 
 use crate::support::server::free_port;
 use crate::support::{Options, Server, Site, until};
 
-/// Waits until `more` further records are in the log.
+/// Waits until all 20 clients are connected, and then until `more` further records are in the log.
 async fn load(server: &Server, more: u64) {
     let api = server.api();
-    let durable = async || {
+    let metric = async |name: &str| {
         let text = api.try_get("/metrics").await.ok()?.text();
-        let line = text.lines().find_map(|line| line.strip_prefix(DURABLE_INDEX)?.trim().parse::<f64>().ok())?;
+        let line = text.lines().find_map(|line| line.strip_prefix(name)?.trim().parse::<f64>().ok())?;
         Some(line as u64)
     };
-    let from = until("the log's end is known", &durable).await;
-    until("messages arrive", async || durable().await.filter(|now| *now > from + more)).await;
+    // In a cluster they may be at another node.
+    if !server.is_follower() {
+        until("all clients are connected", async || metric(SESSIONS).await.filter(|open| *open >= 20)).await;
+    }
+    let from = until("the log's end is known", async || metric(DURABLE_INDEX).await).await;
+    until("messages arrive", async || metric(DURABLE_INDEX).await.filter(|now| *now > from + more)).await;
 }
 
 #[tokio::test]
@@ -28,15 +32,17 @@ async fn the_load_goes_on_by_itself_when_the_server_is_killed_and_started_again(
         token: Some(owner.token().to_owned()),
         ca_file: Some(server.data().join("tls/ca.pem")),
         clients: Some(20),
-        seconds: Some(8),
         ..BenchOptions::new(Scenario::Send)
     };
-    let running = tokio::task::spawn_blocking(move || bench::run(options));
+    let (end, ended) = tokio::sync::oneshot::channel();
+    let running = tokio::task::spawn_blocking(move || bench::run_until(options, Some(ended)));
     for _ in 0..2 {
         load(&server, 1_000).await;
         server.kill9();
         server.restart().await;
     }
+    load(&server, 1_000).await;
+    drop(end);
     let report = running.await.unwrap().unwrap();
     assert!(report.passed(), "{report}");
     // In a cluster the clients may move to another node, which the second kill does not hit.

@@ -24,7 +24,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use holdfast_base::ops::disk::{DiskReserve, DiskWatch};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, oneshot};
 
 use super::check::{self, Watched};
 use super::cluster::Cluster;
@@ -50,7 +50,7 @@ struct Run<'a> {
 }
 
 /// Runs the scenario of the options.
-pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchError> {
+pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()>>) -> Result<BenchReport, BenchError> {
     machine::raise_open_files();
     match options.scenario {
         Scenario::Backup => check_room(backup::room_bytes(options))?,
@@ -66,7 +66,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
     }
     let mut run = Run::start(options).await?;
     match options.scenario {
-        Scenario::Send => Box::pin(send::run(&mut run)).await?,
+        Scenario::Send => Box::pin(send::run(&mut run, end)).await?,
         Scenario::Fanout => Box::pin(fanout::run(&mut run)).await?,
         Scenario::Idle => Box::pin(idle::run(&mut run)).await?,
         Scenario::History => Box::pin(history::run(&mut run)).await?,

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use tokio::sync::Notify;
+use tokio::sync::{Notify, oneshot};
 
 use super::Run;
 use crate::check::Watched;
@@ -64,7 +64,8 @@ pub(super) async fn people_in_twos(
     Ok((watched, plans))
 }
 
-pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
+/// Measures until `end`, or without one for the time in the options.
+pub(super) async fn run(run: &mut Run<'_>, end: Option<oneshot::Receiver<()>>) -> Result<(), BenchError> {
     let clients = run.options.clients.unwrap_or(BENCH_SEND_CLIENTS) / 2 * 2;
     let body = run.body(BENCH_BODY_BYTES);
     let manner = Manner { clients, body, window: BENCH_SEND_WINDOW, rate: run.options.rate, side: None };
@@ -76,7 +77,10 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
         None => None,
     };
     let mut crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
-    let usage = crew.measure(run.options.seconds(), &run.target, &mut run.progress).await;
+    let usage = match end {
+        Some(end) => crew.measure_during(&run.target, &mut run.progress, async move |_| end.await).await.0,
+        None => crew.measure(run.options.seconds(), &run.target, &mut run.progress).await,
+    };
     crew.drain(1, &mut run.progress).await;
     crew.leave().await;
     run.report.used(usage);

@@ -49,7 +49,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
 }
 
 async fn measure_sends(run: &mut Run<'_>, rounds: &mut SendRounds) -> Result<(), BenchError> {
-    Box::pin(send::run(run)).await?;
+    Box::pin(send::run(run, None)).await?;
     rounds.rates_per_s.extend(run.report.rate_per_s);
     rounds.rss_mb.extend(run.report.server_rss_bytes.map(|bytes| bytes as f64 / 1e6));
     Ok(())
