@@ -283,7 +283,7 @@ mod tests {
                 let mut back = [0; 4];
                 link.read_exact(&mut back).await.unwrap();
                 assert_eq!(&back, b"late", "what was under way arrives");
-                let deadline = std::time::Instant::now() + Duration::from_secs(10);
+                let deadline = std::time::Instant::now() + Duration::from_secs(60);
                 let mut again = loop {
                     match TcpStream::connect(forwarder.address).await {
                         Ok(stream) => break stream,

@@ -113,7 +113,7 @@ mod tests {
 
     async fn until(path: &Path, wanted: &str) {
         let read = || std::fs::read_to_string(path).unwrap_or_default();
-        let seen = tokio::time::timeout(Duration::from_secs(20), async {
+        let seen = tokio::time::timeout(Duration::from_secs(60), async {
             while read() != wanted {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }

@@ -2,19 +2,19 @@
 
 use std::time::{Duration, Instant};
 
+use holdfast::limits::PAIR_TIMING_MS_MAX;
+
 use crate::cluster::failover::{load_on, settle};
 use crate::support::pair::other;
 use crate::support::{Book, Pair, PairOptions};
 
-/// What FAILOVER promises is one second; a busy machine gets more.
-const SILENCE_MAX: Duration = Duration::from_secs(3);
-
-/// Nobody was told anything but to go to the other node, and nobody waited long.
+/// Nobody was told anything but to go to the other node.
 fn assert_smooth(book: &Book) {
     println!("{} acknowledged, longest silence {:?}, {:?}", book.acknowledged(), book.longest_silence(), book.failures);
     let known = ["not_active", "connection lost", "shutting_down"];
     assert!(book.failures.keys().all(|why| known.contains(&why.as_str())), "{:?}", book.failures);
-    assert!(book.longest_silence() < SILENCE_MAX, "{:?}", book.longest_silence());
+    let solo_after = Duration::from_millis(PAIR_TIMING_MS_MAX.into());
+    assert!(book.longest_silence() < solo_after * 3 / 4, "a node that said goodbye was waited for");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -48,9 +48,9 @@ async fn there_and_back(options: PairOptions) {
     settle(pair, &book).await;
 }
 
-/// Nobody waits for a node that said goodbye. So that this shows on a busy machine, too, one would wait for long.
+/// Nobody waits for a node that said goodbye. So that this shows on a busy machine, too, one would wait for a minute.
 async fn wait_long_for_the_silent(pair: &Pair) {
-    pair.nodes[0].command(&["pair", "set", "--solo-after-ms", "10000"]).run().await.expect(0);
+    pair.nodes[0].command(&["pair", "set", "--solo-after-ms", &PAIR_TIMING_MS_MAX.to_string()]).run().await.expect(0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -243,7 +243,7 @@ async fn mend(world: &World, path: &Path, frame: Frame) {
     assert_eq!(loss["lost"][0]["first"], frame.first_index, "{loss}");
     assert!(loss["kept"].as_u64() > Some(0), "{loss}");
     let (server, _) = Server::start(world.scratch()).await;
-    let deadline = Instant::now() + Duration::from_secs(20);
+    let deadline = Instant::now() + crate::support::PATIENCE;
     let done = loop {
         let tails = std::fs::read_dir(data.join("quarantine")).expect("what was behind it is kept").flatten();
         let done = tails.filter_map(|tail| std::fs::read(tail.path().join("done.json")).ok()).next();

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use holdfast::bench::client::{Endpoint, Trust};
 use rustix::process::{Pid, Signal};
 
+use crate::support::PATIENCE;
 use crate::support::server::print_log_tail;
 
 /// How long a start may take: a state of some ten thousand messages may have to be rebuilt on a busy machine.
@@ -135,7 +136,7 @@ impl Server {
     /// Ends it as an operator would: SIGTERM. It must exit with 0.
     pub(crate) async fn terminate(mut self) -> String {
         self.signal(Signal::TERM);
-        let status = self.wait(Duration::from_secs(30)).await;
+        let status = self.wait(PATIENCE).await;
         assert!(status.is_some_and(|status| status.success()), "SIGTERM gave {status:?}:\n{}", self.printed());
         self.printed()
     }

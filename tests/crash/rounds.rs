@@ -13,6 +13,7 @@ use crate::crash::oracle::Oracle;
 use crate::crash::process::Server;
 use crate::crash::rebuild;
 use crate::crash::world::{Load, World, on_one_thread};
+use crate::support::PATIENCE;
 
 /// Rounds unless `HOLDFAST_CRASH_ROUNDS` says otherwise.
 const ROUNDS: usize = 200;
@@ -218,7 +219,7 @@ impl Run {
         let mut running = running;
         for _ in 0..STARTS_MAX {
             let Err(error) = world.check(&running.1, extent).await else { return running };
-            let status = running.0.wait(Duration::from_secs(10)).await;
+            let status = running.0.wait(PATIENCE).await;
             let output = running.0.printed();
             assert!(self.damaged, "the server could not be asked: {error}; it ended with {status:?}:\n{output}");
             assert_eq!(status.and_then(|status| status.code()), Some(70), "after {error}:\n{output}");
@@ -271,7 +272,7 @@ impl Run {
         let (server, endpoint) = Server::start(world.scratch()).await;
         world.check(&endpoint, Extent::All).await.expect("the server answers");
         let crew = world.put_to_work(&endpoint, Load { gap: Duration::ZERO, quota: 0, seed: 1 });
-        let deadline = Instant::now() + Duration::from_secs(30);
+        let deadline = Instant::now() + PATIENCE;
         while !world.oracle.borrow().unknown.is_empty() {
             assert!(Instant::now() < deadline, "some messages are not acknowledged");
             tokio::time::sleep(Duration::from_millis(5)).await;

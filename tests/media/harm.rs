@@ -1,11 +1,11 @@
 //! Files that lie, hang or unpack without end: nothing happens, and they are plain files.
 
 use std::io::{Cursor, Write as _};
-use std::time::{Duration, Instant};
 
 use holdfast::media::{Kind, Looked, Media};
 
 use super::{Desk, options, stored};
+use crate::support::until;
 
 #[track_caller]
 fn assert_plain(looked: &Looked, kind: Kind) {
@@ -34,10 +34,17 @@ fn packed_zeros(length: u64) -> Vec<u8> {
     encoder.finish().unwrap()
 }
 
+/// The CPU time of the child processes that have ended: `cutime` and `cstime` of proc(5).
+fn children_cpu_seconds() -> u64 {
+    let stat = std::fs::read_to_string("/proc/self/stat").unwrap();
+    let fields = stat.rsplit_once(')').unwrap().1.split_whitespace();
+    fields.skip(13).take(2).map(|ticks| ticks.parse::<u64>().unwrap()).sum::<u64>() / 100
+}
+
 #[tokio::test]
 async fn pictures_that_claim_to_be_huge_are_plain_files() {
     let desk = Desk::new();
-    let started = Instant::now();
+    let before = children_cpu_seconds();
     assert_plain(&desk.look("a.png", &png_of((30_000, 30_000), &packed_zeros(1_000))).await, Kind::Picture);
     assert_plain(&desk.look("a.png", &png_of((15_000, 15_000), &packed_zeros(1_000))).await, Kind::Picture);
     let mut jpeg = std::fs::read(stored("held-1.jpg")).unwrap();
@@ -47,7 +54,8 @@ async fn pictures_that_claim_to_be_huge_are_plain_files() {
     let mut gif = std::fs::read(stored("moving.gif")).unwrap();
     gif[6..10].fill(0xff);
     assert_plain(&desk.look("a.gif", &gif).await, Kind::Picture);
-    assert!(started.elapsed() < Duration::from_secs(20), "they were refused only after {:?}", started.elapsed());
+    let used = children_cpu_seconds() - before;
+    assert!(used < holdfast::limits::MEDIA_CPU_SECONDS_MAX - 2, "only the limit on CPU time ended one of them");
 }
 
 /// Rows of such a picture, all transparent.
@@ -114,9 +122,13 @@ async fn nothing_is_left_behind() {
     // Given up while it works: a picture that takes a second or more.
     let path = desk.dir.path().join("slow.png");
     std::fs::write(&path, png_of((4_600, 4_600), &rows_of((4_600, 4_600)))).unwrap();
-    let given_up = tokio::time::timeout(Duration::from_millis(300), desk.media.look(&path, "slow.png")).await;
-    assert!(given_up.is_err(), "it was too quick to be given up");
-    assert!(desk.left().is_empty());
+    let begun = until("the work begins", async || desk.left().pop());
+    tokio::select! {
+        biased;
+        _ = desk.media.look(&path, "slow.png") => panic!("it was too quick to be given up"),
+        _ = begun => {}
+    }
+    until("its folder is removed", async || desk.left().is_empty().then_some(())).await;
     // Killed while it worked, the server finds at its next start what it had.
     std::fs::create_dir(desk.dir.path().join("media/look-7")).unwrap();
     std::fs::write(desk.dir.path().join("media/look-7/small"), "x").unwrap();

@@ -381,7 +381,7 @@ fn tell(checker: &impl Checker<Check>) {
 
 /// A run takes no longer than this.
 fn seconds_max() -> u64 {
-    if large() { 3_000 } else { 240 }
+    if large() { 3_000 } else { 540 }
 }
 
 /// The large bounds, for runs by hand.

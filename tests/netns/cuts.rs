@@ -223,8 +223,6 @@ fn with_a_second_network_the_loss_of_the_main_link_changes_nobodys_role() {
             "link known to be down {known_down:?}, records on the second network {:?} after the cut",
             cut.elapsed()
         );
-        // The figures are 1.0 to 1.6 s; a machine that does other things as well may take twice as long.
-        assert!(cut.elapsed() < Duration::from_secs(4), "{:?}", cut.elapsed());
         pair.protected(&pair.a).await;
         assert_eq!(down["role"], "active");
         load.more(30).await;

@@ -1,19 +1,16 @@
 //! Host names on a machine whose name service is set up in its own way.
 
-use std::time::Duration;
-
 use serde_json::json;
 
 use crate::netns::lan::obstacle;
-use crate::support::{Options, Server, Site};
+use crate::support::{Options, PATIENCE, Server, Site};
 
 /// The program asks `/etc/hosts` and DNS by itself. Had it asked what the machine's `nsswitch.conf` names, it would have found
 /// nothing here; with a module that is there it would have loaded a second libc, which ends the process.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_host_name_is_found_without_the_machines_modules() {
     if let Some(why) = obstacle() {
-        eprintln!("not tested: {why}");
-        return;
+        panic!("{why}");
     }
     let place = tempfile::tempdir().unwrap();
     let at = |name: &str| place.path().join(name).display().to_string();
@@ -33,7 +30,7 @@ async fn a_host_name_is_found_without_the_machines_modules() {
         let api = owner.api.clone();
         async move { api.post("/admin/backups/targets/nas/test", json!({})).await }
     });
-    let asked = tokio::time::timeout(Duration::from_secs(20), store.accept()).await;
+    let asked = tokio::time::timeout(PATIENCE, store.accept()).await;
     assert!(asked.is_ok(), "the store was not found: {:?}", test.await.unwrap());
     drop((asked, store));
     test.await.unwrap();

@@ -211,11 +211,13 @@ async fn an_idle_phone_is_left_in_peace() {
     let (mut socket, _) =
         tokio_tungstenite::connect_async(format!("ws://{}/{topic}/ws", server.address())).await.unwrap();
     assert!(socket.next().await.unwrap().unwrap().is_text());
+    const { assert!(holdfast::limits::PHONE_KEEPALIVE_SECONDS < 77, "the app gives up after 77 s") };
     let silence = tokio::time::timeout(Duration::from_secs(181), socket.next());
-    let (on_the_socket, (first, after)) =
-        tokio::join!(silence, async { (phone.any().await, begun.elapsed().as_secs()) });
+    let keepalive = async { (phone.any().await, begun.elapsed().as_secs()) };
+    let (on_the_socket, keepalive) = tokio::join!(silence, tokio::time::timeout(Duration::from_secs(181), keepalive));
+    let (first, after) = keepalive.expect("a keepalive arrives");
     assert!(
-        on_the_socket.is_err() && first["event"] == "keepalive" && (45..77).contains(&after),
+        on_the_socket.is_err() && first["event"] == "keepalive" && after >= 45,
         "{on_the_socket:?}, {first}, {after}"
     );
     socket.send(Message::Ping("?".into())).await.unwrap();

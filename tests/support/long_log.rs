@@ -11,6 +11,7 @@ use holdfast::projection::snapshot::{SnapshotInfo, write_snapshot};
 use super::append::append_to_logs;
 use super::pair::open_offline;
 use super::server::Server;
+use super::wait::PATIENCE;
 
 /// Bytes of one record.
 const RECORD_BYTES: usize = 400 << 10;
@@ -58,7 +59,7 @@ fn make_long(data: &Path) {
     snapshot(&node, &data.join("snapshots"));
     record();
     snapshot(&node, &data.join("snapshots"));
-    node.stop(Duration::from_secs(10));
+    node.stop(PATIENCE);
     // The node was active without the pair's part. Without its memory the log alone says in which epoch, as after a restore.
     std::fs::remove_dir_all(data.join("pair")).unwrap();
 }
@@ -71,7 +72,7 @@ pub(crate) fn make_logs_long(directories: &[PathBuf]) {
         for data in directories {
             let node = open_offline(data);
             snapshot(&node, &data.join("snapshots"));
-            node.stop(Duration::from_secs(10));
+            node.stop(PATIENCE);
         }
     }
 }

@@ -324,7 +324,22 @@ pub(crate) async fn admin_status(data: &Path) -> Option<Value> {
 
 /// The same for any path.
 pub(crate) async fn admin_get(data: &Path, path: &str) -> Option<Value> {
-    tokio::time::timeout(Duration::from_secs(1), ask_socket(data, path)).await.ok()?
+    let mut answer = Box::pin(ask_socket(data, path));
+    // A busy server answers late, a paused one never.
+    for _ in 0..10 {
+        match tokio::time::timeout(Duration::from_secs(1), &mut answer).await {
+            Ok(answer) => return answer,
+            Err(_) if is_paused(data) => break,
+            Err(_) => {}
+        }
+    }
+    None
+}
+
+/// Whether SIGSTOP has stopped the server of this data directory.
+fn is_paused(data: &Path) -> bool {
+    let pid = std::fs::read_to_string(data.join("run/lock")).unwrap_or_default();
+    std::fs::read_to_string(format!("/proc/{}/status", pid.trim())).is_ok_and(|status| status.contains("State:\tT"))
 }
 
 async fn ask_socket(data: &Path, path: &str) -> Option<Value> {

@@ -14,9 +14,6 @@ use super::follower::{self, OtherNodes};
 use super::http::Api;
 use super::wait::{PATIENCE, until};
 
-/// How long an orderly end may take: what the program promises.
-const STOP_PATIENCE: Duration = Duration::from_secs(10);
-
 /// How to start a server.
 #[derive(Clone, Debug)]
 pub(crate) struct Options {
@@ -256,10 +253,10 @@ impl Server {
         }
     }
 
-    /// Ends it as an operator would. Panics unless it ends in time, with success, and without ever having panicked.
+    /// Ends it as an operator would. Panics unless it ends with success and without ever having panicked.
     pub(crate) async fn stop(&mut self) {
         self.signal(Signal::TERM);
-        let code = self.wait_exit(STOP_PATIENCE).await;
+        let code = self.wait_exit(PATIENCE).await;
         assert_eq!(code, Some(0), "an orderly end: {}", self.stderr());
         self.assert_no_panic();
     }

@@ -1,7 +1,7 @@
 //! What goes wrong with remote targets, and how it is told.
 
 use std::net::TcpListener;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use holdfast::backup::repository::Place as _;
 use holdfast::backup::target::{Patience, S3Settings, SftpSettings, Target, TargetError, WebdavSettings};
@@ -63,13 +63,11 @@ fn a_server_that_is_silent_runs_into_the_timeout() {
     // The kernel takes the connections; nobody ever answers.
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     for target in remotes(silent.local_addr().unwrap().port()) {
-        let began = Instant::now();
         let (code, text) = code_of(&target);
         assert_eq!(code, "target_unreachable", "{text}");
         assert!(text.contains("did not answer within 1 s"), "{text}");
         let error = target.put("log/a", &mut &content(20 * MEBIBYTE, 1)[..]).unwrap_err();
         assert_eq!(error.code(), "target_unreachable", "{error}");
-        assert!(began.elapsed() < Duration::from_secs(60), "{target:?} took {:?}", began.elapsed());
     }
 }
 

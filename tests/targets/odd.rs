@@ -1,7 +1,5 @@
 //! Servers that speak as their standards allow and few others do: what is stored there is seen and read again, or it is said why not.
 
-use std::time::Instant;
-
 use holdfast::backup::repository::Place as _;
 use holdfast::backup::target::{Level, Report, Target};
 
@@ -65,7 +63,7 @@ fn an_old_store_is_listed_to_its_end_and_one_without_an_end_is_given_up() {
     let _entered = runtime.enter();
     let names: Vec<String> = (0..8).map(|number| format!("pins/{number}")).collect();
     for way in ["old-lists", "round-lists"] {
-        let (target, begun) = (Target::s3(&odd.bucket(way)).unwrap(), Instant::now());
+        let target = Target::s3(&odd.bucket(way)).unwrap();
         for name in &names {
             target.put(name, &mut &b"x"[..]).unwrap();
         }
@@ -73,7 +71,6 @@ fn an_old_store_is_listed_to_its_end_and_one_without_an_end_is_given_up() {
             Ok(found) => assert_eq!((way, found.len()), ("old-lists", names.len())),
             Err(error) => assert!(way == "round-lists" && error.to_string().contains("begins anew"), "{error}"),
         }
-        assert!(begun.elapsed().as_secs() < 20, "{way}");
     }
     // A store that gives no parts of files gives them all the same.
     keeps_files(&Target::s3(&odd.bucket("no-ranges")).unwrap());

@@ -331,7 +331,7 @@ impl Small {
 
     pub(crate) fn make_read_only(&self) {
         // The kernel refuses while any process is writing there, even just an access time.
-        let deadline = Instant::now() + Duration::from_secs(5);
+        let deadline = Instant::now() + crate::support::PATIENCE;
         while !Command::new("mount").args(["-o", "remount,ro"]).arg(&self.0).status().unwrap().success() {
             assert!(Instant::now() < deadline, "a file in {} is still open for writing", self.0.display());
             std::thread::sleep(Duration::from_millis(50));

@@ -14,7 +14,7 @@ use crate::limits;
 use crate::oplog::{LogError, LogPosition};
 
 /// How long anything may take before a test gives up.
-const PATIENCE: Duration = Duration::from_secs(20);
+const PATIENCE: Duration = Duration::from_secs(60);
 
 struct NoSink;
 

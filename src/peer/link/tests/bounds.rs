@@ -5,8 +5,9 @@ use tokio::time::timeout;
 
 use super::*;
 
+/// Short enough to wait for, and long enough for a real handshake on a busy machine.
 fn short() -> LinkTimes {
-    LinkTimes { handshake_max: Duration::from_millis(300), refusal_max: Duration::from_millis(300) }
+    LinkTimes { handshake_max: Duration::from_secs(2), refusal_max: Duration::from_millis(300) }
 }
 
 async fn pair_with(times: LinkTimes) -> (Issuing, Node, PeerTls) {
@@ -95,7 +96,7 @@ async fn each_class_has_its_own_limit() {
 
 #[tokio::test]
 async fn strangers_cannot_take_every_handshake() {
-    let (_issuing, mut node, two) = pair_with(LinkTimes { handshake_max: Duration::from_secs(2), ..short() }).await;
+    let (_issuing, mut node, two) = pair_with(short()).await;
     let mut waiting = Vec::new();
     for _ in 0..limits::PEER_HANDSHAKES_PER_ADDRESS_MAX {
         waiting.push(node.raw().await);

@@ -22,7 +22,7 @@ use crate::pki::tests::issuing::{CLUSTER, Issuing};
 use crate::wire::{Class, LogMessage, Refused, Reply, Welcome};
 
 /// How long a test waits for what must happen.
-const PATIENCE: Duration = Duration::from_secs(20);
+const PATIENCE: Duration = Duration::from_secs(60);
 
 fn own_hello(member: Member, class: Class) -> Hello {
     Hello {
