@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::support::scheduled::schedule_in;
 use crate::support::{Answer, Options, Person, Server, Ws, until};
 
 async fn send(person: &Person, channel: &str, more: Value) -> Answer {
@@ -163,13 +164,8 @@ async fn what_is_put_off_comes_at_its_time_also_after_a_crash() {
     assert_eq!(mia.api.get("/drafts").await.expect(200)["items"][0]["body"], "and then");
     assert_eq!(owner.api.get("/drafts").await.expect(200)["items"], json!([]));
 
-    let plan = async |more: Value| {
-        let mut body = json!({"at_ms": holdfast::node::now_ms() + 1_500});
-        body.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-        mia.api.post(&format!("/channels/{hall}/planned"), body).await
-    };
-    plan(json!({"body": "@all good morning"})).await.expect(201);
-    plan(json!({"seq": 1})).await.expect(201);
+    schedule_in(&mia.api, &hall, 1_500, json!({"body": "@all good morning"})).await;
+    schedule_in(&mia.api, &hall, 1_500, json!({"seq": 1})).await;
     server.kill9();
     server.start_again().await;
     let mia = Person { api: server.api().with_token(mia.token()), ..mia.clone() };

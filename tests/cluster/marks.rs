@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::support::pair::other;
+use crate::support::scheduled::schedule_in;
 use crate::support::{Call, Pair, PairOptions, until};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -58,8 +59,7 @@ async fn calls_receipts_drafts_and_what_is_put_off_go_on_after_a_failover() {
     mia.api.put(&draft, json!({"body": "Where do we"})).await.expect(200);
     // It is due while nobody is active.
     let file = crate::support::files::upload(&owner.api, "exits.txt", b"by the stairs").await;
-    let due = json!({"at_ms": holdfast::node::now_ms() + 500, "body": "It begins", "files": [file]});
-    owner.api.post(&format!("/channels/{hall}/planned"), due).await.expect(201);
+    schedule_in(&owner.api, &hall, 500, json!({"body": "It begins", "files": [file]})).await;
 
     pair.nodes[active].kill9();
     pair.is_active(standby).await;

@@ -8,6 +8,7 @@ use tokio_tungstenite::tungstenite::Message;
 
 use crate::notices::phone::{Phone, direct, leave, poll, put, read, set_level, topic, turn_on};
 use crate::support::people::client_id;
+use crate::support::scheduled::schedule_in;
 use crate::support::{Options, Person, Server, Ws, files, until};
 
 /// The owner, somebody with a phone, its topic, and their direct conversation.
@@ -257,8 +258,7 @@ async fn a_connected_phone_rings_for_quotes_departments_and_reminders() {
     phone.rings("agreed").await;
     owner.say(&channel, "@销售部 look").await;
     phone.rings("@销售部 look").await;
-    let reminder = json!({"at_ms": holdfast::node::now_ms() + 2_000, "seq": 2});
-    let reminder = anna.api.post(&format!("/channels/{channel}/planned"), reminder).await.expect(201);
+    let reminder = schedule_in(&anna.api, &channel, 2_000, json!({"seq": 2})).await;
     let id = reminder["id"].as_str().unwrap();
     assert_eq!(phone.rings("agreed").await["title"], "Reminder");
     anna.api.delete(&format!("/planned/{id}")).await.expect(204);

@@ -22,6 +22,7 @@ pub(crate) mod pictures;
 pub(crate) mod raft;
 pub(crate) mod random;
 pub(crate) mod receiver;
+pub(crate) mod scheduled;
 pub(crate) mod server;
 pub(crate) mod sites;
 pub(crate) mod small_disk;

@@ -12,7 +12,7 @@ import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { audit } from "./audit.mjs";
 import { WEB, fill, launch, patience, screen, steps, texts } from "./browser.mjs";
-import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
+import { URL_BASE, ask, call, gather, http, send, signedIn } from "./people.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -133,9 +133,11 @@ step("what somebody does just now stands beside the name, and ends by itself", a
   await sign.waitFor();
   assert.equal(await sign.textContent(), "📅");
   await screen(olivia, "status-beside-name");
-  const soon = { emoji: "🍜", text: "Soup", until_ms: Date.now() + 3_000 };
-  await call(people.xiaoyu.token, "PUT", "/me/status", soon);
+  const soup = { emoji: "🍜", text: "Soup" };
+  await call(people.xiaoyu.token, "PUT", "/me/status", soup);
   await olivia.getByRole("log").getByRole("img", { name: "Soup" }).waitFor();
+  const endSoon = () => send(people.xiaoyu.token, "PUT", "/me/status", { ...soup, until_ms: Date.now() + 3_000 });
+  await until("a time that has not passed", async () => (await endSoon()).ok());
   await olivia.getByRole("log").getByRole("img", { name: "Soup" }).waitFor({ state: "detached" });
 });
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { audit, fits } from "./audit.mjs";
 import { launch, patience, screen, steps, texts } from "./browser.mjs";
-import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
+import { URL_BASE, ask, call, gather, http, send, signedIn } from "./people.mjs";
 import { PLACES, createPlace, say } from "./places.mjs";
 
 const WAIT_MS = 30_000;
@@ -90,7 +90,8 @@ for (const kind of PLACES) {
     const drill = await place.say(olivia.token, "Fire drill at ten", { receipt: true });
     await place.row(page, "Fire drill").waitFor();
     await titled(/^\(@1\)/);
-    await call(xiaoyu.token, "POST", `/channels/${place.id}/planned`, { at_ms: Date.now() + 2_000, seq: drill.seq, body: "" });
+    const remind = () => send(xiaoyu.token, "POST", `/channels/${place.id}/planned`, { at_ms: Date.now() + 2_000, seq: drill.seq, body: "" });
+    await until("a time that has not passed", async () => (await remind()).ok());
     await popsUp("Fire drill at ten");
     await page.reload();
     await titled(/^\(@2\)/);
