@@ -317,7 +317,7 @@ pub(crate) async fn pair_status(data: &Path) -> Option<Value> {
     Some(admin_status(data).await?["pair"].clone()).filter(Value::is_object)
 }
 
-/// What the process on `data` answers on its admin socket; `None` when none answers within a second.
+/// What the process on `data` answers on its admin socket; `None` when it is gone, paused or silent for 10 s.
 pub(crate) async fn admin_status(data: &Path) -> Option<Value> {
     admin_get(data, "/admin/v1/status").await
 }
