@@ -159,9 +159,11 @@ fn the_settings_say_who_is_allowed() {
 #[test]
 fn a_certificate_is_renewed_in_time_and_people_are_told_when_it_cannot_be() {
     const DAY: i64 = 24 * 3600;
+    // Before issuing: the divisions round down, and a new second may begin meanwhile.
+    let now = now_seconds();
     let issuing = issuing::Issuing::new();
     let pki = issuing.member(1, PairMemberKind::Data);
-    let (now, validity) = (now_seconds(), pki.validity());
+    let validity = pki.validity();
     assert_eq!((validity.certificate_until - now) / DAY, 3_650 - 30, "back-dated");
     assert_eq!((validity.ca_until - now) / DAY, 10_950 - 30);
     assert!(!validity.is_due(now) && validity.trouble(now).is_none());
