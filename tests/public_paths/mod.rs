@@ -1,4 +1,4 @@
-//! The public Rust paths of release 0.1.0. This module does not compile when one of them is gone.
+//! The public Rust paths of each release; those of 0.1.0 are in this file. This module does not compile when one of them is gone.
 
 #![allow(unused_imports, reason = "naming them is the test")]
 
@@ -245,3 +245,5 @@ use holdfast::replication::{
 use holdfast::version::{BUILD as _, Build as _};
 
 mod limits;
+mod v0_2;
+mod v0_2_limits;
