@@ -1,6 +1,9 @@
 //! The bytes of every command, for ever: a log that an older version wrote must stay readable and mean the same. A line
 //! of the fixture is never changed; `UPDATE_GOLDEN=1` only adds lines for commands that are new.
 
+mod actions;
+mod released;
+
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use holdfast::core::command::{
@@ -30,9 +33,9 @@ pub(crate) fn name(command: &Command) -> &'static str {
     command.facts().name
 }
 
-/// The commands of the newest release, and its level: a new one has a higher level, so that an older member of a pair never gets
-/// it. With the release that has it these two grow.
-const RELEASED: [(usize, u32); 2] = [(29, 3), (75, 4)];
+/// How many commands each release has, and its level. A new command has a higher level, so that an older member of a pair never
+/// gets it.
+const RELEASED: [(usize, u32); 3] = [(29, 3), (75, 4), (94, 5)];
 
 const ID: u64 = 0x0102_0304_0506_0708;
 const OTHER: u64 = 0x1112_1314_1516_1718;
@@ -435,6 +438,7 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     assert_eq!(Command::EditMessage(edited.clone()).facts().level, 4);
     lines.push(("with_calls", sealed(Command::EditMessage(edited))));
     lines.extend(with_departments());
+    lines.extend(actions::samples().into_iter().map(|(name, command)| (name, sealed(command))));
     let actions = "app_user app_channel app_member app_session app_ticket app_sign_out app_disable app_update app_key";
     lines.extend(actions.split(' ').zip(super::apps::samples(ID).map(sealed).into_iter().skip(1)));
     lines.extend(
