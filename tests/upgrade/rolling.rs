@@ -11,14 +11,14 @@ use holdfast::core::command::LEVEL;
 use serde_json::{Value, json};
 
 use crate::support::load::{Load, Senders, flood};
-use crate::support::{Answer, Book, Pair, PairOptions, Person, Server, Site, until};
+use crate::support::{Answer, Book, Command, Pair, PairOptions, Person, Server, Site, until};
 use crate::upgrade::day::a_day;
 use crate::upgrade::old_program;
 
 /// The level of the last version without backups.
 const LEVEL_BEFORE: &str = "2";
-/// The level of the released version: a log that holds more is nothing that it can follow.
-const LEVEL_RELEASED: &str = "3";
+/// A level that every version without `update level` understands: 0.1.0 and its preview.
+const LEVEL_UNREPORTED: &str = "3";
 
 /// Messages that bring at least one hash of the state into the log: the standby compares its own with it.
 const ENOUGH: usize = 1_100;
@@ -46,7 +46,13 @@ async fn chat(pair: &Pair, active: usize) -> Book {
 
 /// The released program.
 fn released() -> PathBuf {
-    old_program().expect("HOLDFAST_OLD_BINARY names a released program; `make test-release` builds one")
+    old_program().expect("set HOLDFAST_OLD_BINARY to the binary of a release, or run `make upgrade-test`")
+}
+
+/// The level of the released version: it cannot follow a log that holds more.
+async fn released_level() -> String {
+    let asked = Command::new(&["update", "level"]).at(&Site::default().runs(&released())).run().await;
+    if asked.code == Some(0) { asked.stdout.trim() } else { LEVEL_UNREPORTED }.to_owned()
 }
 
 /// Which program the process of a node really is.
@@ -56,7 +62,7 @@ fn runs(server: &Server, program: &Path) -> bool {
 
 /// The active is started from the first site, the standby from the second.
 async fn joined(sites: [Site; 3]) {
-    let env = vec![("HOLDFAST_PAIR_LEVEL_MAX".to_owned(), LEVEL_RELEASED.to_owned())];
+    let env = vec![("HOLDFAST_PAIR_LEVEL_MAX".to_owned(), released_level().await)];
     let pair = Pair::start(PairOptions { sites, env, pass_through: true, ..PairOptions::default() }).await;
     let book = chat(&pair, 0).await;
     for index in [0, 1] {
