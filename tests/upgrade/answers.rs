@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
 
-use crate::support::{Api, Command, Person, Site};
+use crate::support::people::log_in;
+use crate::support::{Api, Command, PASSWORD, Person, Site};
 
 /// Fields that say something of the moment or the machine.
 const VOLATILE: [&str; 7] =
@@ -37,8 +38,8 @@ async fn read(api: &Api, path: &str) -> (u16, Value) {
     (answer.status, all)
 }
 
-/// Asks for everything: `{who: {token, answers: {path: [status, answer]}}}`.
-pub(crate) async fn ask(people: &[(&str, &Person)]) -> Value {
+/// Asks for everything, and for `more_paths`: `{who: {token, answers: {path: [status, answer]}}}`.
+pub(crate) async fn ask(people: &[(&str, &Person)], more_paths: &[String]) -> Value {
     let mut channels = BTreeSet::new();
     for (_, person) in people {
         let list = person.api.get("/channels").await.expect(200);
@@ -47,6 +48,7 @@ pub(crate) async fn ask(people: &[(&str, &Person)]) -> Value {
         channels.extend(ids);
     }
     let mut paths: Vec<String> = EVERYBODY.iter().chain(&ADMINS).map(|path| (*path).to_owned()).collect();
+    paths.extend_from_slice(more_paths);
     for id in channels {
         let of = ["", "/members", "/messages?limit=200"];
         paths.extend(of.map(|what| format!("/channels/{id}{what}")));
@@ -63,12 +65,34 @@ pub(crate) async fn ask(people: &[(&str, &Person)]) -> Value {
     Value::Object(all)
 }
 
+/// Whether a session outlasts the test. Most of the stored ones expire 30 days after their fixture was written.
+fn is_valid(session: &Value) -> bool {
+    session["expires_ms"].as_u64().unwrap() > holdfast::node::now_ms() + 3_600_000
+}
+
+/// A client of one of the people who were asked: with the stored session while it is valid, else with a new one.
+pub(crate) async fn sign_in(api: &Api, person: &Value) -> Api {
+    let me = &person["answers"]["/me"][1];
+    if is_valid(&me["session"]) {
+        return api.with_token(person["token"].as_str().unwrap());
+    }
+    let answer = log_in(api, me["user"]["username"].as_str().unwrap(), PASSWORD).await.expect(200);
+    Person::from_answer(api, &answer).api
+}
+
 /// Asks another version the same, and gives what it lacks or has changed.
 pub(crate) async fn compare(api: &Api, kept: &Value) -> Vec<String> {
     let mut found = Vec::new();
     for (who, of) in kept.as_object().unwrap() {
-        let api = api.with_token(of["token"].as_str().unwrap());
-        for (path, before) in of["answers"].as_object().unwrap() {
+        let api = sign_in(api, of).await;
+        let mut answers = of["answers"].as_object().unwrap().clone();
+        if of["token"] != api.token() {
+            answers.remove("/me/sessions");
+            answers["/me"][1].as_object_mut().unwrap().remove("session");
+        } else if let Some(sessions) = answers["/me/sessions"][1].get_mut("items").and_then(Value::as_array_mut) {
+            sessions.retain(is_valid);
+        }
+        for (path, before) in &answers {
             let (status, now) = read(&api, path).await;
             let at = format!("{who} {path}");
             if before[0] != status {
@@ -106,9 +130,10 @@ fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) 
             }
         }
         (Value::Array(old), Value::Array(new)) => {
-            for value in old {
+            // Unchanged items need no name, and in some lists several have the same one.
+            for value in old.iter().filter(|value| !new.contains(value)) {
                 let wanted = name(value);
-                let now = new.iter().find(|item| if wanted.is_some() { name(item) == wanted } else { *item == value });
+                let now = new.iter().find(|item| wanted.is_some() && name(item) == wanted);
                 let what = wanted.unwrap_or_else(|| value.to_string());
                 match now {
                     None => found.push(format!("{at}: the one with {what} is gone")),

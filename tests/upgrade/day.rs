@@ -116,7 +116,7 @@ async fn accounts(owner: &Owner, day: &Day) {
     owner.invitation(json!({"role": "guest", "uses_max": 3, "channel_ids": [day.private]})).await;
 }
 
-/// Sessions live for ten years: whoever is signed in stays so until then.
+/// Sessions that are created from now on last ten years.
 async fn settings(owner: &Owner) {
     let before = owner.api.get("/settings").await.expect(200);
     let change = json!({"session_days": 3_650, "edit_window_seconds": 86_400, "organisation": unique("示例 Org")});

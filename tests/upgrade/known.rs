@@ -9,7 +9,7 @@ use holdfast::core::command::Envelope;
 use holdfast::core::keys::Key;
 
 /// The versions that left fixtures: the level of their commands, and the format of their rows. 0.0 is the preview that came before 0.1.0.
-const VERSIONS: &[(&str, u32, u32)] = &[("0.0", 3, 2), ("0.1", 4, 3)];
+const VERSIONS: &[(&str, u32, u32)] = &[("0.0", 3, 2), ("0.1", 4, 3), ("0.2", 5, 4)];
 
 /// What a version can write, by the first version that writes it.
 type Known = &'static [(&'static str, &'static [&'static str])];
@@ -246,11 +246,20 @@ fn every_act_of_the_rules_is_in_the_list() {
 }
 
 /// What the fixtures lack, because it takes a directory server, a mail server, a signed update or days of waiting. The bytes of these commands
-/// and rows are pinned in `commands-v1.txt` and `rows-v3.txt`.
+/// and rows are pinned in `commands-v1.txt`, `rows-v3.txt` and `rows-v4.txt`.
 pub(crate) fn is_left_out(name: &str) -> bool {
-    let commands =
-        ["set_directory", "enter_by_directory", "sync_directory", "link_accounts", "note_mail", "note_update"];
-    let rows = ["directories", "identities", "links", "mailed"];
+    let commands = [
+        "set_directory",
+        "enter_by_directory",
+        "sync_directory",
+        "link_accounts",
+        "note_mail",
+        "note_update",
+        "raise_rules",
+    ];
+    let rows = ["directories", "identities", "links", "mailed", "rollout"];
+    // These exist only while work is in progress, after messages have arrived out of order, or in tests.
+    let rare_rows = ["site_indexing", "questions", "stray_messages", "probes"];
     let is_act = name.starts_with("directory.") || name.starts_with("update.") || name == "outgoing.give_up";
-    is_act || commands.contains(&name) || rows.contains(&name)
+    is_act || commands.contains(&name) || rows.contains(&name) || rare_rows.contains(&name)
 }

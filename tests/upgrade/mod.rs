@@ -1,11 +1,12 @@
 //! What a released version stored opens whole in this one: its data directories, its answers, its command line; and a pair is
 //! upgraded one node after the other, with the real program of that version.
 //!
-//! - `HOLDFAST_OLD_BINARY=path`: the program of the released version. Without it the pairs are skipped.
+//! - `HOLDFAST_OLD_BINARY=path`: the program of the released version. The tests in `rolling` fail without it.
 //! - `UPDATE_GOLDEN=1` with it: adds what `tests/fixtures/data-<its version>/` lacks. What is there is never changed.
 
 mod answers;
 mod day;
+mod formats;
 mod known;
 mod open;
 mod rolling;

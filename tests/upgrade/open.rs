@@ -19,6 +19,15 @@ use crate::upgrade::{answers, day, old_program};
 /// The fixtures of a version: a server with its whole log, one with a trimmed log and snapshots, one that was
 /// restored, a node of a pair, one whose diverged tail was salvaged.
 const FIXTURES: [&str; 5] = ["whole", "trimmed", "restored", "pair", "salvaged"];
+/// Those that came with 0.2: a node of a cluster, and a site with apps, assistants and the change feed. Their logs are too short for
+/// a state hash.
+const FIXTURES_0_2: [&str; 2] = ["cluster", "site"];
+
+/// The fixtures that a version must have.
+fn fixtures(version: &str) -> Vec<&'static str> {
+    let later: &[&str] = if ["0.0", "0.1"].contains(&version) { &[] } else { &FIXTURES_0_2 };
+    [&FIXTURES, later].concat()
+}
 
 /// Adds what a version has not left yet, with its program.
 async fn complete(name: &str) {
@@ -36,15 +45,18 @@ async fn complete(name: &str) {
         let lines: Vec<String> = answers::command_line(&site).await.into_iter().collect();
         std::fs::write(folder.join("commands.txt"), lines.join("\n") + "\n").unwrap();
     }
-    if FIXTURES.contains(&name) && !expected(&version).contains_key(name) {
+    if fixtures(&version).contains(&name) && !expected(&version).contains_key(name) {
         let scratch = tempfile::tempdir().unwrap();
-        write::write(name, &Desk { program: &program, scratch: scratch.path() }, &folder).await;
+        write::write(name, &Desk { program: &program, scratch: scratch.path(), fixtures: &folder }).await;
     }
 }
 
-/// Starts this version on a data directory. A node that has lost its pair becomes active by its operator's word.
-async fn serve(data: &Path, name: &str) -> Server {
-    let mut server = Server::prepare(Options::plain().data(data));
+/// Starts this version on a data directory. A node that has lost its pair or cluster becomes active by its operator's word.
+pub(super) async fn serve(data: &Path, name: &str) -> Server {
+    let mut server = Server::prepare(sites::node().0.data(data));
+    if name == "cluster" {
+        server.command(&["cluster", "recover", "--force"]).run().await.expect(0);
+    }
     server.start_again().await;
     if name == "pair" {
         server.command(&["promote", "--force", "--yes"]).run().await.expect(0);
@@ -54,7 +66,7 @@ async fn serve(data: &Path, name: &str) -> Server {
 }
 
 /// Ends it. It had nothing to complain about.
-async fn stop(mut server: Server) {
+pub(super) async fn stop(mut server: Server) {
     server.stop().await;
     server.assert_no_mismatch();
     let log = server.stderr();
@@ -65,10 +77,10 @@ async fn stop(mut server: Server) {
 }
 
 /// One fixture of one version.
-struct Case {
+pub(super) struct Case {
     name: &'static str,
     version: String,
-    kept: Value,
+    pub(super) kept: Value,
     place: tempfile::TempDir,
 }
 
@@ -78,10 +90,23 @@ impl Case {
         Self { name, version, kept, place: tempfile::tempdir().unwrap() }
     }
 
+    /// The fixture of this name in every version that must have it.
+    pub(super) fn all(name: &'static str) -> Vec<Self> {
+        let versions = versions().into_iter().filter(|version| fixtures(version).contains(&name));
+        let all: Vec<Self> = versions.map(|version| Self::new(name, version)).collect();
+        assert!(!all.is_empty(), "no version has the fixture {name}");
+        all
+    }
+
+    /// A file among the fixtures of its version.
+    pub(super) fn file(&self, name: &str) -> std::path::PathBuf {
+        folder(&self.version).join(name)
+    }
+
     /// The data directory as that version left it.
-    fn data(&self, copy: &str) -> std::path::PathBuf {
+    pub(super) fn data(&self, copy: &str) -> std::path::PathBuf {
         let data = self.place.path().join(copy);
-        stored::unpack(&folder(&self.version).join(format!("{}.tar.zst", self.name)), &data);
+        stored::unpack(&self.file(&format!("{}.tar.zst", self.name)), &data);
         data
     }
 
@@ -118,7 +143,8 @@ impl Case {
         let target = json!({"place": {"kind": "directory", "path": disk}});
         owner.api.put("/admin/backups/targets/new", target).await.expect(200);
         stop(server).await;
-        let server = serve(&data, self.name).await;
+        // A cluster is recovered only once.
+        let server = serve(&data, if self.name == "cluster" { "recovered" } else { self.name }).await;
         let owner = self.owner(&server).await;
         back_up_on(&owner.api, "new", true).await;
         stop(server).await;
@@ -138,9 +164,9 @@ impl Case {
         );
     }
 
-    /// The owner, still signed in.
-    async fn owner(&self, server: &Server) -> Person {
-        let api = server.api().with_token(self.kept["owner"]["token"].as_str().unwrap());
+    /// The owner, signed in.
+    pub(super) async fn owner(&self, server: &Server) -> Person {
+        let api = answers::sign_in(&server.api(), &self.kept["owner"]).await;
         let me = api.get("/me").await.expect(200);
         let text = |pointer: &str| me.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned();
         Person { id: text("/user/id"), username: text("/user/username"), session: text("/session/id"), api }
@@ -149,10 +175,7 @@ impl Case {
 
 async fn opens(name: &'static str) {
     complete(name).await;
-    let versions = versions();
-    assert!(!versions.is_empty());
-    for version in versions {
-        let case = Case::new(name, version);
+    for case in Case::all(name) {
         case.state_is_the_same().await;
         case.goes_on().await;
     }
@@ -181,6 +204,24 @@ async fn a_node_of_a_pair() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_with_a_salvaged_tail_and_an_open_conflict() {
     opens("salvaged").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_of_a_cluster() {
+    opens("cluster").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_site_with_apps_assistants_and_the_change_feed() {
+    complete("site").await;
+    for case in Case::all("site") {
+        case.state_is_the_same().await;
+        let server = serve(&case.data("used"), case.name).await;
+        case.compare(&server).await;
+        day::a_day(&case.owner(&server).await).await;
+        assert_eq!(server.command(&["site", "verify", "--json"]).run().await.json()["wrong"], json!([]));
+        stop(server).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -243,10 +284,13 @@ async fn every_command_and_flag_is_still_there() {
 fn the_fixtures_hold_everything_that_their_version_could_write() {
     for version in versions() {
         let (mut commands, mut rows, mut acts) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
-        for name in FIXTURES {
+        for name in fixtures(&version) {
             let case = Case::new(name, version.clone());
             let contents = contents(&case.data("data"));
-            assert!(contents.state_hashes > 0, "no hash of the state in the log of {name}");
+            assert!(
+                contents.state_hashes > 0 || FIXTURES_0_2.contains(&name),
+                "no hash of the state in the log of {name}"
+            );
             let whole = !["trimmed", "restored"].contains(&name);
             assert_eq!(contents.first == 1, whole, "the log of {name} begins at {}", contents.first);
             commands.extend(contents.commands);

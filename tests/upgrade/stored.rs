@@ -1,6 +1,6 @@
 //! Data directories as a version left them: `tests/fixtures/data-<version>/` has each as `NAME.tar.zst`, what that version
 //! answered about it as `NAME.json.zst`, what its state was as a line of `expected.txt`, and the version's command line in
-//! `commands.txt`. None of it is ever changed.
+//! `commands.txt`. From 0.2 on it also has invitations, reports and site packets. None of it is ever changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;

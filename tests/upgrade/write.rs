@@ -1,8 +1,12 @@
 //! Writes the fixtures of a version, with the program of that version: nothing here opens a data directory itself.
 
+mod assistants;
+mod cluster;
 mod features;
+mod features_0_2;
 mod pairs;
 mod single;
+mod sites;
 
 use std::path::Path;
 
@@ -22,6 +26,8 @@ pub(crate) struct Desk<'a> {
     pub(crate) program: &'a Path,
     /// A folder for backups and whatever else is not kept.
     pub(crate) scratch: &'a Path,
+    /// The folder of the version's fixtures.
+    pub(crate) fixtures: &'a Path,
 }
 
 impl Desk<'_> {
@@ -45,19 +51,22 @@ pub(crate) struct Left {
 }
 
 /// Writes what is missing of one fixture.
-pub(crate) async fn write(name: &str, desk: &Desk<'_>, folder: &Path) {
+pub(crate) async fn write(name: &str, desk: &Desk<'_>) {
+    let folder = desk.fixtures;
+    std::fs::create_dir_all(folder).unwrap();
     let left = match name {
         "whole" => single::whole(desk).await,
         "trimmed" => single::trimmed(desk).await,
         "restored" => single::restored(desk).await,
         "pair" => pairs::pair(desk).await,
         "salvaged" => pairs::salvaged(desk).await,
+        "cluster" => Box::pin(cluster::cluster(desk)).await,
+        "site" => Box::pin(sites::site(desk)).await,
         _ => panic!("nobody writes {name}"),
     };
     // The last thing that happened was a backup: its snapshot says what the state is at the end of the log.
     let (data, manifest) = (left.server.data(), newest_snapshot(left.server.data()));
     assert_eq!(contents(data).last, manifest.index, "something was written after the last snapshot");
-    std::fs::create_dir_all(folder).unwrap();
     stored::pack(data, &folder.join(format!("{name}.tar.zst")));
     stored::write_json(&left.answers, &folder.join(format!("{name}.json.zst")));
     let path = folder.join("expected.txt");
@@ -73,7 +82,7 @@ async fn add_target(owner: &Person, path: &Path) {
 
 /// Notes what everybody sees, then makes a last backup, with which comes a snapshot.
 async fn last_look(people: &[(&str, &Person)]) -> Value {
-    let answers = answers::ask(people).await;
+    let answers = answers::ask(people, &[]).await;
     back_up_on(&people[0].1.api, "disk", true).await;
     answers
 }

@@ -12,17 +12,17 @@ use crate::support::{Answer, Call, PASSWORD, Person, unique};
 
 /// The body of an answer that must be a success.
 #[track_caller]
-fn ok(answer: &Answer) -> Value {
+pub(super) fn ok(answer: &Answer) -> Value {
     assert!(answer.status < 300, "{answer}");
     if answer.body.is_empty() { Value::Null } else { answer.json() }
 }
 
-fn id(record: &Value) -> &str {
+pub(super) fn id(record: &Value) -> &str {
     record["id"].as_str().unwrap()
 }
 
 /// Changes a versioned record from the version that it has.
-async fn change(person: &Person, (method, path): (&str, &str), body: Value) {
+pub(super) async fn change(person: &Person, (method, path): (&str, &str), body: Value) {
     let version = ok(&person.api.get(path).await)["version"].clone();
     ok(&person.api.send(Call::new(method, &format!("/api/v1{path}")).json(&body).if_match(version)).await);
 }

@@ -101,6 +101,10 @@ pub(super) async fn restored(desk: &Desk<'_>) -> Left {
     let repository = desk.folder("lost");
     add_target(&owner, &repository).await;
     a_day(&owner).await;
+    // Two tasks for the checklist of the restore.
+    owner.api.post("/bots", json!({"name": "Night shift", "channel_ids": []})).await.expect(201);
+    super::features::change(&owner, ("PUT", "/admin/phones"), json!({"on": true, "shows": "text"})).await;
+    owner.api.post("/me/phones", json!({"device": "Pixel"})).await.expect(201);
     back_up_on(&owner.api, "disk", true).await;
     lost.stop().await;
     let mut server = Server::prepare(options());
@@ -110,6 +114,7 @@ pub(super) async fn restored(desk: &Desk<'_>) -> Left {
     server.restart().await;
     let answer = log_in(&server.api(), &owner.username, PASSWORD).await.expect(200);
     let owner = Person::from_answer(&server.api(), &answer);
+    owner.api.delete("/admin/restore/checklist/phones").await.expect(204);
     owner.api.delete("/admin/backups/targets/disk").await.expect(200);
     add_target(&owner, &desk.folder("restored")).await;
     let day = a_day(&owner).await;
