@@ -1,5 +1,6 @@
 //! The state of the admin routes: the chat API's [`App`] and the services that only operators use.
 
+use std::borrow::Borrow;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Instant;
@@ -24,8 +25,9 @@ use crate::statistics::FigureKeeper;
 use crate::update::Updates;
 
 /// What admin handlers work with. Clones share it. A handler that needs less takes `State<App>`, or one service such as `State<Updates>`.
+// A trait object for the same reason as in `App`.
 #[derive(Clone)]
-pub struct AdminState(Arc<AdminParts>);
+pub struct AdminState(Arc<dyn Borrow<AdminParts> + Send + Sync>);
 
 /// The parts of an [`AdminState`].
 pub struct AdminParts {
@@ -103,7 +105,7 @@ impl AdminState {
 impl Deref for AdminState {
     type Target = AdminParts;
     fn deref(&self) -> &AdminParts {
-        &self.0
+        (*self.0).borrow()
     }
 }
 

@@ -14,6 +14,7 @@ pub mod serve_file;
 mod state_parts;
 pub(crate) mod turns;
 
+use std::borrow::Borrow;
 use std::sync::Arc;
 
 use holdfast_base::address::{Reach, WebAddress};
@@ -49,8 +50,9 @@ pub use holdfast_services::actions::{ApiError, Problem};
 pub use peer_forwarding::answer_questions;
 
 /// What the handlers work with. Clones share it.
+// A trait object, or the compiler would prove again for every handler and task that all fields of all parts are `Send` and `Sync`.
 #[derive(Clone)]
-pub struct App(Arc<AppParts>);
+pub struct App(Arc<dyn Borrow<AppParts> + Send + Sync>);
 
 /// The parts of an [`App`].
 pub struct AppParts {
@@ -109,7 +111,7 @@ pub struct AppParts {
 impl std::ops::Deref for App {
     type Target = AppParts;
     fn deref(&self) -> &AppParts {
-        &self.0
+        (*self.0).borrow()
     }
 }
 
@@ -209,7 +211,7 @@ impl App {
         let place = PLACES.acquire().await.map_err(ApiError::internal)?;
         let (app, id) = (self.clone(), request_id::current());
         // The place goes along: a client that hangs up must not let one more begin.
-        let looked = tokio::task::spawn_blocking(move || {
+        let looked = holdfast_base::workers::spawn_blocking(move || {
             let (_held, begun) = (place, std::time::Instant::now());
             let done = request_id::within(id, || work(&app));
             if let Some(turn) = turn {

@@ -1,8 +1,10 @@
 //! A bounded number of threads for work that mostly waits for a target. Must never begin a piece after another one failed.
 
+use std::any::Any;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
+use tokio::task::{JoinError, JoinHandle};
 
 /// Lets threads that serve people go first. For threads that only work on backups, or on what has as much time: what they start does the
 /// same, and not everybody may take it back.
@@ -11,12 +13,28 @@ pub fn step_back(nice: i32) {
     let _ = rustix::process::setpriority_process(None, nice);
 }
 
+/// [`tokio::task::spawn_blocking`] for generic callers. It boxes the work and its result, so that Tokio's task code is compiled once
+/// and not once per closure.
+///
+/// # Errors
+/// The work panicked, or the runtime shut down before it began.
+pub fn spawn_blocking<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> impl Future<Output = Result<T, JoinError>> {
+    #[inline(never)]
+    fn spawn(work: Box<dyn FnOnce() -> Box<dyn Any + Send> + Send>) -> JoinHandle<Box<dyn Any + Send>> {
+        tokio::task::spawn_blocking(work)
+    }
+    let task = spawn(Box::new(move || Box::new(work())));
+    async move { Ok(*task.await?.downcast().expect("the task returns what the work returned")) }
+}
+
 /// Runs what waits for the disk where it does not hold up other tasks; with `is_inline`, as in a simulation, in place.
 pub async fn blocking<T: Send + 'static>(is_inline: bool, work: impl FnOnce() -> T + Send + 'static) -> T {
     if is_inline {
         return work();
     }
-    match tokio::task::spawn_blocking(work).await {
+    match spawn_blocking(work).await {
         Ok(done) => done,
         Err(error) if error.is_panic() => std::panic::resume_unwind(error.into_panic()),
         // The runtime is shutting down.

@@ -153,7 +153,7 @@ impl Sites {
 
     async fn blocking<T: Send + 'static>(&self, work: impl FnOnce(&Self) -> Result<T> + Send + 'static) -> Result<T> {
         let this = self.clone();
-        tokio::task::spawn_blocking(move || work(&this)).await.map_err(failed)?
+        holdfast_base::workers::spawn_blocking(move || work(&this)).await.map_err(failed)?
     }
 
     fn seal(&self, peer: u32, frame: Frame, encrypt: bool) -> Result<Vec<u8>> {

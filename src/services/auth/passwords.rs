@@ -282,7 +282,7 @@ impl Passwords {
         let permit = Arc::clone(&self.shared.permits).acquire_owned().await.map_err(internal)?;
         let worker = Arc::clone(&self.shared);
         // The permit goes into the thread: a caller that hangs up must not let a third hash begin.
-        let working = tokio::task::spawn_blocking(move || {
+        let working = holdfast_base::workers::spawn_blocking(move || {
             let _permit = permit;
             work(&worker)
         });

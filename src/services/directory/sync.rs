@@ -195,7 +195,7 @@ impl Directories {
         work: impl FnOnce(&Self) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
         let this = self.clone();
-        tokio::task::spawn_blocking(move || work(&this)).await.map_err(ApiError::internal)?
+        holdfast_base::workers::spawn_blocking(move || work(&this)).await.map_err(ApiError::internal)?
     }
 
     /// The accounts of a directory, and what it says after that.

@@ -288,5 +288,5 @@ impl Files {
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, FileError> + Send + 'static,
 ) -> Result<T, FileError> {
-    tokio::task::spawn_blocking(work).await.map_err(FileError::internal)?
+    holdfast_base::workers::spawn_blocking(work).await.map_err(FileError::internal)?
 }

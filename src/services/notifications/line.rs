@@ -89,7 +89,7 @@ impl Subscription {
         let look;
         (self.feeds, look) = if is_much {
             let turn = TURN.acquire().await;
-            tokio::task::spawn_blocking(move || (work(), turn).0).await??
+            holdfast_base::workers::spawn_blocking(move || (work(), turn).0).await??
         } else {
             work()?
         };

@@ -119,7 +119,7 @@ pub(crate) fn moment_of(backup: Option<String>, to_time_ms: Option<u64>) -> Mome
 pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, ApiError> + Send + 'static,
 ) -> Result<T, ApiError> {
-    tokio::task::spawn_blocking(work).await.map_err(ApiError::internal)?
+    holdfast_base::workers::spawn_blocking(work).await.map_err(ApiError::internal)?
 }
 
 /// What a repository holds and what a restore would bring back. Changes nothing.
