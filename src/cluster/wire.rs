@@ -333,3 +333,6 @@ impl Position {
         Self { epoch: entry.epoch, index: entry.index }
     }
 }
+
+#[cfg(test)]
+mod tests;
