@@ -45,7 +45,8 @@ export default defineConfig({
   },
   // Some tests read every source, which takes a busy machine longer than the usual 5 s.
   test: {
-    environment: "happy-dom",
+    // A DOM takes half a second to create, so files ask for one with a `@vitest-environment happy-dom` comment.
+    environment: "node",
     include: ["{src,scripts}/**/*.test.{ts,tsx}"],
     setupFiles: ["scripts/seed-random.ts"],
     testTimeout: 60_000,

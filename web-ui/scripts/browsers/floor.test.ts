@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 // The polyfills, the notice for older browsers and the manual agree with floor.ts.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

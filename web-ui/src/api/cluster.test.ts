@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 // The HTTP client and the choice of a node, against a simulated cluster of nine.
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { ApiError } from "./errors";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { validAt, withSite } from "../chat/site-search";
 import { agree, NONE } from "../drafts/agree";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { expect, test } from "vitest";
 import { chatMarkup } from "../chat/markup";
 import { type AnswerRules, applyAnswerRules } from "./answer-html";

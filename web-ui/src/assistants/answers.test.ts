@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { beforeEach, expect, test, vi } from "vitest";
 import { answers, clearAnswers, finishAnswer, receivePart, refreshAnswers } from "./answers";
 import { type AnswerPart, listAnswers } from "./calls";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { beforeEach, expect, test, vi } from "vitest";
 import { ApiError } from "../api/errors";
 import type { Message } from "../api/types";

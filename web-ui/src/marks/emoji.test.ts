@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { beforeEach, expect, test } from "vitest";
 import { COMMON, favourites, isSame, used } from "./emoji";
 

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { describe, expect, test } from "vitest";
 import type { Message, Settings, User } from "../api/types";
 import { initialState } from "../store/state";

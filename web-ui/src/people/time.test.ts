@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { describe, expect, test } from "vitest";
 import { startI18n } from "../i18n";
 import { clockIn, endOfDay, endText } from "./time";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { noteAnswer, position } from "../api/position";
 import type { LiveEvent } from "./events";

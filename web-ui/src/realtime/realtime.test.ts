@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { backoffMs, here, learn, moveIfIdle, settle } from "../api/nodes";
 import { comparePos } from "../api/position";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { beforeAll, expect, test } from "vitest";
 import { startI18n } from "../i18n";
 import { dayLabel, daysAgo, dayText, momentLabel } from "./days";

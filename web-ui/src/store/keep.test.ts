@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { beforeEach, expect, test, vi } from "vitest";
 
 /** The module as another tab loads it; a reload is a page that ends and one that begins with the same session storage. */

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { MantineProvider } from "@mantine/core";
 import { act, type ComponentType, lazy } from "react";
 import { createRoot } from "react-dom/client";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { expect, test } from "vitest";
 import type { User } from "../api/types";
 import { askedAt } from "./asked";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { describe, expect, test } from "vitest";
 import { chatMarkup } from "../../chat/markup";
 import { behindSigns, callsEverybody } from "../../store/mention";
