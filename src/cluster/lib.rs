@@ -35,6 +35,7 @@ mod summary;
 mod vote;
 mod wire;
 
+pub use engine::runtime::seed_elections;
 pub use host::{FileShare, Host, Listed};
 pub use membership::{OrderRefusal, founding_record};
 pub use service::{Cluster, ClusterSeed};

@@ -60,6 +60,7 @@ fn every_dependency_is_used() {
     for package in packages().iter().filter(|package| package["source"].is_null()) {
         let name = package["name"].as_str().unwrap();
         let paths = match name.strip_prefix("holdfast-") {
+            Some("tidy") => sources("tests/tidy/"),
             Some(member) => sources(&format!("src/{member}/")),
             None => [
                 "build.rs",

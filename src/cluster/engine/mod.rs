@@ -3,6 +3,7 @@
 mod log_store;
 mod network;
 mod requests;
+pub(crate) mod runtime;
 mod state_machine;
 #[cfg(test)]
 mod tests;

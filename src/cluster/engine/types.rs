@@ -14,7 +14,9 @@ use prost::Message as _;
 
 use crate::wire::{self, Position};
 
-openraft::declare_raft_types!(pub(super) Types: D = Proposal, R = (), Node = ClusterSeat, Entry = Record);
+openraft::declare_raft_types!(
+    pub(super) Types: D = Proposal, R = (), Node = ClusterSeat, Entry = Record, AsyncRuntime = super::runtime::Runtime
+);
 
 pub(super) type LeaderId = openraft::impls::leader_id_adv::LeaderId<u64, u64>;
 pub(super) type LogId = openraft::LogId<LeaderId>;

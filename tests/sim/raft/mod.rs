@@ -1,7 +1,7 @@
 //! A cluster on a simulated network and clock, with the program's own code from the links up to the node.
 //!
-//! A seed fixes the faults, the load and the network's delays. The engine's election timeouts are random, so a seed does not repeat a
-//! run exactly; a failure prints its trace. `HOLDFAST_SIM_FAULTS=n` runs at least so many faults: `make sim-cluster`.
+//! A seed fixes the faults, the load, the network's delays and the election timeouts; a failure prints its trace.
+//! `HOLDFAST_SIM_FAULTS=n` runs at least so many faults: `make sim-cluster`.
 
 mod faults;
 mod history;

@@ -53,6 +53,7 @@ impl Rig {
     pub(crate) fn start_alone(seed: u64, mutant: Option<Mutant>) -> Self {
         eprintln!("seed {seed}");
         clock::reset();
+        holdfast_cluster::seed_elections(seed);
         let place = run::scratch();
         let dirs: Vec<_> = (0..NODES).map(|me| place.path().join(name(me))).collect();
         dirs.iter().for_each(|dir| std::fs::create_dir_all(dir.join("pair")).unwrap());

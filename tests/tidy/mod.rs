@@ -9,6 +9,7 @@ mod dependencies;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 /// The longest file, in lines.
 const FILE_LINES_MAX: usize = 800;
@@ -92,11 +93,27 @@ const BANNED: &[Banned] = &[
 ];
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).unwrap()
 }
 
 /// Every file that belongs to the project, relative to its root. What is built or fetched does not.
 fn files() -> Vec<String> {
+    let mut found = tracked_files().unwrap_or_else(unpacked_files);
+    found.sort();
+    assert!(found.len() > 100, "the project's files were not found");
+    found
+}
+
+/// The files that Git tracks; none outside a checkout. An editor's files are not among them.
+fn tracked_files() -> Option<Vec<String>> {
+    let listed = Command::new("git").args(["--git-dir=.git", "ls-files", "-z"]).current_dir(root()).output().ok()?;
+    let paths = String::from_utf8(listed.stdout).unwrap();
+    let existing = paths.split('\0').filter(|path| root().join(path).is_file());
+    listed.status.success().then(|| existing.map(str::to_owned).collect())
+}
+
+/// The files of an unpacked source archive.
+fn unpacked_files() -> Vec<String> {
     let mut found = Vec::new();
     let mut waiting = vec![root().to_owned()];
     while let Some(dir) = waiting.pop() {
@@ -113,8 +130,6 @@ fn files() -> Vec<String> {
             }
         }
     }
-    found.sort();
-    assert!(found.len() > 100, "the project's files were not found");
     found
 }
 
@@ -159,6 +174,9 @@ fn code_of(source: &str) -> String {
 
 /// Where the comment, string or character that begins at `at` ends; `at` when none does.
 fn skip(text: &[char], at: usize) -> usize {
+    if !matches!(text[at], '/' | 'r' | 'b' | '"' | '\'') {
+        return at;
+    }
     let starts = |prefix: &str| text[at..].iter().copied().take(prefix.len()).eq(prefix.chars());
     let find = |from: usize, wanted: &str| {
         let wanted: Vec<char> = wanted.chars().collect();
@@ -364,7 +382,7 @@ fn every_source_is_part_of_the_program() {
             ["src", "main.rs" | "lib.rs"]
                 | ["src", _, "lib.rs"]
                 | ["tests", _]
-                | ["tests", _, "main.rs"]
+                | ["tests", "tidy", "mod.rs"]
                 | ["tests", "fuzz", _]
         )
     };
@@ -454,6 +472,9 @@ fn check_texts(texts: &[String], allowed: &[(&str, &str)]) -> Vec<String> {
     let mut findings = Vec::new();
     for path in files() {
         let Some(content) = read(&path) else { continue };
+        if !texts.iter().any(|text| content.contains(text.as_str())) {
+            continue;
+        }
         for (number, line) in content.lines().enumerate() {
             for text in texts.iter().filter(|text| line.contains(text.as_str())) {
                 let fine = allowed.iter().any(|(file, part)| path.starts_with(file) && line.contains(part));
@@ -562,40 +583,6 @@ fn the_changelog_tells_of_this_version() {
     assert!(told, "CHANGELOG.md has no `## {version}`");
 }
 
-/// Documents for people who run the server: each is there in English and in Chinese.
-const BOTH_LANGUAGES: &[&str] = &[
-    "README",
-    "docs/ALARMS",
-    "docs/APPLIANCE",
-    "docs/ASSISTANTS",
-    "docs/BACKUPS",
-    "docs/CLUSTER",
-    "docs/CONSOLE",
-    "docs/FILES",
-    "docs/DIRECTORY",
-    "docs/EMBEDDING",
-    "docs/FIRST-HOUR",
-    "docs/FORWARDING",
-    "docs/HELP-DESK",
-    "docs/INTEGRATIONS",
-    "docs/MANUAL",
-    "docs/MCP",
-    "docs/MODELS",
-    "docs/MOVING",
-    "docs/OPERATIONS",
-    "docs/PAIR",
-    "docs/PHONES",
-    "docs/SDK",
-    "docs/SDK-JAVA",
-    "docs/SDK-PYTHON",
-    "docs/SDK-TYPESCRIPT",
-    "docs/SEARCH",
-    "docs/SIGN-IN",
-    "docs/SECURITY",
-    "docs/SIZING",
-    "docs/UPDATES",
-];
-
 #[test]
 fn both_languages_say_the_same() {
     let headings = |text: &str| -> Vec<usize> {
@@ -624,7 +611,10 @@ fn both_languages_say_the_same() {
         commands.retain(|command| !command.is_empty() && !command.starts_with('#'));
         commands
     };
-    for name in BOTH_LANGUAGES {
+    let files = files();
+    let translated: Vec<_> = files.iter().filter_map(|path| path.strip_suffix(".zh-CN.md")).collect();
+    assert!(translated.len() > 30, "the Chinese pages were not found");
+    for name in translated {
         let (english, chinese) = (read(&format!("{name}.md")).unwrap(), read(&format!("{name}.zh-CN.md")).unwrap());
         assert_eq!(headings(&english), headings(&chinese), "the headings of {name}");
         assert_eq!(commands(&english), commands(&chinese), "the commands of {name}");
