@@ -15,9 +15,9 @@ for place in first another/second; do
   cp -a "$tree/web-ui/dist" "$work/$place/web-ui/dist"
 done
 "$work/first/packaging/dist/build.sh"
-mkdir -p "$work/home/registry"
-cp -R "$crates/index" "$crates/cache" "$work/home/registry/"
-CARGO_HOME="$work/home" "$work/another/second/packaging/dist/build.sh"
+mkdir -p "$work/cargo-home/registry"
+cp -R "$crates/index" "$crates/cache" "$work/cargo-home/registry/"
+CARGO_HOME="$work/cargo-home" "$work/another/second/packaging/dist/build.sh"
 program=target/shipped/x86_64-unknown-linux-gnu/release/holdfast
 sha256sum "$work/first/$program" "$work/another/second/$program"
 cmp "$work/first/$program" "$work/another/second/$program"
