@@ -7,7 +7,7 @@ SHELL := /bin/bash
 
 TRIPLE := x86_64-unknown-linux-gnu
 TARGET_DIR := $(or $(CARGO_TARGET_DIR),target)
-TARGET_PATH := $(abspath $(TARGET_DIR))
+TARGET_PATH := "$(abspath $(TARGET_DIR))"
 BINARY := $(TARGET_DIR)/$(TRIPLE)/release/holdfast
 DEV_BINARY := $(TARGET_DIR)/$(TRIPLE)/debug/holdfast
 ARM_BINARY := $(TARGET_DIR)/arm/shipped/aarch64-unknown-linux-gnu/release/holdfast
@@ -25,12 +25,12 @@ SECONDS_EACH ?= 10
 ROUNDS ?= 5000
 SEEDS ?= 5000
 # The commits of the releases that pairs are upgraded from.
-RELEASED ?= 2293e47 7c467da8
+override RELEASED := $(or $(RELEASED),2293e47 7c467da8)
 
-# A CI run takes one of these turns; each commit advances it.
+# A CI run takes one of these turns, by the date of its commit. Five hours each, so that no time of day always gets the same.
 SHARES := 1 2 3 4 5 6
 TURNS := $(SHARES:%=test-share-%) $(RELEASED:%=upgrade-from-%)
-TURN ?= $(word $(shell echo $$(($$(git rev-list --count HEAD) % $(words $(TURNS)) + 1))),$(TURNS))
+COMMIT_TURN = $(word $(shell echo $$(($$(git log -1 --format=%at 2>/dev/null || date +%s) / 18000 % $(words $(TURNS)) + 1))),$(TURNS))
 
 NEXTEST_VERSION := 0.9.143
 NEXTEST := tests/tools/nextest.sh
@@ -39,7 +39,7 @@ BIOME := "$(CURDIR)/web-ui/node_modules/.bin/biome"
 RUFF := $(TARGET_DIR)/linters/bin/ruff
 MYPY := $(TARGET_DIR)/linters/bin/mypy --strict --python-version 3.8 --cache-dir $(TARGET_DIR)/linters/cache
 # HOLDFAST and HOLDFAST_ARM name existing binaries to use instead of building them.
-NODE_TEST := HOLDFAST_PROGRAM=$(abspath $(or $(HOLDFAST),$(DEV_BINARY))) node --test --test-reporter=spec
+NODE_TEST := HOLDFAST_PROGRAM="$(abspath $(or $(HOLDFAST),$(DEV_BINARY)))" node --test --test-reporter=spec
 
 PACKAGE_GROUPS := $(sort $(shell grep -o '^[a-z][a-z0-9-]*' tests/tools/packages.txt))
 .PHONY: $(PACKAGE_GROUPS) $(TURNS) $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
@@ -105,22 +105,24 @@ verify-scripts: linters ## Lint the shell and Python scripts
 verify: lint ## Run the linters, and check the Rust documentation
 	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
 
-fix: $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the OpenAPI document and client types
+fix: linters $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the OpenAPI document and client types
 	cargo fmt --all
 	cargo clippy --fix --allow-dirty --allow-staged --workspace --all-targets
 	UPDATE_OPENAPI=1 cargo test --quiet --workspace --test server the_contract_changes
 	cd web-ui && npm run generate && npm run fix
+	for folder in sdk tests/sdk tests/assistants tests/support; do (cd $$folder && $(BIOME) check --write .); done
+	$(RUFF) format --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk/adapters
 
 ##@ Test without root
 
 test: tools ui nextest ## Run the quick tier
 	cd web-ui && npm test && npm run size
 	HOLDFAST_TEST_TIER=quick $(NEXTEST) quick --lib --test rules --test server --test tidy
-	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked"; exit 1; }
+	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked: RUSTFLAGS, if set, needs -C target-feature=+crt-static"; exit 1; }
 
 test-one: ui nextest ## Run the Rust tests whose names contain T, or that match the nextest filter E
 	$(if $(T)$(E),,$(error name the tests, as in: make test-one T=api::threads))
-	$(NEXTEST) default $(if $(E),-E '$(E)') $(T)
+	$(NEXTEST) default $(if $(E),-E '$(value E)') $(T)
 
 check-tiers: ui nextest ## Check that every test is in exactly one tier
 	tests/tools/check_tiers.py
@@ -151,7 +153,7 @@ test-follower: root ui nextest ## Run the API tests against a follower in a clus
 	HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) follower
 
 test-turn: ## Run the share of the rotating tiers that CI runs for this commit
-	@$(STAGES) $(TURN)
+	@$(STAGES) $(or $(TURN),$(COMMIT_TURN))
 
 test-cluster: root ui nextest network chromium balancers ## Test clusters under partitions, disk faults, rebalancing and updates
 	$(NEXTEST) cluster
@@ -164,13 +166,13 @@ release-check: root java micromamba ## Run the release tier: make verify and the
 	@$(STAGES) --keep-going verify test-release test-large-files test-appliance test-arm test-old-browsers test-models dist-twice
 
 test-release: build ## Run the upgrade tests with the release binary
-	HOLDFAST_PROGRAM=$(abspath $(BINARY)) $(MAKE) --no-print-directory upgrade-test test-one T=upgrade::open::
+	HOLDFAST_PROGRAM="$(abspath $(BINARY))" $(MAKE) --no-print-directory upgrade-test test-one T=upgrade::open::
 
 test-large-files: build nextest bench-servers ## Send a 1 GiB file between sites over each carrier, and print time and memory
-	HOLDFAST_PROGRAM=$(abspath $(BINARY)) $(NEXTEST) large-files --test server --no-capture
+	HOLDFAST_PROGRAM="$(abspath $(BINARY))" $(NEXTEST) large-files --test server --no-capture
 
 # A throwaway key: tests write nothing to the home directory.
-test-appliance: export HOLDFAST_KEY_DIR := $(TARGET_PATH)/appliance/test-key
+test-appliance: export HOLDFAST_KEY_DIR := $(abspath $(TARGET_DIR))/appliance/test-key
 test-appliance: appliance-tools iso ## Test the ISO in virtual machines: BIOS, UEFI, Secure Boot, updates, pairing, menus, restore
 	HOLDFAST_CHRONYD=$(TARGET_PATH)/appliance/chronyd python3 installer/iso/test/appliance.py $(ISO) $(PARTS)
 
@@ -179,7 +181,7 @@ test-arm: qemu-user $(if $(HOLDFAST),,build) $(if $(HOLDFAST_ARM),,build-arm) ##
 
 test-old-browsers: ui nextest chromium other-browsers old-browsers $(if $(OLD_FIREFOX),,firefox-91) ## Run the smoke test in Chromium 87, Firefox 91 and WebKitGTK (needs micromamba)
 	for browser in HOLDFAST_BROWSER=qt5 HOLDFAST_FIREFOX=$(or $(OLD_FIREFOX),$(FIREFOX_91)) HOLDFAST_BROWSER=webkit; do \
-	  env $$browser $(NEXTEST) default --test system the_smoke_test_passes_in_firefox; done
+	  env "$$browser" $(NEXTEST) default --test system the_smoke_test_passes_in_firefox; done
 
 test-models: model-servers $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants against llama.cpp and Ollama, and measure retrieval (needs micromamba)
 	HOLDFAST_MODELS=$(TARGET_PATH)/models $(NODE_TEST) --test-concurrency=1 tests/assistants/models/*.test.mjs
@@ -214,7 +216,7 @@ bench-peers: build bench-servers ## Compare sends and fan-out with NATS and mosq
 	$(BINARY) bench peers
 
 bench-sdk: java $(if $(HOLDFAST),,build) ## Measure each SDK's failover time, send rate and memory
-	HOLDFAST_PROGRAM=$(abspath $(or $(HOLDFAST),$(BINARY))) node tests/sdk/bench.mjs
+	HOLDFAST_PROGRAM="$(abspath $(or $(HOLDFAST),$(BINARY)))" node tests/sdk/bench.mjs
 
 crash: ui nextest ## Run ROUNDS crash-recovery rounds under load; SEED=n chooses other rounds
 	HOLDFAST_CRASH_ROUNDS=$(ROUNDS) HOLDFAST_CRASH_SEED=$(SEED) $(NEXTEST) long --test server --no-capture crash::
@@ -250,8 +252,8 @@ micromamba:
 	@command -v micromamba >/dev/null || { echo "micromamba is missing: install it, then try again"; exit 1; }
 
 nextest:
-	@cargo nextest show-config version >/dev/null 2>&1 || { \
-	  echo "cargo-nextest is missing or too old: installing $(NEXTEST_VERSION)"; cargo install --locked cargo-nextest@$(NEXTEST_VERSION); }
+	@cargo nextest --version >/dev/null 2>&1 || { \
+	  echo "cargo-nextest is missing: installing $(NEXTEST_VERSION)"; cargo install --locked cargo-nextest@$(NEXTEST_VERSION); }
 
 ui: $(UI_DIST)
 
@@ -300,7 +302,7 @@ $(RELEASED:%=upgrade-from-%): upgrade-from-%: $(TARGET_DIR)/released/holdfast-%
 	@$(MAKE) --no-print-directory upgrade-from-binary HOLDFAST_OLD_BINARY=$<
 
 upgrade-from-binary: ui nextest
-	HOLDFAST_OLD_BINARY=$(abspath $(HOLDFAST_OLD_BINARY)) $(NEXTEST) upgrade --test server
+	HOLDFAST_OLD_BINARY="$(abspath $(HOLDFAST_OLD_BINARY))" $(NEXTEST) upgrade --test server
 
 $(TARGET_DIR)/released/holdfast-%:
 	tests/tools/build-released.sh $* $@

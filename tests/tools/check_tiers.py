@@ -55,20 +55,22 @@ def check_rust_tests() -> list[str]:
 
 
 def check_scripts() -> list[str]:
-    """A file with tests must be selected by its name, started by a Rust test, or imported by another script."""
-    listed = run("git", "ls-files", "-z", "*.js", "*.mjs", "*.ts", "*.tsx", "tests/web/*.rs").split("\0")
-    texts = {path: path.read_text(encoding="utf-8") for path in map(Path, listed) if path.is_file()}
-    named = {
-        (path.parent / name).resolve()
-        for path, text in texts.items()
-        for name in re.findall(r'"([\w./-]+\.mjs)"', text)
-    }
-    return [
-        f"{path} has tests, but no command runs it"
-        for path, text in texts.items()
-        if re.search(r"\.(test|spec)\.", path.name) or re.search(r'\b(test|it|describe)\b.* from "node:test"', text)
-        if not SELECTED_SCRIPTS.fullmatch(path.as_posix()) and path.resolve() not in named
-    ]
+    """Each test file, and each script below tests/, must be selected by its name or reached from one that is run."""
+    tracked = [path for path in map(Path, run("git", "ls-files", "-z").split("\0")) if path.is_file()]
+    scripts = {path for path in tracked if re.search(r"^tests/.*\.mjs$|\.(test|spec)\.[cm]?[jt]sx?$", str(path))}
+    # The SDK tests start their adapter by a computed path.
+    pending = [Path("Makefile"), Path("tests/sdk/adapters/node.mjs")]
+    pending += filter(lambda path: SELECTED_SCRIPTS.fullmatch(str(path)), scripts)
+    pending += [path for path in tracked if path.parts[0] == "tests" and path.suffix == ".rs"]
+    unreached = scripts - set(pending)
+    while pending:
+        path = pending.pop()
+        code = re.sub(r"(?m)^\s*(//|# ).*", "", path.read_text(encoding="utf-8"))
+        names = [name.lstrip("/") for name in re.findall(r"[\w./-]+\.mjs", code)]
+        named = {Path(os.path.normpath(folder / name)) for name in names for folder in (path.parent, Path())}
+        pending += named & unreached
+        unreached -= named
+    return [f"no command runs {path}" for path in sorted(unreached)]
 
 
 if __name__ == "__main__":

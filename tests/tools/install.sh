@@ -24,11 +24,11 @@ list_rows() {
   done
 }
 
-# Prints those of PACKAGE[:COMMAND]... that are not installed.
+# Prints those of PACKAGE[:PROBE]... that are not installed.
 list_missing() {
   local entry
   for entry; do
-    [[ $entry == *:* ]] && command -v "${entry#*:}" >/dev/null && continue
+    [[ $entry == *:* ]] && { command -v "${entry#*:}" >/dev/null || [[ $entry == *:/* && -e ${entry#*:} ]]; } && continue
     [ "$(dpkg-query -W -f '${db:Status-Status}' "${entry%:*}" 2>/dev/null)" = installed ] || echo "${entry%:*}"
   done
 }
@@ -38,7 +38,7 @@ update_apt() {
   apt_updated=yes
 }
 
-# usage: install_debs APT-OPTION PACKAGE[:COMMAND]...
+# usage: install_debs APT-OPTION PACKAGE[:PROBE]...
 install_debs() {
   local missing
   missing=$(list_missing "${@:2}" | sort -u | xargs)
@@ -57,9 +57,9 @@ install_debs() {
 install_service() {
   local service=${1#*:} status=0
   [ -n "$(list_missing "$1")" ] || return 0
-  [ ! -d /run/systemd/system ] || [ "$(id -u)" != 0 ] || systemctl --quiet mask --runtime "$service"
+  [ ! -d /run/systemd/system ] || systemctl --quiet mask --runtime "$service"
   install_debs --no-install-recommends "$1" || status=$?
-  [ ! -d /run/systemd/system ] || [ "$(id -u)" != 0 ] || systemctl --quiet unmask --runtime "$service"
+  [ ! -d /run/systemd/system ] || systemctl --quiet unmask --runtime "$service"
   [ $status = 0 ] || exit $status
   ! command -v systemctl >/dev/null || systemctl --quiet disable "$service"
   [ ! -e "/etc/init.d/$service" ] || update-rc.d "$service" disable
@@ -75,7 +75,7 @@ install_unpack() {
 
 install_pip() {
   python3 -c 'import ensurepip, venv' 2>/dev/null || install_debs --no-install-recommends python3-venv
-  [ -x "$1/bin/pip" ] || python3 -m venv "$1"
+  "$1/bin/pip" --version >/dev/null 2>&1 || python3 -m venv --clear "$1"
   "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile "${@:2}"
 }
 
@@ -96,16 +96,19 @@ install_model() {
   "$bin/python" tests/assistants/models/to_gguf.py "${1%.gguf}" "$1"
 }
 
-# Installs a row into the target directory, unless the same row with the same input files was installed there before.
+# Installs a row into the target directory, unless the same row with the same input files was the last to be installed there.
 install_row() {
   local stamps=$target/installed/$2 checksum argument
-  checksum=$(for argument; do if [ -f "$argument" ]; then cat "$argument"; else echo "$argument"; fi; done | cksum)
+  # Rows with the same destination differ in their first argument.
+  local stamp=$stamps/${3//[^a-z]/}
+  checksum=$(for argument in "$target" "$@"; do if [ -f "$argument" ]; then cat "$argument"; else echo "$argument"; fi; done | cksum)
   [ -e "$target/$2" ] || rm -rf "$stamps"
-  [ ! -e "$stamps/${checksum% *}" ] || return 0
+  [ "$(cat "$stamp" 2>/dev/null)" != "$checksum" ] || return 0
   echo "Installing $2"
+  rm -f "$stamp"
   mkdir -p "$stamps" "$(dirname "$target/$2")"
   "install_$1" "$target/$2" "${@:3}"
-  touch "$stamps/${checksum% *}"
+  echo "$checksum" >"$stamp"
 }
 
 [ $# != 0 ] || fail "usage: $0 GROUP..."
@@ -114,6 +117,9 @@ rows=$(list_rows "$@")
 exec 9<$table
 flock 9
 {
+  # Without root, one message names all missing packages.
+  all=$(sed -nE 's/^(apt|apt-full|service) //p' <<<"$rows")
+  [ "$(id -u)" = 0 ] || install_debs --no-install-recommends $all
   recommending=$(sed -n 's/^apt-full //p' <<<"$rows")
   plain=$(sed -n 's/^apt //p' <<<"$rows")
   install_debs --install-recommends $recommending

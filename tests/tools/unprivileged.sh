@@ -14,12 +14,14 @@ target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 mkdir -p "$target"
 as_nobody=(setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups --no-new-privs)
 
-# The root file systems of the installer tests keep their owners.
+# The root file systems of the installer tests keep their owners, and so do Git's objects, which other clones may share.
 change_owner() {
-  find "$PWD" "$target" -path "$target/install-roots" -prune -o -user "$1" -exec chown --no-dereference "$2" {} +
+  find "$PWD" "$target" \( -path "$target/install-roots" -o -path "$PWD/.git/objects" \) -prune -o -user "$1" \
+    -exec chown --no-dereference "$2" {} +
 }
 
-owner=$(stat -c %u .)
+# After a run that was killed, only the objects still have the real owner.
+owner=$(stat -c %u .git/objects 2>/dev/null || stat -c %u .)
 home=$(mktemp -d /tmp/holdfast-home.XXXXXX)
 trap 'change_owner nobody "$owner"; rm -rf "$home"' EXIT
 chown nobody "$home"
