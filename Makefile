@@ -141,10 +141,10 @@ test-integration: root test-packages ui nextest ## Run the Rust tests of the int
 	$(NEXTEST) integration
 
 test-sdk: java python-venv chromium $(if $(HOLDFAST),,dev) ## Test the three SDKs and their examples against a pair, a cluster and sites
-	$(NODE_TEST) --test-concurrency=2 tests/sdk/*.test.mjs
+	$(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/sdk/*.test.mjs
 
 test-assistants: mcp $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants, help desks and MCP against a scripted model server
-	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python $(NODE_TEST) --test-concurrency=2 tests/assistants/*.test.mjs
+	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/assistants/*.test.mjs
 
 test-slow: root test-packages ui nextest ## Run the slow tier: browsers, network faults, model checks, installer and updates
 	$(NEXTEST) slow
@@ -278,7 +278,8 @@ formatting: $(UI_STAMP)
 	for folder in tests/assistants tests/support; do (cd $$folder && $(BIOME) ci --error-on-warnings .); done
 
 # Java first, or the web client would be built again with the Java SDK.
-tidy: java ui
+tidy: java $(UI_STAMP)
+	@$(MAKE) -s ui
 	cargo test --locked --workspace --quiet --test tidy
 
 test-binaries: ui nextest
@@ -287,9 +288,9 @@ test-binaries: ui nextest
 test-unprivileged: nextest
 	tests/tools/unprivileged.sh make --no-print-directory test
 
-# Starts no Cargo, so it can run beside clippy.
+# With ALREADY_BUILT it starts no Cargo, so it can run beside clippy.
 test-clients:
-	@HOLDFAST=$(DEV_BINARY) $(STAGES) test-sdk test-assistants
+	@$(if $(ALREADY_BUILT),HOLDFAST=$(DEV_BINARY)) $(STAGES) test-sdk test-assistants
 
 test-integration-short:
 	HOLDFAST_CRASH_ROUNDS=30 HOLDFAST_SIM_SEEDS=60 $(MAKE) --no-print-directory test-integration

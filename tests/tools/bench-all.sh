@@ -5,7 +5,7 @@ set -eux
 holdfast=$1 seconds=$2
 
 "$holdfast" bench send --no-tls --seconds "$seconds"
-"$holdfast" bench send --seconds "$seconds"
+"$holdfast" bench send --seconds 60
 "$holdfast" bench send --phones 1000 --seconds "$seconds"
 "$holdfast" bench send --rate 5000 --seconds "$seconds"
 "$holdfast" bench fanout --no-tls --seconds "$seconds"
