@@ -25,7 +25,7 @@ const LICENCES: &[&str] = &[
 ];
 
 /// Dependencies that no source names: they only choose features of a dependency of `self_update`.
-const FOR_FEATURES: &[&str] = &["openraft-macros", "ureq", "zipsign-api"];
+const FOR_FEATURES: &[&str] = &["ureq", "zipsign-api"];
 
 /// The packages that the build uses, ours included.
 fn packages() -> Vec<Value> {

@@ -16,6 +16,7 @@ use holdfast_core::cluster::Cluster;
 use holdfast_core::failover::Member;
 use holdfast_core::ids::Hlc;
 use openraft::async_runtime::WatchReceiver as _;
+use openraft::raft::WriteOption;
 use openraft::{ChangeMembers, Config, Instant as _, Raft, ReadPolicy, ServerState, SnapshotPolicy};
 
 pub(crate) use types::Proposal;
@@ -60,12 +61,14 @@ fn config() -> Result<Config, String> {
         quorum_loss_probe_interval: Some(limits::RAFT_QUORUM_PROBE_MS),
         // A restarted leader must not resume its term: followers may have records of it that its own disk never got, and the logs fork.
         enable_leader_restore: Some(false),
-        // A follower that has lost records is refused at its greeting. It must not make the leader panic either.
+        // Until the node has checked that it may stand.
+        enable_elect: false,
+        // A follower that knows it has lost records catches up again, and does not vote for a shorter log meanwhile.
         allow_log_reversion: Some(true),
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: u64::MAX,
         max_payload_entries: limits::RAFT_BATCH_RECORDS_MAX as u64,
-        backoff: format!("{}ms {1}ms {1}ms", limits::CLUSTER_RETRY_MS, limits::RAFT_HEARTBEAT_MS),
+        backoff: Some(format!("{}ms {1}ms {1}ms", limits::CLUSTER_RETRY_MS, limits::RAFT_HEARTBEAT_MS)),
         ..Config::default()
     };
     config.validate().map_err(|error| error.to_string())
@@ -141,7 +144,10 @@ impl Engine {
 
     /// Appends all of these records (`true`) or none. Does not wait until they are committed.
     pub(crate) async fn write(&self, proposals: &[Proposal]) -> bool {
-        let Ok(mut results) = self.raft.client_write_many(proposals.iter().cloned()).await else { return false };
+        let Ok(mut results) = self.raft.client_write_many(proposals.iter().cloned(), WriteOption::default()).await
+        else {
+            return false;
+        };
         // The engine takes requests in order, so it has refused the write by now if it ever does.
         if self.raft.with_raft_state(|_| ()).await.is_err() {
             return false;
@@ -174,7 +180,10 @@ impl Engine {
     }
 
     pub(crate) fn set_may_stand(&self, may_stand: bool) {
-        self.raft.runtime_config().elect(may_stand);
+        // Setting it wakes the engine.
+        if self.raft.runtime_config().is_elect_enabled() != may_stand {
+            self.raft.runtime_config().elect(may_stand);
+        }
     }
 
     /// Has the engine give up the applied records up to `index`; followers that lack them get a snapshot. `false`: not yet.

@@ -12,8 +12,8 @@ use holdfast_peer::link::{LinkError, LinkReceiver, LinkSender};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, stream_append_sequential};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError, StreamAppendResult,
-    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
+    VoteRequest, VoteResponse,
 };
 use openraft::type_config::alias::SnapshotOf;
 use openraft::{RaftNetworkFactory, RaftNetworkV2};
@@ -60,10 +60,8 @@ impl Client {
 
     async fn canvass(&self, request: VoteRequest<Types>, is_pre_vote: bool) -> Sent<VoteResponse<Types>> {
         let (vote, last) = (wire_vote(&request.vote), request.last_log_id.as_ref().map(position_of));
-        match self
-            .call(Body::Canvass(Canvass { vote, last, is_transfer: request.leadership_transfer, is_pre_vote }))
-            .await
-        {
+        let is_transfer = request.leadership_transfer_from.is_some();
+        match self.call(Body::Canvass(Canvass { vote, last, is_transfer, is_pre_vote })).await {
             Some(Body::Voted(voted)) => {
                 Ok(VoteResponse::new(vote_of(voted.vote), voted.last.map(log_id_of), voted.granted))
             }
@@ -79,9 +77,9 @@ impl RaftNetworkV2<Types> for Client {
         &mut self,
         request: AppendEntriesRequest<Types>,
         _: RPCOption,
-    ) -> Sent<AppendEntriesResponse<Types>> {
+    ) -> Sent<AppendResult<Types>> {
         match self.call(Body::Heartbeat(append_of(request))).await {
-            Some(Body::Appended(appended)) => Ok(result_of(appended).into()),
+            Some(Body::Appended(appended)) => Ok(result_of(appended)),
             _ => Err(unreachable("no answer")),
         }
     }
@@ -90,7 +88,7 @@ impl RaftNetworkV2<Types> for Client {
         &'s mut self,
         requests: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Sent<BoxStream<'s, Sent<StreamAppendResult<Types>>>>>
+    ) -> BoxFuture<'s, Sent<BoxStream<'s, Sent<AppendResult<Types>>>>>
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin + 'static,
     {
@@ -173,7 +171,7 @@ struct Session<'a, S> {
 
 impl<S: Stream<Item = AppendEntriesRequest<Types>> + Unpin> Session<'_, S> {
     /// The next result, and the session if it goes on.
-    async fn advance(mut self) -> Option<(Sent<StreamAppendResult<Types>>, Option<Self>)> {
+    async fn advance(mut self) -> Option<(Sent<AppendResult<Types>>, Option<Self>)> {
         match self.next_answer().await {
             Ok(Some(appended)) => {
                 let result = result_of(appended);
@@ -234,10 +232,10 @@ fn append_of(request: AppendEntriesRequest<Types>) -> Append {
     }
 }
 
-fn result_of(appended: Appended) -> StreamAppendResult<Types> {
+fn result_of(appended: Appended) -> AppendResult<Types> {
     match (appended.higher_vote, appended.conflict) {
-        (Some(vote), _) => Err(StreamAppendError::HigherVote(vote_of(vote))),
-        (_, Some(conflict)) => Err(StreamAppendError::Conflict(log_id_of(conflict))),
+        (Some(vote), _) => Err(AppendError::HigherVote(vote_of(vote))),
+        (_, Some(conflict)) => Err(AppendError::Conflict { log_id: log_id_of(conflict), hint: None }),
         _ => Ok(appended.matching.map(log_id_of)),
     }
 }

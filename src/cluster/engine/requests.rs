@@ -1,7 +1,8 @@
 //! The requests of other nodes' engines.
 
 use futures_util::{Stream, StreamExt as _, future};
-use openraft::raft::{AppendEntriesRequest, StreamAppendError, StreamAppendResult, TransferLeaderRequest, VoteRequest};
+use openraft::async_runtime::WatchReceiver as _;
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, TransferLeaderRequest, VoteRequest};
 use openraft::{Snapshot, SnapshotMeta};
 
 use super::Engine;
@@ -16,16 +17,17 @@ impl Engine {
     }
 
     pub(crate) async fn heartbeat(&self, append: Append) -> Option<Appended> {
-        let previous = append.previous.map(log_id_of);
-        let response = self.raft.append_entries(request_of(Append { records: Vec::new(), ..append })?).await.ok()?;
-        Some(appended_of(response.into_stream_result(previous, previous)))
+        self.raft.append_entries(request_of(Append { records: Vec::new(), ..append })?).await.ok().map(appended_of)
     }
 
     pub(crate) async fn vote(&self, canvass: Canvass) -> Option<Voted> {
+        let (vote, own) = (vote_of(canvass.vote), self.raft.metrics().borrow_watched().vote);
+        // The wire has only a flag. A transfer begins the term after that of the leader that ordered it.
+        let is_authorised = canvass.is_transfer && vote.leader_id.term == own.leader_id.term + 1;
         let request = VoteRequest {
-            vote: vote_of(canvass.vote),
+            vote,
             last_log_id: canvass.last.map(log_id_of),
-            leadership_transfer: canvass.is_transfer,
+            leadership_transfer_from: is_authorised.then_some(own),
         };
         let response =
             if canvass.is_pre_vote { self.raft.pre_vote(request).await } else { self.raft.vote(request).await };
@@ -58,12 +60,12 @@ fn request_of(append: Append) -> Option<AppendEntriesRequest<Types>> {
     })
 }
 
-fn appended_of(result: StreamAppendResult<Types>) -> Appended {
+fn appended_of(result: AppendResult<Types>) -> Appended {
     match result {
         Ok(matching) => Appended { matching: matching.as_ref().map(position_of), ..Appended::default() },
-        Err(StreamAppendError::Conflict(at)) => Appended { conflict: Some(position_of(&at)), ..Appended::default() },
-        Err(StreamAppendError::HigherVote(vote)) => {
-            Appended { higher_vote: Some(wire_vote(&vote)), ..Appended::default() }
+        Err(AppendError::Conflict { log_id: at, .. }) => {
+            Appended { conflict: Some(position_of(&at)), ..Appended::default() }
         }
+        Err(AppendError::HigherVote(vote)) => Appended { higher_vote: Some(wire_vote(&vote)), ..Appended::default() },
     }
 }

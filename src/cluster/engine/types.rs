@@ -47,7 +47,7 @@ impl From<Entry> for Record {
 
 impl RaftEntry for Record {
     type CommittedLeaderId = LeaderId;
-    type Payload = EntryPayload<Proposal, u64, ClusterSeat>;
+    type Payload = EntryPayload<Proposal, Membership<u64, ClusterSeat>>;
 
     fn new(log_id: LogId, payload: Self::Payload) -> Self {
         let Position { epoch, index } = position_of(&log_id);
@@ -68,11 +68,6 @@ impl RaftEntry for Record {
 
     fn log_id_parts(&self) -> (&LeaderId, u64) {
         (&self.leader, self.entry.index)
-    }
-
-    fn set_log_id(&mut self, new: LogId) {
-        Position { epoch: self.entry.epoch, index: self.entry.index } = position_of(&new);
-        self.leader = new.leader_id;
     }
 
     fn get_membership(&self) -> Option<Membership<u64, ClusterSeat>> {
