@@ -26,17 +26,6 @@ pub(crate) fn keep(ctx: &mut Context<'_>, before: &rows::Message) -> Ruled<()> {
     Ok(())
 }
 
-/// Forgets them with the message.
-pub(crate) fn forget(ctx: &mut Context<'_>, message: &rows::Message) -> Ruled<()> {
-    if message.edits == 0 {
-        return Ok(());
-    }
-    for (version, _) in of_message(&ctx.changes, message.id)? {
-        ctx.changes.delete(Key::Earlier(message.id, version))?;
-    }
-    Ok(())
-}
-
 /// The earlier texts of a message by their version, the oldest first.
 ///
 /// # Errors

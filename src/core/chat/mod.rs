@@ -27,6 +27,7 @@ pub mod marks;
 pub mod messages;
 pub mod notices;
 pub mod outgoing;
+pub mod parts;
 pub mod pictures;
 pub mod pins;
 pub mod planned;

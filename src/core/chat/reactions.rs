@@ -105,20 +105,6 @@ fn put_reactor(ctx: &mut Context<'_>, key: Key, slots: u32) -> Ruled<()> {
     Ok(ctx.changes.put(key, rows::Reactor { slots })?)
 }
 
-/// Takes all reactions off a message; says whether there were any.
-pub(super) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message: &rows::Message) -> Ruled<bool> {
-    let key = Key::Reactions(id, seq);
-    if ctx.changes.get(&key)?.is_none() {
-        return Ok(false);
-    }
-    ctx.changes.delete(key)?;
-    let people = Key::Reactor(message.id, UserId(0))..=Key::Reactor(message.id, UserId(u64::MAX));
-    for (key, _) in ctx.changes.scan(people, Direction::Up, usize::MAX)? {
-        ctx.changes.delete(key)?;
-    }
-    Ok(true)
-}
-
 /// Adds their reactions to messages in the order of a channel, as `reader` sees them.
 pub(super) fn add(
     view: &(impl View + ?Sized),

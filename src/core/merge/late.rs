@@ -9,8 +9,8 @@ use crate::audit::{self, Act};
 use crate::chat::channels::{self, Joining};
 use crate::chat::files;
 use crate::chat::groups;
-use crate::chat::marks;
 use crate::chat::messages::{self, Origin};
+use crate::chat::parts::MessageContent;
 use crate::chat::users::{self, Creation};
 use crate::chat::{Context, Reply, Ruled, Sent, head, threads};
 use crate::chat::{earlier, extras, factors, links, transcripts};
@@ -105,15 +105,11 @@ fn put_on(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, Command
 /// Where the message is that an item is about: behind the fork its number is another message's.
 fn place(machine: &mut Machine, ctx: &Context<'_>, about: (&Salvage, ChannelId, u64)) -> Ruled<(ChannelId, u64)> {
     let (item, id, seq) = about;
-    let id = alias(ctx, id)?;
     if seq <= item.seq_at_fork {
-        return Ok((id, seq));
+        return Ok((alias(ctx, id)?, seq));
     }
-    let (sender, client_id) = item.seen.split_first_chunk().ok_or(RefusalCode::MessageNotFound)?;
-    let between = (item.seq_at_fork, head(&ctx.changes, id)?.last_seq);
-    let sought = Sought { channel: id, sender: UserId(u64::from_be_bytes(*sender)), client_id, between };
-    let found = machine.arrived.find_also_late(&ctx.changes, &sought)?.ok_or(RefusalCode::MessageNotFound)?;
-    Ok((id, found))
+    let found = super::admit::locate(&ctx.changes, &mut machine.arrived, (id.0, item.seq_at_fork), &item.seen)?;
+    Ok(found.ok_or(RefusalCode::MessageNotFound)?)
 }
 
 /// The channel that stands for this one: itself, but for a direct channel or a thread that both sides had opened.
@@ -253,8 +249,7 @@ fn put_message(
 ) -> Ruled<event::Message> {
     let ((id, seq), (before, after)) = (place, change);
     if after.deleted_ms > 0 {
-        files::detach(ctx, place, &before)?;
-        marks::forget(ctx, place, &before)?;
+        MessageContent::remove(ctx, place, &before)?;
     } else if after.body != before.body {
         earlier::keep(ctx, &before)?;
     }

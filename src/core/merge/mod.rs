@@ -6,17 +6,19 @@
 //! - An item is applied once, for ever: the mark of its tail says up to which ordinal.
 //! - An item is refused only when it is not in its order. Whatever stands in its way otherwise, it is done afterwards.
 
+mod admit;
 mod arrived;
 mod conflict;
 mod late;
 mod overlay;
 mod plan;
 
+pub use admit::{admit, depends_on_earlier, is_placeholder, placeholder};
 pub use arrived::Arrived;
 pub(crate) use conflict::resolve;
 pub use conflict::{conflict_of, view_of};
 pub(crate) use late::free_name;
-pub use plan::{Dropped, Plan, salvage};
+pub use plan::{AMBIGUOUS, Dropped, Plan, salvage, salvage_after_gap};
 
 use bytes::Bytes;
 use prost::Message as _;

@@ -6,20 +6,22 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use bytes::Bytes;
 
 use super::overlay::Overlay;
-use super::{encoded, inner, password_mark};
+use super::{Arrived, admit, encoded, inner, password_mark};
 use crate::assistants::commands::{Action, AssistantCommand};
 use crate::audit;
+use crate::chat::parts::MessageContent;
 use crate::chat::planned::scheduled;
-use crate::chat::{Reply, Sent, copies, transcripts};
+use crate::chat::{Reply, Sent, copies};
 use crate::command::{
     Actor, Command, CreateUsers, DeleteMessage, EditMessage, EndPlan, Envelope, Late, MarkRead, NewUser, ReadMark,
-    Salvage, SendMessage, TailId, UpdateChannel, UpdateSettings, UpdateUser,
+    Salvage, SendMessage, SendTranscript, TailId, UpdateChannel, UpdateSettings, UpdateUser,
 };
 use crate::entry::{Entry, EntryKind};
 use crate::ids::{ChannelId, Hlc, InviteId, SessionId, UserId};
 use crate::keys::Key;
 use crate::limits;
 use crate::machine::{Applied, ApplyError, Machine};
+use crate::refusal::RuleError;
 use crate::rows;
 use crate::sites::{self, row::Site};
 use crate::view::{View, ViewError, ViewExt, Write};
@@ -80,16 +82,23 @@ struct Draft {
 /// # Errors
 /// [`ApplyError`] when a record of the tail cannot be applied to this state: then it is not the state before the fork.
 pub fn salvage(view: &dyn View, tail: &[Entry]) -> Result<Plan, ApplyError> {
-    let (Some(first), Some(last)) = (tail.first(), tail.last()) else { return Ok(Plan::default()) };
-    let tail_id = TailId { node: last.origin.node.into(), epoch: last.epoch, fork: first.index };
-    let mut reading = Reading::new(view);
-    let mut machine = Machine::default();
-    for entry in tail {
-        let applied = machine.apply(entry, &reading.end)?;
-        reading.entry(entry, &applied)?;
-    }
-    reading.finish(tail_id).map_err(ApplyError::View)
+    Reading::new(view).read(tail)
 }
+
+/// The same for records that follow a gap in a damaged log; `view` is the state before the gap. A `seq` beyond that state may mean a lost
+/// message, so a record that names one is dropped as [`AMBIGUOUS`].
+///
+/// # Errors
+/// As [`salvage`].
+pub fn salvage_after_gap(view: &dyn View, tail: &[Entry]) -> Result<Plan, ApplyError> {
+    Reading { is_after_gap: true, ..Reading::new(view) }.read(tail)
+}
+
+/// The reason of a [`Dropped`] record whose message cannot be identified.
+pub const AMBIGUOUS: &str = "its message cannot be identified after the gap";
+
+/// Set in the `node` of a [`TailId`] that names one term of a cluster's tail. The other bits are from the clock of its first record.
+const TERM_FLAG: u32 = 1 << 31;
 
 /// A tail being read.
 struct Reading<'a> {
@@ -100,13 +109,71 @@ struct Reading<'a> {
     /// Whose read marks moved, with the record that moved one last.
     readers: BTreeMap<UserId, Header>,
     dropped: Vec<Dropped>,
+    is_after_gap: bool,
+    /// Of a cluster's tail: each term with its first draft. Other nodes may hold a shorter or longer copy of such a tail, so a record
+    /// must get the same tail ID and ordinal in all of them.
+    terms: Vec<(usize, TailId)>,
+    arrived: Arrived,
 }
 
 impl<'a> Reading<'a> {
     fn new(fork: &'a dyn View) -> Self {
         let (drafts, dropped) = (Vec::new(), Vec::new());
         let (slots, readers) = (HashMap::new(), BTreeMap::new());
-        Self { fork, end: Overlay::new(fork), drafts, slots, readers, dropped }
+        let (terms, arrived) = (Vec::new(), Arrived::default());
+        Self { fork, end: Overlay::new(fork), drafts, slots, readers, dropped, is_after_gap: false, terms, arrived }
+    }
+
+    fn read(mut self, tail: &[Entry]) -> Result<Plan, ApplyError> {
+        let (Some(first), Some(last)) = (tail.first(), tail.last()) else { return Ok(Plan::default()) };
+        let fork = first.index;
+        let is_shared =
+            self.fork.get(&Key::Cluster)?.is_some() || tail.iter().any(|entry| entry.kind == EntryKind::Members);
+        let mut machine = Machine::default();
+        for entry in tail {
+            if is_shared && self.terms.last().is_none_or(|(_, term)| term.epoch != entry.epoch) {
+                let term = TailId { node: TERM_FLAG | entry.hlc.0 as u32, epoch: entry.epoch, fork };
+                self.terms.push((self.drafts.len(), term));
+            }
+            if self.is_after_gap && self.is_ambiguous(entry)? {
+                self.drop(entry.index, AMBIGUOUS);
+                continue;
+            }
+            let applied = machine.apply(entry, &self.end)?;
+            self.entry(entry, &applied)?;
+        }
+        Ok(self.finish(TailId { node: last.origin.node.into(), epoch: last.epoch, fork })?)
+    }
+
+    /// Whether a record names a message by a `seq` that the state at the fork does not have.
+    fn is_ambiguous(&self, entry: &Entry) -> Result<bool, ViewError> {
+        let envelope = opened(entry).filter(|_| entry.kind == EntryKind::Command);
+        let Some(mut command) = envelope.and_then(|(_, envelope)| envelope.command) else { return Ok(false) };
+        let places: Vec<(u64, u64)> = match &mut command {
+            Command::EditMessage(c) => vec![(c.channel, c.seq)],
+            Command::DeleteMessage(c) => vec![(c.channel, c.seq)],
+            Command::SendTranscript(c) => c.sources.iter().map(|source| (source.channel, source.seq)).collect(),
+            Command::SendMessage(c) | Command::SendAndCopy(c) => {
+                c.extras.iter().filter_map(|extras| extras.forwarded).map(|from| (from.channel, from.seq)).collect()
+            }
+            other => other.message_put_on().map(|(channel, seq)| (*channel, *seq)).into_iter().collect(),
+        };
+        places.into_iter().try_fold(false, |found, (id, seq)| Ok(found || seq > self.last_seq_at_fork(ChannelId(id))?))
+    }
+
+    /// A command from an earlier tail names its message by that tail's `seq`. Gives it the one in this log.
+    fn renumber(&mut self, entry: &Entry, command: &mut Command) -> Result<(), ViewError> {
+        if let Some((channel, seq)) = command.message_put_on()
+            && let Ok(Envelope { command: Some(Command::Salvage(item)), .. }) = Envelope::read(&entry.payload)
+            && *seq > item.seq_at_fork
+        {
+            match admit::locate(&self.end, &mut self.arrived, (*channel, item.seq_at_fork), &item.seen) {
+                Ok(Some((id, number))) => (*channel, *seq) = (id.0, number),
+                Err(RuleError::View(error)) => return Err(error),
+                Ok(None) | Err(RuleError::Refused(_)) => {}
+            }
+        }
+        Ok(())
     }
 
     /// Takes over what a record did.
@@ -126,7 +193,8 @@ impl<'a> Reading<'a> {
                 self.readers.insert(user, header);
             }
         }
-        let Envelope { actor, command: Some(command) } = envelope else { return Ok(()) };
+        let Envelope { actor, command: Some(mut command) } = envelope else { return Ok(()) };
+        self.renumber(entry, &mut command)?;
         let actor = actor.unwrap_or_default();
         let draft = Draft { header, actor, command, place: None, seen: password_before.unwrap_or_default() };
         let clashed = applied.writes.iter().any(|write| matches!(write.key, Key::Conflict(_)));
@@ -244,6 +312,10 @@ impl<'a> Reading<'a> {
     fn text(&mut self, draft: Draft, (channel, seq): (ChannelId, u64)) -> Result<(), ViewError> {
         if seq <= self.last_seq_at_fork(channel)? {
             self.fold(Slot::Text(channel, seq), draft);
+        } else if !self.terms.is_empty() && matches!(draft.command, Command::EditMessage(_) | Command::DeleteMessage(_))
+        {
+            // A node with a shorter tail may merge the send without this change.
+            self.fold(Slot::Text(channel, seq), Draft { place: Some((channel, seq)), ..draft });
         }
         Ok(())
     }
@@ -276,6 +348,9 @@ impl<'a> Reading<'a> {
             }
             draft.command = continued(earlier.command, draft.command);
             draft.seen = earlier.seen;
+            if matches!(slot, Slot::Text(..)) && !self.terms.is_empty() {
+                draft.seen = [&draft.seen[..], &Hlc(earlier.header.hlc).unix_ms().to_be_bytes()].concat().into();
+            }
         }
         self.drafts.push(Some(draft));
     }
@@ -284,15 +359,23 @@ impl<'a> Reading<'a> {
         let mut items = Vec::new();
         let site = sites::own(&self.end)?;
         let actors: BTreeSet<u64> = self.drafts.iter().flatten().map(|draft| draft.actor.user).collect();
-        for draft in
-            std::mem::take(&mut self.drafts).into_iter().flatten().flat_map(|draft| apart(draft, &actors, site))
-        {
-            items.extend(self.item(draft)?);
+        let mut terms = self.terms.clone().into_iter().peekable();
+        let mut current = tail;
+        for (position, draft) in std::mem::take(&mut self.drafts).into_iter().enumerate() {
+            while let Some((_, term)) = terms.next_if(|(first, _)| *first <= position) {
+                current = term;
+            }
+            let parts =
+                draft.map_or_else(|| vec![None], |draft| apart(draft, &actors, site).into_iter().map(Some).collect());
+            for part in parts {
+                let item = part.map(|draft| self.item(draft)).transpose()?.flatten();
+                let item = item.or_else(|| (current != tail).then(|| admit::placeholder(&Salvage::default())));
+                items.extend(item.map(|item| Salvage { tail: Some(current), ..item }));
+            }
         }
-        items.extend(self.marks()?);
-        for (ordinal, item) in (1..).zip(&mut items) {
-            item.tail = Some(tail);
-            item.ordinal = ordinal;
+        items.extend(self.marks()?.into_iter().map(|item| Salvage { tail: Some(tail), ..item }));
+        for list in items.chunk_by_mut(|one, next| one.tail == next.tail) {
+            list.iter_mut().zip(1..).for_each(|(item, ordinal)| item.ordinal = ordinal);
         }
         Ok(Plan { tail: Some(tail), items, dropped: self.dropped })
     }
@@ -323,18 +406,16 @@ impl<'a> Reading<'a> {
                 (item.edits, item.edited_ms) = (row.edits, row.edited_ms);
                 item.seq_at_fork = self.last_seq_at_fork(place.0)?;
                 item.other = audit::message(place, &row).to_string();
-                let extras = self.end.row::<rows::Extras>(Key::Extras(place.0, place.1))?;
-                let files = self.end.row::<rows::Files>(Key::Files(place.0, place.1))?;
-                if let Some(quote) = extras.as_ref().map(|row| row.quote).filter(|quote| *quote > 0) {
-                    self.aims_at(&mut item, (place.0, quote))?;
-                }
-                let extras = extras.map(|row| rows::Extras { confirmed: 0, ..(*row).clone() });
-                let files = files.map_or_else(Vec::new, |row| row.files.clone());
-                let message = SendMessage { body: row.body.clone(), files, extras, ..c };
-                match transcripts::salvage(&self.end, place, message)? {
+                match self.with_content(&mut item, place, SendMessage { body: row.body.clone(), ..c })? {
                     Command::SendMessage(message) => sending(message),
                     transcript => transcript,
                 }
+            }
+            Command::EditMessage(EditMessage { channel, seq, .. })
+            | Command::DeleteMessage(DeleteMessage { channel, seq, .. })
+                if place.is_some() =>
+            {
+                self.later_change(&mut item, (ChannelId(channel), seq))?
             }
             Command::CreateSession(c) => {
                 let user = self.end.row::<rows::User>(Key::User(UserId(c.user)))?;
@@ -351,6 +432,48 @@ impl<'a> Reading<'a> {
         };
         item.envelope = sealed(actor, command);
         Ok(Some(item))
+    }
+
+    /// The command that sends a message of the tail with the content that it has at the end.
+    fn with_content(
+        &self,
+        item: &mut Salvage,
+        place: (ChannelId, u64),
+        message: SendMessage,
+    ) -> Result<Command, ViewError> {
+        // Additions, reactions, confirmations and pins are items of their own. Earlier texts stay in quarantine.
+        let MessageContent {
+            files,
+            extras,
+            transcript,
+            addition: _,
+            emoji: _,
+            reactions: _,
+            receipts: _,
+            pin: _,
+            versions: _,
+        } = MessageContent::read_sent(&self.end, place)?.without_removed_files();
+        if let Some(quote) = extras.as_ref().map(|row| row.quote).filter(|quote| *quote > 0 && !self.is_after_gap) {
+            self.aims_at(item, (place.0, quote))?;
+        }
+        let message = SendMessage { files, extras: extras.map(|row| rows::Extras { confirmed: 0, ..row }), ..message };
+        Ok(match transcript {
+            None => Command::SendMessage(message),
+            salvaged => Command::SendTranscript(SendTranscript { message, sources: Vec::new(), salvaged }),
+        })
+    }
+
+    /// The last change of a message that a cluster's tail sent. [`admit`](super::admit()) fills in its `seq` and version.
+    fn later_change(&self, item: &mut Salvage, (id, seq): (ChannelId, u64)) -> Result<Command, ViewError> {
+        self.aims_at(item, (id, seq))?;
+        let row = self.end.row::<rows::Message>(Key::Message(id, seq))?.unwrap_or_default();
+        (item.edited_ms, item.other) = (row.edited_ms, audit::message((id, seq), &row).to_string());
+        Ok(if row.deleted_ms > 0 {
+            Command::DeleteMessage(DeleteMessage { channel: id.0, ..DeleteMessage::default() })
+        } else {
+            let calls = self.end.row::<rows::Extras>(Key::Extras(id, seq))?.and_then(|extras| extras.calls.clone());
+            Command::EditMessage(EditMessage { channel: id.0, body: row.body.clone(), calls, ..EditMessage::default() })
+        })
     }
 
     /// A command with the versions of the fork and the values of the end.
@@ -533,7 +656,7 @@ fn blank(header: Header) -> Salvage {
     Salvage { index, epoch, hlc, site, node, ..Salvage::default() }
 }
 
-fn sealed(actor: Actor, command: Command) -> Bytes {
+pub(super) fn sealed(actor: Actor, command: Command) -> Bytes {
     encoded(&Envelope { actor: Some(actor), command: Some(command) })
 }
 

@@ -15,6 +15,7 @@ use super::row::Item;
 use super::values::{self, MessageValue};
 use super::{Read, cells, show};
 use crate::chat::messages::{Origin, SentRings, remember};
+use crate::chat::parts::MessageContent;
 use crate::chat::planned::scheduled::CLIENT_ID_SUFFIX;
 use crate::chat::{Ruled, earlier};
 use crate::ids::{ChannelId, UserId};
@@ -43,13 +44,23 @@ pub(super) fn value(view: &dyn View, (id, seq): Place, row: &rows::Message, plai
     if plain {
         return Ok(value);
     }
-    value.files = view.row::<rows::Files>(Key::Files(id, seq))?.map_or_else(Vec::new, |row| row.files.clone());
-    value.addition = view.row::<rows::Addition>(Key::Addition(id, seq))?.map(|row| (*row).clone());
-    if let Some(extras) = view.row::<rows::Extras>(Key::Extras(id, seq))? {
+    // Reactions, confirmations and pins are cells of their own, and each site derives the edit history.
+    let MessageContent {
+        files,
+        extras,
+        transcript,
+        addition,
+        emoji: _,
+        reactions: _,
+        receipts: _,
+        pin: _,
+        versions: _,
+    } = MessageContent::read_sent(view, (id, seq))?;
+    (value.files, value.transcript, value.addition) = (files, transcript, addition);
+    if let Some(extras) = extras {
         let forwarded = extras.forwarded.map(|from| rows::Forwarded { channel: 0, seq: 0, ..from });
         let quote = index::id_at(view, (id, extras.quote))?;
-        value.extras = Some(rows::Extras { quote, forwarded, confirmed: 0, ..(*extras).clone() });
-        value.transcript = view.row::<rows::Transcript>(Key::Transcript(id, seq))?.map(|row| (*row).clone());
+        value.extras = Some(rows::Extras { quote, forwarded, confirmed: 0, ..extras });
     }
     Ok(value)
 }
@@ -71,7 +82,7 @@ pub(super) fn current(view: &dyn View, name: &Name) -> Read<Cell> {
 /// The messages in a range that have more than a text.
 pub(super) fn with_more(view: &dyn View, id: ChannelId, first: u64, last: u64) -> Read<BTreeSet<u64>> {
     let mut found = BTreeSet::new();
-    for key in [Key::Files, Key::Extras, Key::Addition] {
+    for key in MessageContent::SENT_KEYS {
         let rows = view.scan(key(id, first)..=key(id, last), Direction::Up, usize::MAX)?;
         found.extend(rows.iter().map(|(key, _)| key.rank() as u64));
     }
@@ -150,7 +161,7 @@ pub(super) fn receive(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, name: 
     let mut row = (*row).clone();
     if old.life & 1 == 0 && new.life > old.life && new.life & 1 == 0 {
         // It was deleted and restored meanwhile, so its reactions start anew.
-        crate::chat::marks::forget(ledger.ctx, place, &row)?;
+        MessageContent::remove_except_files(ledger.ctx, place, &row)?;
     }
     // A concurrent edit that is not shown stays in the edit history.
     for lost in new.versions.iter().rev().skip(1).filter(|version| !old.versions.contains(version)) {

@@ -10,6 +10,7 @@ use serde::de::DeserializeOwned;
 
 use super::mutation::Mutation;
 use super::name::{Kind, Name};
+use crate::chat::parts::MessageContent;
 use crate::rows::{self, Addition, Extras, File, PlanContent, Planned, Role, Session, Transcript};
 
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -36,6 +37,25 @@ pub(super) struct MessageValue {
     pub(super) transcript: Option<Transcript>,
     #[prost(message, optional, tag = "10")]
     pub(super) addition: Option<Addition>,
+}
+
+impl MessageValue {
+    /// What it has beside the fields of the message's row. The quote is still a message ID.
+    pub(super) fn into_parts(self) -> MessageContent {
+        let Self {
+            sender: _,
+            client_id: _,
+            body: _,
+            created_offset_ms: _,
+            edited_ms: _,
+            deleted_ms: _,
+            files,
+            extras,
+            transcript,
+            addition,
+        } = self;
+        MessageContent { files, extras, transcript, addition, ..MessageContent::default() }
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, prost::Message)]

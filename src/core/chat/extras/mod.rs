@@ -215,24 +215,19 @@ fn uncall(ctx: &mut Context<'_>, ((id, seq), message): ((ChannelId, u64), u64), 
     Ok(())
 }
 
-/// Forgets what a deleted message had. Says whether there was anything.
-pub(super) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message: &rows::Message) -> Ruled<bool> {
-    let Some(row) = of_message(&ctx.changes, (id, seq))? else { return Ok(false) };
+/// Removes the extras of a deleted message, with their index entries.
+pub(super) fn remove(
+    ctx: &mut Context<'_>,
+    ((id, seq), message): ((ChannelId, u64), u64),
+    row: &rows::Extras,
+) -> Ruled<()> {
     if let Some(calls) = &row.calls {
-        uncall(ctx, ((id, seq), message.id), calls)?;
+        uncall(ctx, ((id, seq), message), calls)?;
     }
     if row.receipt {
-        receipt_requests::remove(ctx, id, message.id)?;
+        receipt_requests::remove(ctx, id, message)?;
     }
-    if row.confirmed > 0 {
-        let people = Key::Confirmed(message.id, UserId(0))..=Key::Confirmed(message.id, UserId(u64::MAX));
-        for (key, _) in ctx.changes.scan(people, Direction::Up, usize::MAX)? {
-            ctx.changes.delete(key)?;
-        }
-    }
-    transcripts::forget(ctx, (id, seq))?;
-    ctx.changes.delete(Key::Extras(id, seq))?;
-    Ok(true)
+    Ok(ctx.changes.delete(Key::Extras(id, seq))?)
 }
 
 /// Confirms a message whose sender asks for it. Once is enough.

@@ -1,5 +1,5 @@
-//! What people put on messages, as far as it is the same for reactions, threads, pins and saved messages: which message is meant, what a reader
-//! sees of it, and its end with the message. None of it changes the message's row.
+//! What people put on messages, as far as it is the same for reactions, threads, pins and saved messages: which message is meant, and what a reader
+//! sees of it. None of it changes the message's row.
 
 pub(crate) mod commands;
 pub(crate) mod events;
@@ -7,7 +7,7 @@ pub(crate) mod row;
 
 use std::sync::Arc;
 
-use super::{Context, Ruled, earlier, extras, groups, pins, reactions, saved, threads};
+use super::{Context, Ruled, extras, groups, pins, reactions, saved, threads};
 use crate::access::{Seat, Stream, stream};
 use crate::event::Message;
 use crate::ids::{ChannelId, UserId};
@@ -40,24 +40,6 @@ pub(super) fn message(
     allowed(&ctx.acting_seat(&stream.channel)?)?;
     let row = ctx.changes.row::<rows::Message>(Key::Message(id, seq))?;
     Ok((row.filter(|row| row.deleted_ms == 0).ok_or(RefusalCode::MessageNotFound)?, stream))
-}
-
-/// Takes everything off a message that is deleted. What people saved is passed over in their lists: finding it would mean to ask everybody.
-pub(crate) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message: &rows::Message) -> Ruled<()> {
-    let mut marks = of_channel(&ctx.changes, id)?;
-    earlier::forget(ctx, message)?;
-    let has_reactions = marks.reacted > 0 && reactions::forget(ctx, (id, seq), message)?;
-    let has_extras = marks.extras > 0 && extras::forget(ctx, (id, seq), message)?;
-    let pins = marks.pins.len();
-    marks.pins.retain(|pin| pin.seq != seq);
-    if marks.pins.len() != pins {
-        pins::update_index(ctx, id, &marks)?;
-    } else if !has_reactions && !has_extras {
-        return Ok(());
-    }
-    marks.reacted -= u64::from(has_reactions);
-    marks.extras -= u64::from(has_extras);
-    put_of_channel(ctx, id, marks)
 }
 
 /// Adds to messages of one channel, in their order, what `reader` sees on them. Most channels have nothing, so they are only looked through

@@ -14,8 +14,7 @@ pub use sent::{SentRing, SentRings};
 pub(crate) use sent::{client_number, remember};
 
 use super::{
-    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, marks, slow_mode, threads, transcripts,
-    webhooks,
+    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, slow_mode, threads, transcripts, webhooks,
 };
 use crate::access::{Seat, Stream, stream};
 use crate::audit::{self, Act};
@@ -280,8 +279,7 @@ pub(super) fn take_away(
     new.edits += 1;
     new.body = String::new();
     new.deleted_ms = ctx.now_ms;
-    files::detach(ctx, (id, seq), message)?;
-    marks::forget(ctx, (id, seq), message)?;
+    super::parts::MessageContent::remove(ctx, (id, seq), message)?;
     let view = files::message(&ctx.changes, (id, seq), &new)?;
     ctx.changes.replace(Key::Message(id, seq), Some(Value::Message(message.clone())), new.clone());
     ctx.events.push(Event::MessageUpdated { message: view.clone() });

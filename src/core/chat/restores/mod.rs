@@ -7,6 +7,7 @@ use std::collections::HashSet;
 
 use prost::Message as _;
 
+use super::parts::MessageContent;
 use super::{Context, Reply, Ruled, checklist, earlier, extras, files, marks, pins, sessions, transcripts};
 use crate::access::stream;
 use crate::audit::{self, Act};
@@ -19,7 +20,7 @@ use crate::keys::Key;
 use crate::limits;
 use crate::refusal::RefusalCode;
 use crate::rows::{self, Value};
-use crate::view::{Direction, View, ViewError, ViewExt};
+use crate::view::{View, ViewError, ViewExt};
 
 /// What became of messages that a backup still has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize, utoipa::ToSchema)]
@@ -155,36 +156,13 @@ pub fn content_of(
     (id, seq): (ChannelId, u64),
     message: u64,
 ) -> Result<RestoredContent, ViewError> {
-    let (first, last) = (UserId(0), UserId(u64::MAX));
-    let reactors = view.rows::<rows::Reactor>(
-        Key::Reactor(message, first)..=Key::Reactor(message, last),
-        Direction::Up,
-        usize::MAX,
-    )?;
-    let confirmed = view.rows::<rows::Confirmed>(
-        Key::Confirmed(message, first)..=Key::Confirmed(message, last),
-        Direction::Up,
-        usize::MAX,
-    )?;
-    let user = |key: &Key| match key {
-        Key::Reactor(_, user) | Key::Confirmed(_, user) => user.0,
-        _ => 0,
-    };
-    let version = |(version, row): (u64, std::sync::Arc<rows::Earlier>)| RestoredVersion {
-        version,
-        body: row.body.clone(),
-        at_ms: row.at_ms,
-    };
-    Ok(RestoredContent {
-        files: view.row::<rows::Files>(Key::Files(id, seq))?.map_or_else(Vec::new, |row| row.files.clone()),
-        extras: extras::of_message(view, (id, seq))?.map(|row| (*row).clone()),
-        emoji: view.row::<rows::Reactions>(Key::Reactions(id, seq))?.map_or_else(Vec::new, |row| row.emoji.clone()),
-        reactions: reactors.iter().map(|(key, row)| RestoredReaction { user: user(key), slots: row.slots }).collect(),
-        receipts: confirmed.iter().map(|(key, row)| RestoredReceipt { user: user(key), at_ms: row.at_ms }).collect(),
-        pin: marks::of_channel(view, id)?.pins.into_iter().find(|pin| pin.seq == seq),
-        versions: earlier::of_message(view, message)?.into_iter().map(version).collect(),
-        transcript: transcripts::of_message(view, (id, seq))?,
-    })
+    let row = view.row::<rows::Message>(Key::Message(id, seq))?.filter(|row| row.id == message);
+    let Some(row) = row else { return Ok(RestoredContent::default()) };
+    // A notice of an addition cannot be deleted, so it is never restored.
+    let MessageContent { files, extras, transcript, addition: _, emoji, reactions, receipts, pin, versions } =
+        MessageContent::read(view, (id, seq), &row)?.without_removed_files();
+    let emoji = emoji.unwrap_or_default().emoji;
+    Ok(RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript })
 }
 
 fn check_form(command: &RestoreMessages) -> Ruled<()> {
@@ -228,36 +206,42 @@ fn restore(
     new.deleted_ms = 0;
     new.edited_ms = ctx.now_ms;
     let place = (id, wanted.seq);
-    let content = wanted.content.clone().unwrap_or_default();
+    let RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript } =
+        wanted.content.clone().unwrap_or_default();
     let was_deleted = row.deleted_ms != 0;
     if was_deleted {
-        files::attach_to(ctx, place, (UserId(row.sender), row.id), &content.files)?;
-        transcripts::attach(ctx, place, content.transcript.clone())?;
-        restore_history(ctx, row.id, &content)?;
+        files::attach_to(ctx, place, (UserId(row.sender), row.id), &files)?;
+        transcripts::attach(ctx, place, transcript)?;
+        restore_history(ctx, row.id, &versions, &receipts)?;
     }
-    if let Some(beside) = content.extras.as_ref().filter(|_| was_deleted) {
+    if let Some(beside) = extras.as_ref().filter(|_| was_deleted) {
         extras::restore(ctx, (place, row.id), beside)?;
     } else if wanted.content.is_some() && !was_deleted {
         // Reactions and receipts that came since stay; only the mentions belong to the text.
-        let calls = content.extras.as_ref().and_then(|beside| beside.calls.clone());
+        let calls = extras.as_ref().and_then(|beside| beside.calls.clone());
         let now = extras::of_message(&ctx.changes, place)?.unwrap_or_default();
         extras::restore(ctx, (place, row.id), &rows::Extras { calls, ..(*now).clone() })?;
     }
     ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &new)? });
     if was_deleted {
-        restore_marks(ctx, (place, row.id), &content)?;
+        restore_marks(ctx, (place, row.id), (&emoji, &reactions), pin)?;
     }
     ctx.changes.replace(Key::Message(id, wanted.seq), Some(Value::Message(row)), new);
     Ok(())
 }
 
 /// Brings back a message's earlier texts and who confirmed it.
-fn restore_history(ctx: &mut Context<'_>, message: u64, content: &RestoredContent) -> Ruled<()> {
-    for old in &content.versions {
+fn restore_history(
+    ctx: &mut Context<'_>,
+    message: u64,
+    versions: &[RestoredVersion],
+    receipts: &[RestoredReceipt],
+) -> Ruled<()> {
+    for old in versions {
         ctx.changes
             .put(Key::Earlier(message, old.version), rows::Earlier { body: old.body.clone(), at_ms: old.at_ms })?;
     }
-    for receipt in &content.receipts {
+    for receipt in receipts {
         ctx.changes.put(Key::Confirmed(message, UserId(receipt.user)), rows::Confirmed { at_ms: receipt.at_ms })?;
     }
     Ok(())
@@ -267,22 +251,23 @@ fn restore_history(ctx: &mut Context<'_>, message: u64, content: &RestoredConten
 fn restore_marks(
     ctx: &mut Context<'_>,
     ((id, seq), message): ((ChannelId, u64), u64),
-    content: &RestoredContent,
+    (emoji, reactions): (&[rows::Reaction], &[RestoredReaction]),
+    pin: Option<rows::Pin>,
 ) -> Ruled<()> {
-    if content.emoji.is_empty() && content.pin.is_none() {
+    if emoji.is_empty() && pin.is_none() {
         return Ok(());
     }
     let mut beside = marks::of_channel(&ctx.changes, id)?;
     let heard_in = ChannelId(stream(&ctx.changes, id)?.channel.id);
-    if !content.emoji.is_empty() {
+    if !emoji.is_empty() {
         beside.reacted += 1;
-        ctx.changes.put(Key::Reactions(id, seq), rows::Reactions { emoji: content.emoji.clone() })?;
+        ctx.changes.put(Key::Reactions(id, seq), rows::Reactions { emoji: emoji.to_vec() })?;
     }
-    for reaction in &content.reactions {
+    for reaction in reactions {
         ctx.changes.put(Key::Reactor(message, UserId(reaction.user)), rows::Reactor { slots: reaction.slots })?;
     }
-    for one in &content.emoji {
-        let first = content.reactions.iter().find(|reaction| reaction.slots & super::reactions::bit(one) != 0);
+    for one in emoji {
+        let first = reactions.iter().find(|reaction| reaction.slots & super::reactions::bit(one) != 0);
         let (user_id, emoji) = (UserId(first.map_or(0, |reaction| reaction.user)), one.emoji.clone());
         ctx.events.push(Event::MessageReacted {
             channel_id: id,
@@ -294,7 +279,7 @@ fn restore_marks(
             heard_in,
         });
     }
-    if let Some(pin) = &content.pin {
+    if let Some(pin) = &pin {
         let pin = rows::Pin { seq, ..*pin };
         beside.pins.push(pin);
         pins::update_index(ctx, id, &beside)?;

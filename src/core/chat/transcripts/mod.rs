@@ -17,7 +17,7 @@ use super::messages::{self, Checked, SentRings};
 use super::{Context, Reply, Ruled, extras, senders, settings};
 use crate::access::{Seat, stream};
 use crate::assistants::row::AutomaticKind;
-use crate::command::{Command, SendMessage, SendTranscript};
+use crate::command::{SendMessage, SendTranscript};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
@@ -154,11 +154,15 @@ fn plain_text(transcript: &Transcript, chinese: bool) -> String {
 pub fn of_message(view: &(impl View + ?Sized), (id, seq): (ChannelId, u64)) -> Result<Option<Transcript>, ViewError> {
     let Some(row) = view.row::<Transcript>(Key::Transcript(id, seq))? else { return Ok(None) };
     let kept = view.row::<rows::Files>(Key::Files(id, seq))?.unwrap_or_default();
-    let mut transcript = (*row).clone();
+    Ok(Some(with_only((*row).clone(), &kept.files)))
+}
+
+/// The transcript without the files that are not among these.
+pub(super) fn with_only(mut transcript: Transcript, files: &[rows::File]) -> Transcript {
     for entry in &mut transcript.entries {
-        entry.files.retain(|file| kept.files.contains(file));
+        entry.files.retain(|file| files.contains(file));
     }
-    Ok(Some(transcript))
+    transcript
 }
 
 /// Stores the transcript of a message, if it has one.
@@ -167,20 +171,4 @@ pub(crate) fn attach(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), transcr
         ctx.changes.put(Key::Transcript(id, seq), transcript)?;
     }
     Ok(())
-}
-
-/// Removes the transcript of a deleted message, if it has one.
-pub(super) fn forget(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64)) -> Ruled<()> {
-    if ctx.changes.get(&Key::Transcript(id, seq))?.is_some() {
-        ctx.changes.delete(Key::Transcript(id, seq))?;
-    }
-    Ok(())
-}
-
-/// The command that sends a message of a diverged tail again, with its transcript if it has one.
-pub(crate) fn salvage(view: &impl View, place: (ChannelId, u64), message: SendMessage) -> Result<Command, ViewError> {
-    Ok(match of_message(view, place)? {
-        None => Command::SendMessage(message),
-        salvaged => Command::SendTranscript(SendTranscript { message, sources: Vec::new(), salvaged }),
-    })
 }

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use holdfast_cells::Cell;
 
-use crate::chat::{self, Ruled, copies, earlier, extras, head, marks, threads};
+use crate::chat::parts::MessageContent;
+use crate::chat::{self, Ruled, copies, earlier, extras, head, threads};
 use crate::event::{self, Event};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
@@ -59,16 +60,16 @@ pub(in crate::sites) fn insert(
     let (seq, last_ms) = (old.last_seq + 1, old.last_ms.max(created_ms.min(now_ms)));
     ledger.ctx.changes.put(Key::ChannelHead(id), rows::ChannelHead { last_seq: seq, last_ms, ..*old })?;
     ledger.ctx.changes.replace(Key::Message(id, seq), None, Value::Message(row.clone()));
-    let message =
-        if name.root == 0 && content.files.is_empty() && content.extras.is_none() && content.addition.is_none() {
-            event::Message::of(id, seq, &row)
-        } else {
-            set_content(ledger, name, (id, seq), &row, content)?;
-            if let Some(thread) = ledger.view().row::<rows::Thread>(Key::Thread(id))? {
-                threads::note_writer(ledger.ctx, (id, &thread), UserId(row.sender))?;
-            }
-            chat::files::message(ledger.view(), (id, seq), &row)?
-        };
+    let content = content.into_parts();
+    let message = if name.root == 0 && content == MessageContent::default() {
+        event::Message::of(id, seq, &row)
+    } else {
+        set_content(ledger, name, (id, seq), &row, content)?;
+        if let Some(thread) = ledger.view().row::<rows::Thread>(Key::Thread(id))? {
+            threads::note_writer(ledger.ctx, (id, &thread), UserId(row.sender))?;
+        }
+        chat::files::message(ledger.view(), (id, seq), &row)?
+    };
     ledger.ctx.events.push(Event::MessageCreated { message });
     follow_sender(ledger, name, (id, seq), &row)?;
     Ok(Some(((id, seq), row)))
@@ -101,16 +102,26 @@ fn set_content(
     name: &Name,
     place: Place,
     row: &rows::Message,
-    content: MessageValue,
+    content: MessageContent,
 ) -> Ruled<()> {
     let (id, seq) = place;
-    if ledger.view().row::<rows::Files>(Key::Files(id, seq))?.unwrap_or_default().files != content.files {
+    let MessageContent {
+        files,
+        extras,
+        transcript,
+        addition,
+        emoji: _,
+        reactions: _,
+        receipts: _,
+        pin: _,
+        versions: _,
+    } = content;
+    if ledger.view().row::<rows::Files>(Key::Files(id, seq))?.unwrap_or_default().files != files {
         chat::files::detach(ledger.ctx, place, row)?;
-        files::expect(ledger, name, &content.files)?;
-        chat::files::attach_to(ledger.ctx, place, (UserId(row.sender), row.id), &content.files)?;
+        files::expect(ledger, name, &files)?;
+        chat::files::attach_to(ledger.ctx, place, (UserId(row.sender), row.id), &files)?;
     }
-    let (old, mut new) =
-        (extras::of_message(ledger.view(), place)?.unwrap_or_default(), content.extras.unwrap_or_default());
+    let (old, mut new) = (extras::of_message(ledger.view(), place)?.unwrap_or_default(), extras.unwrap_or_default());
     new.confirmed = old.confirmed;
     if new.quote > 0 {
         new.quote = index::find(ledger.view(), id, new.quote)?.unwrap_or(0);
@@ -118,8 +129,8 @@ fn set_content(
     if *old != new {
         extras::restore(ledger.ctx, (place, row.id), &new)?;
     }
-    ledger.set(Key::Transcript(id, seq), content.transcript)?;
-    ledger.set(Key::Addition(id, seq), content.addition)?;
+    ledger.set(Key::Transcript(id, seq), transcript)?;
+    ledger.set(Key::Addition(id, seq), addition)?;
     Ok(())
 }
 
@@ -158,11 +169,11 @@ pub(in crate::sites) fn update(
         (row.body, row.edited_ms, row.deleted_ms) =
             (std::mem::take(&mut content.body), content.edited_ms, content.deleted_ms);
         if row.deleted_ms > 0 {
-            marks::forget(ledger.ctx, place, old)?;
+            MessageContent::remove_except_files(ledger.ctx, place, old)?;
         } else if row.body != old.body {
             earlier::keep(ledger.ctx, old)?;
         }
-        set_content(ledger, name, place, &row, content)?;
+        set_content(ledger, name, place, &row, content.into_parts())?;
     }
     let message = chat::files::message(ledger.view(), place, &row)?;
     ledger.ctx.events.push(Event::MessageUpdated { message });
