@@ -161,14 +161,21 @@ fn before_routing(app: &App, rules: RouteRules, request: &Request, takes_writes:
     if app.group.cluster().is_some_and(Cluster::is_refused) && request.extensions().get::<AtMachine>().is_none() {
         return Some(ApiError::from(&ProposeError::NotActive).into_response());
     }
-    if takes_writes || is_read(request.method()) {
+    if takes_writes {
         return None;
     }
-    let route = request.extensions().get::<MatchedPath>();
+    let (route, path) = (request.extensions().get::<MatchedPath>(), request.uri().path());
     // What the operator of a standby may change there, the handlers know.
-    let answered = route.is_some_and(|route| (rules.is_of_every_node)(route.as_str()))
-        || request.extensions().get::<AtMachine>().is_some()
-        || request.uri().path().starts_with(routes::HOOKS);
+    let is_for_operator = || {
+        route.is_some_and(|route| (rules.is_of_every_node)(route.as_str()))
+            || request.extensions().get::<AtMachine>().is_some()
+    };
+    if is_read(request.method()) {
+        let refusal = app.staleness.check(app).err()?;
+        let is_public = matches!(path, "/api/v1/server" | "/api/v1/tls/ca.pem");
+        return (!is_public && !is_for_operator()).then(|| refusal.into_response());
+    }
+    let answered = is_for_operator() || path.starts_with(routes::HOOKS);
     (!answered).then(|| ApiError::from(&ProposeError::NotActive).into_response())
 }
 

@@ -11,6 +11,7 @@ pub mod pass_through;
 pub mod peer_forwarding;
 pub mod routes;
 pub mod serve_file;
+pub mod staleness;
 mod state_parts;
 pub(crate) mod turns;
 
@@ -96,6 +97,8 @@ pub struct AppParts {
     pub gossip: Gossip,
     /// Passes requests to another node while this one cannot answer them.
     pub upstream: pass_through::Upstream,
+    /// Whether this node may answer reads without contact.
+    pub staleness: staleness::Staleness,
     /// People's files.
     pub files: Files,
     /// The replies that have files.

@@ -132,3 +132,5 @@ pub const BATCH_MESSAGES_MAX: usize = 64;
 pub const TAKEOVER_WAIT_MS_MIN: u64 = 1_000;
 /// How long it waits while the standby does not reach the active node. Without a witness, a takeover takes 4 s.
 pub const TAKEOVER_WAIT_MS_MAX: u64 = 6_000;
+/// Milliseconds between two notes of the last contact with the active node or the majority.
+pub const CONTACT_NOTE_MS: u64 = 1_000;

@@ -16,7 +16,7 @@ use crate::membership::{majority, voters};
 use crate::placement::is_drained;
 use crate::service::Shared;
 use crate::steward;
-use crate::wire::{Position, Rejection, Report};
+use crate::wire::{Append, Position, Rejection, Report};
 
 const REJOIN: &str =
     "run `holdfast cluster invite` on another node, stop this one, and run `holdfast cluster join` here";
@@ -83,6 +83,19 @@ impl Shared {
         self.health.lock().fill.get_or_insert((from, position));
     }
 
+    /// Whether this node may take a leader's request. If that contradicts what it has applied, it fetches a snapshot instead, and its own
+    /// records are merged as a diverged tail.
+    pub(crate) fn may_follow(&self, leader: Member, append: &Append) -> bool {
+        if self.is_contradicted_by(append) && !std::mem::replace(&mut self.health.lock().has_diverged, true) {
+            tracing::error!(leader, "the leader lacks records that this node has applied: a disk was rolled back");
+        }
+        let has_diverged = self.health.lock().has_diverged;
+        if has_diverged {
+            self.request_fill(leader, Position::default());
+        }
+        !has_diverged
+    }
+
     pub(crate) fn is_filling(&self) -> bool {
         self.health.lock().fill.is_some()
     }
@@ -144,8 +157,12 @@ impl Shared {
         let (chain_index, chain) = self.health.lock().chain.clone();
         let (connections, share) = (self.health.lock().connections, self.host.file_share());
         let path = self.health.lock().path.clone();
+        let applied_epoch = *self.relay.epoch.borrow();
         Report {
+            applied_epoch,
             applied: self.relay.published_index(),
+            last: Some(self.candidate_end()),
+            lost_end: self.lost_end(),
             trouble: self.own_trouble().map(i32::from),
             files_missing: share.missing,
             files_lost: share.lost,
@@ -164,9 +181,17 @@ impl Shared {
     }
 
     /// Whether the other voters are a majority with sound disks. Being behind does not count against them: without a leader all are.
+    ///
+    /// Nodes with a damaged log are repaired in turn, by number and the leader last. Those that wait still take records, so they count.
     fn is_dispensable(&self, view: &EngineView) -> bool {
         let voters = voters(&view.members);
-        voters.iter().filter(|node| **node != self.me && self.is_sound(**node)).count() >= majority(voters.len())
+        let is_damaged = |node: Member| self.trouble_of(node) == Some(NodeTrouble::LogDamaged);
+        let turn = |node: Member| (view.leader == Some(node), node);
+        let waits = |node: Member| {
+            view.leader.is_some() && is_damaged(self.me) && is_damaged(node) && turn(node) > turn(self.me)
+        };
+        voters.iter().filter(|node| **node != self.me && (self.is_sound(**node) || waits(**node))).count()
+            >= majority(voters.len())
     }
 
     /// Whether this node should leave the leadership to others.
@@ -190,7 +215,8 @@ impl Shared {
         let serves = is_able && !self.rests(&view.members);
         let leads = serves && view.has_majority && *self.relay.epoch.borrow() == view.epoch;
         let served = self.node.serves();
-        self.engine.get().inspect(|engine| engine.set_may_stand(!gives_way));
+        let may_stand = !gives_way && self.may_vote_for(Some(self.log_end()));
+        self.engine.get().inspect(|engine| engine.set_may_stand(may_stand));
         self.node.set_standing(serves, leads, view.epoch);
         if served != serves {
             tracing::info!("this node {}", if serves { "serves" } else { "has stopped serving" });

@@ -22,6 +22,7 @@ mod host;
 mod identity;
 mod layout;
 pub mod limits;
+mod loss;
 mod membership;
 mod peers;
 mod placement;

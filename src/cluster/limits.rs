@@ -65,7 +65,9 @@ pub const CLUSTER_PREFERRED_WAIT_MS: u64 = 10_000;
 pub const CLUSTER_AWAY_MS_MAX: u64 = 86_400_000;
 /// Milliseconds for which a node may be away before others take over its share of the files: longer than a restart or an update.
 pub const CLUSTER_FILES_AWAY_MS_MAX: u64 = 1_800_000;
-/// Milliseconds for which a silent node that is to be removed stays a member while files are moved: it may have the last copy of one.
+/// Milliseconds after a change of the layout before a node is retired: a write has been applied and reported by then, or has timed out.
+pub const CLUSTER_RETIRE_WAIT_MS: u64 = CLUSTER_WRITE_MS_MAX + 2 * CLUSTER_REPORT_MS;
+/// Milliseconds for which version 0.2 waited for a silent node that was to be removed. The wait has no limit now.
 pub const CLUSTER_FILES_SILENT_MS_MAX: u64 = 30_000;
 /// Copies of a file at least, if there are that many nodes.
 pub const CLUSTER_COPIES_MIN: u32 = 2;

@@ -2,7 +2,7 @@
 //!
 //! - The number of voters is 1, 3 or 5, except within one joint change.
 //! - A learner becomes a voter only when it is in sync and has its share of the files.
-//! - A node that leaves stays a member until the others have its files, unless it is gone.
+//! - A node that leaves stays a member until the others have its files, unless an admin gives it up.
 //! - No change leaves a set of voters whose majority is not in sync.
 
 use std::collections::BTreeSet;
@@ -74,7 +74,7 @@ pub(crate) struct Facts {
     pub(crate) retired: BTreeSet<Member>,
     /// Nodes that are in sync and have their share of the files.
     pub(crate) ready: BTreeSet<Member>,
-    /// Nodes that respond, or did so lately, while files are being moved: they may have the last copy of one.
+    /// Nodes that may have the last copy of a file.
     pub(crate) needed: BTreeSet<Member>,
     /// The node that makes the backups has been unfit for a while.
     pub(crate) backups_are_overdue: bool,

@@ -17,7 +17,7 @@ use crate::NodeTrouble;
 use crate::identity::Remembered;
 use crate::limits::{self, ms};
 use crate::service::Shared;
-use crate::wire::{Body, Frame, Greeting, Rejection, Report};
+use crate::wire::{Body, Frame, Greeting, Position, Rejection, Report};
 
 type Call = (Body, oneshot::Sender<Body>);
 
@@ -86,8 +86,12 @@ impl Peers {
 
 impl Shared {
     pub(crate) fn greeting(&self) -> Frame {
-        let (starts, nonce, last_index) = (self.starts, self.nonce, self.node.log().last_durable_index());
-        Body::Greeting(Greeting { starts, nonce, last_index, settings: self.host.settings() }).into()
+        // A node that knows its loss votes accordingly, and may catch up. One without any log has lost the membership too.
+        let end = self.log_end();
+        let Position { epoch: last_epoch, index: last_index } =
+            self.lost_end().filter(|_| end.index > 0).unwrap_or(end);
+        let (starts, nonce) = (self.starts, self.nonce);
+        Body::Greeting(Greeting { starts, nonce, last_index, last_epoch, settings: self.host.settings() }).into()
     }
 
     /// Reads the other node's greeting. If either side rejects the other, the link ends.
@@ -185,33 +189,34 @@ async fn control(shared: &Shared, member: Member, link: Link) -> Result<(), Link
     reports.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         let request = tokio::select! {
-            biased;
-            frame = receiver.receive::<Frame>() => {
-                let Frame { id, body: Some(body) } = frame? else { continue };
-                if let Body::Report(report) = body {
-                    heard = Instant::now();
-                    shared.peers.update(member, |peer| {
-                        peer.remembered.applied = peer.remembered.applied.max(report.applied);
-                        (peer.heard, peer.report) = (Some(heard), report);
-                    });
-                } else if let Some(answer) = open.remove(&id) {
-                    _ = answer.send(body);
-                }
-                continue;
-            }
-            _ = reports.tick() => {
-                if heard.elapsed() >= ms(limits::CLUSTER_SILENT_MS) || shared.refusal().is_some() {
-                    return Err(LinkError::Silent { ms: limits::CLUSTER_SILENT_MS });
-                }
-                open.retain(|_, answer| !answer.is_closed());
-                Frame::from(Body::Report(Report::default()))
-            }
-            Some((request, answer)) = calls.recv() => {
-                last_id += 1;
-                open.insert(last_id, answer);
-                Frame { id: last_id, body: Some(request) }
-            }
-        };
+                    biased;
+                    frame = receiver.receive::<Frame>() => {
+                        let Frame { id, body: Some(body) } = frame? else { continue };
+                        if let Body::Report(report) = body {
+                            heard = Instant::now();
+                            shared.peers.update(member, |peer| {
+                                let applied = Position { epoch: report.applied_epoch, index: report.applied };
+        peer.remembered.applied = peer.remembered.applied.max(applied);
+                                (peer.heard, peer.report) = (Some(heard), report);
+                            });
+                        } else if let Some(answer) = open.remove(&id) {
+                            _ = answer.send(body);
+                        }
+                        continue;
+                    }
+                    _ = reports.tick() => {
+                        if heard.elapsed() >= ms(limits::CLUSTER_SILENT_MS) || shared.refusal().is_some() {
+                            return Err(LinkError::Silent { ms: limits::CLUSTER_SILENT_MS });
+                        }
+                        open.retain(|_, answer| !answer.is_closed());
+                        Frame::from(Body::Report(Report::default()))
+                    }
+                    Some((request, answer)) = calls.recv() => {
+                        last_id += 1;
+                        open.insert(last_id, answer);
+                        Frame { id: last_id, body: Some(request) }
+                    }
+                };
         timeout(ms(limits::CLUSTER_SILENT_MS), sender.send(&request)).await.map_err(|_| LinkError::Closed)??;
     }
 }

@@ -38,7 +38,7 @@ pub(crate) async fn serve(shared: &Arc<Shared>, member: Member, mut link: Link) 
         match body {
             Some(Body::Append(first)) => {
                 let engine = shared.engine.get().ok_or(LinkError::Closed)?;
-                return take_records(shared, engine, first, (sender, receiver)).await;
+                return take_records(shared, engine, (member, first), (sender, receiver)).await;
             }
             Some(Body::Follow(follow)) => return Box::pin(replica::feed(shared, follow, (sender, receiver))).await,
             Some(Body::Forward(first)) if Epoch(first.epoch).member() != shared.me => {
@@ -68,6 +68,8 @@ async fn answer(shared: &Shared, member: Member, request: Body) -> Option<Body> 
     }
     let engine = shared.engine.get()?;
     match request {
+        Body::Heartbeat(append) if !shared.may_follow(member, &append) => None,
+        Body::Canvass(canvass) if !shared.may_vote_for(canvass.last) => None,
         Body::Heartbeat(append) => engine.heartbeat(append).await.map(Body::Appended),
         Body::Canvass(canvass) => engine.vote(canvass).await.map(Body::Voted),
         Body::Transfer(transfer) => engine.accept_transfer(transfer).await.then_some(Body::Outcome(0)),
@@ -92,14 +94,14 @@ async fn answer(shared: &Shared, member: Member, request: Body) -> Option<Body> 
 async fn take_records(
     shared: &Shared,
     engine: &Engine,
-    first: Append,
+    (leader, first): (Member, Append),
     (mut sender, mut receiver): (LinkSender, LinkReceiver),
 ) -> Result<(), LinkError> {
     let (batches, mut queued) = mpsc::channel(1);
     let mut answers = pin!(engine.append(stream::poll_fn(move |cx| queued.poll_recv(cx))));
     let receiving = async {
         let mut batch = first;
-        while !shared.is_filling() && shared.refusal().is_none() {
+        while !shared.is_filling() && shared.refusal().is_none() && shared.may_follow(leader, &batch) {
             // If the engine takes no more, its last answer still has to go out.
             _ = batches.send(batch).await;
             let Some(Body::Append(next)) = receiver.receive::<Frame>().await?.body else { break };

@@ -433,6 +433,19 @@ impl Cluster {
         layout.copies == layout::copies(&layout, &members) && voters(&members).iter().all(is_placed)
     }
 
+    /// An upper bound of the files that the responding holders lack and found on no responding node.
+    #[must_use]
+    pub fn files_unavailable(&self) -> u64 {
+        let peers = self.0.others().map(|node| self.0.peers.get(node)).filter(crate::peers::Peer::is_reached);
+        self.0.host.file_share().unavailable + peers.map(|peer| peer.report.files_unavailable).sum::<u64>()
+    }
+
+    /// Whether the voters that respond are a majority, but elect nobody because some wait for records that they have lost.
+    #[must_use]
+    pub fn awaits_lost_records(&self) -> bool {
+        self.0.awaits_lost_records()
+    }
+
     /// Whether a node responds, is in sync and has a sound disk.
     #[must_use]
     pub fn is_fit(&self, member: Member) -> bool {

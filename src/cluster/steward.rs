@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use holdfast_core::cluster::{Cluster, ClusterLayout, Leaving};
 use holdfast_core::failover::Member;
+use holdfast_store::last_copy::{self, Evidence};
 use tokio::time::{Instant, sleep};
 
 use crate::NodeTrouble;
@@ -26,25 +27,33 @@ async fn facts(shared: &Shared, engine: &Engine) -> Option<(Facts, Arc<ClusterLa
     let nodes = || members.seats.iter().map(|seat| seat.number as Member);
     let named = layout.replicas.iter().flat_map(|seat| seat.upstreams.iter().chain([&seat.number]));
     let ready: BTreeSet<Member> = nodes().filter(|node| shared.trouble_of(*node).is_none()).collect();
-    // While fewer holders are down than a file has copies, one that responds has each file.
-    let unready = layout.holders.iter().map(|holder| holder.number as Member).filter(|node| !ready.contains(node));
-    let (down, busy): (Vec<Member>, Vec<Member>) =
-        unready.partition(|node| shared.trouble_of(*node) == Some(NodeTrouble::Unreachable));
-    let is_placed = busy.is_empty() && down.len() < layout.copies as usize;
-    let is_near = |node: &Member| shared.silence(*node).is_some_and(|it| it < ms(limits::CLUSTER_FILES_SILENT_MS_MAX));
+    let departed = shared.vote.ballot().departed;
+    let evidence = Evidence::Compared { without_copy: shares_in_doubt(shared, &layout) };
+    let is_placed = last_copy::guard("a leaving node", evidence).is_ok();
+    let is_needed =
+        |node: &Member| (!is_placed || layout.holder(*node).is_some()) && !departed.contains(&(*node).into());
     let facts = Facts {
         me: shared.me,
         retired: nodes()
             .chain(named.map(|node| *node as Member))
             .filter(|node| shared.host.is_retired(*node))
             .collect(),
-        needed: nodes().filter(|node| !is_placed && listed.contains(node) && is_near(node)).collect(),
+        needed: nodes().filter(|node| listed.contains(node) && is_needed(node)).collect(),
         listed,
         ready,
         backups_are_overdue: false,
         members,
     };
     Some((facts, layout))
+}
+
+/// The holders whose share may have a file that no holder has verified.
+fn shares_in_doubt(shared: &Shared, layout: &ClusterLayout) -> u64 {
+    let troubles: Vec<_> =
+        layout.holders.iter().filter_map(|holder| shared.trouble_of(holder.number as Member)).collect();
+    let down = troubles.iter().filter(|it| matches!(it, NodeTrouble::Unreachable | NodeTrouble::RolledBack)).count();
+    // While fewer holders are down than a file has copies, one that responds has each file.
+    (if down < layout.copies as usize { troubles.len() - down } else { troubles.len().max(1) }) as u64
 }
 
 fn disks(shared: &Shared, facts: &Facts) -> Disks {
@@ -72,6 +81,7 @@ fn should_hand_over(Facts { me, members, ready, .. }: &Facts) -> bool {
 /// Takes the next step whenever this node leads, until it is dropped.
 pub(crate) async fn run(shared: Arc<Shared>, engine: Arc<Engine>) {
     let (mut backups_fit_at, mut well_placed_at) = (Instant::now(), Instant::now());
+    let mut layout_since = (0, Instant::now());
     loop {
         sleep(ms(limits::CLUSTER_HEALTH_MS)).await;
         if !shared.node.leads() {
@@ -91,6 +101,14 @@ pub(crate) async fn run(shared: Arc<Shared>, engine: Arc<Engine>) {
         facts.backups_are_overdue = backups_fit_at.elapsed() >= ms(limits::CLUSTER_BACKUP_PATIENCE_MS);
         if !should_hand_over(&facts) {
             well_placed_at = Instant::now();
+        }
+        if layout_since.0 != current.version {
+            layout_since = (current.version, Instant::now());
+        }
+        // A file that was stored by the previous layout may not be in the holders' reports yet.
+        if layout_since.1.elapsed() < ms(limits::CLUSTER_RETIRE_WAIT_MS) {
+            let departed = shared.vote.ballot().departed;
+            facts.needed.extend(facts.listed.iter().filter(|node| !departed.contains(&(**node).into())));
         }
         match facts.next_step() {
             None if well_placed_at.elapsed() >= ms(limits::CLUSTER_PREFERRED_WAIT_MS) => {

@@ -33,6 +33,9 @@ pub struct Ballot {
     /// The node is a read replica: it never votes.
     #[prost(bool, tag = "7")]
     pub replica: bool,
+    /// The nodes that a forced recovery on this node has given up, with their files.
+    #[prost(uint32, repeated, tag = "8")]
+    pub departed: Vec<u32>,
 }
 
 /// The file, and what it holds.

@@ -95,11 +95,14 @@ pub(crate) struct Greeting {
     /// Random for each start.
     #[prost(fixed64, tag = "2")]
     pub(crate) nonce: u64,
-    /// The end of its log.
+    /// The end of its log, or the end that it knows it has lost.
     #[prost(uint64, tag = "3")]
     pub(crate) last_index: u64,
     #[prost(bytes = "bytes", tag = "4")]
     pub(crate) settings: Bytes,
+    /// The epoch at `last_index`.
+    #[prost(uint64, tag = "40")]
+    pub(crate) last_epoch: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -224,6 +227,15 @@ pub(crate) struct Report {
     pub(crate) applied: u64,
     #[prost(enumeration = "NodeTrouble", optional, tag = "2")]
     pub(crate) trouble: Option<i32>,
+    /// The epoch at `applied`.
+    #[prost(uint64, tag = "40")]
+    pub(crate) applied_epoch: u64,
+    /// The end of its log if it is a voter, otherwise 0.
+    #[prost(message, optional, tag = "41")]
+    pub(crate) last: Option<Position>,
+    /// The end that its log had before it lost records.
+    #[prost(message, optional, tag = "42")]
+    pub(crate) lost_end: Option<Position>,
     #[prost(uint64, tag = "3")]
     pub(crate) files_missing: u64,
     #[prost(bool, tag = "4")]
@@ -319,6 +331,10 @@ impl From<Entry> for Record {
 }
 
 impl Record {
+    pub(crate) const fn position(&self) -> Position {
+        Position { epoch: self.epoch, index: self.index }
+    }
+
     /// `None`: it is of a kind that this build does not know.
     pub(crate) fn into_entry(self) -> Option<Entry> {
         let Self { index, epoch, hlc, origin, kind, payload } = self;

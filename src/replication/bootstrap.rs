@@ -10,12 +10,12 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::free_bytes;
-use holdfast_base::ops::durable_file::{create_private_dir, sync_dir, write_private};
+use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
 use holdfast_base::ops::work::{AtWork, WorkName, WorkProgress};
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::ids::Hlc;
 use holdfast_store::node::{Node, Role};
-use holdfast_store::oplog::{LogOptions, LogPosition, LogWriter};
+use holdfast_store::oplog::{Ancestry, Lineage, LogOptions, LogPosition, LogWriter, RecordPosition};
 use holdfast_store::projection::snapshot::{self, Chunk, Manifest, SnapshotInfo};
 
 use super::context::{Context, Restart};
@@ -82,13 +82,17 @@ async fn fetch_all(
     // Making the snapshot may take a while; the system's keepalive notices a peer that is gone.
     link.receiver().set_silence_max(Some(Duration::from_secs(limits::SNAPSHOT_WAIT_SECONDS_MAX)));
     let mut offered = ask(&mut link, begun(&dir)).await?;
-    if !reaches_far_enough(context, node, &offered) {
+    if offered.index < node.log().last_durable_index() || !reaches_far_enough(context, &offered) {
         offered = ask(&mut link, 0).await?;
     }
     if offered.epoch < epoch {
         return Err(here("the snapshot offered is older than the active's epoch"));
     }
-    if !reaches_far_enough(context, node, &offered) {
+    let lineage = fetch_lineage(context, node, (active, &mut link), &offered).await?;
+    let (log, other) = (node.log().clone(), lineage.clone());
+    if !reaches_far_enough(context, &offered)
+        || blocking(context, move || log.ancestry(&other)).await == Ancestry::Ahead
+    {
         return Err(here(ENDS_EARLIER));
     }
     let place = dir.join(format!("{:020}", offered.index));
@@ -105,19 +109,35 @@ async fn fetch_all(
     } else {
         blocking(context, move || snapshot::verify_snapshot(&place)).await.map_err(here)?;
     }
-    finish(context, node, &offered).map_err(here)
+    finish(context, node, &offered, &lineage).map_err(here)
 }
 
 /// Why a snapshot cannot take the place of a log that is damaged, but equals the active's.
 const ENDS_EARLIER: &str = "the snapshot ends before what this node holds already; another one is asked for";
 
-/// Whether a snapshot has all that this node has said, or may have said, that it holds: less must never take the place of its log. Any will
-/// do when the log is no part of the active's.
-fn reaches_far_enough(context: &Context, node: &Node, offered: &Offered) -> bool {
-    match context.cluster.get() {
-        Some(cluster) => cluster.accepts_snapshot(offered.epoch.0, offered.index),
-        None => context.archive_from.lock().is_some() || offered.index >= node.log().last_durable_index(),
-    }
+/// In a cluster: whether a snapshot has all that this node may have acknowledged.
+fn reaches_far_enough(context: &Context, offered: &Offered) -> bool {
+    context.cluster.get().is_none_or(|cluster| cluster.accepts_snapshot(offered.epoch.0, offered.index))
+}
+
+/// The chunk name under which a node gives its log's lineage. Version 0.2 has no such chunk.
+const LINEAGE: &str = "lineage";
+
+/// What is known of the history that ends with the snapshot: the other node's lineage, and a comparison of the two logs.
+async fn fetch_lineage(
+    context: &Context,
+    node: &Node,
+    (member, link): (Member, &mut Link),
+    offered: &Offered,
+) -> Result<Lineage, Failed> {
+    let (_, compared) = super::compare::with_member(context, node, member).await?;
+    link.sender().send(&SnapshotMessage::GetChunk { index: offered.index, name: LINEAGE.to_owned() }).await?;
+    let lineage = match link.receiver().receive().await? {
+        SnapshotMessage::Chunk { bytes } => Lineage::decode(&bytes),
+        _ => Lineage::default(),
+    };
+    let end = RecordPosition { index: offered.index, epoch: offered.epoch.0, chain: offered.chain };
+    Ok(lineage.with(compared.into_iter().chain([end]), offered.index))
 }
 
 /// Whether the disk has room for a copy of the state beside the present one.
@@ -245,8 +265,8 @@ where
 }
 
 /// Makes the empty log that goes on behind the snapshot, and the mark that everything is there.
-fn finish(context: &Context, node: &Node, offered: &Offered) -> std::io::Result<()> {
-    if !reaches_far_enough(context, node, offered) {
+fn finish(context: &Context, node: &Node, offered: &Offered, lineage: &Lineage) -> std::io::Result<()> {
+    if !reaches_far_enough(context, offered) {
         return Err(std::io::Error::other(ENDS_EARLIER));
     }
     let mut options = LogOptions::new(context.place.bootstrap().join("log"), context.place.cluster);
@@ -258,9 +278,11 @@ fn finish(context: &Context, node: &Node, offered: &Offered) -> std::io::Result<
     }
     let before = LogPosition { index: offered.index, epoch: offered.epoch.0, hlc: offered.hlc, chain: offered.chain };
     drop(LogWriter::create_after(options, before).map_err(std::io::Error::other)?);
-    let archive_from = context.archive_from.lock().filter(|_| node.log().last_durable_index() > 0);
+    lineage.store(&context.place.bootstrap().join("log"))?;
+    remove_durably(&context.place.bootstrap_verdict())?;
+    let committed = context.cluster.get().filter(|cluster| !cluster.is_joining()).map(|_| node.committed_index());
     sync_dir(&context.place.bootstrap())?;
-    rejoin::write_json(&context.place.bootstrap_ready(), &BootstrapReady { index: offered.index, archive_from })
+    rejoin::write_json(&context.place.bootstrap_ready(), &BootstrapReady { index: offered.index, committed })
 }
 
 /// Runs what waits for the disk where it does not hold up heartbeats.
@@ -273,6 +295,10 @@ pub(super) async fn serve_snapshots(context: &Arc<Context>, node: &Node, mut lin
     loop {
         let answer = match link.receiver().receive().await? {
             SnapshotMessage::Want { have_index } => offer(context, node, have_index).await,
+            SnapshotMessage::GetChunk { name, .. } if name == LINEAGE => {
+                let log = node.log().clone();
+                SnapshotMessage::Chunk { bytes: blocking(context, move || log.lineage().encode()).await.into() }
+            }
             SnapshotMessage::GetChunk { index, name } => chunk(context, index, name).await,
             _ => continue,
         };

@@ -2,11 +2,13 @@
 //! finds the last record that both have. That one log ends earlier is no fork.
 
 use holdfast_core::entry::Digest;
+use holdfast_core::failover::Member;
 use holdfast_store::node::Node;
-use holdfast_store::oplog::LogError;
+use holdfast_store::oplog::{LogError, RecordPosition};
 
+use super::context::Context;
 use super::link::{Link, LinkError};
-use super::wire::LogMessage;
+use super::wire::{Class, LogMessage};
 use crate::limits;
 
 /// What the comparison found.
@@ -23,10 +25,7 @@ pub(super) enum Compared {
         index: u64,
     },
     /// The active cannot continue the own log: it begins later, or the own log is so far behind that a snapshot is quicker.
-    TooOld {
-        /// From which index on the own records differ from the active's; `None` when none does.
-        archive_from: Option<u64>,
-    },
+    TooOld,
     /// The active's log is a beginning of the own one. It will differ, or not, when the active has written more.
     NotReady,
 }
@@ -43,15 +42,37 @@ enum There {
 
 /// Compares the node's log with the one at the other end of the link, which ended with `end` when the link was made.
 pub(super) async fn logs(link: &mut Link, node: &Node, end: u64) -> Result<Compared, LinkError> {
+    relate(&mut Prober { link, answers: Vec::new() }, node, end).await
+}
+
+/// The same with any member. Also gives the records of its log that the result rests on.
+pub(super) async fn with_member(
+    context: &Context,
+    node: &Node,
+    member: Member,
+) -> Result<(Compared, Vec<RecordPosition>), LinkError> {
+    let (welcome, mut link) = context.dial(member, Class::Log).await?;
+    link.receiver().set_silence_max(Some(context.silence_max()));
+    let mut other = Prober { link: &mut link, answers: Vec::new() };
+    Ok((relate(&mut other, node, welcome.last).await?, other.answers))
+}
+
+/// The link to the other log, and what it has answered.
+struct Prober<'a> {
+    link: &'a mut Link,
+    answers: Vec<RecordPosition>,
+}
+
+async fn relate(other: &mut Prober<'_>, node: &Node, end: u64) -> Result<Compared, LinkError> {
     let reader = node.log();
     let own = (reader.first_index(), reader.last_durable_index());
     if own.1 == 0 && end > limits::BOOTSTRAP_RECORDS {
-        return Ok(Compared::TooOld { archive_from: None });
+        return Ok(Compared::TooOld);
     }
-    let there = match ask(link, own.1).await? {
+    let there = match ask(other, own.1).await? {
         // What comes next is damaged there: only a snapshot has it.
         There::Chain(chain, whole_from) if equal(node, own.1, &chain) == Some(true) && own.1 + 1 < whole_from => {
-            return Ok(Compared::TooOld { archive_from: None });
+            return Ok(Compared::TooOld);
         }
         There::Chain(chain, _) if equal(node, own.1, &chain) == Some(true) => {
             return Ok(Compared::Equal { index: own.1 });
@@ -61,58 +82,48 @@ pub(super) async fn logs(link: &mut Link, node: &Node, end: u64) -> Result<Compa
     };
     if let Some((first, last)) = there {
         if own.1 == 0 {
-            return Ok(if first > 1 { Compared::TooOld { archive_from: None } } else { Compared::Equal { index: 0 } });
+            return Ok(if first > 1 { Compared::TooOld } else { Compared::Equal { index: 0 } });
         }
         if own.1 < first {
             // Nobody can say whether the last record differs: the active does not have it any more.
-            return search(link, node, (own.0, own.1)).await.map(Compared::at_least_too_old);
+            return search(other, node, (own.0, own.1)).await.map(|_| Compared::TooOld);
         }
         // The own log is longer: is the active's a beginning of it?
         if last >= own.0 - 1
-            && let There::Chain(chain, _) = ask(link, last).await?
+            && let There::Chain(chain, _) = ask(other, last).await?
             && equal(node, last, &chain) == Some(true)
         {
             return Ok(Compared::NotReady);
         }
-        return search(link, node, (own.0.max(first), last.min(own.1))).await;
+        return search(other, node, (own.0.max(first), last.min(own.1))).await;
     }
-    search(link, node, (own.0, own.1)).await
-}
-
-impl Compared {
-    /// The same when the last record could not be compared: what seems to be a fork may be none.
-    fn at_least_too_old(self) -> Self {
-        match self {
-            Self::Fork { index } => Self::TooOld { archive_from: Some(index) },
-            other => other,
-        }
-    }
+    search(other, node, (own.0, own.1)).await
 }
 
 /// Finds the first index at which the two differ, between the first that both could have and the last, which differs.
-async fn search(link: &mut Link, node: &Node, (first, differs): (u64, u64)) -> Result<Compared, LinkError> {
+async fn search(other: &mut Prober<'_>, node: &Node, (first, differs): (u64, u64)) -> Result<Compared, LinkError> {
     let before = first - 1;
-    let mut low = match ask(link, before).await? {
+    let mut low = match ask(other, before).await? {
         There::Chain(chain, _) if equal(node, before, &chain) == Some(true) => before,
-        There::Chain(..) => return Ok(Compared::TooOld { archive_from: Some(first) }),
+        There::Chain(..) => return Ok(Compared::TooOld),
         There::Unknown { first: theirs, .. } => {
             // The active's log begins later: its first record is the first that can be compared.
             let place = theirs.max(first);
-            match ask(link, place).await? {
+            match ask(other, place).await? {
                 There::Chain(chain, _) if place <= differs && equal(node, place, &chain) == Some(true) => place,
-                _ => return Ok(Compared::TooOld { archive_from: Some(first) }),
+                _ => return Ok(Compared::TooOld),
             }
         }
     };
     let (mut high, mut unsure) = (differs, false);
     while high - low > 1 {
         let middle = low + (high - low) / 2;
-        match same(link, node, middle).await? {
+        match same(other, node, middle).await? {
             Same::Yes => low = middle,
             Same::No => high = middle,
             Same::Unreadable { until } => {
                 // One of the logs is damaged there. Behind it the two may be equal, and then they are in it, too.
-                let behind = if until < high { same(link, node, until).await? } else { Same::No };
+                let behind = if until < high { same(other, node, until).await? } else { Same::No };
                 if matches!(behind, Same::Yes) {
                     low = until;
                 } else {
@@ -121,7 +132,7 @@ async fn search(link: &mut Link, node: &Node, (first, differs): (u64, u64)) -> R
             }
         }
     }
-    Ok(if unsure { Compared::TooOld { archive_from: Some(high) } } else { Compared::Fork { index: high } })
+    Ok(if unsure { Compared::TooOld } else { Compared::Fork { index: high } })
 }
 
 /// Whether both logs are equal up to an index.
@@ -134,8 +145,8 @@ enum Same {
     },
 }
 
-async fn same(link: &mut Link, node: &Node, index: u64) -> Result<Same, LinkError> {
-    Ok(match ask(link, index).await? {
+async fn same(other: &mut Prober<'_>, node: &Node, index: u64) -> Result<Same, LinkError> {
+    Ok(match ask(other, index).await? {
         There::Chain(chain, _) => match equal(node, index, &chain) {
             Some(true) => Same::Yes,
             Some(false) => Same::No,
@@ -145,11 +156,12 @@ async fn same(link: &mut Link, node: &Node, index: u64) -> Result<Same, LinkErro
     })
 }
 
-async fn ask(link: &mut Link, index: u64) -> Result<There, LinkError> {
-    link.sender().send(&LogMessage::AskPosition { index }).await?;
+async fn ask(other: &mut Prober<'_>, index: u64) -> Result<There, LinkError> {
+    other.link.sender().send(&LogMessage::AskPosition { index }).await?;
     loop {
-        match link.receiver().receive().await? {
-            LogMessage::PositionIs { index: about, chain, first, .. } if about == index => {
+        match other.link.receiver().receive().await? {
+            LogMessage::PositionIs { index: about, epoch, chain, first, .. } if about == index => {
+                other.answers.push(RecordPosition { index, epoch: epoch.0, chain });
                 return Ok(There::Chain(chain, first));
             }
             LogMessage::PositionUnknown { index: about, first, last } if about == index => {

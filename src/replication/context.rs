@@ -137,7 +137,8 @@ pub(super) struct Context {
     pub(super) tell_jobs: OnceLock<TellJobs>,
     /// What the data nodes ask each other for people.
     pub(super) questions: Questions,
-    pub(super) archive_from: Mutex<Option<u64>>,
+    /// What is in quarantine and was not merged, as last listed.
+    pub(super) unmerged: Mutex<Vec<holdfast_store::last_copy::Unmerged>>,
     pub(super) blobs: BlobStore,
     /// Who follows this node's log and is asked to take files.
     pub(super) followers: Followers,
@@ -284,11 +285,6 @@ impl Context {
 
     pub(super) fn close_sessions(&self) {
         (self.close)();
-    }
-
-    /// From where on the own log differs, when only a bootstrap helps.
-    pub(super) fn note_archive_from(&self, index: Option<u64>) {
-        *self.archive_from.lock() = index;
     }
 
     /// Has the process start again; what it has to do then is made durable first.

@@ -12,6 +12,7 @@ use holdfast_core::failover::{Epoch, Member, Order, Role};
 use holdfast_core::pair;
 use holdfast_core::refusal::Refusal;
 use holdfast_core::rows::{PairMember, PairMemberKind};
+use holdfast_store::last_copy::{self, Evidence};
 use holdfast_store::node::{Node, ProposeError};
 use prost::Message as _;
 
@@ -412,7 +413,7 @@ impl Group {
             return Err(ProposeError::NotActive.into());
         }
         let missing = self.last_copies_there().await.map_err(DeskError::failed)?;
-        if missing.is_empty() {
+        if last_copy::guard("the other node", Evidence::Compared { without_copy: missing.len() as u64 }).is_ok() {
             return Ok(());
         }
         let (count, size) = (missing.len(), size_text(missing.iter().map(|content| content.bytes).sum()));

@@ -286,7 +286,7 @@ impl Driver {
         self.publish();
         self.tell_face(&settings);
         self.context.notices.write(&self.node);
-        self.step(Input::Damaged(self.node.log().damage().known().is_some()))?;
+        self.step(Input::Damaged(self.node.log().damage().known().is_some() || self.node.lost_end().is_some()))?;
         let own = self.node.log().last_durable_index();
         let active = self.context.active_epoch.get().is_some();
         let last = if active { own } else { self.context.lag.latest().last };

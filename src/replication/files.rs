@@ -162,11 +162,11 @@ impl Group {
         self.node.serves() || (!self.node.is_clustered() && (self.other_data().is_none() || !is_behind()))
     }
 
-    /// Whether a diverged tail waits to be proposed again: what it refers to is in no row yet.
+    /// Whether a diverged tail waits to be proposed again, or was not merged: what it refers to is in no row.
     pub fn has_unsalvaged(&self) -> bool {
         let data = &self.context.place.data;
         let waits = |tails: std::io::Result<Vec<quarantine::Tail>>| tails.map_or(true, |tails| !tails.is_empty());
-        waits(quarantine::unsalvaged(data)) || waits(quarantine::without_items(data))
+        waits(quarantine::unsalvaged(data)) || waits(quarantine::without_items(data)) || !self.unmerged().is_empty()
     }
 }
 
@@ -303,8 +303,7 @@ pub(super) async fn fetch_into(
     if stored.hash == blob.hash {
         return Ok(true);
     }
-    let blobs = store.clone();
-    blocking(context, move || blobs.remove(&stored.hash)).await.map_err(here)?;
+    // Another message may refer to what arrived. If none does, the sweep removes it.
     Err(here(format!("blob {} arrived with another content", blob.hash)))
 }
 

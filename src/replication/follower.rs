@@ -164,15 +164,18 @@ impl Follower {
                 return Err(LinkError::Closed);
             }
         }
-        let archive_from = match (log.damage().known(), compared) {
-            (Some(_), compare::Compared::Equal { .. }) if bootstrap::has_room(&self.context, &self.node) => None,
-            (Some(_), compare::Compared::Fork { index }) => Some(index),
+        match (log.damage().known(), compared) {
+            (Some(_), compare::Compared::Equal { .. }) if bootstrap::has_room(&self.context, &self.node) => {}
+            (Some(_), compare::Compared::Fork { .. }) => {}
+            (None, compare::Compared::Fork { .. }) if self.context.place.refill_marker().exists() => {
+                return Ok(compare::Compared::TooOld);
+            }
             _ => return Ok(compared),
-        };
+        }
         let text = "the log of this node is damaged: it is filled again from the active one";
         tracing::warn!("{text}");
         self.context.notices.say(text.to_owned(), self.context.now_ms());
-        Ok(compare::Compared::TooOld { archive_from })
+        Ok(compare::Compared::TooOld)
     }
 
     /// Waits until damage to the own log is known that can be mended now.
@@ -203,10 +206,7 @@ impl Follower {
         let relation = match compared {
             compare::Compared::Equal { index } => Relation::Equal { index },
             compare::Compared::Fork { index } => Relation::Fork { index },
-            compare::Compared::TooOld { archive_from } => {
-                self.context.note_archive_from(archive_from);
-                Relation::TooOld
-            }
+            compare::Compared::TooOld => Relation::TooOld,
             compare::Compared::NotReady => return Ok(Ended::NotReady),
         };
         self.context.driver.input(Input::Compared { epoch: self.epoch, relation, commit: 0 });

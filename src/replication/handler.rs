@@ -76,6 +76,8 @@ impl LinkHandler for Handler {
                         };
                         control::hear(link, peer.protocol, take).await
                     }
+                    // Its log may be of another history, so it proves nothing to a node that joins.
+                    Class::Log if context.cluster.get().is_some_and(|it| it.is_joining() || it.is_refused()) => Ok(()),
                     Class::Log => shipper::serve(context.clone(), node, (member, link)).await,
                     Class::Snapshot => bootstrap::serve_snapshots(&context, &node, link).await,
                     Class::Blob => files::serve(&context, &node, (member, link)).await,

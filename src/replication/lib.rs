@@ -7,7 +7,7 @@
 //! | `driver` | the only executor of the protocol's effects |
 //! | `control`, `shipper`, `follower`, `compare` | heartbeats and votes; records, from both sides |
 //! | `contacts`, `peer_port`, `pulse` | where everybody is; whether this node still moves |
-//! | `bootstrap`, `rejoin`, `quarantine`, `salvage` | a new standby; a diverged tail |
+//! | `bootstrap`, `rejoin`, `fork`, `quarantine`, `salvage` | a new standby; a diverged tail |
 //! | `files`, `uploads`, `copies` | files and uploads on both data nodes |
 //!
 //! Must never decide who is active or what may be acknowledged: that is `core::failover`. Whatever a peer sends is
@@ -30,6 +30,7 @@ mod edit;
 mod face;
 mod files;
 mod follower;
+mod fork;
 mod former;
 mod handler;
 mod hooks;

@@ -158,3 +158,5 @@ pub const FILE_REST_FACTOR: u32 = 3;
 pub const FILE_REST_MS_MAX: u64 = 2_000;
 /// Milliseconds for which pages that were loaded from a removed node may talk to the others: 30 days.
 pub const FORMER_MEMBER_MS_MAX: u64 = 30 * 86_400_000;
+/// Milliseconds between two looks at unmerged data in quarantine, whose alarm ends when it is gone.
+pub const QUARANTINE_LOOK_MS: u64 = 2_000;

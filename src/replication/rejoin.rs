@@ -8,18 +8,19 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 
 use holdfast_base::ops::durable_file::{
     create_private_dir, create_private_file, remove_durably, sync_dir, write_private,
 };
-use holdfast_core::entry::{Entry, Origin};
+use holdfast_core::entry::Origin;
 use holdfast_core::merge;
-use holdfast_store::node::{EventSink, Execution, Node, NodeOptions, Published};
+use holdfast_store::last_copy::{self, Evidence};
+use holdfast_store::node::{Execution, forget_watermark};
 use holdfast_store::oplog::{self, ArchiveHeader, LogError, LogOptions, LogWriter};
 use holdfast_store::projection::{Options, Projection, snapshot};
 use serde::{Deserialize, Serialize};
 
+use super::fork::{self, Verdict};
 use super::quarantine::{self, Tail};
 
 /// Why the log could not be brought into order. Nothing is lost: the next start tries again.
@@ -41,12 +42,12 @@ pub(super) struct RewindOrder {
 
 /// What a finished bootstrap leaves for the next start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
 pub(super) struct BootstrapReady {
     /// The snapshot's index.
     pub(super) index: u64,
-    /// From which index on the old log differs from the active's, as far as known.
-    pub(super) archive_from: Option<u64>,
+    /// Of a member of a cluster: its last applied record. Raft may discard what follows.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) committed: Option<u64>,
 }
 
 /// Who the node is, and with what the log was written.
@@ -89,6 +90,20 @@ impl Place {
 
     pub(super) fn bootstrap_ready(&self) -> PathBuf {
         self.bootstrap().join("ready.json")
+    }
+
+    pub(super) fn bootstrap_verdict(&self) -> PathBuf {
+        self.bootstrap().join("verdict.json")
+    }
+
+    /// Where the state at a fork is rebuilt.
+    pub(super) fn fork_scratch(&self) -> PathBuf {
+        self.bootstrap().join("fork")
+    }
+
+    /// Exists after a rewind found no state at the fork: the node then needs a snapshot.
+    pub(super) fn refill_marker(&self) -> PathBuf {
+        self.data.join("pair").join("refill")
     }
 
     fn state_options(&self) -> Options {
@@ -136,7 +151,19 @@ pub fn settle(place: &Place) -> Result<Vec<String>, RejoinError> {
 /// Puts the tail into quarantine, cuts it off, brings the state to the record before the fork, and works out there what
 /// has to be proposed again.
 fn rewind(place: &Place, order: RewindOrder) -> Result<Option<String>, RejoinError> {
+    let Some(state) = fork::state_before(place, order.fork)? else {
+        tracing::error!(fork = order.fork, "the state at the fork cannot be rebuilt, so the log is not cut");
+        write_private(&place.refill_marker(), b"").map_err(failed)?;
+        return remove_durably(&place.rewind_order()).map(|()| None).map_err(failed);
+    };
     let tails = archive(place, order.fork)?;
+    for tail in &tails {
+        last_copy::guard("the diverged tail", Evidence::Quarantined(&tail.archive())).map_err(failed)?;
+    }
+    // After `log mend` the record at the fork is lost, which the node must remember.
+    if tails.first().is_some_and(|tail| tail.fork == order.fork) {
+        forget_watermark(&place.data.join("pair")).map_err(failed)?;
+    }
     if place.data.join("log").is_dir() {
         match oplog::cut_after(&place.log_options(), order.fork - 1) {
             Ok(cut) if cut.before.index < order.fork => {}
@@ -154,11 +181,13 @@ fn rewind(place: &Place, order: RewindOrder) -> Result<Option<String>, RejoinErr
             Err(error) => return Err(failed(error)),
         }
     }
-    state_not_beyond(place, order.fork - 1)?;
     // An earlier try may have cut the log already and not come further.
-    for tail in quarantine::without_items(&place.data).map_err(failed)? {
-        work_out(place, &tail)?;
+    for tail in quarantine::without_items(&place.data).map_err(failed)?.iter().filter(|tail| tail.fork >= order.fork) {
+        plan_merge(place, &state, tail)?;
     }
+    state.close().map_err(failed)?;
+    remove_snapshots_beyond(place, order.fork - 1)?;
+    install_fork_state(place).map_err(failed)?;
     remove_durably(&place.rewind_order()).map_err(failed)?;
     Ok(told(&tails, |records, dir| {
         format!(
@@ -176,7 +205,7 @@ fn told(tails: &[Tail], sentence: impl FnOnce(u64, std::path::Display<'_>) -> St
 }
 
 /// Writes the records from `fork` on into quarantine. None when the log has none (any more); several when it is damaged between them.
-fn archive(place: &Place, fork: u64) -> Result<Vec<Tail>, RejoinError> {
+pub(super) fn archive(place: &Place, fork: u64) -> Result<Vec<Tail>, RejoinError> {
     if !place.data.join("log").is_dir() {
         return Ok(Vec::new());
     }
@@ -239,23 +268,17 @@ fn keep(
     sync_dir(&place.data.join("quarantine")).map_err(failed)
 }
 
-/// Goes back with the state when it has applied more than `last`: to a snapshot before it, or to nothing. What is missing
-/// is replayed from the log.
-fn state_not_beyond(place: &Place, last: u64) -> Result<(), RejoinError> {
-    if matches!(place.execution, Execution::Inline { .. }) {
-        return remove_snapshots_beyond(place, last); // the state is kept in memory
+/// Replaces the state by the one at the fork, if that had to be rebuilt.
+fn install_fork_state(place: &Place) -> std::io::Result<()> {
+    let (scratch, state) = (place.fork_scratch(), place.data.join("state"));
+    if scratch.join("state").exists() {
+        if state.exists() {
+            std::fs::remove_dir_all(&state)?;
+        }
+        std::fs::rename(scratch.join("state"), state)?;
+        sync_dir(&place.data)?;
     }
-    let options = place.state_options();
-    let beyond = match Projection::open(&options) {
-        Ok(opened) => opened.applied.index > last,
-        Err(error) if error.is_rebuildable() => true,
-        Err(error) => return Err(failed(error)),
-    };
-    remove_snapshots_beyond(place, last)?;
-    if beyond {
-        drop(Projection::rebuild(&options, "records that it has applied were cut off the log").map_err(failed)?);
-    }
-    Ok(())
+    std::fs::remove_dir_all(place.bootstrap())
 }
 
 /// Snapshots of the diverged history would bring it back.
@@ -268,34 +291,18 @@ fn remove_snapshots_beyond(place: &Place, last: u64) -> Result<(), RejoinError> 
     Ok(())
 }
 
-/// Nobody listens while a log is replayed before the start.
-struct NoSink;
-
-impl EventSink for NoSink {
-    fn start_from(&self, _pos: u64) {}
-    fn publish(&self, _events: &[Published], _pos: u64, _wakes: &mut Vec<std::task::Waker>) {}
-}
-
-/// With the state as it was at the record before the fork: what of the tail has to be proposed again, and how.
-fn work_out(place: &Place, tail: &Tail) -> Result<(), RejoinError> {
-    let options = NodeOptions {
-        data: place.data.clone(),
-        cluster: place.cluster,
-        origin: place.origin,
-        alone: true,
-        events: Arc::new(()),
-        sink: Arc::new(NoSink),
-        execution: place.execution,
-        on_fatal: Arc::new(|reason| tracing::error!(reason, "the state failed while the tail was worked out")),
-    };
-    // Everything in the log is now what the active has as well.
-    let (node, _) = Node::start(options).map_err(failed)?;
-    let entries = tail.entries().collect::<Result<Vec<Entry>, _>>().map_err(failed)?;
-    let plan = merge::salvage(node.projection(), &entries).map_err(failed)?;
-    if !plan.dropped.is_empty() {
-        tracing::info!(records = plan.dropped.len(), "some records of the tail need not be proposed again");
+/// Stores what has to be resubmitted of a tail. Records that cannot be placed raise the alarm for unmerged data.
+fn plan_merge(place: &Place, state: &Projection, tail: &Tail) -> Result<(), RejoinError> {
+    let plan = fork::plan(state, tail)?;
+    let ambiguous = plan.dropped.iter().filter(|dropped| dropped.why == merge::AMBIGUOUS).count();
+    if ambiguous > 0 {
+        let reason = format!(
+            "{ambiguous} edits, deletions, reactions or forwards in {} were not applied, as their messages cannot be identified after \
+             the gap in the log",
+            tail.archive().display()
+        );
+        last_copy::quarantine(&place.data, &format!("after-gap-{}", tail.fork), &reason, &[]).map_err(failed)?;
     }
-    node.stop(Duration::ZERO);
     tail.write_items(&plan.items).map_err(failed)
 }
 
@@ -304,11 +311,15 @@ fn work_out(place: &Place, tail: &Tail) -> Result<(), RejoinError> {
 fn swap_in(place: &Place, ready: BootstrapReady) -> Result<Option<String>, RejoinError> {
     let (bootstrap, log) = (place.bootstrap(), place.data.join("log"));
     let (new_log, old_log) = (bootstrap.join("log"), bootstrap.join("old-log"));
-    let mut tails = Vec::new();
+    let end = || remove_durably(&place.bootstrap_ready()).and_then(|()| std::fs::remove_dir_all(&bootstrap));
+    let mut notice = None;
     if new_log.is_dir() {
-        if let Some(from) = ready.archive_from.filter(|_| log.is_dir()) {
-            tails = archive(place, from)?;
+        let verdict = Verdict::reach(place, ready)?;
+        if matches!(verdict, Verdict::Ahead) {
+            tracing::warn!(index = ready.index, "the snapshot ends before this node's log, and is not installed");
+            return end().map(|()| None).map_err(failed);
         }
+        notice = verdict.clear_the_way(place)?;
         if log.is_dir() {
             drop(std::fs::remove_dir_all(&old_log));
             std::fs::rename(&log, &old_log).map_err(failed)?;
@@ -319,13 +330,9 @@ fn swap_in(place: &Place, ready: BootstrapReady) -> Result<Option<String>, Rejoi
     }
     install_state(place, ready.index)?;
     remove_durably(&place.rewind_order()).map_err(failed)?;
-    for tail in quarantine::without_items(&place.data).map_err(failed)? {
-        work_out(place, &tail)?;
-    }
-    remove_durably(&place.bootstrap_ready()).map_err(failed)?;
-    std::fs::remove_dir_all(&bootstrap).map_err(failed)?;
+    remove_durably(&place.refill_marker()).and_then(|()| end()).map_err(failed)?;
     tracing::info!(index = ready.index, "the bootstrap is complete");
-    Ok(told(&tails, |records, dir| format!("{records} records of the old log were moved to {dir}")))
+    Ok(notice)
 }
 
 /// Makes the state from a received snapshot beside the one in use, which verifies the snapshot too.

@@ -15,6 +15,7 @@ use holdfast_core::command::{self, Actor, Command, Envelope, NotePair, PairEvent
 use holdfast_core::failover::Member;
 use holdfast_core::merge;
 use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_core::view::ViewError;
 use holdfast_store::node::{Answer, Node, ProposeError, ReplyTo};
 use parking_lot::Mutex;
 use prost::Message as _;
@@ -202,6 +203,60 @@ struct Taking<'a> {
     new_records: u64,
     /// A record was refused for good, so that those behind it are out of their order for ever.
     broken: bool,
+    admission: Arc<Mutex<Admission>>,
+}
+
+/// Checks the items of one tail against this node's log and state.
+#[derive(Default)]
+struct Admission {
+    arrived: merge::Arrived,
+    /// A record was found that this log does not have, so it has none of the later ones.
+    has_diverged: bool,
+}
+
+/// An item of a tail after that check.
+enum Admitted {
+    New(Box<command::Salvage>),
+    /// It was applied before.
+    Known,
+    Unreadable,
+}
+
+impl Admission {
+    /// Checks items up to the first that can be judged only once those before it are applied. Blocks.
+    fn check(&mut self, node: &Node, items: Vec<Bytes>) -> Result<Vec<Admitted>, ViewError> {
+        let (mut admitted, mut has_new) = (Vec::with_capacity(items.len()), false);
+        for bytes in items {
+            let Ok(item) = command::Salvage::decode(bytes) else {
+                admitted.push(Admitted::Unreadable);
+                continue;
+            };
+            if item.ordinal < merge::next_ordinal(node.projection(), &item.tail.unwrap_or_default())? {
+                admitted.push(Admitted::Known);
+                continue;
+            }
+            if std::mem::replace(&mut has_new, true) && merge::depends_on_earlier(&item) {
+                break;
+            }
+            let item = if self.is_logged(node, &item) {
+                merge::placeholder(&item)
+            } else {
+                merge::admit(node.projection(), &mut self.arrived, item)?
+            };
+            admitted.push(Admitted::New(Box::new(item)));
+        }
+        Ok(admitted)
+    }
+
+    /// Whether this log has the item's own record, as when the other node has mended its log.
+    fn is_logged(&mut self, node: &Node, item: &command::Salvage) -> bool {
+        if self.has_diverged || merge::is_placeholder(item) {
+            return false;
+        }
+        let own = node.log().read_from(item.index).ok().and_then(|mut entries| entries.next()?.ok());
+        self.has_diverged = own.is_none_or(|own| (own.epoch, own.hlc.0) != (item.epoch, item.hlc));
+        !self.has_diverged
+    }
 }
 
 impl Drop for Taking<'_> {
@@ -221,33 +276,41 @@ impl Drop for Taking<'_> {
 /// What became of one record.
 enum Proposed {
     /// It is in the log.
-    New(oneshot::Receiver<Result<Answer, ProposeError>>),
+    New {
+        answer: oneshot::Receiver<Result<Answer, ProposeError>>,
+        is_placeholder: bool,
+    },
     /// It was there before.
     Known,
     Refused(SalvageRefusal),
 }
 
 impl<'a> Taking<'a> {
-    const fn new(context: &'a Context, node: &'a Node) -> Self {
-        Self { context, node, tail: Bytes::new(), new_records: 0, broken: false }
+    fn new(context: &'a Context, node: &'a Node) -> Self {
+        Self { context, node, tail: Bytes::new(), new_records: 0, broken: false, admission: Arc::default() }
     }
 
     /// Proposes records, the first of them with this number. Gives up to where all are dealt with, and what was refused.
     async fn take(&mut self, tail: &Bytes, (first, items): (u64, &[Bytes])) -> (u64, Vec<SalvageRefusal>) {
         self.tail.clone_from(tail);
-        let (proposed, mut upto) = self.propose(first, items);
+        let (admission, node, items) = (self.admission.clone(), self.node.clone(), items.to_vec());
+        // Only the state of a node that serves has everything. One that cannot be read stops the node by itself.
+        let check =
+            move || if node.serves() { admission.lock().check(&node, items).unwrap_or_default() } else { Vec::new() };
+        let admitted = super::bootstrap::blocking(self.context, check).await;
+        let (proposed, mut upto) = (self.propose(first, admitted), first);
         let mut refused = Vec::new();
         for (number, one) in (first..).zip(proposed) {
             let refusal = match one {
                 Proposed::Known => None,
                 Proposed::Refused(refusal) => Some(refusal),
-                Proposed::New(answer) => match answer.await.unwrap_or(Err(ProposeError::Stopping)) {
+                Proposed::New { answer, is_placeholder } => match answer.await.unwrap_or(Err(ProposeError::Stopping)) {
                     Ok(Answer { outcome: Err(refusal), .. }) | Err(ProposeError::Refused(refusal)) => {
                         let Some(told) = self.refused(number, &refusal) else { break };
                         Some(told)
                     }
                     Ok(_) => {
-                        self.new_records += 1;
+                        self.new_records += u64::from(!is_placeholder);
                         None
                     }
                     // Not now: the sender tries again from here. What was proposed behind it is known then, if it got in.
@@ -260,29 +323,28 @@ impl<'a> Taking<'a> {
         (upto, refused)
     }
 
-    /// Puts records into the queue as far as it takes them. Gives what became of each, and up to where all are known to be
-    /// in the log from an earlier time.
-    fn propose(&mut self, first: u64, items: &[Bytes]) -> (Vec<Proposed>, u64) {
-        let (mut proposed, mut known) = (Vec::with_capacity(items.len()), first);
+    /// Puts records into the queue as far as it takes them. Gives what became of each.
+    fn propose(&mut self, first: u64, items: Vec<Admitted>) -> Vec<Proposed> {
+        let mut proposed = Vec::with_capacity(items.len());
         for (number, item) in (first..).zip(items) {
-            let Ok(salvage) = command::Salvage::decode(item.clone()) else {
-                self.broken = true;
-                let (code, text) = ("invalid_command".to_owned(), "it cannot be read".to_owned());
-                proposed.push(Proposed::Refused(SalvageRefusal { ordinal: number, code, text }));
-                continue;
+            let salvage = match item {
+                Admitted::New(salvage) => *salvage,
+                Admitted::Known => {
+                    proposed.push(Proposed::Known);
+                    continue;
+                }
+                Admitted::Unreadable => {
+                    self.broken = true;
+                    let (code, text) = ("invalid_command".to_owned(), "it cannot be read".to_owned());
+                    proposed.push(Proposed::Refused(SalvageRefusal { ordinal: number, code, text }));
+                    continue;
+                }
             };
-            // In the log a tail begins with 1, on the link with 0.
-            let had = salvage.tail.and_then(|tail| merge::next_ordinal(self.node.projection(), &tail).ok());
-            let had = had.map_or(0, |next| next - 1);
-            if salvage.ordinal == number + 1 && salvage.ordinal <= had {
-                known = known.max(had);
-                proposed.push(Proposed::Known);
-                continue;
-            }
+            let is_placeholder = merge::is_placeholder(&salvage);
             let envelope = Envelope { actor: Some(Actor::system()), command: Some(Command::Salvage(salvage)) };
             let (sender, answer) = oneshot::channel();
             match self.node.propose_into(&envelope, ReplyTo::Task(sender)) {
-                Ok(()) => proposed.push(Proposed::New(answer)),
+                Ok(()) => proposed.push(Proposed::New { answer, is_placeholder }),
                 Err(ProposeError::Refused(refusal)) => match self.refused(number, &refusal) {
                     Some(told) => proposed.push(Proposed::Refused(told)),
                     None => break,
@@ -290,7 +352,7 @@ impl<'a> Taking<'a> {
                 Err(_) => break,
             }
         }
-        (proposed, known)
+        proposed
     }
 
     /// How a refusal is told. `None` when it is not for ever: a record before it has to come first, or the other node has

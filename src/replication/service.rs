@@ -188,7 +188,7 @@ impl PairService {
             work: WorkBoard::default(),
             tell_jobs: OnceLock::new(),
             questions: Questions::default(),
-            archive_from: parking_lot::Mutex::new(None),
+            unmerged: holdfast_store::last_copy::unmerged(&self.options.place.data).unwrap_or_default().into(),
             blobs: self.blobs,
             followers: Followers::default(),
             transfers: Default::default(),
@@ -287,6 +287,7 @@ impl PairRuntime {
         let (leads, roles) = watch::channel(Role::Standby);
         tasks.spawn(self.hooks.run(if node.is_clustered() { roles } else { node.watch_role() }, epoch));
         tasks.spawn(salvage::keep_sending(context.clone(), node.clone()));
+        tasks.spawn(super::soundness::watch_quarantine(context.clone(), node.clone()));
         tasks.spawn(renewal::keep_valid(context.clone(), node.clone()));
         tasks.spawn(self.handler.group.desk.clone().keep_settings_true());
         if let Some(cluster) = context.cluster.get() {

@@ -1,10 +1,51 @@
-//! What people are told of damage to this node's log, and what helps. Must never call something lost that the state still has.
+//! How far this node's data can be trusted: damage to its log, unmerged data in quarantine, contact with the others.
+//! Must never call something lost that the state still has.
 
-use holdfast_store::node::Role;
+use std::sync::Arc;
+use std::time::Duration;
 
+use holdfast_store::last_copy::{self, Unmerged};
+use holdfast_store::node::{Node, Role};
+
+use super::bootstrap::blocking;
+use super::context::Context;
 use super::service::Group;
+use crate::limits;
+
+/// Lists the unmerged data until there is none; more appears only at a start. A state whose records are back is removed.
+pub(super) async fn watch_quarantine(context: Arc<Context>, node: Node) {
+    while !context.unmerged.lock().is_empty() {
+        tokio::time::sleep(Duration::from_millis(limits::QUARANTINE_LOOK_MS)).await;
+        let (data, node) = (context.place.data.clone(), node.clone());
+        let list = move || {
+            let mut found = last_copy::unmerged(&data)?;
+            found.retain(|kept| !node.release_if_recovered(kept).unwrap_or(false));
+            std::io::Result::Ok(found)
+        };
+        if let Ok(found) = blocking(&context, list).await {
+            *context.unmerged.lock() = found;
+        }
+    }
+}
 
 impl Group {
+    /// The data in this node's quarantine that was not merged.
+    #[must_use]
+    pub fn unmerged(&self) -> Vec<Unmerged> {
+        self.context.unmerged.lock().clone()
+    }
+
+    /// Whether this node receives what the active node or the majority commits.
+    #[must_use]
+    pub fn is_in_contact(&self) -> bool {
+        let follows = || {
+            let active =
+                self.driver().latest().and_then(|status| status.active).filter(|active| *active != self.member());
+            active.is_some_and(|active| self.context.is_reached(active)) && self.node.accepting()
+        };
+        self.node.serves() || self.cluster().map_or_else(follows, holdfast_cluster::Cluster::is_current)
+    }
+
     /// Damage to this node's log and what to do about it, in one sentence; `None` when none is known.
     #[must_use]
     pub fn log_notice(&self) -> Option<String> {

@@ -57,6 +57,10 @@ impl NodeEvents for Watcher {
         self.consensus.clone()
     }
 
+    fn keeps_watermark(&self) -> bool {
+        true
+    }
+
     fn received(&self, entries: &[Entry]) {
         for entry in entries {
             match self.settings.note(entry) {

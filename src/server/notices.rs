@@ -19,8 +19,8 @@ pub(super) fn notices(report: &StartReport, rejoined: Vec<String>) -> Vec<StartN
     }
     if let Some((log_end, state_end)) = report.lost {
         let text = format!(
-            "the disk damaged the end of the log: records {} to {state_end} were acknowledged and are lost; check the disk, \
-             and restore from a backup if these messages matter (the old state is kept beside state/)",
+            "the disk damaged the end of the log: the acknowledged records {} to {state_end} were missing at the last start; check the \
+             disk. They come back if another node has them; otherwise restore from a backup if they matter",
             log_end + 1
         );
         tell(FindingCode::RecordsLost, text);

@@ -11,6 +11,7 @@ use holdfast_admin::overview::StartNotice;
 use holdfast_admin::statistics::FigureKeeper;
 use holdfast_admin::update::{UpdateParts, Updates};
 use holdfast_admin::{AdminParts, AdminState};
+use holdfast_api::staleness::Staleness;
 use holdfast_api::{App, AppParts};
 use holdfast_backup::restore::desk::RestoreDesk;
 use holdfast_backup::restore::first_run::FirstRun;
@@ -85,6 +86,7 @@ impl Service {
             shares: holdfast_services::auth::shares::Shares::default(),
             audit_notes: holdfast_api::audit_notes::AuditNotes::default(),
             files: Files::open((&node, &group), blobs, (derived, options.virus_scanner.clone())).map_err(failed)?,
+            staleness: Staleness::new(&node, options.insight.loaded.config.pair.stale_read_seconds_max),
             node,
             hub: told.hub,
             thread_files: told.thread_files,
@@ -231,8 +233,8 @@ impl EventSink for Told {
 }
 
 /// The other nodes have everything, and a restore or a repair would cut this one off from them.
-const REPLACE_NODE: &str = ". This node belongs to a cluster: while the others have a majority, do not restore or repair it. Run \
-                            `holdfast cluster replace` on one of them, and join with an empty data directory";
+const REPLACE_NODE: &str = "this node belongs to a cluster: while the others have a majority, do not restore or repair it. Run \
+                            `holdfast cluster replace` on one of them, and join with an empty data directory. It cannot start because ";
 
 async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(Node, StartReport), ServiceError> {
     let (identity, names, search) = (dir.identity(), told.names.clone(), told.search.clone());
@@ -249,7 +251,7 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
     };
     let advice = if holdfast_replication::is_cluster_node(dir.root()) { REPLACE_NODE } else { "" };
     let started = tokio::task::spawn_blocking(move || {
-        let (node, report) = Node::start(node_options).map_err(|error| ServiceError(format!("{error}{advice}")))?;
+        let (node, report) = Node::start(node_options).map_err(|error| ServiceError(format!("{advice}{error}")))?;
         names.learn(node.projection()).map_err(failed)?;
         search.learn(node.projection()).map_err(failed)?;
         thread_files.learn(node.projection()).map_err(failed)?;

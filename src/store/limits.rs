@@ -153,3 +153,8 @@ pub const LOG_EXPORT_FRAME_BYTES: usize = 256 << 10;
 pub const NEW_CONTENTS_MAX: usize = 65_536;
 /// Milliseconds until a node of a cluster tries again to write to a full disk.
 pub const DISK_FULL_RETRY_MS: u64 = 200;
+
+/// Positions in a log's lineage, two per epoch; the oldest are dropped. Less than a megabyte, so that it fits one message.
+pub const LINEAGE_POSITIONS_MAX: usize = 16_384;
+/// Records between two progress lines while the state at a fork is rebuilt: a few seconds.
+pub const REPLAY_REPORT_RECORDS: u64 = 500_000;

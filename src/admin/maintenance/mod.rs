@@ -18,6 +18,7 @@ use holdfast_backup::service::BackupService;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
 use holdfast_base::ops::work::{WorkBoard, WorkName};
+use holdfast_core::failover::Epoch;
 use holdfast_replication::Group;
 use holdfast_store::node::Node;
 use holdfast_store::projection::ProjectionError;
@@ -105,10 +106,13 @@ impl Upkeep {
         let status = self.group.status().await?;
         let has_other = status.members.iter().any(|member| !member.this && member.kind == "data");
         let applied = self.node.applied_index();
+        let last_writer = Epoch(self.node.log().last_position().epoch).member();
         Some(match (has_other, status.role) {
             (false, _) => Standing { standby: None, settled: applied },
-            // What a standby has applied was committed by both.
-            (true, "standby") => Standing { standby: None, settled: applied },
+            // Records that came from the other node were committed by both. Its own may be a diverged tail.
+            (true, "standby") if self.group.other_data() == Some(last_writer) => {
+                Standing { standby: None, settled: applied }
+            }
             (true, "active") => Standing { standby: Some(status.standby_index), settled: status.standby_index },
             _ => return None,
         })

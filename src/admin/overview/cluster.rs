@@ -100,6 +100,12 @@ impl Problem {
             _ if is_cut_off(node) => {
                 Self { code: FindingCode::ClusterNodeBehind, what: "No upstream responds", advice: CUT_OFF_ADVICE }
             }
+            NodeTrouble::Unreachable if node.leaving => Self {
+                code: FindingCode::ClusterNodeDown,
+                what: "Leaving, and not responding",
+                advice: "It stays listed until its replacement, if any, has joined and the other nodes have every file. If files are \
+                         unavailable, start it, or see their count with `holdfast cluster remove` and give them up with `--force`.",
+            },
             NodeTrouble::Unreachable => Self {
                 code: FindingCode::ClusterNodeDown,
                 what: "Not responding",

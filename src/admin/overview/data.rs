@@ -4,6 +4,7 @@ use holdfast_api::App;
 use holdfast_core::chat::checklist::{self, OpenRestoreTask};
 use holdfast_core::command::RestoreTask;
 use holdfast_core::view::ViewError;
+use holdfast_store::last_copy::Unmerged;
 
 use super::finding::{Finding, FindingCode, sentence};
 use crate::AdminState;
@@ -21,6 +22,7 @@ pub(crate) fn restore_tasks(app: &App) -> Result<Vec<OpenRestoreTask>, ViewError
 pub(super) fn findings(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
     let mut found: Vec<Finding> = restore_tasks(app)?.into_iter().map(of_task).collect();
     found.extend(of_missing(app.file_check.missing()));
+    found.extend(app.group.unmerged().iter().map(of_unmerged));
     let targets = app.backups.only_on_data_disk(&app.backups.settings()?);
     if !targets.is_empty() {
         let text = "All backups are on the same disk as the data. If that disk fails, both are lost. Add a backup target on another disk or \
@@ -28,6 +30,16 @@ pub(super) fn findings(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
         found.push(Finding::new(FindingCode::BackupsOnDataDisk, text).about(targets));
     }
     Ok(found)
+}
+
+fn of_unmerged(kept: &Unmerged) -> Finding {
+    let dir = kept.dir.display().to_string();
+    let text = format!(
+        "Data was quarantined in {dir} and not merged. {} Check it, then move that directory out of the data directory. Until then \
+         this node purges no deleted files.",
+        sentence(&kept.reason)
+    );
+    Finding::new(FindingCode::RecordsUnmerged, text).about([dir])
 }
 
 fn of_task(open: OpenRestoreTask) -> Finding {

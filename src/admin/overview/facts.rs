@@ -150,7 +150,10 @@ impl Facts {
             ]
             .concat(),
             scans: app.files.scans(),
-            started_with: app.started_with.clone(),
+            started_with: (app.started_with.iter())
+                .filter(|notice| notice.code != FindingCode::RecordsLost || !app.node.has_recovered())
+                .cloned()
+                .collect(),
             restoring: is_running(app.restores.look().filter(|job| !job.dry_run).map(|job| job.state))
                 || is_running(app.first_run.look().map(|job| job.state)),
             people: OverviewPeople { total, online, messages_per_minute: own.messages.unwrap_or(0) },

@@ -20,7 +20,8 @@ pub(crate) enum FindingLevel {
 /// What was found. The console translates the codes, which are the names in small letters (`disk_full`); they never change their meaning. The
 /// most urgent stands first. What `names` holds stands in brackets.
 ///
-/// Critical: `disk_full`, `disk_hangs`, `records_lost`, `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
+/// Critical: `disk_full`, `disk_hangs`, `records_lost`, `records_unmerged` \[the directories or nodes\],
+/// `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
 /// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
 /// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
@@ -51,6 +52,8 @@ pub enum FindingCode {
     DiskHangs,
     /// The disk has lost records that were acknowledged.
     RecordsLost,
+    /// Data that may exist nowhere else is in quarantine, and was not merged.
+    RecordsUnmerged,
     /// Nobody can write, as no node is active.
     NoActive,
     /// The same: the active node is silent, and this one has not taken over.

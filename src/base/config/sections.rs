@@ -103,6 +103,8 @@ config_section! {
         level_max: u32 = 0,
         /// As a standby, pass clients' requests and WebSockets to the active node. If off, they are refused with `not_active`.
         pass_through: bool = true,
+        /// Seconds for which a node without contact with the active node or the majority still answers reads. 0: no limit.
+        stale_read_seconds_max: u64 = 86_400,
     }
 }
 

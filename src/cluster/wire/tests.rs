@@ -4,6 +4,9 @@ use super::*;
 
 fn report() -> Report {
     Report {
+        applied_epoch: 0,
+        last: None,
+        lost_end: None,
         applied: 1,
         trouble: Some(2),
         files_missing: 3,
@@ -43,7 +46,7 @@ fn samples() -> Vec<Body> {
     let record = Record { index: 301, epoch: 7, hlc: 8, origin: 9, kind: 1, payload: "command".into() };
     let ticketed = Ticketed { ticket: 1, ids: 2, payload: "command".into() };
     vec![
-        Body::Greeting(Greeting { starts: 1, nonce: 2, last_index: 3, settings: "settings".into() }),
+        Body::Greeting(Greeting { starts: 1, nonce: 2, last_index: 3, settings: "settings".into(), last_epoch: 0 }),
         Body::Rejection(Rejection { rolled_back: true }),
         Body::Append(Append { vote, previous: at(300), committed: at(299), records: vec![record] }),
         Body::Heartbeat(Append { vote, previous: None, committed: at(299), records: Vec::new() }),

@@ -179,7 +179,7 @@ impl Group {
     /// [`DeskError`] with why not.
     pub async fn replace_node(&self, member: Member, actor: Actor) -> Result<Invitation, DeskError> {
         self.check_invitation(PairMemberKind::Data)?;
-        self.check_last_copies(&[member])?;
+        self.check_last_copies(&[member], false).await?;
         self.require_cluster()?.mark(&[member], Leaving::Replaced).await.map_err(|why| self.explain(why, &[member]))?;
         self.audit_order(
             actor.clone(),
@@ -187,34 +187,6 @@ impl Group {
             (member, format!("node {member} is to be replaced")),
         );
         self.invite(PairMemberKind::Data, actor).await
-    }
-
-    /// Marks nodes to be removed. The leader changes the voters a moment later. `force` accepts the loss of files.
-    ///
-    /// # Errors
-    /// [`DeskError`] with why not; nothing has changed then.
-    pub async fn remove_nodes(&self, members: &[Member], force: bool) -> Result<(), DeskError> {
-        if !force {
-            self.check_last_copies(members)?;
-        }
-        self.require_cluster()?.mark(members, Leaving::Removed).await.map_err(|why| self.explain(why, members))
-    }
-
-    /// Refuses to let nodes go that are down, while those that are down may have the only copies of a file.
-    fn check_last_copies(&self, members: &[Member]) -> Result<(), DeskError> {
-        let cluster = self.require_cluster()?;
-        let (layout, mut down) = (cluster.layout(), self.peers());
-        down.retain(|node| !cluster.is_reached(*node) && layout.replica(*node).is_none());
-        let may_lose = down.len() >= layout.copies.max(2) as usize && members.iter().any(|node| down.contains(node));
-        if may_lose && self.node.serves() {
-            let down = down.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-            let text = format!(
-                "nodes {down} do not respond, and may hold the only copies of some files: start one of them first, or accept the \
-                 loss with `holdfast cluster remove --force`"
-            );
-            return Err(DeskError::new("cluster_last_copy", text));
-        }
-        Ok(())
     }
 
     /// Puts an operator's order about a node (0: none) into the audit trail, as soon as this node serves.

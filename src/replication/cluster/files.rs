@@ -139,6 +139,17 @@ pub(crate) async fn on_majority<F: Future<Output = Result<(), LinkError>> + Send
 /// Gives a content that is here to its holders, and waits until enough nodes have it, in two zones if a second one responds. This node
 /// and the next in rank stand in for holders that are away or slow. Learners are waited for only while they are fit.
 pub(crate) async fn on_holders(context: &Arc<Context>, cluster: &Cluster, blob: ListedBlob) -> Result<(), String> {
+    loop {
+        // A holder may leave during a long transfer.
+        let version = cluster.layout().version;
+        on_current_holders(context, cluster, blob).await?;
+        if cluster.layout().version == version {
+            return Ok(());
+        }
+    }
+}
+
+async fn on_current_holders(context: &Arc<Context>, cluster: &Cluster, blob: ListedBlob) -> Result<(), String> {
     let ask = move |context: Arc<Context>, member| async move { ask_to_take(&context, member, &[blob]).await };
     let (layout, needed, wanted) = (cluster.layout(), cluster.copies_needed(), cluster.copies_needed_with_learners());
     if !cluster.has_placed_voters() {

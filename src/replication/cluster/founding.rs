@@ -65,6 +65,8 @@ pub fn is_cluster_node(data: &Path) -> bool {
 /// Gives a node that has just joined its empty memory of votes, for a pair or for a cluster.
 pub(crate) fn begin_membership(pair_dir: &Path) -> io::Result<()> {
     remove_durably(&pair_dir.join(CONVERTING))?;
+    // Under its new number it has acknowledged nothing.
+    holdfast_store::node::forget_watermark(pair_dir)?;
     let pki = PairPki::load(pair_dir).map_err(io::Error::other)?;
     let mark = pki.as_ref().and_then(PairPki::settings_at_joining).and_then(|bytes| JoinMark::decode(bytes).ok());
     if let Some(mark) = mark.filter(|mark| mark.cluster) {
@@ -142,7 +144,7 @@ fn found(place: &Place, departed: &[Member]) -> Result<(), RejoinError> {
     let note = (!departed.is_empty()).then(|| recovery_note(place, &record));
     log.append(&Vec::from_iter(std::iter::once(record).chain(note))).map_err(failed)?;
     (ballot.epoch, ballot.committed, ballot.joining, ballot.refused) = (epoch, false, false, String::new());
-    ballot.replica = false;
+    (ballot.replica, ballot.departed) = (false, departed.iter().copied().map(u32::from).collect());
     VoteFile::create(&dir, ballot).and_then(|()| DurableFile::remove(&dir)).map_err(failed)?;
     remove_durably(&converting_path(place)).map_err(failed)
 }

@@ -7,7 +7,7 @@ use holdfast_cluster::{ClusterSeed, FileShare, Host, Listed};
 use holdfast_core::command::{Actor, NotePair, PairEvent, UpdatePair};
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::rows::PairMemberKind;
-use holdfast_store::node::{Execution, Node};
+use holdfast_store::node::{Execution, Node, ProposeError};
 
 use super::files::OtherNodes;
 use super::share::ClusterFiles;
@@ -41,6 +41,17 @@ impl ClusterHost {
     }
 }
 
+/// Removes a member from the settings for good.
+pub(super) async fn retire(context: &Arc<Context>, node: &Node, member: Member) -> Result<(), ProposeError> {
+    let change =
+        |update: &mut UpdatePair| update.members.extract_if(.., |one| one.number == u32::from(member)).count() > 0;
+    if edit_settings((context, node), &Actor::system(), change).await? {
+        let note = NotePair { what: PairEvent::Left.into(), member: member.into(), ..NotePair::default() };
+        context.notices.write_later(note);
+    }
+    Ok(())
+}
+
 impl Host for ClusterHost {
     fn dial(&self, member: Member) -> BoxFuture<'_, Result<Link, LinkError>> {
         Box::pin(
@@ -71,16 +82,8 @@ impl Host for ClusterHost {
     fn retire(&self, member: Member) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let Some(context) = self.context.upgrade() else { return };
-            let change = |update: &mut UpdatePair| {
-                update.members.extract_if(.., |one| one.number == u32::from(member)).count() > 0
-            };
-            match edit_settings((&context, &self.node), &Actor::system(), change).await {
-                Ok(true) => {
-                    let note = NotePair { what: PairEvent::Left.into(), member: member.into(), ..NotePair::default() };
-                    context.notices.write_later(note);
-                }
-                Ok(false) => {}
-                Err(error) => tracing::debug!(member, ?error, "a node could not be removed from the settings yet"),
+            if let Err(error) = retire(&context, &self.node, member).await {
+                tracing::debug!(member, ?error, "a node could not be removed from the settings yet");
             }
         })
     }

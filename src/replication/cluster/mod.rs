@@ -6,6 +6,7 @@ mod desk;
 pub(crate) mod files;
 pub(crate) mod founding;
 pub(crate) mod host;
+mod removal;
 mod report;
 pub(crate) mod share;
 pub(crate) mod surplus;
@@ -15,15 +16,13 @@ use std::time::Duration;
 
 use holdfast_cluster::Cluster;
 use holdfast_cluster::limits::{CLUSTER_HEALTH_MS, CLUSTER_PAUSE_MS};
-use holdfast_core::failover::{Epoch, Member};
+use holdfast_core::failover::Epoch;
 use holdfast_store::node::{Node, Role};
 use tokio::sync::watch;
 
 use crate::bootstrap::{self, blocking};
 use crate::compare::{self, Compared};
 use crate::context::Context;
-use crate::link::LinkError;
-use crate::wire::Class;
 
 /// Takes part in the cluster. Returns why the process must stop.
 pub(crate) async fn run(context: &Arc<Context>, node: &Node, cluster: &Cluster) -> String {
@@ -38,26 +37,18 @@ pub(crate) async fn run(context: &Arc<Context>, node: &Node, cluster: &Cluster) 
 /// snapshot, and what only it has is quarantined. A large cluster fills an empty node in the same way.
 async fn is_part_of_the_log(context: &Arc<Context>, node: &Node) -> bool {
     for member in context.peers() {
-        let archive_from = match compare_with(context, node, member).await {
-            Ok(Compared::Equal { .. }) => return true,
-            Ok(Compared::Fork { index }) => Some(index),
-            Ok(Compared::TooOld { archive_from }) => archive_from,
-            Ok(Compared::NotReady) => continue,
+        match compare::with_member(context, node, member).await {
+            Ok((Compared::Equal { .. }, _)) => return true,
+            Ok((Compared::Fork { .. } | Compared::TooOld, _)) => {}
+            Ok((Compared::NotReady, _)) => continue,
             Err(error) => {
                 tracing::debug!(member, %error, "the logs could not be compared");
                 continue;
             }
-        };
-        context.note_archive_from(archive_from);
+        }
         Box::pin(bootstrap::fetch(context, node, (member, Epoch::default()))).await;
     }
     false
-}
-
-async fn compare_with(context: &Context, node: &Node, member: Member) -> Result<Compared, LinkError> {
-    let (welcome, mut link) = context.dial(member, Class::Log).await?;
-    link.receiver().set_silence_max(Some(context.silence_max()));
-    compare::logs(&mut link, node, welcome.last).await
 }
 
 /// Keeps true what follows from the settings and from who leads. `roles` is the role for the hooks: only the leader holds a virtual IP.

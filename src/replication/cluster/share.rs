@@ -9,11 +9,10 @@ use holdfast_base::blobs::BlobHash;
 use holdfast_base::ops::disk::total_bytes;
 use holdfast_base::ops::work::{WorkName, WorkProgress};
 use holdfast_cluster::limits::CLUSTER_HEALTH_MS;
-use holdfast_cluster::{Cluster, FileShare};
+use holdfast_cluster::{Cluster, ClusterNode, FileShare};
 use holdfast_core::chat::contents::{self, Content};
 use holdfast_core::chat::files::{ALL, usage};
 use holdfast_core::cluster::ClusterLayout;
-use holdfast_core::failover::Member;
 use holdfast_core::view::ViewError;
 use holdfast_store::node::Node;
 use parking_lot::Mutex;
@@ -52,7 +51,7 @@ enum Gap {
     Pending,
     /// Every node that responds lacks it; one that is down may have it.
     Unavailable,
-    /// Every node that holds files lacks it. No copying helps, so it does not count as missing.
+    /// Every voter and learner lacks it. No copying helps, so it does not count as missing.
     Lost,
 }
 
@@ -164,10 +163,43 @@ impl Walk {
         self.look(move |node| contents::page(node.projection(), after)).await
     }
 
+    /// Whether a node is about to be retired whose copies could still replace damaged ones here.
+    fn takes_over_from_leaving_node(&self) -> bool {
+        let is_leaving = |node: &ClusterNode| node.leaving && self.layout.holder(node.number).is_none();
+        let can_help = |node: &ClusterNode| self.layout.copies == 1 || self.cluster.is_reached(node.number);
+        self.cluster.status().nodes.iter().any(|node| is_leaving(node) && can_help(node))
+    }
+
+    /// Reads every copy of the share. A damaged one is set aside, and then counts as missing.
+    async fn verify(&mut self) -> Result<(), ViewError> {
+        let (at_work, mut after) = (self.context.work.begin(WorkName::PairFiles), None);
+        at_work.tell(WorkProgress { total: self.state().counted.bytes, ..WorkProgress::default() });
+        while let Page { held, lacking, last: last @ Some(_) } = self.page(after).await? {
+            for content in held.into_iter().filter(|content| lacking.binary_search(content).is_err()) {
+                let (blobs, hash) = (self.context.blobs.clone(), BlobHash(content.hash));
+                let read = move || {
+                    // A bad sector is damage too.
+                    if blobs.get(&hash).is_err() && blobs.has(&hash, content.bytes) {
+                        drop(blobs.set_aside(&hash, &blobs.path(&hash)));
+                    }
+                };
+                blocking(&self.context, read).await;
+                at_work.advance(content.bytes);
+            }
+            after = last;
+        }
+        at_work.done(None);
+        Ok(())
+    }
+
     /// Counts the share, then fetches what it lacks. Returns whether that came to its end.
     async fn all(&mut self) -> Result<bool, ViewError> {
+        let is_new = self.is_outdated();
         self.layout = self.cluster.layout();
         self.node.take_new_contents();
+        if is_new && self.takes_over_from_leaving_node() {
+            self.verify().await?;
+        }
         let data = self.context.place.data.clone();
         let disk_mib =
             blocking(&self.context, move || total_bytes(&data)).await.map_or(1, |bytes| (bytes >> 20).max(1));
@@ -177,6 +209,10 @@ impl Walk {
             (counted.files, counted.bytes) = (counted.files + held.len() as u64, counted.bytes + bytes(&held));
             lacking.retain(|content| !self.state().open.contains_key(content));
             (counted.missing, total, after) = (counted.missing + lacking.len() as u64, total + bytes(&lacking), last);
+        }
+        if is_new {
+            // A node that has joined since may have it.
+            self.state().open.values_mut().filter(|gap| **gap == Gap::Lost).for_each(|gap| *gap = Gap::Pending);
         }
         self.state().counted = counted;
         if counted.missing == 0 {
@@ -266,8 +302,9 @@ impl Walk {
 
     async fn fetch(&mut self, content: Content) -> Result<(), Gap> {
         let (context, links) = (&self.context, &mut self.links);
-        let mut unasked = self.layout.holders.iter().map(|holder| holder.number as Member).collect::<Vec<_>>();
-        unasked.retain(|member| *member != context.member);
+        // A node that is leaving or has been away is no holder, but may have the last copy.
+        let mut unasked = context.peers();
+        unasked.retain(|member| self.layout.replica(*member).is_none());
         for member in sources(context, &self.cluster, &BlobHash(content.hash)) {
             if !self.node.accepting() {
                 return Err(Gap::Pending);

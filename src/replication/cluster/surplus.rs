@@ -2,6 +2,7 @@
 //! vouched for a copy by a newer layout no longer removes it by an older one, so two nodes never rely on each other.
 
 use holdfast_core::chat::contents::Content;
+use holdfast_store::last_copy::{self, Evidence};
 use tokio::time::timeout;
 
 use super::files::{Links, while_reached};
@@ -74,6 +75,7 @@ impl Group {
     /// Runs `remove` unless the layout has changed since [`Verifier::verify`] gave this version. Blocks.
     pub fn while_surplus<T>(&self, version: u64, remove: impl FnOnce() -> T) -> Option<T> {
         let _removal = self.context.cluster_files.removal.lock();
-        (self.cluster()?.layout().version == version).then(remove)
+        let without_copy = u64::from(self.cluster()?.layout().version != version);
+        last_copy::guard("a cached file", Evidence::Compared { without_copy }).ok().map(|()| remove())
     }
 }

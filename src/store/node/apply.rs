@@ -106,8 +106,9 @@ impl ApplyThread {
             Ok(())
         });
         let closed = result.and_then(|()| self.applier.shared.projection.clone().close().map_err(|e| e.to_string()));
-        if let Err(reason) = closed {
-            self.applier.shared.fatal(&reason);
+        match closed {
+            Ok(()) => self.applier.shared.watermark.close(),
+            Err(reason) => self.applier.shared.fatal(&reason),
         }
     }
 
@@ -190,6 +191,8 @@ impl ApplyThread {
 
     /// Applies and commits some entries, then delivers their events and answers together, then wakes each session once.
     fn apply_chunk(&mut self, entries: &[Entry], replies: &mut impl Iterator<Item = ReplyTo>) -> Result<(), String> {
+        let Some(last) = entries.last() else { return Ok(()) };
+        self.applier.shared.watermark.note_applied(crate::projection::Applied { epoch: last.epoch, index: last.index });
         let mut events = Vec::with_capacity(entries.len());
         let mut answers = Vec::with_capacity(entries.len());
         let mut pos = 0;
@@ -206,7 +209,6 @@ impl ApplyThread {
                 self.applier.shared.epoch_applied(entry.epoch);
             }
         }
-        let Some(last) = entries.last() else { return Ok(()) };
         self.applier.commit(pos)?;
         let mut wakes = Vec::new();
         self.applier.sink.publish(&events, pos, &mut wakes);

@@ -13,6 +13,7 @@ use super::writer::{Batch, LogThread};
 use super::{Node, ProposeError, ReplyTo, Role};
 use crate::limits;
 use crate::oplog::LogError;
+use crate::projection::Applied;
 
 /// What takes the place of the proposal queue in a cluster. No method blocks.
 pub trait Consensus: Send + Sync {
@@ -183,7 +184,7 @@ impl LogThread {
     fn run_task(&mut self, task: &LogTask, written: &mut usize) -> Result<bool, String> {
         let done = match task {
             LogTask::Append(entries) => self.append_rest(entries, written),
-            LogTask::Truncate(index) => self.log.truncate_after(*index),
+            LogTask::Truncate(index) => self.truncate(*index),
             LogTask::Write(write) => {
                 use std::io::ErrorKind::{QuotaExceeded, StorageFull};
                 return match write() {
@@ -198,6 +199,12 @@ impl LogThread {
         }
     }
 
+    fn truncate(&mut self, index: u64) -> Result<(), LogError> {
+        let epoch = self.shared.reader.position_at(index).map_or(0, |kept| kept.epoch);
+        self.shared.watermark.note_truncation(self.log.position().into(), Applied { epoch, index });
+        self.log.truncate_after(index)
+    }
+
     fn append_rest(&mut self, entries: &[Entry], written: &mut usize) -> Result<(), LogError> {
         while *written < entries.len() {
             let mut bytes = 0;
@@ -208,6 +215,7 @@ impl LogThread {
             let count = entries[*written..].iter().take(limits::PROPOSALS_MAX).take_while(fits).count();
             let appended = self.log.append(&entries[*written..*written + count])?;
             holdfast_base::ops::metrics::record_commit(count, appended.fsync);
+            self.shared.watermark.note_durable(appended.after.into());
             *written += count;
         }
         Ok(())

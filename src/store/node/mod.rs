@@ -13,8 +13,10 @@ mod contents;
 mod disk;
 mod fence;
 mod gate;
+mod loss;
 mod queue;
 mod start;
+mod watermark;
 mod writer;
 
 use std::sync::Arc;
@@ -37,6 +39,7 @@ pub use burst::Burst;
 pub use consensus::{Consensus, LogTask, TaskDone};
 pub use queue::{QueueState, Received, dated};
 pub use start::{Execution, NodeOptions, StartError, StartReport, applied_on_disk};
+pub use watermark::forget_watermark;
 
 use crate::limits;
 use crate::oplog::{LogError, LogPosition, LogReader};
@@ -152,6 +155,10 @@ pub trait NodeEvents: Send + Sync {
     fn consensus(&self) -> Option<Arc<dyn Consensus>> {
         None
     }
+    /// Whether the node keeps `pair/watermark`. A node that is opened only to be read or restored does not.
+    fn keeps_watermark(&self) -> bool {
+        false
+    }
 }
 
 /// Nobody wants to know: a node that is alone.
@@ -198,6 +205,7 @@ struct Shared {
     committed: Mutex<Option<std::sync::mpsc::SyncSender<writer::Batch>>>,
     /// Tells the time.
     execution: Execution,
+    watermark: watermark::Watermark,
 }
 
 impl Shared {
@@ -426,8 +434,12 @@ impl Node {
     }
 
     /// Removes the segments of the log whose records are all below `index`, soon. What may go is up to the caller: see
-    /// `holdfast_admin::maintenance`.
+    /// `holdfast_admin::maintenance`. Blocks while their lineage is stored.
     pub fn trim_log(&self, index: u64) {
+        // Trimming must still free a full disk. A gap in the lineage only means that less can be proven.
+        if let Err(error) = self.log().keep_lineage(index) {
+            tracing::warn!(%error, "cannot store the lineage of the trimmed records");
+        }
         self.shared.queue.push_trim(index);
         self.kick();
     }

@@ -14,11 +14,12 @@ use super::apply::{Applier, ApplyThread};
 use super::fence::Fence;
 use super::gate::Gate;
 use super::queue::{Queue, Work};
+use super::watermark::{Marks, Watermark};
 use super::writer::LogThread;
-use super::{EventSink, Node, NodeEvents, Role, Shared};
+use super::{EventSink, Node, NodeEvents, Role, Shared, loss};
 use crate::limits;
-use crate::oplog::{EntryIter, LogError, LogOptions, LogWriter, RecoveryReport};
-use crate::projection::{OpenOutcome, Opened, Options, Projection, ProjectionError, snapshot};
+use crate::oplog::{LogError, LogOptions, LogWriter, RecoveryReport};
+use crate::projection::{Applied, OpenOutcome, Opened, Options, Projection, ProjectionError, snapshot};
 
 /// What a node is started with.
 pub struct NodeOptions {
@@ -74,7 +75,7 @@ pub struct StartReport {
     pub log: RecoveryReport,
     /// How the state came to be open.
     pub state: OpenOutcome,
-    /// The log's last index and the state's, when the state was ahead: the records between are lost from the log.
+    /// The log's last index and the last one that was applied, when that is higher: the records between are lost from the log.
     pub lost: Option<(u64, u64)>,
     /// Entries replayed from the log.
     pub replayed: u64,
@@ -131,7 +132,7 @@ const REPLAY_REPORT_EVERY: Duration = Duration::from_secs(5);
 
 impl Node {
     /// Starts a node as a standby that follows nobody: see [`Node::activate`], [`Node::follow`]. Blocks until the state is
-    /// up to date with what is known to be committed: the whole log of a node alone; of others the state they had.
+    /// up to date with what is known to be committed: the whole log of a node alone; of others what they had applied.
     ///
     /// # Errors
     /// [`StartError`], with what to do about it.
@@ -148,7 +149,11 @@ impl Node {
                 "a torn tail was cut off the log: a write that was never acknowledged"
             );
         }
-        let (opened, lost) = open_state(&options, &log)?;
+        let pair_dir = options.events.keeps_watermark().then(|| options.data.join("pair"));
+        let mut marks = pair_dir.as_deref().map(Marks::read).unwrap_or_default();
+        let opened = open_state(&options, &log, &mut marks)?;
+        marks.applied = marks.applied.max(opened.applied);
+        let lost = lost_records(&log, marks.applied);
         options.sink.start_from(opened.applied.index);
         let (applied, last) = (opened.applied.index, log.last_index());
         let shared = Arc::new(Shared {
@@ -175,11 +180,20 @@ impl Node {
             leading: AtomicBool::new(false),
             committed: Mutex::new(None),
             execution: options.execution,
+            watermark: Watermark::open(pair_dir.as_deref(), marks, log.position().into()),
         });
         shared.fence.lock().alone = options.alone;
         let mut applier = Applier::new(shared.clone(), options.sink.clone());
-        let replayed = if options.alone { replay(&mut applier, (applied, last))? } else { 0 };
-        let known = if options.alone { last } else { applied };
+        let is_in_log =
+            || shared.reader.position_at(marks.applied.index).is_ok_and(|at| at.epoch == marks.applied.epoch);
+        let known = if options.alone {
+            last
+        } else if is_in_log() {
+            marks.applied.index.max(applied)
+        } else {
+            applied
+        };
+        let replayed = replay(&mut applier, (applied, known))?;
         shared.gate.commit(known);
         let backlog = (known < last && shared.consensus.is_none()).then_some((known + 1, last));
         let node = Self::with_work(shared, log, (applier, backlog), &options)?;
@@ -281,30 +295,42 @@ fn newest_snapshot(data: &Path) -> u64 {
     all.last().and_then(|dir| snapshot::read_manifest(dir).ok()).map_or(0, |manifest| manifest.index)
 }
 
+/// The log's last index and that of `applied`, if the log has lost records that were applied.
+fn lost_records(log: &LogWriter, applied: Applied) -> Option<(u64, u64)> {
+    (applied > log.position().into() && applied.index > log.last_index()).then(|| {
+        tracing::error!(
+            log_ends_at = log.last_index(),
+            state_was_at = applied.index,
+            "the log has lost records that were acknowledged: the disk damaged its end; check the disk, and restore \
+             from a backup if no other node has them"
+        );
+        (log.last_index(), applied.index)
+    })
+}
+
 /// Opens the state; rebuilds it when it is damaged or is ahead of the log. Only what is durable in the log is ever
-/// applied, so a state that is ahead proves that the disk lost records: that is told, never passed over.
-fn open_state(options: &NodeOptions, log: &LogWriter) -> Result<(Opened, Option<(u64, u64)>), StartError> {
+/// applied, so a state that is ahead proves that the disk lost records: it is quarantined, after `marks` have recorded the loss.
+fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Result<Opened, StartError> {
     let on_fatal = options.on_fatal.clone();
     let fatal = Arc::new(move |error: &ProjectionError| on_fatal(&error.to_string()));
     let state = Options::new(&options.data, options.cluster, fatal);
     let (last, first) = (log.last_index(), log.reader().first_index());
-    let mut lost = None;
     let open = if matches!(options.execution, Execution::Inline { .. }) {
         Projection::open_in_memory_from_snapshots
     } else {
         Projection::open
     };
     let opened = match open(&state) {
-        Ok(opened) if opened.applied.index > last => {
-            lost = Some((last, opened.applied.index));
-            tracing::error!(
-                log_ends_at = last,
-                state_was_at = opened.applied.index,
-                "the log has lost records that were acknowledged: the disk damaged its end; check the disk, and restore \
-                 from a backup if these messages matter"
-            );
-            let reason = format!("the state is at index {}, beyond the log's end {last}", opened.applied.index);
+        Ok(opened) if opened.applied.index > last && !(options.alone && newest_snapshot(&options.data) > last) => {
+            let ahead = opened.applied;
             drop(opened);
+            (marks.durable, marks.applied) = (marks.durable.max(ahead), marks.applied.max(ahead));
+            let stored =
+                if options.events.keeps_watermark() { marks.store(&options.data.join("pair")) } else { Ok(()) };
+            stored
+                .and_then(|()| loss::quarantine_state(&options.data, ahead, last))
+                .map_err(|error| StartError::Replay(format!("cannot quarantine the state: {error}")))?;
+            let reason = format!("the state is at index {}, beyond the log's end {last}", ahead.index);
             Projection::rebuild(&state, &reason).map_err(StartError::State)?
         }
         // Somebody deleted the state, which is always safe: the log may have been trimmed below a snapshot.
@@ -328,7 +354,7 @@ fn open_state(options: &NodeOptions, log: &LogWriter) -> Result<(Opened, Option<
             "every snapshot is beyond the log's end {last}: the log has lost records; restore from a backup"
         )));
     }
-    Ok((opened, lost))
+    Ok(opened)
 }
 
 /// Applies the entries after `range.0` up to `range.1`; returns how many. Reading, which verifies every record, has a
@@ -338,7 +364,7 @@ fn replay(applier: &mut Applier, range: (u64, u64)) -> Result<u64, StartError> {
     if applied >= last {
         return Ok(0);
     }
-    let entries = applier.shared.reader.clone().read_from(applied + 1)?;
+    let entries = applier.shared.reader.clone().read_from(applied + 1)?.take((last - applied) as usize);
     let (chunks, received) = sync_channel(limits::REPLAY_CHUNKS_WAITING_MAX);
     let reader = std::thread::Builder::new()
         .name("replay-read".to_owned())
@@ -370,7 +396,10 @@ fn replay(applier: &mut Applier, range: (u64, u64)) -> Result<u64, StartError> {
 }
 
 /// Hands the entries on in chunks, until the end, the first error, or until nobody wants more.
-fn read_ahead(entries: EntryIter, chunks: &SyncSender<Result<Vec<Entry>, LogError>>) {
+fn read_ahead(
+    entries: impl Iterator<Item = Result<Entry, LogError>>,
+    chunks: &SyncSender<Result<Vec<Entry>, LogError>>,
+) {
     let mut chunk = Vec::with_capacity(limits::REPLAY_CHUNK_ENTRIES);
     for entry in entries {
         match entry {

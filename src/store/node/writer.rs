@@ -226,6 +226,7 @@ impl LogThread {
     /// Tells everybody who waits for the disk. Under the fence, so that the order of what is told is the log's.
     fn appended(&self, fenced: &Fenced, appended: &Appended, entries: usize) {
         metrics::record_commit(entries, appended.fsync);
+        self.shared.watermark.note_durable(appended.after.into());
         if fenced.alone {
             self.shared.gate.commit(appended.after.index);
         }

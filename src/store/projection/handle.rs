@@ -24,13 +24,19 @@ use super::store::Store;
 use super::unit::{self, UnitKey};
 use crate::limits;
 
-/// A position in the log: all entries up to it are in the state.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// A position in the log: all entries up to it are in the state. Positions are ordered as elections order logs: by epoch, then by index.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Applied {
-    /// The last applied entry's index; 0 before the first.
-    pub index: u64,
-    /// That entry's epoch.
+    /// The last applied entry's epoch.
     pub epoch: u64,
+    /// That entry's index; 0 before the first.
+    pub index: u64,
+}
+
+impl From<crate::oplog::LogPosition> for Applied {
+    fn from(end: crate::oplog::LogPosition) -> Self {
+        Self { epoch: end.epoch, index: end.index }
+    }
 }
 
 /// Figures for metrics and the console.

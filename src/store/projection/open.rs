@@ -74,7 +74,6 @@ impl Options {
         &self.snapshots
     }
 
-    #[cfg(test)]
     pub(crate) const fn identity(&self) -> &Identity {
         &self.identity
     }

@@ -1,0 +1,137 @@
+//! What becomes of the old log and state when a snapshot replaces them. Must never merge a tail against any state but the one at its
+//! proven fork, and never discard a record that the snapshot's history is not proven to have.
+
+use std::path::PathBuf;
+
+use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_core::entry::Entry;
+use holdfast_core::merge::{self, Plan};
+use holdfast_store::last_copy::{self, Evidence};
+use holdfast_store::node::{applied_on_disk, forget_watermark};
+use holdfast_store::oplog::{Ancestry, Lineage, LogError, LogReader, LogWriter};
+use holdfast_store::projection::Projection;
+use serde::{Deserialize, Serialize};
+
+use crate::quarantine::{self, Tail};
+use crate::rejoin::{BootstrapReady, Place, RejoinError, archive, failed, read_json, write_json};
+
+/// The decision about the old data. It is stored before anything is moved, so that a crash does not change it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Verdict {
+    /// The snapshot has every record that may have been acknowledged.
+    Contained,
+    /// The old log has all of the snapshot and more, so it stays.
+    Ahead,
+    /// The records from the fork on are in this archive, and will be merged.
+    Merge { archive: PathBuf, records: u64 },
+    /// The old log, state and snapshots go into quarantine.
+    Quarantine { name: String, reason: String },
+}
+
+impl Verdict {
+    /// Compares the old log with the received snapshot, and prepares the merge of its tail if that is safe.
+    pub(crate) fn reach(place: &Place, ready: BootstrapReady) -> Result<Self, RejoinError> {
+        if let Some(verdict) = read_json(&place.bootstrap_verdict())? {
+            return Ok(verdict);
+        }
+        let verdict = Self::compare(place, ready)?;
+        write_json(&place.bootstrap_verdict(), &verdict).map_err(failed)?;
+        Ok(verdict)
+    }
+
+    fn compare(place: &Place, ready: BootstrapReady) -> Result<Self, RejoinError> {
+        let log = match open_log(place) {
+            Err(error @ LogError::Corrupt { .. }) => {
+                let reason = format!("the old log cannot be compared with the new history: {error}");
+                return Ok(Self::Quarantine { name: format!("before-{}", ready.index), reason });
+            }
+            opened => opened.map_err(failed)?,
+        };
+        let (other, end) = (Lineage::load(&place.bootstrap().join("log")), log.last_position());
+        let keep = |from: u64, why: &str| Self::Quarantine {
+            name: format!("{from}-{}", end.index),
+            reason: format!("records {from} to {} of the old log may exist nowhere else: {why}", end.index),
+        };
+        let is_uncommitted = |from: u64| ready.committed.is_some_and(|committed| from > committed);
+        Ok(match log.ancestry(&other) {
+            Ancestry::Contained => Self::Contained,
+            Ancestry::Ahead => Self::Ahead,
+            Ancestry::Fork(from) | Ancestry::Unknown(from) if is_uncommitted(from) => Self::Contained,
+            Ancestry::Unknown(from) => keep(from, "it cannot be proven where the two histories parted"),
+            Ancestry::Fork(fork) if ready.committed.is_some() && other.end_of(end.epoch) >= Some(fork) => {
+                keep(fork, "records of the other history were appended to them")
+            }
+            Ancestry::Fork(fork) => match prepare_merge(place, fork) {
+                Ok(Some(tail)) if fork + tail.records > end.index => {
+                    Self::Merge { archive: tail.archive(), records: tail.records }
+                }
+                Ok(Some(tail)) => keep(fork + tail.records, "the log is damaged there"),
+                Ok(None) => keep(fork, "the log is trimmed or damaged, so the state at the fork cannot be rebuilt"),
+                Err(error) => keep(fork, &error.to_string()),
+            },
+        })
+    }
+
+    /// Quarantines what must be kept, and checks that the rest may be discarded. Gives what an admin should know.
+    pub(crate) fn clear_the_way(&self, place: &Place) -> Result<Option<String>, RejoinError> {
+        let guard = |evidence| last_copy::guard("the old log", evidence).map_err(failed);
+        if !matches!(self, Self::Contained) {
+            forget_watermark(&place.data.join("pair")).map_err(failed)?;
+        }
+        let unplanned = quarantine::without_items(&place.data).map_err(failed)?;
+        let mut sources: Vec<PathBuf> = unplanned.into_iter().map(|tail| tail.dir).collect();
+        if let Self::Quarantine { name, reason } = self {
+            sources.extend(["log", "state", "snapshots"].map(|name| place.data.join(name)));
+            let dir = last_copy::quarantine(&place.data, name, reason, &sources).map_err(failed)?;
+            return last_copy::guard("the old log", Evidence::Quarantined(&dir)).map(|()| None).map_err(failed);
+        }
+        if !sources.is_empty() {
+            let reason = "an earlier rejoin archived these records, and was interrupted before it could merge them";
+            last_copy::quarantine(&place.data, "tails", reason, &sources).map_err(failed)?;
+        }
+        match self {
+            Self::Merge { archive, records } => {
+                guard(Evidence::Quarantined(archive))?;
+                Ok(Some(format!(
+                    "{records} records of the old log were moved to {} and are resubmitted",
+                    archive.display()
+                )))
+            }
+            _ => guard(Evidence::Compared { without_copy: (!matches!(self, Self::Contained)).into() }).map(|()| None),
+        }
+    }
+}
+
+fn open_log(place: &Place) -> Result<LogReader, LogError> {
+    let opened = match LogWriter::open(place.log_options()) {
+        Err(LogError::Corrupt { .. }) => {
+            LogWriter::open_behind_damage(place.log_options(), applied_on_disk(&place.data, place.cluster))
+        }
+        opened => opened,
+    };
+    Ok(opened?.0.reader())
+}
+
+/// Archives the tail, and plans the merge of its part before any damage. `None`: there is no such part, or no state at the fork.
+fn prepare_merge(place: &Place, fork: u64) -> Result<Option<Tail>, RejoinError> {
+    let Some(state) = state_before(place, fork)? else { return Ok(None) };
+    let Some(tail) = archive(place, fork)?.into_iter().find(|tail| tail.fork == fork) else { return Ok(None) };
+    tail.write_items(&plan(&state, &tail)?.items).map_err(failed)?;
+    Ok(Some(tail))
+}
+
+/// This node's own state at the record before `fork`, if it can be rebuilt.
+pub(crate) fn state_before(place: &Place, fork: u64) -> Result<Option<Projection>, RejoinError> {
+    let scratch = place.fork_scratch();
+    create_private_dir(&scratch).map_err(failed)?;
+    let on_disk = place.segment_bytes().is_none().then_some(scratch.as_path());
+    Projection::open_at(&place.data, place.cluster, fork - 1, on_disk).map_err(failed)
+}
+
+/// What to resubmit of a tail that follows `state`, directly or after a gap that an admin has accepted.
+pub(crate) fn plan(state: &Projection, tail: &Tail) -> Result<Plan, RejoinError> {
+    let entries = tail.entries().collect::<Result<Vec<Entry>, _>>().map_err(failed)?;
+    let salvage = if tail.fork == state.applied().index + 1 { merge::salvage } else { merge::salvage_after_gap };
+    salvage(state, &entries).map_err(failed)
+}

@@ -1,0 +1,73 @@
+//! What a node knows of records that its log has lost, and of what it had shown before its start.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::Node;
+use crate::last_copy::{self, Evidence, Unmerged};
+use crate::projection::{Applied, snapshot};
+
+/// Moves a state that is ahead of the log into quarantine, with the snapshots that are: it may be the last copy of the lost records.
+pub(super) fn quarantine_state(data: &Path, state: Applied, log_end: u64) -> io::Result<PathBuf> {
+    let mut sources = snapshot::list_snapshots(&data.join("snapshots")).map_err(io::Error::other)?;
+    sources.retain(|dir| snapshot::read_manifest(dir).is_ok_and(|manifest| manifest.index > log_end));
+    sources.push(data.join("state"));
+    let reason =
+        format!("the log lost records {} to {}, and this state still has their effects", log_end + 1, state.index);
+    last_copy::quarantine(data, &format!("state-{}-{}", state.index, state.epoch), &reason, &sources)
+}
+
+fn position_of(kept: &Unmerged) -> Option<Applied> {
+    let (index, epoch) = kept.name.strip_prefix("state-")?.split_once('-')?;
+    Some(Applied { index: index.parse().ok()?, epoch: epoch.parse().ok()? })
+}
+
+impl Node {
+    /// The end that the log had before it lost records, until it is that far again. Meanwhile the node must not help a shorter log to win.
+    #[must_use]
+    pub fn lost_end(&self) -> Option<Applied> {
+        self.shared.watermark.lost_end.filter(|lost| *lost > self.log().last_position().into())
+    }
+
+    /// Whether the state may be older than one that this node showed before its start.
+    #[must_use]
+    pub fn is_behind_shown(&self) -> bool {
+        self.projection().applied() < self.shared.watermark.shown
+    }
+
+    /// Whether every record that was applied before the start is applied again. Blocks.
+    #[must_use]
+    pub fn has_recovered(&self) -> bool {
+        self.has_applied(self.shared.watermark.start.applied)
+    }
+
+    fn has_applied(&self, record: Applied) -> bool {
+        let in_log = || self.log().position_at(record.index).ok().map(|position| position.epoch);
+        self.applied_index() >= record.index
+            && in_log().or_else(|| self.log().lineage().epoch_at(record.index)) == Some(record.epoch)
+    }
+
+    /// Removes a quarantined state if the log has all its records again. Returns whether it did. Blocks.
+    ///
+    /// # Errors
+    /// When it cannot be removed.
+    pub fn release_if_recovered(&self, kept: &Unmerged) -> io::Result<bool> {
+        let without_copy = u64::from(!position_of(kept).is_some_and(|record| self.has_applied(record)));
+        if last_copy::guard("a quarantined state", Evidence::Compared { without_copy }).is_err() {
+            return Ok(false);
+        }
+        tracing::info!(directory = %kept.dir.display(), "the lost records are back; removing the quarantined state");
+        std::fs::remove_dir_all(&kept.dir).map(|()| true)
+    }
+
+    /// When the node last had contact before its start, in Unix milliseconds.
+    #[must_use]
+    pub fn contact_before_start_ms(&self) -> Option<u64> {
+        Some(self.shared.watermark.start.contact_ms).filter(|ms| *ms > 0)
+    }
+
+    /// Stores the time of the last contact. May block.
+    pub fn note_contact(&self, at_ms: u64) {
+        self.shared.watermark.note_contact(at_ms);
+    }
+}
