@@ -13,6 +13,7 @@ use holdfast_core::entry::Origin;
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_peer::link::{Link, LinkError};
 use holdfast_store::node::{Consensus, Node};
+use holdfast_store::test_limits::scaled;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
@@ -308,8 +309,9 @@ impl Cluster {
     #[must_use]
     pub fn slowest_index(&self) -> Option<u64> {
         let peers = self.0.others().map(|node| self.0.peers.get(node));
-        let expected =
-            peers.filter(|peer| peer.heard.unwrap_or(self.0.started).elapsed() < ms(limits::CLUSTER_AWAY_MS_MAX));
+        let expected = peers.filter(|peer| {
+            peer.heard.unwrap_or(self.0.started).elapsed() < ms(scaled(limits::CLUSTER_AWAY_MS_MAX, 4_000))
+        });
         expected.map(|peer| peer.report.applied).min()
     }
 

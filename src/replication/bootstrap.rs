@@ -17,6 +17,7 @@ use holdfast_core::ids::Hlc;
 use holdfast_store::node::{Node, Role};
 use holdfast_store::oplog::{Ancestry, Lineage, LogOptions, LogPosition, LogWriter, RecordPosition};
 use holdfast_store::projection::snapshot::{self, Chunk, Manifest, SnapshotInfo};
+use holdfast_store::test_limits::scaled;
 
 use super::context::{Context, Restart};
 use super::files;
@@ -270,6 +271,7 @@ fn finish(context: &Context, node: &Node, offered: &Offered, lineage: &Lineage) 
         return Err(std::io::Error::other(ENDS_EARLIER));
     }
     let mut options = LogOptions::new(context.place.bootstrap().join("log"), context.place.cluster);
+    options.segment_bytes = scaled(options.segment_bytes, 4 << 10);
     if let Some(bytes) = context.place.segment_bytes() {
         options.segment_bytes = bytes;
     }

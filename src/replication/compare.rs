@@ -5,6 +5,7 @@ use holdfast_core::entry::Digest;
 use holdfast_core::failover::Member;
 use holdfast_store::node::Node;
 use holdfast_store::oplog::{LogError, RecordPosition};
+use holdfast_store::test_limits::scaled;
 
 use super::context::Context;
 use super::link::{Link, LinkError};
@@ -66,7 +67,7 @@ struct Prober<'a> {
 async fn relate(other: &mut Prober<'_>, node: &Node, end: u64) -> Result<Compared, LinkError> {
     let reader = node.log();
     let own = (reader.first_index(), reader.last_durable_index());
-    if own.1 == 0 && end > limits::BOOTSTRAP_RECORDS {
+    if own.1 == 0 && end > scaled(limits::BOOTSTRAP_RECORDS, 40) {
         return Ok(Compared::TooOld);
     }
     let there = match ask(other, own.1).await? {

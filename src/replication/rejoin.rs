@@ -18,6 +18,7 @@ use holdfast_store::last_copy::{self, Evidence};
 use holdfast_store::node::{Execution, forget_watermark};
 use holdfast_store::oplog::{self, ArchiveHeader, LogError, LogOptions, LogWriter};
 use holdfast_store::projection::{Options, Projection, snapshot};
+use holdfast_store::test_limits::scaled;
 use serde::{Deserialize, Serialize};
 
 use super::fork::{self, Verdict};
@@ -66,6 +67,7 @@ pub struct Place {
 impl Place {
     pub(super) fn log_options(&self) -> LogOptions {
         let mut options = LogOptions::new(self.data.join("log"), self.cluster);
+        options.segment_bytes = scaled(options.segment_bytes, 4 << 10);
         if let Some(bytes) = self.segment_bytes() {
             options.segment_bytes = bytes;
         }

@@ -5,3 +5,4 @@ pub mod limits;
 pub mod node;
 pub mod oplog;
 pub mod projection;
+pub mod test_limits;

@@ -23,6 +23,7 @@ use holdfast_replication::Group;
 use holdfast_store::node::Node;
 use holdfast_store::projection::ProjectionError;
 use holdfast_store::projection::snapshot::{self, SnapshotInfo};
+use holdfast_store::test_limits::scaled;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -74,7 +75,7 @@ impl Upkeep {
     }
 
     async fn keep_up(self, shutdown: CancellationToken) {
-        let mut tick = tokio::time::interval(Duration::from_secs(UPKEEP_EVERY_SECONDS));
+        let mut tick = tokio::time::interval(Duration::from_secs(scaled(UPKEEP_EVERY_SECONDS, 1)));
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         tick.tick().await; // a server that has just started has better things to do
         loop {

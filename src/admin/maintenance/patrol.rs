@@ -6,6 +6,7 @@ use std::time::Duration;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::work::{WorkBoard, WorkName};
 use holdfast_store::oplog::{LogError, LogReader, Passed};
+use holdfast_store::test_limits::scaled;
 use tokio_util::sync::CancellationToken;
 
 use super::pieces::{Pieces, progress, size_of};
@@ -13,7 +14,7 @@ use crate::limits::{LOG_READ_AFTER_SECONDS, LOG_READ_BYTES_PER_SECOND, LOG_READ_
 
 /// Reads until `shutdown`: once when the first minute is over, then every week. What is found is told by [`LogReader::damage`].
 pub(super) async fn run(log: LogReader, work: WorkBoard, shutdown: CancellationToken) {
-    let mut pause = Duration::from_secs(LOG_READ_AFTER_SECONDS);
+    let mut pause = Duration::from_secs(scaled(LOG_READ_AFTER_SECONDS, 1));
     loop {
         work.comes_again(WorkName::LogReading, Some(now_ms() + pause.as_millis() as u64));
         tokio::select! {

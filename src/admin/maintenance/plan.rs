@@ -1,6 +1,8 @@
 //! When a snapshot is due, and how far the log may be trimmed. Pure. Must never give away what a rebuild, a rewind or the other
 //! node would need.
 
+use holdfast_store::test_limits::scaled;
+
 use crate::limits::{LOG_KEPT_RECORDS, SNAPSHOT_EVERY_MS, SNAPSHOT_LOG_BYTES, SNAPSHOT_RECORDS_MIN};
 
 /// What decides whether a snapshot is made.
@@ -15,8 +17,9 @@ pub(super) struct Since {
 }
 
 /// Whether a snapshot is due: after much log soon, after some of it once a day.
-pub(super) const fn is_snapshot_due(since: &Since) -> bool {
-    since.bytes >= SNAPSHOT_LOG_BYTES || (since.records >= SNAPSHOT_RECORDS_MIN && since.age_ms >= SNAPSHOT_EVERY_MS)
+pub(super) fn is_snapshot_due(since: &Since) -> bool {
+    since.bytes >= SNAPSHOT_LOG_BYTES
+        || (since.records >= scaled(SNAPSHOT_RECORDS_MIN, 40) && since.age_ms >= scaled(SNAPSHOT_EVERY_MS, 0))
 }
 
 /// What decides how far the log is trimmed.
@@ -56,7 +59,7 @@ pub(super) fn trim(facts: &Facts) -> Trim {
         return Trim { below: None, ahead_of_backups: lacking };
     };
     // Some more than the standby lacks: it compares positions before its end when it returns.
-    let below = (base + 1).min(has.saturating_sub(LOG_KEPT_RECORDS));
+    let below = (base + 1).min(has.saturating_sub(scaled(LOG_KEPT_RECORDS, 8)));
     let shipped = facts.backups.map_or(below, |index| below.min(index.saturating_add(1)));
     let ahead_of_backups = lacking || (facts.pressed && shipped < below);
     let below = if facts.pressed { below } else { shipped };

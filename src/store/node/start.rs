@@ -20,6 +20,7 @@ use super::{EventSink, Node, NodeEvents, Role, Shared, loss};
 use crate::limits;
 use crate::oplog::{LogError, LogOptions, LogWriter, RecoveryReport};
 use crate::projection::{Applied, OpenOutcome, Opened, Options, Projection, ProjectionError, snapshot};
+use crate::test_limits::scaled;
 
 /// What a node is started with.
 pub struct NodeOptions {
@@ -139,6 +140,7 @@ impl Node {
     pub fn start(options: NodeOptions) -> Result<(Self, StartReport), StartError> {
         let started = Instant::now();
         let mut log_options = LogOptions::new(options.data.join("log"), options.cluster);
+        log_options.segment_bytes = scaled(log_options.segment_bytes, 4 << 10);
         if let Execution::Inline { segment_bytes, .. } = options.execution {
             log_options.segment_bytes = segment_bytes;
         }
