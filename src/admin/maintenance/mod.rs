@@ -102,7 +102,12 @@ impl Upkeep {
 
     async fn standing(&self) -> Option<Standing> {
         if let Some(cluster) = self.group.cluster() {
-            return Some(Standing { standby: cluster.slowest_index(), settled: self.node.applied_index() });
+            // A forced recovery on the slowest node would fork there.
+            let slowest = cluster.slowest_index();
+            return Some(Standing {
+                standby: slowest,
+                settled: self.node.applied_index().min(slowest.unwrap_or(u64::MAX)),
+            });
         }
         let status = self.group.status().await?;
         let has_other = status.members.iter().any(|member| !member.this && member.kind == "data");
