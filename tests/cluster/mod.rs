@@ -21,6 +21,7 @@ mod members;
 mod outgoing;
 mod pass_through;
 mod pause;
+mod returning;
 mod search;
 mod switchover;
 mod syslog;

@@ -8,6 +8,7 @@ mod interrupted;
 mod joining;
 mod operation;
 mod placement;
+mod repairs;
 mod replicas;
 mod serving;
 

@@ -1,6 +1,8 @@
 //! What holds for every fork: a common history, two tails, one salvaged into the other. Whatever people did on either side
 //! is there afterwards, once; nothing depends on caches; doing it again changes nothing.
 
+mod overlap;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast::core::chat::Reply;

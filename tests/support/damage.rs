@@ -33,3 +33,12 @@ pub(crate) fn flip(path: &Path) {
     bytes[middle] ^= 0x10;
     std::fs::write(path, bytes).unwrap();
 }
+
+/// Notes where the log of a stopped or idle node ends. The result erases everything after that, as a failing disk does.
+pub(crate) fn lose_end_later(data: &Path) -> impl FnOnce() + use<> {
+    let list = std::fs::read_dir(data.join("log")).unwrap().map(|entry| entry.unwrap().path());
+    let newest = list.filter(|path| path.extension().is_some_and(|ending| ending == "seg")).max().expect("a segment");
+    let mut head = vec![0; 1 << 20];
+    File::open(&newest).unwrap().read_exact_at(&mut head, 0).unwrap();
+    move || File::options().write(true).open(&newest).unwrap().write_all_at(&head, 0).unwrap()
+}

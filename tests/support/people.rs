@@ -175,3 +175,25 @@ impl Person {
         super::backup::back_up_on(&self.api, "disk", false).await;
     }
 }
+
+impl Person {
+    /// Edits a message that still has its first text, or with `None` deletes it.
+    pub(crate) async fn change(&self, message: &Value, body: Option<&str>) {
+        let path = format!("/channels/{}/messages/{}", message["channel_id"].as_str().unwrap(), message["seq"]);
+        let answer = match body {
+            Some(body) => self.api.patch(&path, 1, json!({ "body": body })).await,
+            None => self.api.delete_version(&path, 1).await,
+        };
+        assert!(answer.status < 300, "{}", answer.text());
+    }
+
+    /// Waits until the messages of a channel that are not deleted have exactly these texts.
+    pub(crate) async fn until_texts(&self, channel: &str, wanted: &[&str]) {
+        super::until(&format!("the channel reads {wanted:?}"), async || {
+            let page = self.api.try_get(&format!("/channels/{channel}/messages")).await.ok()?.json();
+            let texts = page["items"].as_array()?.iter().filter_map(|message| message["body"].as_str());
+            texts.filter(|text| !text.is_empty()).eq(wanted.iter().copied()).then_some(())
+        })
+        .await;
+    }
+}

@@ -4,6 +4,7 @@ mod agreement;
 mod feed;
 mod model;
 mod oracle;
+mod parts;
 mod traps;
 mod world;
 

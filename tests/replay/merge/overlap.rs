@@ -1,0 +1,88 @@
+//! Tails that the active has in part: copies of a cluster's tail, a log that is submitted again, and records after a gap.
+
+use super::*;
+
+/// Proposes the items as a server does: each after its check against the state.
+fn admit_all(active: &mut Side, plan: Plan) {
+    let mut arrived = merge::Arrived::default();
+    for item in plan.items {
+        let items = vec![merge::admit(&active.node.view, &mut arrived, item).unwrap()];
+        propose(active, &Plan { items, ..Plan::default() });
+    }
+}
+
+/// The text of each message that is not deleted, by ID.
+fn texts(side: &Side) -> BTreeMap<u64, String> {
+    let all = written(side, &State::default()).into_iter().filter(|message| message.row.deleted_ms == 0);
+    all.map(|message| (message.row.id, message.row.body)).collect()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 48, max_shrink_iters: 200, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_shorter_and_a_longer_copy_of_a_tail_give_what_the_longer_gives(
+        common in steps(50), here in steps(30), shared in steps(50), rest in steps(50), has_election in any::<bool>()
+    ) {
+        let mut old = Side::founded();
+        old.live(&common);
+        let members = old.node.entry(EntryKind::Members, bytes::Bytes::new());
+        old.take(members);
+        let (base, fork_view) = (old.log.len(), old.node.view.clone());
+        let mut active = old.fork(2);
+        active.live(&here);
+        old.tail = true;
+        old.live(&shared);
+        let shorter = merge::salvage(&fork_view, &old.log[base..]).unwrap();
+        if has_election {
+            old = Side { name: b'e', ..old.fork(3) };
+        }
+        old.live(&rest);
+        let longer = merge::salvage(&fork_view, &old.log[base..]).unwrap();
+        active.node.now_ms = active.node.now_ms.max(old.node.now_ms) + 1;
+
+        let [alone, after, before] = [vec![&longer], vec![&shorter, &longer], vec![&longer, &shorter]].map(|plans| {
+            let mut merged = active.fork(2);
+            plans.into_iter().for_each(|plan| admit_all(&mut merged, plan.clone()));
+            State::of(&merged.node).check(&merged.node);
+            (texts(&merged), State::of(&merged.node).joined)
+        });
+        prop_assert_eq!(&after, &alone);
+        prop_assert_eq!(&before, &alone);
+    }
+
+    #[test]
+    fn records_that_the_active_has_create_nothing_again(history in steps(120)) {
+        let mut side = Side::founded();
+        let (base, view) = (side.log.len(), side.node.view.clone());
+        side.live(&history);
+        let (before, plan) = (texts(&side), merge::salvage(&view, &side.log[base..]).unwrap());
+        admit_all(&mut side, plan);
+        State::of(&side.node).check(&side.node);
+        prop_assert_eq!(texts(&side), before);
+    }
+}
+
+#[test]
+fn after_a_gap_no_change_hits_another_message() {
+    let mut old = Side::founded();
+    let (mut active, channel) = (old.fork(2), *State::of(&old.node).channels.first_key_value().unwrap().0);
+    let (base, view, actor) = (old.log.len(), old.node.view.clone(), Some(old.node.crowd.founder()));
+    let send = |number: u8, body: &str| {
+        Command::SendMessage(SendMessage {
+            channel,
+            client_id: vec![number; 16].into(),
+            body: body.into(),
+            ..SendMessage::default()
+        })
+    };
+    for command in
+        [send(1, "in the gap"), send(2, "kept"), Command::DeleteMessage(DeleteMessage { channel, seq: 1, version: 1 })]
+    {
+        old.order(&Envelope { actor: actor.clone(), command: Some(command) }).outcome.unwrap();
+    }
+    let plan = merge::salvage_after_gap(&view, &old.log[base + 1..]).unwrap();
+    assert_eq!(Vec::from_iter(plan.dropped.iter().map(|dropped| dropped.why)), [merge::AMBIGUOUS]);
+    admit_all(&mut active, plan);
+    assert_eq!(Vec::from_iter(texts(&active).into_values()), ["kept"]);
+}
