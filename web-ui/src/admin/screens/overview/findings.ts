@@ -34,6 +34,7 @@ export const FINDINGS: Record<string, ActName> = {
   disk_full: "files",
   disk_hangs: "support",
   records_lost: "backups",
+  records_unmerged: "pair",
   no_active: "pair",
   not_taken_over: "pair",
   isolated: "pair",
