@@ -6,6 +6,7 @@ pub mod cors;
 pub mod extract;
 pub mod layers;
 pub mod limits;
+pub mod message_id;
 pub mod page;
 pub mod pass_through;
 pub mod peer_forwarding;

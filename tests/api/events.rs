@@ -181,7 +181,9 @@ async fn the_examples_are_what_the_server_sends() {
     frames.push(ws.event("presence").await);
     frames.extend(selective(&owner, &channel).await);
     frames.extend(help_desk(&owner, &member, (&channel, &mut ws)).await);
-    let examples = examples();
+    let mut examples = examples();
+    // Only a cluster sends it: see `raft::operation`.
+    examples.remove("history");
     let sent: BTreeSet<&str> = frames.iter().map(|frame| frame["event"].as_str().unwrap()).collect();
     assert_eq!(sent, examples.keys().map(String::as_str).collect(), "{frames:#?}");
     for frame in &frames {

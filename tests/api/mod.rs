@@ -29,6 +29,7 @@ mod lost_access;
 mod manual;
 mod marks;
 mod mentions;
+mod message_ids;
 mod moderation;
 mod names;
 mod notifications;

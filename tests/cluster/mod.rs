@@ -22,6 +22,7 @@ mod outgoing;
 mod pass_through;
 mod pause;
 mod returning;
+mod positions;
 mod search;
 mod switchover;
 mod syslog;

@@ -11,7 +11,7 @@ use crate::support::files::{read, send_file};
 use crate::support::people::{client_id, log_in, setup_body};
 use crate::support::raft::{self, Cluster, listed, with_fixed_port};
 use crate::support::server::free_port_range;
-use crate::support::{Api, Call, Command, Options, PASSWORD, Person, Server, pair, until};
+use crate::support::{Api, Call, Command, Options, PASSWORD, Person, Server, Ws, pair, positions, until};
 
 /// Runs a command that must be refused with this code.
 pub(super) async fn refuse(server: &Server, arguments: &[&str], code: &str) {
@@ -126,9 +126,20 @@ async fn impossible_requests_change_nothing(cluster: &Cluster) {
 async fn the_leadership_is_transferred(cluster: &Cluster) {
     let follower = cluster.follower().await;
     let number = follower + 1;
+    let api = cluster.person(follower, &cluster.owner).api;
+    let mut socket = Ws::open_at(api.endpoint(), Some(api.token()), "?history=").await.unwrap();
+    let before = socket.ask(json!({"op": "hello"})).await;
     let answer = cluster.nodes[follower].command(&["cluster", "transfer", "--json", &number.to_string()]).run().await;
     assert_eq!(answer.json()["leader"], number);
     cluster.protected().await;
+    let mut after = socket.event("history").await;
+    after["pos"] = socket.ask(json!({"op": "ping"})).await["pos"].take();
+    assert_ne!(after["history"], before["history"]);
+    for node in 0..3 {
+        for cursor in [&before, &after] {
+            positions::expect(&cluster.person(node, &cluster.owner).api, cursor, true).await;
+        }
+    }
     let answer = cluster.owner.api.post("/admin/cluster/transfer", json!({})).await.expect(200);
     assert!((1..=3).contains(&answer["leader"].as_u64().unwrap()), "{answer}");
     cluster.protected().await;
@@ -183,6 +194,7 @@ async fn without_a_majority_reading_goes_on_and_a_forced_recovery_takes_the_old_
     refuse(&cluster.nodes[0], &["cluster", "recover", "--force"], "nothing needs to be forced").await;
     let second = cluster.leader().await;
     cluster.person(second, &owner).say(&channel, "on the lost majority").await;
+    let lost = positions::current(&cluster.person(second, &owner).api).await;
     // The lost majority's settings get a higher version than the recovered cluster's will have.
     for _ in 0..3 {
         let learner = raft::join(&cluster.nodes[second], Options::plain()).await;
@@ -213,6 +225,8 @@ async fn without_a_majority_reading_goes_on_and_a_forced_recovery_takes_the_old_
     assert_eq!(cluster.status(0).await.unwrap()["condition"], "read_only", "a preview changes nothing");
     print(&cluster.nodes[0], &["cluster", "recover", "--force"]).await;
     owner.say(&channel, "after the recovery").await;
+    positions::overtake(&owner, &owner.channel("public", &[]).await, &lost).await;
+    positions::expect(&owner.api, &lost, false).await;
     until_finding(&owner, "cluster_too_small").await;
     until("the recovery is audited", async || owner.audited("pair.promoted_by_force").await.pop()).await;
 
@@ -233,6 +247,8 @@ async fn its_backup_restores_to_a_single_server(cluster: &Cluster) {
     let (folder, data) = (place.path().join("backups"), place.path().join("restored"));
     std::fs::create_dir(&folder).unwrap();
     cluster.owner.add_backup_target(&folder).await;
+    cluster.owner.channel("public", &[]).await;
+    let lost = positions::current(&cluster.owner.api).await;
     let arguments = ["restore", "--from", folder.to_str().unwrap(), "--data", data.to_str().unwrap()];
     Command::new(&arguments).run().await.expect(0);
 
@@ -243,6 +259,8 @@ async fn its_backup_restores_to_a_single_server(cluster: &Cluster) {
     assert_eq!(bodies(&owner, channel).await, bodies(&cluster.owner, channel).await);
     assert_eq!(read(&owner.api, channel, &file).await.text(), "the plan");
     owner.say(channel, "alone").await;
+    positions::overtake(&owner, channel, &lost).await;
+    positions::expect(&owner.api, &lost, false).await;
     print(&single, &["cluster", "create"]).await;
     owner.say(channel, "a cluster again").await;
     single.stop().await;

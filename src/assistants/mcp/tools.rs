@@ -6,12 +6,13 @@ use holdfast_core::assistants::commands::{AiUse, UseKind};
 use holdfast_core::assistants::row::AnswerEnd;
 use holdfast_core::assistants::settings;
 use holdfast_core::chat::{files, head, pictures};
-use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::ids::{ChannelId, MessageId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, ViewExt as _};
 use holdfast_search::SourceQuery;
+use holdfast_services::actions::messages::require_id;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -22,10 +23,23 @@ use crate::rules;
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 enum Tool {
-    SearchMessages { query: String, limit: Option<usize> },
+    SearchMessages {
+        query: String,
+        limit: Option<usize>,
+    },
     ListConversations {},
-    ReadMessages { conversation_id: ChannelId, before_seq: Option<u64>, limit: Option<usize> },
-    ReadFile { conversation_id: ChannelId, seq: u64, index: Option<usize>, offset: Option<usize> },
+    ReadMessages {
+        conversation_id: ChannelId,
+        before_seq: Option<u64>,
+        limit: Option<usize>,
+    },
+    ReadFile {
+        conversation_id: ChannelId,
+        seq: u64,
+        message_id: Option<MessageId>,
+        index: Option<usize>,
+        offset: Option<usize>,
+    },
 }
 
 pub(super) fn list() -> [Value; 4] {
@@ -55,8 +69,8 @@ pub(super) fn list() -> [Value; 4] {
         ),
         tool(
             "read_file",
-            "Reads the text of a message's file (index 0 is the first). Continue with next_offset.",
-            json!({"conversation_id": id, "seq": number, "index": number, "offset": number}),
+            "Reads the text of a message's file (index 0 is the first). Pass its seq and message_id. Continue with next_offset.",
+            json!({"conversation_id": id, "seq": number, "message_id": {"type": "string"}, "index": number, "offset": number}),
             &["conversation_id", "seq"],
         ),
     ]
@@ -125,7 +139,8 @@ impl Reader<'_> {
                 let next = rows.last().map(|(key, _)| key.rank() as u64).filter(|seq| *seq > 1);
                 return Ok(json!({"items": items, "next_before_seq": next}));
             }
-            Tool::ReadFile { conversation_id, seq, index, offset } => {
+            Tool::ReadFile { conversation_id, seq, message_id, index, offset } => {
+                require_id(view, UserId(self.usage.user), (conversation_id, seq), message_id)?;
                 return self.read_file((conversation_id, seq), index.unwrap_or(0), offset.unwrap_or(0));
             }
         }
@@ -143,6 +158,7 @@ impl Reader<'_> {
         let shown = files::message(view, place, row)?;
         Ok(json!({
             "conversation_id": place.0, "seq": place.1, "sender": retrieval::author(view, place, row)?, "text": text,
+            "message_id": shown.id,
             "time": rules::local_time(view, row.created_ms)?.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string(),
             "files": shown.files.iter().map(|file| &file.name).collect::<Vec<_>>(),
             "thread_id": shown.thread.map(|thread| thread.id), "automatic": shown.automatic.map(|mark| mark.kind),

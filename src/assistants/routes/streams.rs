@@ -6,7 +6,8 @@ use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
-use holdfast_api::extract::{Authed, Json, Place};
+use holdfast_api::extract::{Authed, Json, Params, Place};
+use holdfast_api::message_id::ExpectedMessage;
 use holdfast_api::{ApiError, Problem};
 use holdfast_base::clock::now_ms;
 use holdfast_core::assistants::commands::{Action, UseKind};
@@ -153,17 +154,20 @@ pub(super) async fn summarise(
 }
 
 /// Translate a message or a draft between Chinese and English.
-#[utoipa::path(post, path = "/ai/translation", tag = "assistants", request_body = TranslationRequest, security(("bearer" = [])),
+#[utoipa::path(post, path = "/ai/translation", tag = "assistants", request_body = TranslationRequest,
+    params(ExpectedMessage), security(("bearer" = [])),
     responses((status = 200, body = AiLine, content_type = "application/x-ndjson"), (status = "4XX", body = Problem)))]
 pub(super) async fn translate(
     State(service): State<Assistants>,
     user: Authed,
+    Params(expected): Params<ExpectedMessage>,
     Json(body): Json<TranslationRequest>,
 ) -> Result<Response, ApiError> {
     let (view, channel) = (service.view(), body.channel_id);
     let scope = Scope::of_conversation(view, user.id(), channel, 0)?;
     let (mentions, source, text) = match (body.seq, body.text) {
         (Some(seq), None) => {
+            expected.check(&service.app, &user, (channel, seq))?;
             let row = retrieval::message(view, (channel, seq))?;
             (
                 extras::of_message(view, (channel, seq))?.and_then(|row| row.calls.clone()),

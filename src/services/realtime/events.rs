@@ -36,6 +36,14 @@ pub(super) enum PassingEvent {
     /// A part of the answer to one's own question, at most five a second.
     #[serde(rename = "answer.part")]
     AnswerPart(super::AnswerPart),
+    /// The positions that follow belong to this history. Only on a WebSocket that was opened with `history`.
+    #[serde(rename = "history")]
+    History {
+        /// Store it in place of the last one.
+        #[schema(value_type = String)]
+        #[serde(serialize_with = "position_text")]
+        history: u64,
+    },
     /// Somebody else types.
     #[serde(rename = "typing")]
     Typing {

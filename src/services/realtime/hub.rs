@@ -22,6 +22,7 @@ use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{View, ViewError, ViewExt as _};
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, broadcast};
 
@@ -30,6 +31,8 @@ use super::counts::PendingCounts;
 use super::events::{PassingEvent, WatchedPerson, encode};
 use super::fetch_turns::FetchTurns;
 use super::flushes::Flushes;
+use super::history::served::Served;
+use super::history::{Histories, Verdict};
 use super::notification::Notification;
 use super::online::OnlineMentions;
 use super::outbox::CloseReason;
@@ -68,6 +71,7 @@ struct State {
     on_other_nodes: BTreeSet<UserId>,
     at_other_sites: BTreeSet<UserId>,
     ring: Ring,
+    served: Served,
     /// The log position up to which everything was published.
     pos: u64,
     /// How often a member came to a channel or left one.
@@ -89,6 +93,8 @@ struct State {
 pub struct Hub {
     state: Arc<Mutex<State>>,
     deliveries: Arc<AtomicU64>,
+    /// Set by the first client: the hub is older than the node.
+    histories: Arc<OnceLock<Histories>>,
     /// Wakes whoever waits in [`Hub::next_changes`].
     changed: Arc<Notify>,
     /// Wakes [`Hub::flush_deferred`].
@@ -103,7 +109,7 @@ pub struct Hub {
 pub(super) struct Joining<'a, E> {
     pub(super) session: &'a Arc<Session>,
     /// The position up to which the client has seen everything, if it was here before.
-    pub(super) since: Option<u64>,
+    pub(super) since: Option<(u64, Verdict)>,
     /// The user's channels, in order, read after [`Hub::moves`] said this: somebody in thousands of them must not hold up the events
     /// of all.
     pub(super) channels: &'a [ChannelId],
@@ -111,12 +117,33 @@ pub(super) struct Joining<'a, E> {
     /// Reads them again, under the hub's lock, when somebody came or left meanwhile: they must not be older than the events that
     /// follow.
     pub(super) read_again: &'a dyn Fn() -> Result<Vec<ChannelId>, E>,
-    /// Makes the first frame from the position from which events follow, whether what was missed comes too, and how many
-    /// milliseconds the client should wait before it fetches anything.
-    pub(super) greeting: &'a dyn Fn(u64, bool, u64) -> Bytes,
+    /// Makes the first frame.
+    pub(super) greeting: &'a dyn Fn(Greeting) -> Bytes,
+}
+
+/// How a session begins.
+pub(super) struct Greeting {
+    /// The position from which new events follow.
+    pub(super) pos: u64,
+    /// What was missed comes too.
+    pub(super) resumed: bool,
+    /// The client's position is not known to belong to this log.
+    pub(super) replaced: bool,
+    /// How long the client should wait before it fetches anything.
+    pub(super) pause_ms: u64,
 }
 
 impl Hub {
+    pub(super) fn histories(&self, node: &Node) -> &Histories {
+        self.histories.get_or_init(|| Histories::new(node))
+    }
+
+    /// The history that a published position belongs to.
+    #[must_use]
+    pub fn history_at(&self, node: &Node, pos: u64) -> u64 {
+        self.histories(node).at(pos)
+    }
+
     /// Connects a session: its first frame is the greeting, then comes what it missed, then what happens.
     pub(super) fn join<E>(&self, joining: &Joining<'_, E>) -> Result<(), E> {
         let session = joining.session;
@@ -128,12 +155,19 @@ impl Hub {
             read_again = (joining.read_again)()?;
             &read_again
         };
-        // A position that was never reached is one of another history, such as before a restore: start afresh.
-        let since = joining.since.filter(|pos| *pos <= state.pos);
+        let since = joining.since.and_then(|(pos, verdict)| match verdict {
+            Verdict::Same => Some(pos),
+            Verdict::Ambiguous => state.served.contains(session.session, pos).then_some(pos),
+            Verdict::Replaced => None,
+        });
         let missed = since.and_then(|pos| missed(&mut state.ring, pos, (session, channels)));
         let pause_ms = if session.selective && missed.is_some() { state.fetches.take(Instant::now()) } else { 0 };
+        let (pos, resumed, replaced) = (state.pos, missed.is_some(), joining.since.is_some() && since.is_none());
+        // A resume from before a fork must not vouch for the positions of another client with the same token.
+        let continued = joining.since.filter(|(_, verdict)| resumed && *verdict == Verdict::Ambiguous);
+        state.served.open(session.session, session.number, continued.map_or(pos, |(first, _)| first));
         // The connection's own task joins, so nobody needs to be woken.
-        drop(session.outbox.push((joining.greeting)(state.pos, missed.is_some(), pause_ms)));
+        drop(session.outbox.push((joining.greeting)(Greeting { pos, resumed, replaced, pause_ms })));
         if session.sponsor.is_some() {
             state.sponsored.insert(session);
         }
@@ -168,6 +202,8 @@ impl Hub {
     /// Disconnects a session. Returns the position up to which its queue got every event.
     pub(super) fn leave(&self, session: &Arc<Session>) -> u64 {
         let mut state = self.state.lock();
+        let pos = state.pos;
+        state.served.close(session.session, session.number, pos);
         for channel in session.unsubscribe_all() {
             state.unsubscribe(channel, session);
         }

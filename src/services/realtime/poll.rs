@@ -10,6 +10,7 @@ use bytes::Bytes;
 use holdfast_store::node::ProposeError;
 
 use super::events::texts;
+use super::history::{Cursor, Verdict};
 use super::session::{Session, open};
 use super::{Arrival, CloseReason, Hub, SessionContext};
 use crate::actions::ApiError;
@@ -23,6 +24,8 @@ pub struct Polled {
     pub pos: u64,
     /// No event since the position of the request is missing.
     pub resumed: bool,
+    /// The position of the request may be from a history that was replaced.
+    pub replaced: bool,
 }
 
 /// Leaves the hub also if the client hangs up.
@@ -57,15 +60,17 @@ fn drain(session: &Session, found: &mut Vec<Bytes>, waker: &Waker) -> Option<Clo
 pub async fn poll(
     context: &SessionContext,
     (identity, address): (&Identity, IpAddr),
-    since: Option<u64>,
+    since: Option<Cursor>,
     wait: Duration,
 ) -> Result<Polled, ApiError> {
     let not_active = || ApiError::from(&ProposeError::NotActive);
     // In a cluster the position may come from a node that is ahead.
-    if since.is_none_or(|pos| pos > context.hub.pos()) {
+    let verdict =
+        since.map(|cursor| context.hub.histories(&context.node).check(cursor, context.hub.pos())).transpose()?;
+    if matches!(verdict, None | Some(Verdict::Replaced)) {
         context.node.barrier().await.map_err(|_| not_active())?;
     }
-    let arrival = Arrival { token: None, address, notified: false, selective: false, site: None, foreign_origin: None };
+    let arrival = Arrival::plain(address);
     let session = open(context, identity, &arrival, ("", since)).await?;
     let (mut joined, mut events) = (Joined(&context.hub, Some(&session)), Vec::new());
     if !context.node.serves() {
@@ -73,7 +78,8 @@ pub async fn poll(
     }
     drain(&session, &mut events, Waker::noop());
     let hello = events.drain(..events.len().min(1)).next().unwrap_or_default();
-    let resumed = serde_json::from_slice::<serde_json::Value>(&hello).is_ok_and(|hello| hello["ok"]["resumed"] == true);
+    let hello: serde_json::Value = serde_json::from_slice(&hello).unwrap_or_default();
+    let (resumed, replaced) = (hello["ok"]["resumed"] == true, hello["ok"]["replaced"] == true);
     let arrived = std::future::poll_fn(|cx| {
         let is_closed = drain(&session, &mut events, cx.waker()).is_some();
         if is_closed || !resumed || !events.is_empty() { Poll::Ready(()) } else { Poll::Pending }
@@ -82,10 +88,10 @@ pub async fn poll(
     let _ = tokio::time::timeout(wait, arrived).await;
     let pos = joined.leave();
     match (drain(&session, &mut events, Waker::noop()), since.filter(|_| resumed)) {
-        (None, Some(_)) => Ok(Polled { events, pos, resumed }),
+        (None, Some(_)) => Ok(Polled { events, pos, resumed, replaced }),
         // A closed queue may have dropped events. The next poll begins where this one did.
         (None | Some(CloseReason::Resync), since) => {
-            Ok(Polled { events: Vec::new(), pos: since.unwrap_or(pos), resumed })
+            Ok(Polled { events: Vec::new(), pos: since.map_or(pos, |cursor| cursor.pos), resumed, replaced })
         }
         (Some(CloseReason::Unauthenticated), _) => Err(ApiError::unauthenticated()),
         (Some(_), _) => Err(not_active()),

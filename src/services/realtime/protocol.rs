@@ -55,12 +55,18 @@ pub(super) struct Raw<'a> {
     body: Option<String>,
     /// For `edit`, `delete` and `read`.
     seq: Option<u64>,
+    /// Optional with `seq`: the ID that this message must have.
+    #[schema(value_type = Option<String>)]
+    message_id: Option<MessageId>,
     /// For `edit` and `delete`.
     version: Option<u32>,
     /// Optional for `send` and `edit`.
     mentions: Option<Vec<ChosenMention>>,
     /// Optional for `send`.
     quote_seq: Option<u64>,
+    /// Optional with `quote_seq`: the ID that this message must have.
+    #[schema(value_type = Option<String>)]
+    quote_id: Option<MessageId>,
     /// Optional for `send`.
     data: Option<serde_json::Map<String, serde_json::Value>>,
     /// For `watch`.
@@ -73,13 +79,28 @@ pub(super) enum Op {
     /// Sign in and, with a position, resume.
     Hello { token: Option<String>, pos: Option<u64> },
     /// Send a message.
-    Send { channel: ChannelId, client_id: Bytes, body: String, mentions: Vec<ChosenMention>, quote: u64, data: String },
+    Send {
+        channel: ChannelId,
+        client_id: Bytes,
+        body: String,
+        mentions: Vec<ChosenMention>,
+        quote: u64,
+        quote_id: Option<MessageId>,
+        data: String,
+    },
     /// Edit a message.
-    Edit { channel: ChannelId, seq: u64, version: u32, body: String, mentions: Vec<ChosenMention> },
+    Edit {
+        channel: ChannelId,
+        seq: u64,
+        message: Option<MessageId>,
+        version: u32,
+        body: String,
+        mentions: Vec<ChosenMention>,
+    },
     /// Delete a message.
-    Delete { channel: ChannelId, seq: u64, version: u32 },
+    Delete { channel: ChannelId, seq: u64, message: Option<MessageId>, version: u32 },
     /// Move a read mark.
-    Read { channel: ChannelId, seq: u64 },
+    Read { channel: ChannelId, seq: u64, message: Option<MessageId> },
     /// Tell that one types.
     Typing { channel: ChannelId },
     /// Hear of the presence and status of these distinct people.
@@ -143,10 +164,10 @@ impl Raw<'_> {
         let fields = self.present();
         let allowed: &[&str] = match self.op.as_ref() {
             "hello" => &["token", "pos"],
-            "send" => &["channel_id", "client_id", "body", "mentions", "quote_seq", "data"],
-            "edit" => &["channel_id", "seq", "version", "body", "mentions"],
-            "delete" => &["channel_id", "seq", "version"],
-            "read" => &["channel_id", "seq"],
+            "send" => &["channel_id", "client_id", "body", "mentions", "quote_seq", "quote_id", "data"],
+            "edit" => &["channel_id", "seq", "message_id", "version", "body", "mentions"],
+            "delete" => &["channel_id", "seq", "message_id", "version"],
+            "read" => &["channel_id", "seq", "message_id"],
             "typing" => &["channel_id"],
             "watch" => &["user_ids"],
             "ping" => &[],
@@ -164,11 +185,13 @@ impl Raw<'_> {
                 channel: channel(&self.channel_id)?,
                 client_id: client_id(&self.client_id)?,
                 quote: self.quote_seq.unwrap_or(0),
+                quote_id: self.quote_id,
                 data: data(self.data)?,
                 body: self.body.ok_or_else(|| missing("body"))?,
                 mentions: self.mentions.unwrap_or_default(),
             }),
             "edit" => Ok(Op::Edit {
+                message: self.message_id,
                 channel: channel(&self.channel_id)?,
                 seq: self.seq.ok_or_else(|| missing("seq"))?,
                 version: self.version.ok_or_else(|| missing("version"))?,
@@ -176,13 +199,16 @@ impl Raw<'_> {
                 mentions: self.mentions.unwrap_or_default(),
             }),
             "delete" => Ok(Op::Delete {
+                message: self.message_id,
                 channel: channel(&self.channel_id)?,
                 seq: self.seq.ok_or_else(|| missing("seq"))?,
                 version: self.version.ok_or_else(|| missing("version"))?,
             }),
-            "read" => {
-                Ok(Op::Read { channel: channel(&self.channel_id)?, seq: self.seq.ok_or_else(|| missing("seq"))? })
-            }
+            "read" => Ok(Op::Read {
+                message: self.message_id,
+                channel: channel(&self.channel_id)?,
+                seq: self.seq.ok_or_else(|| missing("seq"))?,
+            }),
             "typing" => Ok(Op::Typing { channel: channel(&self.channel_id)? }),
             "watch" => Ok(Op::Watch { people: people(&self.user_ids.ok_or_else(|| missing("user_ids"))?)? }),
             _ => Ok(Op::Ping),
@@ -190,7 +216,7 @@ impl Raw<'_> {
     }
 
     /// The names of the optional fields that were given.
-    fn present(&self) -> [Option<&'static str>; 11] {
+    fn present(&self) -> [Option<&'static str>; 13] {
         [
             (!self.token.is_empty()).then_some("token"),
             (!self.pos.is_empty()).then_some("pos"),
@@ -198,9 +224,11 @@ impl Raw<'_> {
             (!self.client_id.is_empty()).then_some("client_id"),
             self.body.is_some().then_some("body"),
             self.seq.is_some().then_some("seq"),
+            self.message_id.is_some().then_some("message_id"),
             self.version.is_some().then_some("version"),
             self.mentions.is_some().then_some("mentions"),
             self.quote_seq.is_some().then_some("quote_seq"),
+            self.quote_id.is_some().then_some("quote_id"),
             self.data.is_some().then_some("data"),
             self.user_ids.is_some().then_some("user_ids"),
         ]
@@ -286,7 +314,14 @@ pub(super) struct HelloBody<'a> {
     #[serde(serialize_with = "position_text")]
     #[schema(value_type = String)]
     pub(super) resume_pos: u64,
+    /// Store it at once, and open the next connection with `?history=`.
+    #[serde(serialize_with = "position_text")]
+    #[schema(value_type = String)]
+    pub(super) history: u64,
     pub(super) resumed: bool,
+    /// The position may be from a history that was replaced: drop everything that is known by `seq`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) replaced: bool,
     pub(super) addresses: &'a [String],
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) selective: bool,
@@ -356,7 +391,7 @@ mod tests {
     #[test]
     fn requests_are_read_strictly() {
         let (id, op) = parse(br#"{"id":"7","op":"read","channel_id":"12","seq":3}"#).unwrap();
-        assert_eq!((&*id, op), ("7", Op::Read { channel: ChannelId(12), seq: 3 }));
+        assert_eq!((&*id, op), ("7", Op::Read { channel: ChannelId(12), seq: 3, message: None }));
         let bad = [
             (r#"{"id":"7","op":"read","channel_id":"12"}"#, Some("7"), "missing field `seq`"),
             (r#"{"id":"7","op":"read","channel_id":"x","seq":3}"#, Some("7"), "channel_id must be an id"),

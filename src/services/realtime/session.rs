@@ -23,7 +23,8 @@ use holdfast_store::node::{Answer, AnswerSink, Node, ProposeError, ReplyTo};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-use super::hub::{Hub, Joining};
+use super::history::Cursor;
+use super::hub::{Greeting, Hub, Joining};
 use super::outbox::{CloseReason, Outbox};
 use super::protocol::{self, Empty, HelloBody, Op, PosBody};
 use super::read_marks::ReadMarks;
@@ -73,6 +74,26 @@ pub struct Arrival {
     pub site: Option<u32>,
     /// The origin of its page, unless that is one of this server's.
     pub foreign_origin: Option<String>,
+    /// The history of the position in its `hello`.
+    pub history: Option<u64>,
+    /// It asked for `history` events.
+    pub follows_history: bool,
+}
+
+impl Arrival {
+    /// A connection without options.
+    pub(super) const fn plain(address: IpAddr) -> Self {
+        Self {
+            token: None,
+            address,
+            notified: false,
+            selective: false,
+            site: None,
+            foreign_origin: None,
+            history: None,
+            follows_history: false,
+        }
+    }
 }
 
 /// The part of a session that the hub and the node's threads see.
@@ -90,6 +111,8 @@ pub(super) struct Session {
     pub(super) notified: bool,
     /// See [`Arrival::selective`].
     pub(super) selective: bool,
+    /// Gets `history` events.
+    pub(super) follows_history: bool,
     /// When the session ends, in Unix milliseconds.
     pub(super) expires_ms: u64,
     /// Sees only what concerns its channels; follows the user's role.
@@ -117,6 +140,7 @@ impl Session {
             address: arrival.address,
             notified: arrival.notified,
             selective: arrival.selective,
+            follows_history: arrival.follows_history,
             expires_ms: identity.session.expires_ms,
             guest: AtomicBool::new(identity.user.role() == Role::Guest),
             admin: AtomicBool::new(identity.user.role() >= Role::Admin),
@@ -131,7 +155,7 @@ impl Session {
     #[cfg(test)]
     pub(super) fn for_test(selective: bool) -> Self {
         let address = [127, 0, 0, 1].into();
-        let arrival = Arrival { token: None, address, notified: false, selective, site: None, foreign_origin: None };
+        let arrival = Arrival { selective, ..Arrival::plain(address) };
         let identity = Identity { user: Arc::default(), session: Arc::default(), needs_factor: false };
         Self::new(&identity, &arrival, (Shares::default().of(Party::User(0)), None))
     }
@@ -269,7 +293,7 @@ async fn greet<S: AsyncRead + AsyncWrite + Unpin>(
     if let Err(error) = ApiError::unless_ready(&identity).and(origin.map_err(ApiError::from)) {
         return refuse(socket, Some(&id), &error, CloseReason::Unauthenticated);
     }
-    match open(context, &identity, &arrival, (&id, pos)).await {
+    match open(context, &identity, &arrival, (&id, pos.map(|pos| Cursor { pos, history: arrival.history }))).await {
         Ok(session) => Ok(session),
         Err(error) if error.is_refusal() => refuse(socket, Some(&id), &error, CloseReason::TooMany),
         Err(_) => Err(CloseReason::ShuttingDown),
@@ -281,7 +305,7 @@ pub(super) async fn open(
     context: &SessionContext,
     identity: &Identity,
     arrival: &Arrival,
-    hello: (&str, Option<u64>),
+    hello: (&str, Option<Cursor>),
 ) -> Result<Arc<Session>, ApiError> {
     let user = UserId(identity.user.id);
     if context.hub.sockets_of(user) >= limits::SHARE_SOCKETS_MAX {
@@ -301,8 +325,16 @@ pub(super) async fn open(
 }
 
 /// Connects a session: the answer to `hello` comes first, then what it missed, then what happens.
-async fn join(context: &SessionContext, session: &Arc<Session>, hello: (&str, Option<u64>)) -> Result<(), ViewError> {
-    let (id, since) = hello;
+async fn join(
+    context: &SessionContext,
+    session: &Arc<Session>,
+    hello: (&str, Option<Cursor>),
+) -> Result<(), ViewError> {
+    let (id, cursor) = hello;
+    let (histories, end) = (context.hub.histories(&context.node), context.hub.pos());
+    // The first call reads the log, which the greeting should not do under the hub's lock.
+    histories.at(end);
+    let since = cursor.map(|cursor| histories.check(cursor, end).map(|verdict| (cursor.pos, verdict))).transpose()?;
     let (node, user, moves) = (context.node.clone(), session.user, context.hub.moves());
     let mut channels = own_channels(node.projection(), user, limits::PAGE_CHUNK_ROWS)?;
     if channels.len() == limits::PAGE_CHUNK_ROWS {
@@ -313,13 +345,26 @@ async fn join(context: &SessionContext, session: &Arc<Session>, hello: (&str, Op
     let addresses = &context.face.nodes();
     let active = context.face.active().filter(|_| session.selective && !context.node.is_clustered());
     let standby = active.and_then(|active| addresses.iter().find(|address| **address != *active)).map(String::as_str);
-    let greeting = |pos, resumed, pause_ms| {
+    let greeting = |Greeting { pos, resumed, replaced, pause_ms }| {
         let (user_id, session_id, selective) = (session.user, session.session, session.selective);
         let pause_ms = (pause_ms > 0).then_some(pause_ms);
-        let resume_pos = since.filter(|_| resumed).unwrap_or(pos);
+        let resume_pos = cursor.filter(|_| resumed).map_or(pos, |cursor| cursor.pos);
+        let history = histories.at(pos);
         protocol::ok(
             id,
-            HelloBody { user_id, session_id, pos, resume_pos, resumed, addresses, selective, pause_ms, standby },
+            HelloBody {
+                user_id,
+                session_id,
+                pos,
+                resume_pos,
+                history,
+                resumed,
+                replaced,
+                addresses,
+                selective,
+                pause_ms,
+                standby,
+            },
         )
     };
     let read_again = || own_channels(context.node.projection(), user, usize::MAX);
@@ -414,10 +459,13 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
             return;
         }
     };
+    if let Err(error) = check_message_id(context.node.projection(), session.user, &op) {
+        return say(protocol::error(Some(&id), &error));
+    }
     match op {
         Op::Hello { .. } => say(protocol::error(Some(&id), &ApiError::invalid_body("already greeted".to_owned()))),
         Op::Ping => say(protocol::ok(&id, PosBody { pos: context.hub.pos() })),
-        Op::Read { channel, seq } => {
+        Op::Read { channel, seq, .. } => {
             context.read_marks.note(session.user, channel, seq);
             say(protocol::ok(&id, Empty {}));
         }
@@ -435,21 +483,34 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
             Ok(()) => protocol::ok(&id, Empty {}),
             Err(error) => protocol::error(Some(&id), &error),
         }),
-        Op::Send { channel, client_id, body, mentions, quote, data } => {
+        Op::Send { channel, client_id, body, mentions, quote, data, .. } => {
             let text = Text { channel, writer: Some(session.user), body: &body, chosen: &mentions };
             let calls = messages::calls(&context.names, &context.node, text);
             let has_extras = calls.is_some() || quote > 0 || !data.is_empty();
             let extras = has_extras.then(|| rows::Extras { calls, quote, data, ..rows::Extras::default() });
             propose(context, session, (id, messages::send((channel, client_id), (body, Vec::new()), extras)));
         }
-        Op::Edit { channel, seq, version, body, mentions } => {
+        Op::Edit { channel, seq, version, body, mentions, .. } => {
             let text = Text { channel, writer: Some(session.user), body: &body, chosen: &mentions };
             let calls = messages::calls_anew(&context.names, &context.node, seq, text);
             propose(context, session, (id, messages::edit((channel, seq), version, (body, calls))));
         }
-        Op::Delete { channel, seq, version } => {
+        Op::Delete { channel, seq, version, .. } => {
             propose(context, session, (id, messages::delete(channel, seq, version)));
         }
+    }
+}
+
+/// Refuses a request whose `seq` names another message than its client means.
+fn check_message_id(view: &impl View, user: UserId, op: &Op) -> Result<(), ApiError> {
+    match op {
+        Op::Edit { channel, seq, message, .. }
+        | Op::Delete { channel, seq, message, .. }
+        | Op::Read { channel, seq, message } => messages::require_id(view, user, (*channel, *seq), *message),
+        Op::Send { channel, client_id, quote, quote_id, .. } => {
+            messages::require_source_ids(view, (user, client_id), [((*channel, *quote), *quote_id)])
+        }
+        Op::Hello { .. } | Op::Typing { .. } | Op::Watch { .. } | Op::Ping => Ok(()),
     }
 }
 

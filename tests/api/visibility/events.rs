@@ -150,7 +150,8 @@ async fn cause_all(world: &World) {
 #[test]
 fn every_event_has_a_row() {
     let described = crate::api::events::described(&serde_json::to_value(holdfast::api::openapi()).unwrap());
-    let rows = EVENTS.iter().map(|(name, _)| *name).chain(SELECTIVE);
+    // `history` says nothing about anybody.
+    let rows = EVENTS.iter().map(|(name, _)| *name).chain(SELECTIVE).chain(["history"]);
     assert_eq!(rows.map(str::to_owned).collect::<BTreeSet<_>>(), described);
 }
 

@@ -7101,10 +7101,12 @@ export interface components {
             events: {
                 [key: string]: unknown;
             }[];
-            /** @description Changes when the server is restored from a backup. Store and send it with `pos`. */
+            /** @description The history that the positions belong to. Store and send it with `pos`. */
             history: string;
             /** @description Store it after handling the events, and send it with the next request. */
             pos: string;
+            /** @description True: the position may be from a history that was replaced. Also drop everything that is known by `seq`. */
+            replaced?: boolean;
             /** @description False: the position was absent, too old or of another history. Fetch the current state, and continue from `pos`. */
             resumed: boolean;
         };
@@ -7507,6 +7509,8 @@ export interface components {
         ForwardedPlace: {
             /** @description Its conversation, which one may read. */
             channel_id: string;
+            /** @description The ID that it must have. */
+            id?: string | null;
             /**
              * Format: int64
              * @description Its place there.
@@ -7562,6 +7566,16 @@ export interface components {
              * @description Its first unit, from 0.
              */
             start: number;
+        };
+        /** @description The positions that follow belong to this history. Only on a WebSocket that was opened with `history`. */
+        HistoryEvent: {
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "history";
+            /** @description Store it in place of the last one. */
+            history: string;
         };
         /** @description A weekly period in the organisation's time zone. */
         Hours: {
@@ -8874,8 +8888,12 @@ export interface components {
          *       "event": "case.updated",
          *       "pos": "42"
          *     }
+         * @example {
+         *       "event": "history",
+         *       "history": "13907095858110791681"
+         *     }
          */
-        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
         /** @description The last reading of the whole log that somebody asked for. */
         LogCheck: {
             /**
@@ -9453,6 +9471,8 @@ export interface components {
             forward?: null | components["schemas"]["ForwardedPlace"];
             /** @description The people whom the writer chose for names in the text. Other names are looked up. */
             mentions?: components["schemas"]["ChosenMention"][];
+            /** @description The ID that the quoted message must have. */
+            quote_id?: string | null;
             /**
              * Format: int64
              * @description The `seq` of a message in the same conversation that this one quotes.
@@ -10185,6 +10205,8 @@ export interface components {
         };
         /** @description One's own conversations. */
         OwnChannels: {
+            /** @description The history that `pos` belongs to. */
+            history?: string;
             /** @description The conversations with one's own membership. */
             items: components["schemas"]["ChannelEntry"][];
             /** @description The log position that this answer is at least at. */
@@ -11052,7 +11074,7 @@ export interface components {
             version: number;
         };
         /** @description What passes: it is in no log and is not sent again, so it has no position. */
-        PassingEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["WatchedEvent"];
+        PassingEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["WatchedEvent"];
         /** @description A password chosen by an admin. */
         PasswordBody: {
             /** @description The password; the user must change it. */
@@ -11280,6 +11302,8 @@ export interface components {
             files?: string[];
             /** @description The people who were chosen for names in the text. */
             mentions?: components["schemas"]["ChosenMention"][];
+            /** @description The ID that the quoted message must have. */
+            quote_id?: string | null;
             /**
              * Format: int64
              * @description The `seq` of a message in the same conversation that this one quotes.
@@ -13000,9 +13024,13 @@ export interface components {
         /** @description The answer to `hello`. */
         SocketHello: {
             addresses: string[];
+            /** @description Store it at once, and open the next connection with `?history=`. */
+            history: string;
             /** Format: int64 */
             pause_ms?: number | null;
             pos: string;
+            /** @description The position may be from a history that was replaced: drop everything that is known by `seq`. */
+            replaced?: boolean;
             /** @description The position to store. After a resume, `pos` is ahead of the events that follow. */
             resume_pos: string;
             resumed: boolean;
@@ -13028,10 +13056,14 @@ export interface components {
             id: string;
             /** @description Optional for `send` and `edit`. */
             mentions?: components["schemas"]["ChosenMention"][] | null;
+            /** @description Optional with `seq`: the ID that this message must have. */
+            message_id?: string | null;
             /** @description `hello`, `send`, `edit`, `delete`, `read`, `typing`, `watch` or `ping`. */
             op: string;
             /** @description For `hello`, to resume. */
             pos?: string;
+            /** @description Optional with `quote_seq`: the ID that this message must have. */
+            quote_id?: string | null;
             /**
              * Format: int64
              * @description Optional for `send`.
@@ -17551,7 +17583,10 @@ export interface operations {
     };
     create_ai_translation: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -18986,7 +19021,10 @@ export interface operations {
     };
     delete_message: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header: {
                 /** @description The version in quotes */
                 "If-Match": string;
@@ -19014,7 +19052,10 @@ export interface operations {
     };
     update_message: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header: {
                 /** @description The version in quotes */
                 "If-Match": string;
@@ -19173,7 +19214,10 @@ export interface operations {
     };
     set_message_reaction: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19199,7 +19243,10 @@ export interface operations {
     };
     delete_message_reaction: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19250,7 +19297,10 @@ export interface operations {
     };
     confirm_message: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19303,7 +19353,10 @@ export interface operations {
     };
     report_message: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19330,7 +19383,10 @@ export interface operations {
     };
     save_message: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19353,7 +19409,10 @@ export interface operations {
     };
     unsave_message: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19401,7 +19460,10 @@ export interface operations {
     };
     open_thread: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19537,7 +19599,10 @@ export interface operations {
     };
     set_channel_pin: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19560,7 +19625,10 @@ export interface operations {
     };
     delete_channel_pin: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19583,7 +19651,10 @@ export interface operations {
     };
     schedule_message: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19611,7 +19682,10 @@ export interface operations {
     };
     mark_read: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;
@@ -19906,7 +19980,10 @@ export interface operations {
     };
     set_channel_unread: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
             header?: never;
             path: {
                 channel_id: string;

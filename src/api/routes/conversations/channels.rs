@@ -31,6 +31,9 @@ pub(crate) struct OwnChannels {
     items: Vec<ChannelEntry>,
     /// The log position that this answer is at least at.
     pos: String,
+    /// The history that `pos` belongs to.
+    #[schema(required = false)]
+    history: String,
 }
 
 /// One's own conversations.
@@ -43,7 +46,7 @@ pub(crate) async fn own(State(app): State<App>, user: Authed) -> Result<Response
 }
 
 fn own_of(app: &App, (user, role): (UserId, Role)) -> Result<OwnChannels, ApiError> {
-    let pos = app.hub.pos().to_string();
+    let pos = app.hub.pos();
     let view = app.node.projection();
     let range = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
     let mut items = Vec::new();
@@ -56,7 +59,7 @@ fn own_of(app: &App, (user, role): (UserId, Role)) -> Result<OwnChannels, ApiErr
     }
     unread::deleted(view, &mut items)?;
     unread::mentions(view, user, &mut items)?;
-    Ok(OwnChannels { items, pos })
+    Ok(OwnChannels { items, pos: pos.to_string(), history: app.hub.history_at(&app.node, pos).to_string() })
 }
 
 /// Which channels.

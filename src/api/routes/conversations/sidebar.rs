@@ -13,7 +13,8 @@ use holdfast_store::node::Node;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::extract::{Authed, IfMatch, Json, Place};
+use crate::extract::{Authed, IfMatch, Json, Params, Place};
+use crate::message_id::ExpectedMessage;
 use crate::page::List;
 use crate::{ApiError, App, Problem, expect_reply};
 
@@ -121,14 +122,16 @@ async fn mark(app: &App, user: &Authed, command: MarkUnread) -> Result<StatusCod
 /// Marks a conversation or a thread as unread from a message on. The read mark stays where it is; when it moves, this is over.
 /// Marking a thread also follows it.
 #[utoipa::path(put, path = "/channels/{channel_id}/unread", tag = "messages", request_body = UnreadBody,
-    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
 pub(crate) async fn mark_unread(
     State(app): State<App>,
     user: Authed,
     Place(id): Place<ChannelId>,
+    Params(expected): Params<ExpectedMessage>,
     Json(body): Json<UnreadBody>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, body.seq))?;
     mark(&app, &user, MarkUnread { channel: id.0, seq: body.seq }).await
 }
 

@@ -7,9 +7,7 @@ use axum::body::Body;
 use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse as _, Response};
-use holdfast_core::keys::Key;
-use holdfast_core::rows::Reference;
-use holdfast_core::view::ViewExt as _;
+use holdfast_services::realtime::Cursor;
 use holdfast_services::realtime::poll::{self, Polled};
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
@@ -40,21 +38,24 @@ pub(crate) struct EventPage {
     /// Store it after handling the events, and send it with the next request.
     #[schema(value_type = String)]
     pos: u64,
-    /// Changes when the server is restored from a backup. Store and send it with `pos`.
+    /// The history that the positions belong to. Store and send it with `pos`.
     #[schema(value_type = String)]
     history: u64,
     /// False: the position was absent, too old or of another history. Fetch the current state, and continue from `pos`.
     resumed: bool,
+    /// True: the position may be from a history that was replaced. Also drop everything that is known by `seq`.
+    #[schema(required = false)]
+    replaced: bool,
 }
 
 impl EventPage {
     /// The events are shared with other sessions, and copied only as fast as the client reads.
     fn into_body(self) -> Body {
-        let Self { events, pos, history, resumed } = self;
+        let Self { events, pos, history, resumed, replaced } = self;
         let chunks = (0..events.len().max(1)).step_by(limits::POLL_CHUNK_EVENTS).map(move |first| {
             let end = events.len().min(first + limits::POLL_CHUNK_EVENTS);
             let before = if first == 0 {
-                format!(r#"{{"pos":"{pos}","history":"{history}","resumed":{resumed},"events":["#)
+                format!(r#"{{"pos":"{pos}","history":"{history}","resumed":{resumed},"replaced":{replaced},"events":["#)
             } else {
                 ",".into()
             };
@@ -79,9 +80,13 @@ pub(crate) async fn poll(
     }
     let left_ms = user.identity.session.expires_ms.saturating_sub(holdfast_base::clock::now_ms());
     let (context, wait) = (app.session_context(), Duration::from_millis(left_ms.min(seconds * 1_000)));
-    let history = app.node.projection().row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
-    let since = params.pos.filter(|_| params.history.is_none_or(|known| known == history));
-    let Polled { events, pos, resumed } = poll::poll(&context, (&user.identity, user.address), since, wait).await?;
-    Ok(([(header::CONTENT_TYPE, "application/json")], EventPage { events, pos, history, resumed }.into_body())
+    let since = params.pos.map(|pos| Cursor { pos, history: params.history });
+    let Polled { events, pos, resumed, replaced } =
+        poll::poll(&context, (&user.identity, user.address), since, wait).await?;
+    let history = app.hub.history_at(&app.node, pos);
+    Ok((
+        [(header::CONTENT_TYPE, "application/json")],
+        EventPage { events, pos, history, resumed, replaced }.into_body(),
+    )
         .into_response())
 }

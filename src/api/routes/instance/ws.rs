@@ -60,9 +60,23 @@ pub(crate) async fn upgrade(
         .query()
         .and_then(|query| query.split('&').find_map(|pair| pair.strip_prefix("site=")?.parse().ok()));
     let site = crate::extract::meant_site(headers)?.or(named);
+    let history =
+        request.uri().query().and_then(|query| query.split('&').find_map(|pair| pair.strip_prefix("history=")));
+    let follows_history = history.is_some();
+    let history = history.filter(|text| !text.is_empty()).map(str::parse).transpose();
+    let history =
+        history.map_err(|_| ApiError::invalid_query("history must be empty, or as the server sent it".to_owned()))?;
     let foreign_origin = crate::cors::foreign_origin(&app, headers);
-    let arrival =
-        Arrival { token: bearer(headers).map(str::to_owned), address, notified, selective, site, foreign_origin };
+    let arrival = Arrival {
+        token: bearer(headers).map(str::to_owned),
+        address,
+        notified,
+        selective,
+        site,
+        foreign_origin,
+        history,
+        follows_history,
+    };
     let waits = awaits_takeover(request.uri()) && !app.node.is_clustered() && !app.node.serves();
     // Boxed, because the connection's task lives for days.
     let takeover = waits.then(|| Box::pin(wait_for_takeover(app.clone())));

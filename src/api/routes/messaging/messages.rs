@@ -19,6 +19,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::extract::{Authed, IfMatch, Json, Params, Place};
 use crate::limits;
+use crate::message_id::ExpectedMessage;
 use crate::page::{self, List};
 use crate::routes::conversations::channels::{readable, refused};
 use crate::{ApiError, App, Problem, expect_reply};
@@ -246,15 +247,17 @@ fn version(IfMatch(version): IfMatch) -> u32 {
 /// Changes one's own message.
 #[utoipa::path(patch, path = "/channels/{channel_id}/messages/{seq}", tag = "messages", request_body = MessageUpdate,
     params(("channel_id" = String, Path), ("seq" = u64, Path),
-        ("If-Match" = String, Header, description = "The version in quotes")),
+        ("If-Match" = String, Header, description = "The version in quotes"), ExpectedMessage),
     security(("bearer" = [])), responses((status = 200, body = Message), (status = "4XX", body = Problem)))]
 pub(crate) async fn edit(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
     if_match: IfMatch,
     Json(body): Json<MessageUpdate>,
 ) -> Result<axum::Json<Message>, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     let text = Text { channel: id, writer: Some(user.id()), body: &body.body, chosen: &body.mentions };
     let calls = messages::calls_anew(&app.names, &app.node, seq, text);
     let command = messages::edit((id, seq), version(if_match), (body.body, calls));
@@ -265,14 +268,16 @@ pub(crate) async fn edit(
 /// Takes a message's text away: one's own, or as a manager of the channel.
 #[utoipa::path(delete, path = "/channels/{channel_id}/messages/{seq}", tag = "messages",
     params(("channel_id" = String, Path), ("seq" = u64, Path),
-        ("If-Match" = String, Header, description = "The version in quotes")),
+        ("If-Match" = String, Header, description = "The version in quotes"), ExpectedMessage),
     security(("bearer" = [])), responses((status = 200, body = Message), (status = "4XX", body = Problem)))]
 pub(crate) async fn delete(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
     if_match: IfMatch,
 ) -> Result<axum::Json<Message>, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     let reply = app.act(user.caller(), messages::delete(id, seq, version(if_match))).await?;
     expect_reply!(reply, Reply::Message(message) => axum::Json(message))
 }
@@ -287,14 +292,16 @@ pub(crate) struct ReadBody {
 
 /// Moves one's read mark; within a second it is durable. It never goes back.
 #[utoipa::path(post, path = "/channels/{channel_id}/read", tag = "messages", request_body = ReadBody,
-    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 202), (status = "4XX", body = Problem)))]
 pub(crate) async fn read(
     State(app): State<App>,
     user: Authed,
     Place(id): Place<ChannelId>,
+    Params(expected): Params<ExpectedMessage>,
     Json(body): Json<ReadBody>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, body.seq))?;
     readable(&app, &user, id)?;
     app.read_marks.note(user.id(), id, body.seq);
     Ok(StatusCode::ACCEPTED)

@@ -12,7 +12,8 @@ use holdfast_core::view::ViewExt as _;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-use crate::extract::{Authed, Place};
+use crate::extract::{Authed, Params, Place};
+use crate::message_id::ExpectedMessage;
 use crate::page::List;
 use crate::routes::conversations::channels::readable;
 use crate::{ApiError, App, Problem};
@@ -55,24 +56,28 @@ async fn pin(app: &App, user: &Authed, command: PinMessage) -> Result<StatusCode
 
 /// Pins a message: whoever manages the channel, and both people of a direct one.
 #[utoipa::path(put, path = "/channels/{channel_id}/pins/{seq}", tag = "messages",
-    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
 pub(crate) async fn add(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     pin(&app, &user, PinMessage { channel: id.0, seq, back: false }).await
 }
 
 /// Unpins a message.
 #[utoipa::path(delete, path = "/channels/{channel_id}/pins/{seq}", tag = "messages",
-    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
 pub(crate) async fn remove(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     pin(&app, &user, PinMessage { channel: id.0, seq, back: true }).await
 }

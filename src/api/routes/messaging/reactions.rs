@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use crate::extract::{Authed, Params, Place};
+use crate::message_id::ExpectedMessage;
 use crate::page::{self, Page};
 use crate::routes::conversations::channels::{readable, refused};
 use crate::{ApiError, App, Problem, expect_reply};
@@ -27,25 +28,29 @@ async fn react(app: &App, user: &Authed, command: React) -> Result<axum::Json<Re
 
 /// Reacts to a message with a single emoji. Again with the same one changes nothing.
 #[utoipa::path(put, path = "/channels/{channel_id}/messages/{seq}/reactions/{emoji}", tag = "messages",
-    params(("channel_id" = String, Path), ("seq" = u64, Path), ("emoji" = String, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ("emoji" = String, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 200, body = Reaction), (status = "4XX", body = Problem)))]
 pub(crate) async fn add(
     State(app): State<App>,
     user: Authed,
     Place((id, seq, emoji)): Place<(ChannelId, u64, String)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<axum::Json<Reaction>, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     react(&app, &user, React { channel: id.0, seq, emoji, back: false }).await
 }
 
 /// Takes one's own reaction with an emoji back.
 #[utoipa::path(delete, path = "/channels/{channel_id}/messages/{seq}/reactions/{emoji}", tag = "messages",
-    params(("channel_id" = String, Path), ("seq" = u64, Path), ("emoji" = String, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ("emoji" = String, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 200, body = Reaction), (status = "4XX", body = Problem)))]
 pub(crate) async fn remove(
     State(app): State<App>,
     user: Authed,
     Place((id, seq, emoji)): Place<(ChannelId, u64, String)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<axum::Json<Reaction>, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     react(&app, &user, React { channel: id.0, seq, emoji, back: true }).await
 }
 

@@ -18,6 +18,7 @@ use utoipa::ToSchema;
 
 use crate::extract::{Authed, Params, Place};
 use crate::limits;
+use crate::message_id::ExpectedMessage;
 use crate::page::{self, Collector, Page, PageParams};
 use crate::routes::conversations::channels::{readable, refused};
 use crate::{ApiError, App, Problem};
@@ -115,13 +116,15 @@ pub(crate) async fn status(
 
 /// Confirms a message whose sender asks for it.
 #[utoipa::path(put, path = "/channels/{channel_id}/messages/{seq}/receipt", tag = "messages",
-    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
 pub(crate) async fn confirm(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     app.act(user.caller(), Command::ConfirmMessage(ConfirmMessage { channel: id.0, seq })).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -11,6 +11,7 @@ use holdfast_core::ids::ChannelId;
 
 use super::messages::page_of;
 use crate::extract::{Authed, Params, Place};
+use crate::message_id::ExpectedMessage;
 use crate::page::{self, Page, PageParams};
 use crate::{ApiError, App, Problem};
 
@@ -42,24 +43,28 @@ async fn save(app: &App, user: &Authed, command: SaveMessage) -> Result<StatusCo
 
 /// Saves a message for oneself: on all devices, and nobody else learns of it.
 #[utoipa::path(put, path = "/channels/{channel_id}/messages/{seq}/saved", tag = "messages",
-    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
 pub(crate) async fn add(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     save(&app, &user, SaveMessage { channel: id.0, seq, back: false }).await
 }
 
 /// Takes a message out of those that one has saved.
 #[utoipa::path(delete, path = "/channels/{channel_id}/messages/{seq}/saved", tag = "messages",
-    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
 pub(crate) async fn remove(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     save(&app, &user, SaveMessage { channel: id.0, seq, back: true }).await
 }

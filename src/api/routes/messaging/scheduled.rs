@@ -6,14 +6,15 @@ use axum::response::{IntoResponse as _, Response};
 use holdfast_core::chat::{Reply, planned};
 use holdfast_core::command::{Command, EndPlan, Plan, SaveDraft, ScheduleMessage};
 use holdfast_core::event::{Draft, Planned};
-use holdfast_core::ids::ChannelId;
+use holdfast_core::ids::{ChannelId, MessageId};
 use holdfast_core::rows;
 use holdfast_services::actions::mentions::{ChosenMention, Text};
 use holdfast_services::actions::messages::{self, SCHEDULING_LEVEL};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use crate::extract::{Authed, Json, Place};
+use crate::extract::{Authed, Json, Params, Place};
+use crate::message_id::ExpectedMessage;
 use crate::page::List;
 use crate::{ApiError, App, Problem, expect_reply};
 
@@ -86,6 +87,9 @@ pub(crate) struct PlannedCreate {
     /// The `seq` of a message in the same conversation that this one quotes.
     #[serde(default)]
     quote_seq: Option<u64>,
+    /// The ID that the quoted message must have.
+    #[schema(value_type = Option<String>)]
+    quote_id: Option<MessageId>,
     /// Ask everybody to confirm it.
     #[serde(default)]
     receipt: bool,
@@ -109,14 +113,17 @@ impl PlannedCreate {
 
 /// Sends a message later, or reminds one of a message.
 #[utoipa::path(post, path = "/channels/{channel_id}/planned", tag = "messages", request_body = PlannedCreate,
-    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 201, body = Planned), (status = "4XX", body = Problem)))]
 pub(crate) async fn create(
     State(app): State<App>,
     user: Authed,
     Place(id): Place<ChannelId>,
+    Params(expected): Params<ExpectedMessage>,
     Json(body): Json<PlannedCreate>,
 ) -> Result<(StatusCode, axum::Json<Planned>), ApiError> {
+    expected.check(&app, &user, (id, body.seq.unwrap_or(0)))?;
+    messages::require_id(app.node.projection(), user.id(), (id, body.quote_seq.unwrap_or(0)), body.quote_id)?;
     let files = app.files.take(user.id(), &body.files).await?;
     let content = rows::PlanContent {
         files,

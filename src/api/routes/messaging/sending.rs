@@ -7,7 +7,7 @@ use futures_util::future::{Either, ready};
 use holdfast_core::chat::{self, Reply};
 use holdfast_core::command::Command;
 use holdfast_core::event::Message;
-use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::ids::{ChannelId, MessageId, UserId};
 use holdfast_core::rows;
 use holdfast_services::actions::mentions::{ChosenMention, Text};
 use holdfast_services::actions::messages;
@@ -38,6 +38,9 @@ pub(crate) struct MessageCreate {
     /// The `seq` of a message in the same conversation that this one quotes.
     #[serde(default)]
     quote_seq: Option<u64>,
+    /// The ID that the quoted message must have.
+    #[schema(value_type = Option<String>)]
+    quote_id: Option<MessageId>,
     /// A message that is forwarded: its text and files are taken; `body` is empty then.
     #[serde(default)]
     forward: Option<ForwardedPlace>,
@@ -60,6 +63,15 @@ pub(crate) struct ForwardedPlace {
     pub(super) channel_id: ChannelId,
     /// Its place there.
     pub(super) seq: u64,
+    /// The ID that it must have.
+    #[schema(value_type = Option<String>)]
+    id: Option<MessageId>,
+}
+
+impl ForwardedPlace {
+    pub(super) const fn with_id(self) -> ((ChannelId, u64), Option<MessageId>) {
+        ((self.channel_id, self.seq), self.id)
+    }
 }
 
 impl MessageCreate {
@@ -85,6 +97,9 @@ impl MessageCreate {
 
     async fn prepare(mut self, app: &App, user: &Authed, channel: ChannelId) -> Result<Prepared, ApiError> {
         let (client_id, data) = (messages::client_id(&self.client_id)?, messages::data(self.data.take())?);
+        let quote = ((channel, self.quote_seq.unwrap_or(0)), self.quote_id);
+        let sources = self.forward.map(ForwardedPlace::with_id).into_iter().chain([quote]);
+        messages::require_source_ids(app.node.projection(), (user.id(), &client_id), sources)?;
         let files = match app.files.take(user.id(), &self.files).await {
             // A resend goes through even where its uploads are forgotten: its answer is the first message.
             Err(_) if chat::messages::was_sent(app.node.projection(), user.id(), &client_id).unwrap_or(false) => {

@@ -19,6 +19,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::messages::stored;
 use crate::extract::{Authed, Json, Params, Place};
 use crate::limits;
+use crate::message_id::ExpectedMessage;
 use crate::page::{self, Page};
 use crate::routes::conversations::channels::{readable, refused};
 use crate::{ApiError, App, Problem, expect_reply};
@@ -49,14 +50,16 @@ fn entry(app: &App, user: UserId, thread: ChannelId) -> Result<ThreadEntry, ApiE
 
 /// Opens the thread of a message, or finds it. Its id is that of `root.thread`.
 #[utoipa::path(post, path = "/channels/{channel_id}/messages/{seq}/thread", tag = "threads",
-    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 200, body = ThreadEntry, description = "It was there already."), (status = 201, body = ThreadEntry),
     (status = "4XX", body = Problem)))]
 pub(crate) async fn open(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
 ) -> Result<(StatusCode, axum::Json<ThreadEntry>), ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     let reply = app.act(user.caller(), Command::OpenThread(OpenThread { channel: id.0, seq })).await?;
     let (thread, created) = expect_reply!(reply, Reply::Thread { id, created } => (id, created))?;
     let status = if created { StatusCode::CREATED } else { StatusCode::OK };

@@ -8,7 +8,7 @@ use holdfast_core::event::{Message, TranscriptEntry};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows;
-use holdfast_services::actions::messages::client_id;
+use holdfast_services::actions::messages::{client_id, require_source_ids};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -40,6 +40,11 @@ pub(crate) async fn create(
     Json(body): Json<TranscriptCreate>,
 ) -> Result<(StatusCode, axum::Json<Message>), ApiError> {
     let message = SendMessage { channel: id.0, client_id: client_id(&body.client_id)?, ..SendMessage::default() };
+    require_source_ids(
+        app.node.projection(),
+        (user.id(), &message.client_id),
+        body.sources.iter().copied().map(ForwardedPlace::with_id),
+    )?;
     let sources = body.sources.iter().map(|from| rows::Place { channel: from.channel_id.0, seq: from.seq }).collect();
     let command = Command::SendTranscript(SendTranscript { message, sources, salvaged: None });
     let sent = expect_reply!(app.act(user.caller(), command).await?, Reply::Sent(sent) => sent)?;

@@ -18,6 +18,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::extract::{Authed, Json, Params, Place};
 use crate::limits;
+use crate::message_id::ExpectedMessage;
 use crate::page::{self, Page};
 use crate::{ApiError, App, Problem};
 
@@ -33,14 +34,16 @@ pub(crate) struct ReportBody {
 
 /// Reports a message to the administrators and to the managers of its channel. Its author does not learn who did.
 #[utoipa::path(post, path = "/channels/{channel_id}/messages/{seq}/report", tag = "moderation", request_body = ReportBody,
-    params(("channel_id" = String, Path), ("seq" = u64, Path)), security(("bearer" = [])),
+    params(("channel_id" = String, Path), ("seq" = u64, Path), ExpectedMessage), security(("bearer" = [])),
     responses((status = 204), (status = "4XX", body = Problem)))]
 pub(crate) async fn report(
     State(app): State<App>,
     user: Authed,
     Place((id, seq)): Place<(ChannelId, u64)>,
+    Params(expected): Params<ExpectedMessage>,
     Json(body): Json<ReportBody>,
 ) -> Result<StatusCode, ApiError> {
+    expected.check(&app, &user, (id, seq))?;
     let text = forms::report_text(&body.text.unwrap_or_default())?;
     let command = ReportMessage { channel: id.0, seq, reason: body.reason.into(), text };
     app.act(user.caller(), Command::ReportMessage(command)).await?;

@@ -200,6 +200,11 @@ impl EventSink for Hub {
         };
         let frames = Frames::encode(events, &wanted);
         let mut state = self.state.lock();
+        if let Some(histories) = self.histories.get().filter(|histories| histories.changes_between(state.pos, pos)) {
+            // Sessions outlive a cluster's leader. They need the new history before any position of it.
+            let frame = encode(&PassingEvent::History { history: histories.at(pos) });
+            push_to(state.users.values().flatten().filter(|session| session.follows_history), &frame, wakes);
+        }
         let (mut count, mut has_changes, mut delivered) = (0, false, 0);
         for (at, published) in events.iter().enumerate() {
             let (event, frame) = (&published.event, wanted[at].then(|| frames.slice(at..at + 1)));
