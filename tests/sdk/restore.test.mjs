@@ -46,4 +46,5 @@ each("a client misses no message after a restore", async ({ installation, user, 
   await second.call("start");
   await until("the catch-up", () => second.bodies(user.channel).includes(numbered(100).at(-1)));
   assert.deepEqual(second.bodies(user.channel), numbered(100));
+  assert.equal(second.events.find(({ event }) => event === "resync")?.reason, "history_replaced");
 });

@@ -188,7 +188,8 @@ public final class Client implements AutoCloseable {
 
   /** Writes one of the message's files to {@code target}. */
   public void download(Message message, JSONObject file, OutputStream target) throws IOException {
-    ApiCall call = locate(message, "GET", "/files/" + file.optString("id"));
+    // The file's own id identifies it.
+    ApiCall call = locate(message, "GET", "/files/" + file.optString("id")).query(null);
     Transfers.download(connection, call, file.optLong("bytes"), target);
   }
 
@@ -198,12 +199,14 @@ public final class Client implements AutoCloseable {
 
   /** The application may have the message from another site, where its seq and version differ. */
   private ApiCall locate(Message message, Function<Message, ApiCall> toCall) {
-    if (connection.nodes.isSingleSite()) return toCall.apply(message);
+    // Has the server refuse a seq that names another message by now.
+    JSONObject query = Json.of("message_id", message.id);
+    if (connection.nodes.isSingleSite()) return toCall.apply(message).query(query);
     Long site = connection.nodes.site;
     for (Message found : Message.listOf(history(message.channelId, Json.of("around_id", message.id, "limit", 3)))) {
       if (!found.id.equals(message.id)) continue;
       Message here = found.body.equals(message.body) ? found : new Message(Json.with(message.json, "seq", found.seq));
-      return toCall.apply(here).site(site == null ? connection.nodes.site : site);
+      return toCall.apply(here).query(query).site(site == null ? connection.nodes.site : site);
     }
     throw new ApiException(404, Json.of("code", "message_not_found"));
   }

@@ -30,7 +30,7 @@ final class Cursor {
 
   Long site;
   String pos;
-  /** Changes with a restore, after which {@code pos} means nothing. */
+  /** The history that {@code pos} belongs to. Without a {@code pos}, it has been replaced. */
   String history;
   /** Fingerprints of the handled events that have {@code pos}. A resume repeats those of an unfinished change. */
   final List<String> seen;
@@ -38,7 +38,7 @@ final class Cursor {
   final Map<String, Mark> marks = new LinkedHashMap<>();
   /** Without a mark, messages after this time are new. Null before the first start. */
   Long floorMs;
-  /** The latest messages and their times, which replace the marks at another site. */
+  /** The latest messages and their times, which replace the marks at another site or in another history. */
   private final Map<String, Long> recent = new LinkedHashMap<>();
   private long recentFloorMs;
 
@@ -78,6 +78,17 @@ final class Cursor {
   }
 
   void leaveSite() {
+    history = null;
+    dropNumbers();
+  }
+
+  String resyncReason() {
+    if (pos != null) return "expired";
+    return history == null ? "site_changed" : "history_replaced";
+  }
+
+  /** Forgets the position and every seq. */
+  void dropNumbers() {
     pos = null;
     marks.clear();
     if (floorMs != null) floorMs = recentFloorMs;
@@ -92,7 +103,7 @@ final class Cursor {
     if (isMarked(message)) return;
     Mark old = marks.remove(message.channelId);
     marks.put(message.channelId, new Mark(message.seq, Math.max(message.createdMs, old == null ? 0 : old.ms)));
-    if (site != null && recent.size() < RECENT_CATCH_UP_MAX) recent.put(keyOf(message), message.createdMs);
+    if (recent.size() < RECENT_CATCH_UP_MAX) recent.put(keyOf(message), message.createdMs);
     else recentFloorMs = Math.max(recentFloorMs, message.createdMs);
     while (live && marks.size() > MARKS_MAX) floorMs = Math.max(floorMs, evict(marks).ms);
     while (live && recent.size() > RECENT_MAX) recentFloorMs = Math.max(recentFloorMs, evict(recent));

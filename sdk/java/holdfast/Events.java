@@ -47,12 +47,14 @@ final class Events {
     cursor.site = site;
     JSONObject query = Json.of("pos", cursor.pos, "history", cursor.history, "wait", POLL_SECONDS);
     JSONObject page = connection.json(new ApiCall("GET", "/events").query(query).pace(ApiCall.Pace.POLL).site(site));
+    if (page.optBoolean("replaced")) cursor.dropNumbers();
     if (!page.optBoolean("resumed")) catchUp();
+    // Before the events, whose positions are saved with it.
+    cursor.history = Json.text(page, "history");
     for (JSONObject event : Json.objects(page, "events")) {
       if (event.isNull("pos")) dispatch.test(event);
       else receive(event);
     }
-    cursor.history = Json.text(page, "history");
     if (page.optString("pos").equals(cursor.pos)) return;
     cursor.moveTo(page.optString("pos"));
     save();
@@ -64,7 +66,7 @@ final class Events {
       history.skipHistory();
       return;
     }
-    dispatch.test(Json.of("event", "resync", "reason", cursor.pos == null ? "site_changed" : "expired"));
+    dispatch.test(Json.of("event", "resync", "reason", cursor.resyncReason()));
     history.forMissed(message -> count(deliver(Json.of("event", "message.created", "message", message.json))));
   }
 

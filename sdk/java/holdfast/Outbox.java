@@ -126,7 +126,10 @@ final class Outbox {
       boolean moved = Nodes.isOtherSite(Json.number(entry.item, "site"), target);
       bytes += entry.bytes;
       if (bytes > BATCH_BYTES_MAX || moved && !message.isNull("forward")) break;
-      if (moved) message.remove("quote_seq");
+      if (moved) {
+        message.remove("quote_seq");
+        message.remove("quote_id");
+      }
       items.add(Json.with(entry.item, "site", null));
     }
     if (items.isEmpty()) {

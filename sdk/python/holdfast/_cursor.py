@@ -25,7 +25,7 @@ def fingerprint_of(event: Json) -> str | None:
 class Cursor:
     site: int | None = None
     pos: str | None = None
-    # Changes with a restore, after which `pos` means nothing.
+    # The history that `pos` belongs to. Without a `pos`, it has been replaced.
     history: str | None = None
     # Fingerprints of the handled events that have `pos`. A resume repeats those of an unfinished change.
     seen: list[str] = field(default_factory=list)
@@ -33,7 +33,7 @@ class Cursor:
     marks: dict[str, tuple[int, int]] = field(default_factory=dict)
     # Without a mark, messages after this time are new. None before the first start.
     floor_ms: int | None = None
-    # The latest messages and their times, which replace the marks at another site.
+    # The latest messages and their times, which replace the marks at another site or in another history.
     recent: dict[str, int] = field(default_factory=dict)
     recent_floor_ms: int = 0
 
@@ -42,6 +42,16 @@ class Cursor:
             self.pos, self.seen = pos, []
 
     def leave_site(self) -> None:
+        self.history = None
+        self.drop_numbers()
+
+    def resync_reason(self) -> str:
+        if self.pos is not None:
+            return "expired"
+        return "site_changed" if self.history is None else "history_replaced"
+
+    def drop_numbers(self) -> None:
+        """Forgets the position and every seq."""
         self.pos = None
         self.marks.clear()
         if self.floor_ms is not None:
@@ -57,7 +67,7 @@ class Cursor:
         ms = message["created_ms"]
         _, marked_ms = self.marks.pop(message["channel_id"], (0, 0))
         self.marks[message["channel_id"]] = (message["seq"], max(ms, marked_ms))
-        if self.site is not None and len(self.recent) < RECENT_CATCH_UP_MAX:
+        if len(self.recent) < RECENT_CATCH_UP_MAX:
             self.recent[key_of(message)] = ms
         else:
             self.recent_floor_ms = max(self.recent_floor_ms, ms)

@@ -50,14 +50,17 @@ class Events:
         cursor.site = site
         query = {"pos": cursor.pos, "history": cursor.history, "wait": POLL_SECONDS}
         page = self._connection.json(Call("GET", "/events", query=query, pace=POLL, site=site))
+        if page.get("replaced"):
+            cursor.drop_numbers()
         if not page["resumed"]:
             self._catch_up()
+        # Before the events, whose positions are saved with it.
+        cursor.history = page.get("history")
         for event in page["events"]:
             if event.get("pos"):
                 self._receive(event)
             else:
                 self._dispatch(event)
-        cursor.history = page.get("history")
         if page["pos"] != cursor.pos:
             cursor.move_to(page["pos"])
             self._save()
@@ -67,7 +70,7 @@ class Events:
         if self._cursor.floor_ms is None:
             history.skip_history()
             return
-        self._dispatch({"event": "resync", "reason": "site_changed" if self._cursor.pos is None else "expired"})
+        self._dispatch({"event": "resync", "reason": self._cursor.resync_reason()})
         for message in history.missed():
             self._count(self._deliver({"event": "message.created", "message": message}))
 

@@ -109,6 +109,7 @@ class Outbox:
                 break
             if moved:
                 message.pop("quote_seq", None)
+                message.pop("quote_id", None)
             items.append({"channel_id": entry.item["channel_id"], "message": message})
         if not items:
             return [ApiError("site_changed")]

@@ -28,6 +28,11 @@ class _Location(NamedTuple):
     site: int | None
 
 
+def _id_query(message: Message) -> Json:
+    """Has the server refuse a seq that names another message by now."""
+    return {"message_id": message["id"]}
+
+
 class Client:
     """A thread-safe client. Handlers run one at a time on a background thread.
 
@@ -163,7 +168,8 @@ class Client:
 
     def mark_read(self, message: Message) -> None:
         at = self._locate(message)
-        self._connection.send(Call("POST", f"/channels/{message['channel_id']}/read", {"seq": at.seq}, site=at.site))
+        path = f"/channels/{message['channel_id']}/read"
+        self._connection.send(Call("POST", path, {"seq": at.seq}, _id_query(message), site=at.site))
 
     def search(self, text: str, **query: object) -> Json:
         """For the next page, pass `next_cursor` as `before`."""
@@ -192,11 +198,12 @@ class Client:
 
     def _call_on(self, message: Message, method: str, suffix: str) -> Any:
         at = self._locate(message)
-        return self._connection.json(Call(method, at.path + suffix, repeatable=True, site=at.site))
+        call = Call(method, at.path + suffix, query=_id_query(message), repeatable=True, site=at.site)
+        return self._connection.json(call)
 
     def _change(self, method: str, message: Message, body: object, is_done: Handler[Message]) -> Message:
         at = self._locate(message)
-        call = Call(method, at.path, body, headers={"if-match": f'"{at.version}"'}, site=at.site)
+        call = Call(method, at.path, body, _id_query(message), headers={"if-match": f'"{at.version}"'}, site=at.site)
         try:
             return cast(Message, self._connection.json(call))
         except ApiError as error:

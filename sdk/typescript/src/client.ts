@@ -24,6 +24,8 @@ import type {
 export type Handler<T> = (value: T) => unknown;
 
 const pathOf = ({ channel_id, seq }: Message) => `/channels/${channel_id}/messages/${seq}`;
+/** Has the server refuse a seq that names another message by now. */
+const idQuery = ({ id }: Message) => ({ message_id: id });
 
 export class Client {
   private readonly connection: Connection;
@@ -124,7 +126,8 @@ export class Client {
   async openThread(message: Message): Promise<string> {
     if (message.root) return message.channel_id;
     const path = `${pathOf(await this.locate(message))}/thread`;
-    return (await this.connection.json<{ root: Required<Message> }>("POST", path, { repeatable: true })).root.thread.id;
+    const call = { query: idQuery(message), repeatable: true };
+    return (await this.connection.json<{ root: Required<Message> }>("POST", path, call)).root.thread.id;
   }
 
   edit(message: Message, body: string): Promise<Message> {
@@ -136,16 +139,18 @@ export class Client {
   }
 
   async react(message: Message, emoji: string): Promise<void> {
-    await this.request("PUT", `${pathOf(await this.locate(message))}/reactions/${encodeURIComponent(emoji)}`);
+    const path = `${pathOf(await this.locate(message))}/reactions/${encodeURIComponent(emoji)}`;
+    await this.request("PUT", path, { query: idQuery(message) });
   }
 
   async unreact(message: Message, emoji: string): Promise<void> {
-    await this.request("DELETE", `${pathOf(await this.locate(message))}/reactions/${encodeURIComponent(emoji)}`);
+    const path = `${pathOf(await this.locate(message))}/reactions/${encodeURIComponent(emoji)}`;
+    await this.request("DELETE", path, { query: idQuery(message) });
   }
 
   async markRead(message: Message): Promise<void> {
     const { channel_id, seq } = await this.locate(message);
-    await this.request("POST", `/channels/${channel_id}/read`, { body: { seq } });
+    await this.request("POST", `/channels/${channel_id}/read`, { body: { seq }, query: idQuery(message) });
   }
 
   /** For the next page, pass `next_cursor` as `before`. */
@@ -184,7 +189,11 @@ export class Client {
   ): Promise<Message> {
     const found = await this.locate(message);
     try {
-      return await this.request(method, pathOf(found), { body, headers: { "if-match": `"${found.version}"` } });
+      return await this.request(method, pathOf(found), {
+        body,
+        query: idQuery(message),
+        headers: { "if-match": `"${found.version}"` },
+      });
     } catch (error) {
       // An attempt whose response was lost may have made the change.
       const current = error instanceof ApiError && (error.current as Message | undefined);

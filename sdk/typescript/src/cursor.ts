@@ -22,7 +22,7 @@ export function fingerprintOf(event: ChatEvent): number | null {
 export class Cursor {
   site: number | null = null;
   pos: string | null = null;
-  /** Changes with a restore, after which `pos` means nothing. */
+  /** The history that `pos` belongs to. Without a `pos`, it has been replaced. */
   history: string | null = null;
   /** Fingerprints of the handled events that have `pos`. A resume repeats those of an unfinished change. */
   seen: number[] = [];
@@ -30,7 +30,7 @@ export class Cursor {
   marks = new Map<string, { seq: number; ms: number }>();
   /** Without a mark, messages after this time are new. Null before the first start. */
   floorMs: number | null = null;
-  /** The latest messages and their times, which replace the marks at another site. */
+  /** The latest messages and their times, which replace the marks at another site or in another history. */
   private recent = new Map<string, number>();
   private recentFloorMs = 0;
 
@@ -52,6 +52,17 @@ export class Cursor {
   }
 
   leaveSite(): void {
+    this.history = null;
+    this.dropNumbers();
+  }
+
+  resyncReason(): string {
+    if (this.pos !== null) return "expired";
+    return this.history === null ? "site_changed" : "history_replaced";
+  }
+
+  /** Forgets the position and every seq. */
+  dropNumbers(): void {
     this.pos = null;
     this.marks.clear();
     if (this.floorMs !== null) this.floorMs = this.recentFloorMs;
@@ -68,7 +79,7 @@ export class Cursor {
     const mark = { seq, ms: Math.max(ms, this.marks.get(id)?.ms ?? 0) };
     this.marks.delete(id);
     this.marks.set(id, mark);
-    if (this.site !== null && this.recent.size < RECENT_CATCH_UP_MAX) this.recent.set(keyOf(message), ms);
+    if (this.recent.size < RECENT_CATCH_UP_MAX) this.recent.set(keyOf(message), ms);
     else this.recentFloorMs = Math.max(this.recentFloorMs, ms);
     if (!live) return;
     while (this.marks.size > MARKS_MAX) this.floorMs = Math.max(this.floorMs ?? 0, evict(this.marks).ms);

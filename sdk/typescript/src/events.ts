@@ -12,6 +12,14 @@ const POLL_SECONDS = 25;
 const SOCKET_STABLE_MS = 1_000;
 const UNSAVED_MAX = 64;
 
+interface EventPage {
+  events: ChatEvent[];
+  pos: string;
+  history: string;
+  resumed: boolean;
+  replaced?: boolean;
+}
+
 export class Events {
   /** Resolves when the client is closed and the cursor is saved. */
   ended: Promise<void> | undefined;
@@ -54,7 +62,7 @@ export class Events {
     if (cursor.pos === null || cursor.site !== connection.nodes.site) return false;
     const startMs = Date.now();
     let worked = false;
-    for await (const item of socketEvents(connection.nodes, token, cursor.pos)) {
+    for await (const item of socketEvents(connection.nodes, token, cursor.pos, cursor.history)) {
       worked = true;
       if (typeof item !== "string") await this.receive(item);
       else if (comparePos(item, cursor.pos) > 0) this.advance(item);
@@ -67,30 +75,32 @@ export class Events {
     const { cursor, connection } = this;
     if (isOtherSite(cursor.site, connection.nodes.site)) cursor.leaveSite();
     cursor.site = connection.nodes.site;
-    const page = await connection.json<{ events: ChatEvent[]; pos: string; history: string; resumed: boolean }>(
-      "GET",
-      "/events",
-      {
-        query: { pos: cursor.pos, history: cursor.history, wait },
-        pace: wait > 0 ? "poll" : "quick",
-      },
-    );
+    const page = await connection.json<EventPage>("GET", "/events", {
+      query: { pos: cursor.pos, history: cursor.history, wait },
+      pace: wait > 0 ? "poll" : "quick",
+    });
+    if (page.replaced) cursor.dropNumbers();
     if (!page.resumed) await this.catchUp();
-    for (const event of page.events) await this.receive(event);
+    // Before the events, whose positions are saved with it.
     cursor.history = page.history;
+    for (const event of page.events) await this.receive(event);
     if (page.pos !== cursor.pos) this.advance(page.pos);
   }
 
   private async catchUp(): Promise<void> {
     const history = new CatchUp(this.connection, this.cursor);
     if (this.cursor.floorMs === null) return history.skipHistory();
-    await this.dispatch({ event: "resync", reason: this.cursor.pos === null ? "site_changed" : "expired" });
+    await this.dispatch({ event: "resync", reason: this.cursor.resyncReason() });
     for await (const message of history.missed()) this.count(await this.deliver({ event: "message.created", message }));
   }
 
   private async receive(event: ChatEvent): Promise<void> {
     const { cursor, connection } = this;
     const { pos } = event;
+    if (event.event === "history") {
+      cursor.history = String(event.history);
+      return;
+    }
     if (!pos) return void (await this.dispatch(event));
     const fingerprint = fingerprintOf(event);
     if (fingerprint !== null && cursor.seen.includes(fingerprint)) return;

@@ -96,7 +96,7 @@ export class Outbox {
       if (bytes > BATCH_BYTES_MAX || (moved && item.message.forward)) break;
       items.push({
         channel_id: item.channel_id,
-        message: moved ? { ...item.message, quote_seq: undefined } : item.message,
+        message: moved ? { ...item.message, quote_seq: undefined, quote_id: undefined } : item.message,
       });
     }
     if (items.length === 0) return this.settle([new ApiError({ code: "site_changed" })]);

@@ -8,11 +8,16 @@ const PING_MS = 5_000;
 const BACKLOG_MAX = 2_000;
 
 /** Yields events, and the positions up to which all events have been yielded. */
-export async function* socketEvents(nodes: Nodes, token: string, pos: string): AsyncGenerator<ChatEvent | string> {
-  const site = nodes.site === null ? "" : `?site=${nodes.site}`;
+export async function* socketEvents(
+  nodes: Nodes,
+  token: string,
+  pos: string,
+  history: string | null,
+): AsyncGenerator<ChatEvent | string> {
+  const site = nodes.site === null ? "" : `&site=${nodes.site}`;
   let socket: WebSocket;
   try {
-    socket = new WebSocket(`${nodes.current.replace(/^http/, "ws")}/api/v1/ws${site}`);
+    socket = new WebSocket(`${nodes.current.replace(/^http/, "ws")}/api/v1/ws?history=${history ?? ""}${site}`);
   } catch {
     // The page's content security policy may forbid it.
     return;
@@ -39,9 +44,10 @@ export async function* socketEvents(nodes: Nodes, token: string, pos: string): A
   socket.onopen = () => socket.send(JSON.stringify({ id: "hello", op: "hello", token, pos }));
   socket.onmessage = ({ data }) => {
     heard = true;
-    const frame = (parseBody(data) ?? {}) as ChatEvent & { ok?: { pos: string; resumed?: boolean } };
+    const frame = (parseBody(data) ?? {}) as ChatEvent & { ok?: { pos: string; history?: string; resumed?: boolean } };
     if (frame.event === "presence") return;
     if (frame.event) backlog.push(frame);
+    else if (frame.ok?.resumed && frame.ok.history) backlog.push({ event: "history", history: frame.ok.history });
     else if (frame.ok?.resumed) backlog.push(pos);
     else if (frame.ok && frame.id === "ping") backlog.push(frame.ok.pos);
     else end();

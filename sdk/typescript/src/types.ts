@@ -72,6 +72,8 @@ export interface SendFields extends Fields {
   /** Upload ids. */
   files?: string[];
   quote_seq?: number;
+  /** The id of the quoted message. The send fails if `quote_seq` names another. */
+  quote_id?: string;
 }
 
 export interface ChatEvent extends Fields {
