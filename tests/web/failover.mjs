@@ -6,7 +6,8 @@
 // HOLDFAST_SETUP_LINK  the pair's one-time set-up link (it must not be set up yet)
 // HOLDFAST_PAIR_FILE   a file that this test writes one word into; whoever started the nodes does it, then removes the
 //                      file: `kill` the active node at once, `start` the node that is dead and wait until it follows,
-//                      `switch` over to the standby
+//                      `switch` over to the standby, `expose` the active node by killing the standby, `force` the dead
+//                      standby to take over from the active node, which is killed
 // HOLDFAST_CHROMIUM    the browser (default /usr/bin/chromium-headless-shell)
 //
 // run: node --test tests/web/failover.mjs   (after `npm ci && npm run build` in web-ui)
@@ -253,6 +254,28 @@ test("the active node is killed in the middle of a reply in a thread, which goes
     assert.equal(await place.getByRole("article").filter({ hasText: "the van" }).count(), 1);
   }
   await gone(tab.locator(".ch-banner"));
+});
+
+test("after a diverged tail, each tab shows both sides once, and a draft still quotes its message", async () => {
+  await wish("start").done();
+  for (const page of [tab, otherTab]) {
+    assert.deepEqual(await page.evaluate(() => globalThis.alerts), []);
+    await page.goto(`${FIRST}/c/${ids[CHANNEL]}`);
+    await confirmed(page, "flow 30.");
+    await noteAlerts(page);
+  }
+  await wish("expose").done();
+  await say(tab, en, "in the tail");
+  for (const page of [tab, otherTab]) await confirmed(page, "in the tail");
+  await message(tab, "in the tail").press("q");
+  await composer(tab, en).fill("my answer");
+  await wish("force").done();
+  for (const page of [tab, otherTab]) await gone(message(page, "in the tail"));
+  await call(tab, "POST", `/channels/${ids[CHANNEL]}/messages`, { client_id: crypto.randomUUID(), body: "in its place" });
+  await wish("start").done();
+  for (const page of [tab, otherTab]) for (const text of ["in its place", "in the tail"]) await confirmed(page, text);
+  await composer(tab, en).press("Enter");
+  await seen(message(otherTab, "my answer").getByText("in the tail"));
 });
 
 test("no error was shown, nothing left the pair and nothing was forbidden", async () => {

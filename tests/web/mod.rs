@@ -366,6 +366,19 @@ impl Pair {
                 self.nodes[1 - self.active].restart();
                 self.wait_until_protected();
             }
+            "expose" => {
+                self.nodes[1 - self.active].child.kill().unwrap();
+                self.nodes[1 - self.active].child.wait().unwrap();
+            }
+            "force" => {
+                self.nodes[self.active].child.kill().unwrap();
+                self.nodes[self.active].child.wait().unwrap();
+                self.active = 1 - self.active;
+                self.nodes[self.active].restart();
+                let data = &self.nodes[self.active].data;
+                wait("the node has started", || command(data, &["status"])["pair"]["protected"].as_bool());
+                command(data, &["promote", "--force", "--yes"]);
+            }
             "switch" => {
                 command(&self.nodes[self.active].data, &["switchover"]);
                 self.active = 1 - self.active;

@@ -1,6 +1,7 @@
 // Every call the client makes, one function each. The only file that knows paths and parameter places.
 import type { OutboxItem } from "../store/state";
 import { http, unwrap } from "./client";
+import { idQuery, sendWithIds } from "./message-id";
 import type { components } from "./schema";
 import type { ChannelEntry, ChannelKind, MemberRole, Message, Notify, User } from "./types";
 
@@ -126,27 +127,37 @@ export const messages = (id: string, at: PageAt, limit: number) =>
     http.GET(`${V1}/channels/{channel_id}/messages`, { params: { path: { channel_id: id }, query: { ...at, limit } } }),
   );
 export const sendMessage = ({ channel_id, client_id, body, beside }: OutboxItem, files: readonly string[]) =>
-  unwrap(
-    http.POST(`${V1}/channels/{channel_id}/messages`, {
-      params: { path: { channel_id } },
-      body: { client_id, body, ...beside, ...(files.length > 0 ? { files: [...files] } : {}) },
-    }),
+  sendWithIds({ client_id, body, ...beside, ...(files.length > 0 ? { files: [...files] } : {}) }, (body) =>
+    unwrap(http.POST(`${V1}/channels/{channel_id}/messages`, { params: { path: { channel_id } }, body })),
   );
 export const editMessage = (message: Message, body: string, mentions?: Schemas["ChosenMention"][]) =>
   unwrap(
     http.PATCH(`${V1}/channels/{channel_id}/messages/{seq}`, {
-      params: { path: { channel_id: message.channel_id, seq: message.seq }, header: ifMatch(message.version) },
+      params: {
+        path: { channel_id: message.channel_id, seq: message.seq },
+        query: idQuery(message.id),
+        header: ifMatch(message.version),
+      },
       body: { body, ...(mentions ? { mentions } : {}) },
     }),
   );
 export const deleteMessage = (message: Message) =>
   unwrap(
     http.DELETE(`${V1}/channels/{channel_id}/messages/{seq}`, {
-      params: { path: { channel_id: message.channel_id, seq: message.seq }, header: ifMatch(message.version) },
+      params: {
+        path: { channel_id: message.channel_id, seq: message.seq },
+        query: idQuery(message.id),
+        header: ifMatch(message.version),
+      },
     }),
   );
-export const markRead = (id: string, seq: number) =>
-  unwrap(http.POST(`${V1}/channels/{channel_id}/read`, { params: { path: { channel_id: id } }, body: { seq } }));
+export const markRead = (id: string, seq: number, messageId?: string) =>
+  unwrap(
+    http.POST(`${V1}/channels/{channel_id}/read`, {
+      params: { path: { channel_id: id }, query: idQuery(messageId) },
+      body: { seq },
+    }),
+  );
 
 export type ThreadEntry = Schemas["ThreadEntry"];
 export const notifications = () => unwrap(http.GET(`${V1}/notifications`));

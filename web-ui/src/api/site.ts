@@ -30,10 +30,15 @@ export function enterSite(number: number | null): void {
     site = number;
     return;
   }
-  visit.abort();
-  visit = new AbortController();
   site = number;
   awaitsSession = false;
+  forgetNumbers();
+}
+
+/** Fails all requests and clears the caches: at another site, or in another history, their numbers name other messages. */
+export function forgetNumbers(): void {
+  visit.abort();
+  visit = new AbortController();
   for (const clear of caches) clear();
 }
 

@@ -24,7 +24,12 @@ export function messageActions(message: Message, queries: QueryClient, t: TFunct
       body !== "" && {
         label: t("assistant.translate"),
         icon: <AiIcon name="translate" />,
-        run: () => startJob(translationKey(message), { path: "/api/v1/ai/translation", body: { channel_id, seq } }),
+        run: () =>
+          startJob(translationKey(message), {
+            path: "/api/v1/ai/translation",
+            messageId: message.id,
+            body: { channel_id, seq },
+          }),
       },
     isAllowed && {
       label: t("assistant.summarise_from"),

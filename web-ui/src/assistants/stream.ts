@@ -13,9 +13,13 @@ const RETRIES_MAX = 3;
 type JsonPath = "/api/v1/ai/summary" | "/api/v1/ai/translation";
 export type StreamRequest =
   | {
-      [Path in JsonPath]: { path: Path; body: paths[Path]["post"]["requestBody"]["content"]["application/json"] };
+      [Path in JsonPath]: {
+        path: Path;
+        messageId?: string;
+        body: paths[Path]["post"]["requestBody"]["content"]["application/json"];
+      };
     }[JsonPath]
-  | { path: `/api/v1/cases/${string}/suggestion`; body?: undefined };
+  | { path: `/api/v1/cases/${string}/suggestion`; messageId?: undefined; body?: undefined };
 
 /** `text` is the whole text so far. */
 type OnLine = (line: AiLine) => void;
@@ -37,13 +41,17 @@ export async function streamLines(request: StreamRequest, signal: AbortSignal, o
   }
 }
 
-async function streamOnce({ path, body }: StreamRequest, signal: AbortSignal, onLine: OnLine): Promise<void> {
+async function streamOnce(
+  { path, messageId, body }: StreamRequest,
+  signal: AbortSignal,
+  onLine: OnLine,
+): Promise<void> {
   const request = new AbortController();
   const abort = () => request.abort();
   const causes = [signal, departure()];
   for (const cause of causes) cause.addEventListener("abort", abort);
   try {
-    const response = await fetch(here() + path, {
+    const response = await fetch(here() + path + (messageId ? `?message_id=${messageId}` : ""), {
       method: "POST",
       headers: { ...sessionHeaders(), authorization: `Bearer ${getToken()}`, "content-type": "application/json" },
       body: body ? JSON.stringify(body) : null,

@@ -8,13 +8,17 @@ import "./touch.css";
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { RouterProvider } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
+import { flushSync } from "react-dom";
 import { toApiError } from "../api/errors";
 import { spread } from "../api/node-return";
 import { learn } from "../api/nodes";
+import { forgetNumbers } from "../api/site";
 import type { Me, ServerInfo } from "../api/types";
+import { holdFocus, releaseFocusSoon } from "../sites/focus";
 import { loadSites } from "../sites/load";
 import { LiveContext, LiveStore } from "../store/live";
 import { FailurePage } from "../ui/failure";
+import { setAddress } from "./address";
 import { createChatRouter } from "./router";
 import { ShellSkeleton } from "./Skeletons";
 import { ServerContext } from "./server";
@@ -47,12 +51,22 @@ export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) 
   useEffect(() => spread(server.addresses), [server.addresses]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `attempt` starts it again, what the server says of itself does not
   useEffect(() => {
-    const starting = new LiveStore(me);
+    const starting = new LiveStore(me, () => {
+      // As after a move to another site, the chat starts again, so that no store, query or component keeps an old seq.
+      holdFocus(me.user.id);
+      starting.stop();
+      flushSync(() => setStore(null));
+      forgetNumbers();
+      queries.clear();
+      setAddress();
+      setAttempt((count) => count + 1);
+      releaseFocusSoon();
+    });
     let dropped = false;
     setFailure(null);
     learn(server.addresses);
     starting.start().then(
-      () => (dropped ? starting.stop() : setStore(starting)),
+      () => (dropped || starting.stopped ? starting.stop() : setStore(starting)),
       (cause) => !dropped && setFailure(cause),
     );
     return () => {

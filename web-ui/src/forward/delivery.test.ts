@@ -3,7 +3,7 @@ import { ApiError } from "../api/errors";
 import type { Outgoing } from "./calls";
 import { deliver, planDelivery } from "./delivery";
 
-const messages = [1, 2].map((seq) => ({ channel_id: "7", seq }));
+const messages = [1, 2].map((seq) => ({ channel_id: "7", seq, id: `m${seq}` }));
 
 test("messages go one by one or as one, and then the comment if there is one", () => {
   const planned = (combined: boolean, comment: string) =>

@@ -2,11 +2,10 @@
 
 import { newClientId } from "../../../sdk/typescript/src/client-id";
 import { type ApiError, toApiError } from "../api/errors";
-import type { Place } from "../store/place";
-import type { Outgoing } from "./calls";
+import type { Outgoing, Source } from "./calls";
 
 export interface Forwarding {
-  messages: readonly Place[];
+  messages: readonly Source[];
   /** As one transcript; else one by one. */
   combined: boolean;
   comment: string;

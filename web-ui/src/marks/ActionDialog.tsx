@@ -34,7 +34,7 @@ export function ActionDialog({ name, message, onClose }: Props) {
       return planned ? (
         <planned.When
           title={t("planned.remind")}
-          onChoose={(at_ms) => plan(channel_id, { at_ms, seq, body: "" })}
+          onChoose={(at_ms) => plan(channel_id, { at_ms, seq, body: "" }, message.id)}
           onClose={onClose}
         />
       ) : null;

@@ -1,5 +1,6 @@
 // What is asked of the server about moderation.
 import { http, unwrap } from "../api/client";
+import { idQuery } from "../api/message-id";
 import type { components } from "../api/schema";
 import type { Message } from "../api/types";
 
@@ -14,10 +15,14 @@ const member = (channel_id: string, user_id: string) => ({ params: { path: { cha
 export const news = () => unwrap(http.GET(`${V1}/moderation`));
 export const reports = (decided: boolean, cursor?: string) =>
   unwrap(http.GET(`${V1}/reports`, { params: { query: { decided, ...(cursor ? { cursor } : {}) } } }));
-export const report = ({ channel_id, seq }: Pick<Message, "channel_id" | "seq">, reason: Reason, text: string) =>
+export const report = (
+  { channel_id, seq, id }: Pick<Message, "channel_id" | "seq" | "id">,
+  reason: Reason,
+  text: string,
+) =>
   unwrap(
     http.POST(`${V1}/channels/{channel_id}/messages/{seq}/report`, {
-      params: { path: { channel_id, seq } },
+      params: { path: { channel_id, seq }, query: idQuery(id) },
       body: { reason, text },
     }),
   );

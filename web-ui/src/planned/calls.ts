@@ -1,5 +1,6 @@
 // What is asked of the server about what is put off.
 import { http, unwrap } from "../api/client";
+import { idQuery, sendWithIds } from "../api/message-id";
 import { here } from "../api/nodes";
 import type { components } from "../api/schema";
 
@@ -9,8 +10,15 @@ export type Plan = components["schemas"]["Planned"];
 const one = (plan_id: string) => ({ params: { path: { plan_id } } });
 
 export const plans = () => unwrap(http.GET(`${V1}/planned`));
-export const plan = (channel_id: string, body: components["schemas"]["PlannedCreate"]) =>
-  unwrap(http.POST(`${V1}/channels/{channel_id}/planned`, { params: { path: { channel_id } }, body }));
+export const plan = (channel_id: string, body: components["schemas"]["PlannedCreate"], messageId?: string) =>
+  sendWithIds(body, (body) =>
+    unwrap(
+      http.POST(`${V1}/channels/{channel_id}/planned`, {
+        params: { path: { channel_id }, query: idQuery(messageId) },
+        body,
+      }),
+    ),
+  );
 export const end = (id: string) => unwrap(http.DELETE(`${V1}/planned/{plan_id}`, one(id)));
 export const edit = ({ id, version }: Plan, body: components["schemas"]["PlannedEdit"]) =>
   unwrap(

@@ -51,7 +51,7 @@ class Channel {
 let sockets = 0;
 let watched: string[][] = [];
 let newest: Answering;
-let hello: { pos: string; resumed: boolean; selective?: boolean };
+let hello: { pos: string; resumed: boolean; selective?: boolean; history?: string; replaced?: boolean };
 
 /** A connection to a server that welcomes everybody and answers every ping. */
 class Answering {
@@ -59,7 +59,7 @@ class Answering {
   readyState = 1;
   onopen: (() => void) | null = null;
   onmessage: ((message: { data: string }) => void) | null = null;
-  constructor() {
+  constructor(readonly url: string) {
     sockets += 1;
     newest = this;
     queueMicrotask(() => this.onopen?.());
@@ -172,4 +172,18 @@ test("the people of every tab are watched on each new connection, unless the ser
   hubs[1]?.stop();
   await vi.advanceTimersByTimeAsync(0);
   expect([sockets, watched]).toEqual([3, []]);
+});
+
+test("the next owner resumes with the newest history, and all tabs start again if it was replaced", async () => {
+  const onReplaced = vi.fn();
+  hello = { pos: "1", resumed: true, history: "6" };
+  for (let count = 0; count < 3; count += 1) tab({ startHistory: "5", onReplaced });
+  await vi.advanceTimersByTimeAsync(0);
+  expect(newest.url).toContain("history=5");
+  newest.onmessage?.({ data: JSON.stringify({ event: "history", history: "7" }) });
+  hello = { pos: "9", resumed: false, history: "8", replaced: true };
+  hubs[0]?.stop();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(newest.url).toContain("history=7");
+  expect(onReplaced).toHaveBeenCalledTimes(2);
 });

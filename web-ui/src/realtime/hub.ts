@@ -21,6 +21,10 @@ export interface HubOptions {
   token: () => string | null;
   /** The position up to which the tab's own state is complete. */
   startPos: string;
+  /** The history that it belongs to. A node of release 0.2.0 names none. */
+  startHistory?: string;
+  /** That history was replaced, and the hub has stopped: every seq that the tab knows is void. */
+  onReplaced?: () => void;
   onEvent: (event: LiveEvent) => void;
   onStatus: (status: LinkStatus, retryAtMs: number | null) => void;
   /** Events were lost: everything must be fetched again. Resolves to the position of what was fetched. */
@@ -32,6 +36,8 @@ type TabMessage =
   | { type: "event"; prev: string; event: LiveEvent }
   | { type: "status"; status: LinkStatus; retryAtMs: number | null; pos: string; terms?: Terms; silentSinceMs?: number }
   | { type: "resync"; pos: string }
+  | { type: "history"; prev?: string; history?: string }
+  | { type: "replaced" }
   | { type: "hello" }
   | { type: "watch"; ids: readonly string[] }
   | { type: "who" }
@@ -52,6 +58,7 @@ export class Hub {
   private stopped = false;
   private name = "";
   private pos: string;
+  private history: string | undefined;
   private watched: readonly string[] = [];
   /** Of the current connection, whichever tab owns it. */
   terms: Terms = { selective: false, pauseMs: 0 };
@@ -60,6 +67,7 @@ export class Hub {
 
   constructor(private readonly options: HubOptions) {
     this.pos = options.startPos;
+    this.history = options.startHistory;
   }
 
   /** The last position this tab has seen. */
@@ -168,8 +176,15 @@ export class Hub {
     this.socket = new LiveSocket({
       token: this.options.token,
       pos: () => this.pos,
-      onEvent: (event) => this.leadEvent(event),
-      onHello: ({ pos, resumed, ...terms }) => {
+      history: () => this.history,
+      onEvent: (event) => (event.event === "history" ? this.leadHistory(event.history) : this.leadEvent(event)),
+      onHello: ({ pos, resumed, history, replaced, ...terms }) => {
+        if (replaced) {
+          this.tell({ type: "replaced" });
+          this.abandon();
+          return;
+        }
+        this.leadHistory(history);
         this.terms = terms;
         this.tell({ type: "hello" });
         this.watch(this.watched);
@@ -184,6 +199,16 @@ export class Hub {
       },
     });
     this.socket.start();
+  }
+
+  private leadHistory(history: string | undefined): void {
+    this.tell({ type: "history", prev: this.history, history });
+    this.history = history;
+  }
+
+  private abandon(): void {
+    this.stop();
+    this.options.onReplaced?.();
   }
 
   private leadEvent(event: LiveEvent): void {
@@ -211,6 +236,13 @@ export class Hub {
         return;
       case "resync":
         this.restartAt(message.pos);
+        return;
+      case "history":
+        // The server has checked only the owner's history.
+        if (message.prev === this.history) this.history = message.history;
+        return;
+      case "replaced":
+        this.abandon();
         return;
       case "hello":
         this.watch(this.watched);

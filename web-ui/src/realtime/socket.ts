@@ -23,8 +23,10 @@ export interface SocketOptions {
   token: () => string | null;
   /** The last position seen, for the resume. */
   pos: () => string | null;
+  /** The history that this position belongs to. */
+  history?: () => string | undefined;
   onEvent: (event: LiveEvent) => void;
-  onHello: (hello: { pos: string; resumed: boolean } & Terms) => void;
+  onHello: (hello: { pos: string; resumed: boolean; history?: string; replaced?: boolean } & Terms) => void;
   /** `retryAtMs` is set while waiting for the next try. */
   onStatus: (status: LinkStatus, retryAtMs: number | null) => void;
   /** The server refused the token: the session is over. */
@@ -58,6 +60,8 @@ interface Frame {
   ok?: {
     pos?: string;
     resumed?: boolean;
+    history?: string;
+    replaced?: boolean;
     session_id?: string;
     addresses?: unknown;
     selective?: boolean;
@@ -215,7 +219,9 @@ export class LiveSocket {
     this.node = here();
     this.target = standby ?? this.node;
     const site = currentSite() === null ? "" : `&site=${currentSite()}`;
-    const query = `notifications=true&selective=true${site}${standby ? "&takeover=true" : ""}`;
+    // In the query, because a node of release 0.2.0 refuses a `hello` with an unknown field.
+    const history = this.options.history ? `&history=${this.options.history() ?? ""}` : "";
+    const query = `notifications=true&selective=true${history}${site}${standby ? "&takeover=true" : ""}`;
     let socket: WebSocket;
     try {
       socket = new WebSocket(`${this.target.replace(/^http/, "ws")}/api/v1/ws?${query}`);
@@ -286,18 +292,25 @@ export class LiveSocket {
       learn(ok.addresses);
       [this.standby] = clean([ok.standby]);
       this.canWatch = ok.selective === true;
-      this.welcomed(ok.pos ?? "0", ok.resumed === true, ok.pause_ms ?? 0);
+      this.welcomed(ok);
     }
   }
 
-  private welcomed(pos: string, resumed: boolean, pauseMs: number): void {
+  private welcomed({
+    pos = "0",
+    resumed = false,
+    pause_ms: pauseMs = 0,
+    history,
+    replaced,
+  }: NonNullable<Frame["ok"]>): void {
     clearTimeout(this.helloTimer);
     this.closePrevious();
     this.attempt = 0;
     this.silentSinceMs = undefined;
     this.pingedMs = Date.now();
     settle(this.target);
-    this.options.onHello({ pos, resumed, selective: this.canWatch, pauseMs });
+    this.options.onHello({ pos, resumed, history, replaced, selective: this.canWatch, pauseMs });
+    if (this.stopped) return;
     this.options.onStatus("online", null);
     const everyMs = currentSite() !== null ? SITE_PING_EVERY_MS : paired() ? PAIR_PING_EVERY_MS : PING_EVERY_MS;
     this.pingTimer = setInterval(() => this.ping(), everyMs);

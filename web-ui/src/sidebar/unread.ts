@@ -1,7 +1,7 @@
 // Conversations that one wants to read again. The read mark never goes back: this lies beside it, and is over when the mark moves.
 import type { LiveStore } from "../store/live";
 import { putUnreadMark } from "../store/reduce";
-import { entryOf } from "../store/state";
+import { entryOf, messageIdAt } from "../store/state";
 import * as calls from "./calls";
 
 type Mark = { seq: number; read_seq: number } | undefined;
@@ -17,7 +17,7 @@ export async function markUnread(store: LiveStore, id: string, seq: number): Pro
   // A reply is marked in its open thread.
   if (window.location.pathname === `/c/${id}` || id in store.get().threads) store.leaveUnread(id);
   put(store, id, { seq, read_seq: entry.member.read_seq });
-  await calls.markUnread(id, seq).catch((cause) => {
+  await calls.markUnread(id, seq, messageIdAt(store.get(), id, seq)).catch((cause) => {
     put(store, id, held);
     throw cause;
   });

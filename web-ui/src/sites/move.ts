@@ -5,13 +5,13 @@ import { endSearch } from "../api/node-search";
 import { replaceNodes } from "../api/nodes";
 import { serverInfo } from "../api/server-info";
 import { enterSite, leaveSite } from "../api/site";
+import { setAddress } from "../chat/address";
 import { keeperOf } from "../drafts/keeper";
 import { shared } from "../ui/shared";
 import { carry, shownStore } from "./arrival";
 import { holdFocus } from "./focus";
 import { setSites } from "./list";
 import type { Target } from "./probe";
-import { setAddress } from "./view";
 
 /** The last move, until the user has been told. */
 export const lastMove = shared<{ name: string; isHome: boolean; address: string } | null>(null);

@@ -30,7 +30,7 @@ export function itemsFor({ site, at_ms, message, item }: Recent, found: Message 
   const items: OutboxItem[] = [];
   if (!found && item && !isDeleted) {
     const origin = { stream: { channel_id }, ...item.origin, site };
-    const beside = { ...item.beside, quote_seq: undefined, ...(isEdited ? { mentions } : {}) };
+    const beside = { ...item.beside, quote_seq: undefined, quote_id: undefined, ...(isEdited ? { mentions } : {}) };
     items.push({ ...item, origin, beside, body: isEdited ? body : item.body });
   }
   if (found ? lacksChange(found, message) : found === null ? !item && !isDeleted : isDeleted || isEdited) {
@@ -92,9 +92,10 @@ async function prepare(
     const copy = forward.combined ? undefined : sources[0];
     return () => sendForward(channel_id, copy ? { client_id, copy } : { client_id, transcript: sources });
   }
-  const quote_seq = quote && (await requireMessage(quote, channel_id)).seq;
+  const quoted = quote && (await requireMessage(quote, channel_id));
   const uploads = item.files ? await (await store.uploads()).uploaded(item) : [];
-  return () => calls.sendMessage({ ...item, beside: { ...item.beside, quote_seq } }, uploads);
+  return () =>
+    calls.sendMessage({ ...item, beside: { ...item.beside, quote_seq: quoted?.seq, quote_id: quoted?.id } }, uploads);
 }
 
 async function repeatMessage(store: LiveStore, item: OutboxItem, origin: ItemOrigin): Promise<void> {

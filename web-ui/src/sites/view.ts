@@ -1,9 +1,7 @@
 // Carries the open conversation, message and thread to another site.
 
 import { newClientId } from "../../../sdk/typescript/src/client-id";
-import { currentSite } from "../api/site";
-import { withoutNumbers, withSite } from "../chat/site-search";
-import { embedHistory } from "../embed/history";
+import { address, setAddress } from "../chat/address";
 import { loadDraft, saveDraft } from "../store/keep";
 import type { LiveStore } from "../store/live";
 import { threadPanel } from "../store/place";
@@ -26,8 +24,6 @@ export interface View {
 /** A timeline that is scrolled away from its newest message. */
 export const SCROLLED_LOG = '[role="log"][aria-live="off"]';
 
-const address = () => embedHistory?.location ?? window.location;
-
 export const openChannelId = (): string | undefined => /^\/c\/(\d+)/.exec(address().pathname)?.[1];
 
 export function captureView(store: LiveStore): View | undefined {
@@ -44,17 +40,6 @@ export function captureView(store: LiveStore): View | undefined {
     thread: threadId ? stream(threadId) : undefined,
     message: message && refOf(message),
   };
-}
-
-/** Replaces the message numbers in the address bar. */
-export function setAddress(path = address().pathname, numbers: Record<string, unknown> = {}): void {
-  const kept = withoutNumbers(Object.fromEntries(new URLSearchParams(address().search)));
-  const query = new URLSearchParams(
-    withSite({ ...kept, ...numbers }, currentSite()) as Record<string, string>,
-  ).toString();
-  const url = query ? `${path}?${query}` : path;
-  if (embedHistory) embedHistory.replace(url, embedHistory.location.state);
-  else window.history.replaceState(window.history.state, "", url);
 }
 
 /** The stream's ID at this site. Its draft follows it, or is shown as a failed message if the site lacks the stream. */

@@ -37,6 +37,7 @@ import {
   entryOf,
   initialState,
   type LiveState,
+  messageIdAt,
   type OutboxItem,
   readUpTo,
   type Thread,
@@ -79,7 +80,11 @@ export class LiveStore {
   readonly roots = new Map<string, Message>();
   stopped = false;
 
-  constructor(private readonly me: Me) {
+  /** `onReplaced`: the server's history is not the one that this store has, so a new store is needed. */
+  constructor(
+    private readonly me: Me,
+    private readonly onReplaced: () => void,
+  ) {
     this.state = { ...initialState(me.user, me.settings), beside: loadBeside(me.user.id) };
     this.sender = new Sender({
       userId: me.user.id,
@@ -95,7 +100,7 @@ export class LiveStore {
 
   /** Fetches the first state and joins the stream. */
   async start(): Promise<void> {
-    const pos = await this.fetchAll();
+    const { pos, history } = await this.fetchAll();
     const carried = (await heldSites()?.restoreState(this)) ?? [];
     if (this.stopped) return;
     const unsent = new Map([...carried, ...loadOutbox(this.me.user.id)].map((item) => [item.client_id, item]));
@@ -103,15 +108,17 @@ export class LiveStore {
       if (item.draft) this.sender.keep(item);
       else this.sender.retry(item);
     }
-    this.join(pos);
+    this.join(pos, history);
     await heldSites()?.restoreView(this);
   }
 
-  private join(pos: string): void {
+  private join(pos: string, history: string | undefined): void {
     this.hub = new Hub({
       group: currentSite() === null ? this.me.session.id : `${this.me.session.id}@${currentSite()}`,
       token: getToken,
       startPos: pos,
+      startHistory: history,
+      onReplaced: this.onReplaced,
       onEvent: (event) => {
         if (event.event === "message.created" || event.event === "message.updated")
           heldSites()?.noteMessage(this, event.message);
@@ -264,7 +271,7 @@ export class LiveStore {
   attached(channelId: string): Attached {
     const { quote, quote_site, receipt, also, mentions } = this.state.beside[channelId] ?? {};
     const beside = {
-      ...(quote && isThisSite(quote_site) ? { quote_seq: quote.seq } : {}),
+      ...(quote && isThisSite(quote_site) ? { quote_seq: quote.seq, quote_id: quote.id } : {}),
       ...(receipt ? { receipt } : {}),
       ...(mentions ? { mentions } : {}),
       ...(also ? { also_to_channel: also } : {}),
@@ -289,7 +296,7 @@ export class LiveStore {
 
   /** Answers a message with a text that was not written in its conversation. */
   sendQuoting(quote: Message, body: string): void {
-    this.send(quote.channel_id, body, { files: [], beside: { quote_seq: quote.seq }, quote });
+    this.send(quote.channel_id, body, { files: [], beside: { quote_seq: quote.seq, quote_id: quote.id }, quote });
   }
 
   /** The number of the first message at or after a time. Throws ApiError. */
@@ -371,8 +378,10 @@ export class LiveStore {
       setTimeout(() => {
         this.readTimers.delete(channelId);
         const read = entryOf(this.state, channelId)?.member.read_seq ?? seq;
+        // The socket's history was checked when it connected. A request may reach another node.
+        const id = messageIdAt(this.state, channelId, read);
         // A read mark that gets lost is repeated by the next one; nothing to tell the user.
-        this.tell({ op: "read", channel_id: channelId, seq: read }, () => calls.markRead(channelId, read));
+        this.tell({ op: "read", channel_id: channelId, seq: read }, () => calls.markRead(channelId, read, id));
       }, READ_PAUSE_MS),
     );
   }
@@ -499,7 +508,7 @@ export class LiveStore {
       .catch(() => undefined);
   }
 
-  private async fetchAll(): Promise<string> {
+  private async fetchAll(): Promise<{ pos: string; history?: string }> {
     const [list, people, followed, arranged] = await Promise.all([
       calls.channels(),
       calls.users(undefined, undefined, 200),
@@ -516,13 +525,13 @@ export class LiveStore {
     this.needUsers(
       list.items.flatMap(({ channel }) => [...channel.direct_user_ids, ...(channel.group?.user_ids ?? [])]),
     );
-    return list.pos;
+    return list;
   }
 
   private async resync(): Promise<string> {
     while (!this.stopped) {
       try {
-        const pos = await this.fetchAll();
+        const { pos } = await this.fetchAll();
         void refreshServerInfo();
         // Open timelines fetch themselves anew when they find nothing held.
         this.set(reduce.dropTimelines(this.state));

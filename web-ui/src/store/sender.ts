@@ -12,6 +12,21 @@ import type { Attached, OutboxItem } from "./state";
 
 /** How long the upload of a file that is sent again may hold up later messages. */
 const REUPLOAD_WAIT_MS = 3_000;
+/** A message of a diverged tail is merged at the end of its conversation. This many are searched for it. */
+const MERGED_ROWS = 200;
+
+/** Sends an item. If its quoted message has got another seq, it is sent with that one. */
+async function sendRequoting(item: OutboxItem, uploads: readonly string[]): Promise<Message> {
+  try {
+    return await calls.sendMessage(item, uploads);
+  } catch (cause) {
+    if (toApiError(cause).code !== "message_mismatch") throw cause;
+    const { items } = await calls.messages(item.channel_id, {}, MERGED_ROWS);
+    const quoted = items.find(({ id }) => id === item.beside?.quote_id);
+    if (!quoted) throw cause;
+    return calls.sendMessage({ ...item, beside: { ...item.beside, quote_seq: quoted.seq } }, uploads);
+  }
+}
 
 export interface SenderOptions {
   userId: string;
@@ -124,7 +139,7 @@ export class Sender {
     }
     if (this.stopped) return;
     try {
-      const message = await calls.sendMessage(item, uploads);
+      const message = await sendRequoting(item, uploads);
       removeOutboxItem(this.options.userId, item.client_id);
       this.options.confirmed(message);
     } catch (cause) {

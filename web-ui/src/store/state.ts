@@ -53,6 +53,7 @@ export interface SentBeside {
   also_to_channel?: boolean;
   mentions?: ChosenMention[];
   quote_seq?: number;
+  quote_id?: string;
   receipt?: boolean;
   /** The message that is forwarded: only in an outbox that an earlier version saved. */
   forward?: { channel_id: string; seq: number };
@@ -234,3 +235,7 @@ export function directPeer(entry: ChannelEntry, meId: string): string {
 }
 
 export type { Message };
+
+/** The ID of a message that the page holds. */
+export const messageIdAt = (state: LiveState, channelId: string, seq: number): string | undefined =>
+  [state.newest[channelId], ...(state.timelines[channelId]?.messages ?? [])].find((held) => held?.seq === seq)?.id;

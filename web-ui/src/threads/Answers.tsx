@@ -15,7 +15,7 @@ import { useForward } from "../forward/load";
 import { useMayReply } from "../marks/announcements";
 import { usePlanned } from "../planned/load";
 import { useLive, useStore } from "../store/live";
-import { isEditable, may } from "../store/state";
+import { isEditable, may, messageIdAt } from "../store/state";
 import { ErrorNote, Loading } from "../ui/feedback";
 import * as calls from "./calls";
 import { Follow } from "./Follow";
@@ -41,7 +41,9 @@ export function Answers({ entry, title, seq, at }: Props) {
       const root = await calls.message(channelId, seq);
       // Looking at a thread that is there writes nothing; whoever may only read opens none.
       if (root.thread) return thread(root.thread.id);
-      return writes ? calls.open(channelId, seq) : { root, read_seq: null, quiet: false };
+      return writes
+        ? calls.open(channelId, seq, messageIdAt(store.get(), channelId, seq) ?? root.id)
+        : { root, read_seq: null, quiet: false };
     },
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
