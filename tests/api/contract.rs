@@ -385,6 +385,11 @@ async fn queries_are_read_strictly() {
             continue;
         }
         let path = places.fill(path.trim_start_matches("/api/v1"), None);
+        // These routes were released without a query, and ignore what they do not know.
+        if names == ["message_id"] {
+            owner.api.send(Call::new(&method, &format!("{path}?message_id=x"))).await.refused(400, "invalid_query");
+            continue;
+        }
         let mut bad = vec!["nonsense=1".to_owned(), format!("{0}=1&{0}=1", names[0])];
         let numbers = ["limit", "cursor", "before", "after", "around", "from_ms", "to_ms"];
         for name in names.iter().filter(|name| numbers.contains(name)) {

@@ -283,7 +283,7 @@ fn scheduled() -> Vec<Route> {
             "/channels/{channel_id}/planned",
             Guest,
             json!({"at_ms": 1, "body": "text", "mentions": [], "seq": 1, "files": [], "quote_seq": null, "receipt": false,
-            "also_to_channel": false}),
+            "quote_id": null, "also_to_channel": false}),
         ),
         route("DELETE", "/planned/{plan_id}", Guest),
         versioned(with_body(
@@ -302,7 +302,7 @@ fn scheduled() -> Vec<Route> {
 fn messages() -> Vec<Route> {
     use Who::Guest;
     let create = json!({"client_id": client_id(), "body": "text", "mentions": [], "files": [], "forward": null, "quote_seq": 1, "receipt": false, "data": {},
-        "also_to_channel": false});
+        "quote_id": null, "also_to_channel": false});
     let edit = json!({"body": "other", "mentions": []});
     vec![
         route("GET", "/channels/{channel_id}/messages", Guest),
