@@ -25,7 +25,6 @@ READER = "ben"  # is added to and removed from private channels
 THUMBS_UP = "%F0%9F%91%8D"
 PAUSE_SECONDS = 0.3
 FILE_BYTES_MIN = 40_000
-CHANNELS_MAX = 6
 
 
 class Load:
@@ -79,6 +78,12 @@ class Load:
         for _ in range(count):
             until("a write is acknowledged", lambda: self.write_one(nodes or self.nodes))
 
+    def open_channel(self, node: Machine) -> None:
+        """Puts a new channel near the end of each log, where a wrong merge would repeat it."""
+        with self.lock, suppress(NotYet):
+            for action in (self.create_channel, self.toggle_member, self.send, self.send_file):
+                action(node)
+
     def write_one(self, nodes: list[Machine]) -> None:
         actions: list[Callable[[Machine], None]] = [self.create_channel, self.add_user, self.revoke]
         actions += [self.send] * 10 + [self.send_file, self.edit, self.delete, self.toggle_reaction] * 5
@@ -113,10 +118,9 @@ class Load:
         """Often a recent item, so that a diverged tail changes what it has created."""
         keys = [key for key in self.model.present(kind) if key.name in self.ids]
         require(keys, f"no {kind} exists")
-        return self.random.choice(self.random.choice([keys, keys[-5:]]))
+        return self.random.choice(self.random.choice([keys, keys[-5:], keys[-1:]]))
 
     def create_channel(self, node: Machine) -> None:
-        require(len(self.model.present("channel")) < CHANNELS_MAX, "enough channels")
         name = f"room-{next(self.serial)}"
         response = node.request("POST", "channels", self.token, {"kind": "private", "name": name})
         self.ids[name] = self.record("channel", node, response, {Key("channel", name): "exists"})["channel"]["id"]
@@ -178,7 +182,8 @@ class Load:
             self.record(f"add {key.kind}", node, node.request("PUT", path, self.token, {}), {key: "exists"})
 
     def toggle_reaction(self, node: Machine) -> None:
-        message = self.pick("message")
+        message = self.pick(self.random.choice(["message", "message", "reaction"]))._replace(kind="message")
+        require(message in self.model.present("message"), "the message may be deleted")
         self.toggle(node, message._replace(kind="reaction"), f"{self.locate(node, message)[0]}/reactions/{THUMBS_UP}")
 
     def toggle_member(self, node: Machine) -> None:

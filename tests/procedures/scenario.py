@@ -27,6 +27,8 @@ def play(world: World, seed: int, steps: int, names: list[str]) -> None:
         # Timing changes how many numbers a step draws, which must not change the later steps.
         world.random = Random(f"{seed} step {step}")
         count("procedure", name, f"(step {step}) on {world.members}")
+        world.load.open_channel(world.active())
+        world.settle()
         PROCEDURES[name].run(world)
         world.load.write(3)
         world.check(everywhere=step == steps)
