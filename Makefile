@@ -40,6 +40,7 @@ RUFF := $(TARGET_DIR)/linters/bin/ruff
 MYPY := $(TARGET_DIR)/linters/bin/mypy --strict --python-version 3.8 --cache-dir $(TARGET_DIR)/linters/cache
 # HOLDFAST and HOLDFAST_ARM name existing binaries to use instead of building them.
 NODE_TEST := HOLDFAST_PROGRAM="$(abspath $(or $(HOLDFAST),$(DEV_BINARY)))" node --test --test-reporter=spec
+PROCEDURES := tests/procedures/run.py "$(or $(HOLDFAST),$(DEV_BINARY))" --logs $(TARGET_PATH)/procedures
 
 PACKAGE_GROUPS := $(sort $(shell grep -o '^[a-z][a-z0-9-]*' tests/tools/packages.txt))
 .PHONY: $(PACKAGE_GROUPS) $(TURNS) $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
@@ -82,7 +83,7 @@ lint-quick: formatting verify-scripts tidy ## Run the formatters and linters tha
 
 lint-types: lint-sdk ## Check TypeScript, Python and Java types
 	web-ui/node_modules/.bin/tsc --noEmit -p web-ui --incremental --tsBuildInfoFile $(TARGET_DIR)/linters/web-ui.tsbuildinfo
-	$(MYPY) tests/tools
+	$(MYPY) tests/tools tests/procedures
 
 clippy: ui ## Lint the Rust code and its tests
 	cargo clippy --locked --workspace --all-targets --keep-going -- -D warnings
@@ -101,6 +102,7 @@ verify-scripts: linters ## Lint the shell and Python scripts
 	git grep -lE '^#!/bin/sh|^# shellcheck shell=' -- installer packaging | xargs shellcheck --severity=warning --exclude=SC2034,SC2154
 	shellcheck --severity=warning .ci/run tests/tools/*.sh
 	git ls-files '*.py' ':!tests/fixtures' ':!sdk/python' ':!tests/sdk' | xargs $(RUFF) check --quiet --no-cache --isolated --select E4,E7,E9,F,B
+	$(RUFF) format --check --quiet --no-cache --config sdk/python/ruff.toml tests/procedures
 
 verify: lint ## Run the linters, and check the Rust documentation
 	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
@@ -111,7 +113,7 @@ fix: linters $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the 
 	UPDATE_OPENAPI=1 cargo test --quiet --workspace --test server the_contract_changes
 	cd web-ui && npm run generate && npm run fix
 	for folder in sdk tests/sdk tests/assistants tests/support; do (cd $$folder && $(BIOME) check --write .); done
-	$(RUFF) format --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk/adapters
+	$(RUFF) format --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk/adapters tests/procedures
 
 ##@ Test without root
 
@@ -132,10 +134,10 @@ upgrade-test: $(if $(HOLDFAST_OLD_BINARY),upgrade-from-binary,$(RELEASED:%=upgra
 ##@ Test as root (installs Debian packages)
 
 test-full: root test-packages ## Run every tier except the release tier
-	@$(STAGES) --keep-going test check-tiers test-sdk test-assistants test-integration test-slow test-follower upgrade-test
+	@$(STAGES) --keep-going test check-tiers test-sdk test-assistants test-procedures test-integration test-slow test-follower upgrade-test
 
 test-ci: root test-packages ## Run the tests that CI adds to the quick tier
-	@$(STAGES) test-sdk test-assistants test-integration-short test-turn
+	@$(STAGES) test-sdk test-assistants test-procedures test-integration-short test-turn
 
 test-integration: root test-packages ui nextest ## Run the Rust tests of the integration tier
 	$(NEXTEST) integration
@@ -145,6 +147,9 @@ test-sdk: java python-venv chromium $(if $(HOLDFAST),,dev) ## Test the three SDK
 
 test-assistants: mcp $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants, help desks and MCP against a scripted model server
 	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/assistants/*.test.mjs
+
+test-procedures: network $(if $(HOLDFAST),,dev) ## Run a fixed sample of random administrative procedures under faults
+	$(PROCEDURES) --seeds 1-8 --steps 5 --jobs 8
 
 test-slow: root test-packages ui nextest ## Run the slow tier: browsers, network faults, model checks, installer and updates
 	$(NEXTEST) slow
@@ -226,6 +231,9 @@ sim: ui nextest ## Run SEEDS failover simulations; SEED=n replays one with a tra
 
 sim-cluster: ui nextest ## Run FAULTS random faults (default 1000) on simulated clusters
 	HOLDFAST_SIM_FAULTS=$(or $(FAULTS),1000) HOLDFAST_SIM_SEED=$(SEED) $(NEXTEST) long --test server --success-output final under_random_faults
+
+procedures: network $(if $(HOLDFAST),,dev) ## Run 500 random administrative procedures under faults; SEED=n or SEED=51-100 chooses others
+	$(PROCEDURES) --seeds $(or $(SEED),1-50) --steps 10 --jobs 8
 
 fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo-fuzz)
 	tests/fuzz/run.sh
