@@ -76,7 +76,7 @@ def restore(world: World) -> None:
 
 def restore_with_survivor(world: World) -> None:
     """After a disaster, a surviving node of the pair supplies the messages that are newer than the backup."""
-    load, tails = world.load, forced.withheld_tails(world)
+    load, tails = world.load, forced.unmerged_tails(world)
     with target(world) as folder, load.paused():
         index = back_up(world)
         for session in [key for key in load.model.writes if key.kind == "session"]:

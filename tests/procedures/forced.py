@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import partial
+from pathlib import Path
 
 import cluster
 import oracle
@@ -10,8 +12,8 @@ import pair
 from faults import interrupted
 from machine import Machine
 from model import Key, Write
-from report import count, fail, trace, until
-from world import World, is_withheld
+from report import NotYet, count, fail, trace, until
+from world import World
 
 
 def files_not_on(world: World, nodes: list[Machine], named: int | None = None) -> list[Key]:
@@ -39,20 +41,36 @@ def write_off(world: World, lost: list[Key]) -> None:
             del world.load.model.files[key]
 
 
-def expect_back(world: World, named: list[Write], earlier_tails: set[str]) -> None:
+def expect_back(world: World, named: list[Write], earlier_tails: set[Path]) -> None:
     """The returned nodes must resubmit the named writes, or report that they keep them in quarantine."""
     world.settle()
-    if withheld_tails(world) - earlier_tails:
-        count("event", "tail-withheld")
+    if unmerged_tails(world) - earlier_tails:
+        count("event", "loss-excused-by-quarantine")
         return
     with world.load.paused():
         for write in named:
             write.certain = True
 
 
-def withheld_tails(world: World) -> set[str]:
-    statuses = [until("the status is shown", node.status) for node in world.nodes]
-    return {tail["directory"] for status in statuses for tail in status["pair"]["quarantine"] if is_withheld(tail)}
+def unmerged_tails(world: World) -> set[Path]:
+    """The records that nodes keep in quarantine without resubmitting them. They count only with their alarm."""
+    found = set()
+    for node in world.nodes:
+        kept = {path for path in node.data.glob("quarantine/unmerged-*") if not path.match("unmerged-state-*")}
+        if kept and "records_unmerged" in str(until("the overview is shown", partial(node.get, "admin/overview"))):
+            found |= kept
+    return found
+
+
+def fail_in_turn(world: World, nodes: list[Machine]) -> None:
+    """Users write between the failures, and the leader fails last, so the logs end at different records."""
+    leader = until("the status is shown", nodes[0].status)["cluster"]["leader"]
+    with world.load.paused():
+        for node in sorted(nodes, key=lambda node: node.number == leader):
+            node.stop(kill=True)
+            with suppress(NotYet):
+                for action in (world.load.edit, world.load.send, world.load.delete, world.load.send):
+                    action(world.serving())
 
 
 def force_recovery(world: World, node: Machine) -> None:
@@ -69,13 +87,14 @@ def force_recovery(world: World, node: Machine) -> None:
 def recover(world: World) -> None:
     """A cluster loses its majority. The lost nodes either join again or never return."""
     returning, lagging, online = world.chance(0.6), world.chance(0.7), world.chance(0.5)
-    voters, tails = world.shuffled(world.voters()), withheld_tails(world)
-    remaining = voters[: len(voters) // 2]
+    voters, tails = world.shuffled(world.voters()), unmerged_tails(world)
+    remaining = voters[: world.random.randint(1, len(voters) // 2)]
     lost = [node for node in world.nodes if node not in remaining]
     for node in remaining if lagging else []:
         node.stop(kill=True)
     world.load.write(15)
-    for node in world.nodes:
+    fail_in_turn(world, lost)
+    for node in remaining:
         node.stop(kill=True)
     for node in remaining if online else []:
         node.start()
@@ -91,7 +110,7 @@ def recover(world: World) -> None:
     world.load.write(10)
     if world.chance(0.2):
         world.trim_logs()
-    joining = [node for node in remaining if node is not best] + (lost if returning else [])
+    joining = [node for node in remaining if node is not best] + (world.shuffled(lost) if returning else [])
     with interrupted(world, *joining):
         for node in joining:
             node.stop()
@@ -121,7 +140,7 @@ def remove_dead_nodes(world: World) -> None:
 
 def promote(world: World) -> None:
     """The active node fails after it has continued alone. It either returns, or is removed by force."""
-    returning, (active, standby), tails = world.chance(0.6), pair.roles(world), withheld_tails(world)
+    returning, (active, standby), tails = world.chance(0.6), pair.roles(world), unmerged_tails(world)
     standby.stop(kill=True)
     world.load.write(15)
     active.stop(kill=True)

@@ -149,7 +149,7 @@ class World:
                 require(pair["protected"] and pair["automatic_failover"], reason)
             else:
                 require(node.serves(), reason)
-            merging = [tail for tail in pair["quarantine"] if not tail["salvaged"] and not is_withheld(tail)]
+            merging = [tail for tail in pair["quarantine"] if not tail["salvaged"]]
             require(not merging, f"{node} has not merged {merging}")
 
     def settle(self) -> None:
@@ -161,8 +161,3 @@ class World:
             self.settle()
             oracle.check(self.load, self.nodes, everywhere)
             self.checked = list(self.nodes)
-
-
-def is_withheld(tail: Any) -> bool:
-    """Whether the status says that a quarantined tail will not be resubmitted."""
-    return bool(tail.get("withheld"))
