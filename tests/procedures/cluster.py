@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from faults import interrupted
 from machine import Machine
-from report import require, until
+from report import NotYet, require, until
 from world import World
 
 
@@ -14,7 +14,12 @@ def create(world: World) -> None:
     def attempt() -> None:
         if not any(node.status().get("cluster") for node in world.nodes):
             world.require_healthy()
-            world.serving().run("cluster", "create", *(["--from-pair"] if len(world.nodes) == 2 else []))
+            try:
+                world.serving().run("cluster", "create", *(["--from-pair"] if len(world.nodes) == 2 else []))
+            except NotYet as refusal:
+                if "cluster_standby_was_voter" in str(refusal):
+                    world.serving().run("switchover")
+                raise
         require(all(node.status().get("cluster") for node in world.nodes), "not all nodes are converted")
 
     with interrupted(world):
