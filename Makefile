@@ -40,6 +40,8 @@ RUFF := $(TARGET_DIR)/linters/bin/ruff
 MYPY := $(TARGET_DIR)/linters/bin/mypy --strict --python-version 3.8 --cache-dir $(TARGET_DIR)/linters/cache
 # HOLDFAST and HOLDFAST_ARM name existing binaries to use instead of building them.
 NODE_TEST := HOLDFAST_PROGRAM="$(abspath $(or $(HOLDFAST),$(DEV_BINARY)))" node --test --test-reporter=spec
+# These lose data if a tail is merged without a proven fork, a truncated log may vote, or a node is retired too early.
+PROCEDURE_SEEDS := cluster-join-again:24 pair-join-again:10 cluster-truncate-log:4 cluster-remove:7
 PROCEDURES := tests/procedures/run.py "$(or $(HOLDFAST),$(DEV_BINARY))" --logs $(TARGET_PATH)/procedures
 
 PACKAGE_GROUPS := $(sort $(shell grep -o '^[a-z][a-z0-9-]*' tests/tools/packages.txt))
@@ -149,6 +151,7 @@ test-assistants: mcp $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants, help 
 	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/assistants/*.test.mjs
 
 test-procedures: network $(if $(HOLDFAST),,dev) ## Run a fixed sample of random administrative procedures under faults
+	printf -- '--only %s --seeds %s\n' $(subst :, ,$(PROCEDURE_SEEDS)) | xargs -L 1 -P 4 $(PROCEDURES) --steps 3
 	$(PROCEDURES) --seeds 1-8 --steps 5 --jobs 8
 
 test-slow: root test-packages ui nextest ## Run the slow tier: browsers, network faults, model checks, installer and updates
