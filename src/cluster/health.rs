@@ -150,6 +150,7 @@ impl Shared {
             files_missing: share.missing,
             files_lost: share.lost,
             files_unavailable: share.unavailable,
+            unreached: self.others().filter(|node| !self.peers.is_reached(*node)).map(u32::from).collect(),
             is_full: !self.node.accepting(),
             chain_index,
             chain,

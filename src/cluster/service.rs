@@ -255,6 +255,12 @@ impl Cluster {
         self.0.peers.is_reached(member)
     }
 
+    /// The voters: one set, or two during a joint change.
+    #[must_use]
+    pub fn voter_sets(&self) -> Vec<Vec<Member>> {
+        crate::summary::voter_sets(&self.0.view())
+    }
+
     /// Whether these nodes are a majority of the voters; during a joint change, of the old and of the new ones.
     #[must_use]
     pub fn is_majority(&self, nodes: &BTreeSet<Member>) -> bool {

@@ -6,9 +6,12 @@ mod desk;
 pub(crate) mod files;
 pub(crate) mod founding;
 pub(crate) mod host;
+pub(crate) mod recovery;
 mod report;
 pub(crate) mod share;
+pub(crate) mod split;
 pub(crate) mod surplus;
+mod survey;
 
 use std::sync::Arc;
 use std::time::Duration;
