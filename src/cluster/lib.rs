@@ -9,6 +9,7 @@
 //! | `layout`, `placement` | which nodes hold files; zones and draining |
 //! | `replica` | read replicas, which take committed records from any node and have no engine |
 //! | `health`, `summary` | whether this node serves, stands for election or needs a snapshot; the status |
+//! | `protection` | which failures the cluster survives |
 //!
 //! Must never acknowledge a write before a majority has it on disk, nor apply a record that is not on this node's disk.
 
@@ -25,6 +26,7 @@ pub mod limits;
 mod membership;
 mod peers;
 mod placement;
+mod protection;
 mod relay;
 mod replica;
 mod server;

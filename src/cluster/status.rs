@@ -8,9 +8,9 @@ use utoipa::ToSchema;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ClusterCondition {
-    /// Three or five voters are in sync, and no file waits to be copied.
+    /// Three or five voters are in sync and reach each other, and every file has all its copies.
     Protected,
-    /// Writes are accepted, but a voter is missing, behind or lacks files, or there is only one voter.
+    /// Writes are accepted, but a voter is missing, behind or lacks files, a link is down, a file is lost, or there is only one voter.
     Exposed,
     /// This node reaches no leader with a majority.
     ReadOnly,
@@ -48,6 +48,10 @@ pub(crate) const fn is_fit(trouble: Option<NodeTrouble>) -> bool {
     matches!(trouble, None | Some(NodeTrouble::FilesMissing))
 }
 
+pub(crate) const fn is_reachable(trouble: Option<NodeTrouble>) -> bool {
+    !matches!(trouble, Some(NodeTrouble::Unreachable | NodeTrouble::RolledBack))
+}
+
 /// The cluster, as one node sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 pub struct ClusterStatus {
@@ -63,8 +67,16 @@ pub struct ClusterStatus {
     pub leader: Option<Member>,
     /// The Raft term.
     pub term: u64,
-    /// How many more voters may fail before writing stops.
+    /// The term of the last record in this node's log.
+    pub last_term: u64,
+    /// The index of that record.
+    pub last_index: u64,
+    /// How many more nodes may fail, whichever they are, before writing stops or a file becomes unavailable.
     pub tolerated_failures: u32,
+    /// How many more may fail before writing stops.
+    pub tolerated_for_writes: u32,
+    /// Pairs of voters or learners that respond to this node, but do not reach each other.
+    pub broken_links: Vec<[Member; 2]>,
     /// Since when the cluster has not been protected, in Unix milliseconds.
     pub exposed_since_ms: Option<u64>,
     /// A change of the voters is in progress.
@@ -114,6 +126,8 @@ pub struct ClusterNode {
     pub zone: Option<String>,
     /// It votes, but serves clients only if no other voter can.
     pub drained: bool,
+    /// Without it and all drained nodes, the others still have a connected majority and every file.
+    pub may_stop: bool,
     /// Why it cannot do its part; null: it is in sync.
     pub trouble: Option<NodeTrouble>,
     /// When it was last heard, in milliseconds before now; null: never since this node started.

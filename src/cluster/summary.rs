@@ -1,5 +1,7 @@
 //! The status of the cluster, and its one sentence.
 
+use std::collections::BTreeSet;
+
 use holdfast_core::cluster::{COPIES_ALL, ClusterLayout};
 use holdfast_core::failover::{Epoch, Member};
 
@@ -7,13 +9,21 @@ use crate::engine::EngineView;
 use crate::layout::copies;
 use crate::membership::{majority, voters};
 use crate::placement::{majority_zone, preferred_zone};
+use crate::protection::{Participant, Topology, assess};
 use crate::service::Shared;
-use crate::status::is_fit;
+use crate::status::{is_fit, is_reachable};
 use crate::{ClusterCondition, ClusterNode, ClusterStatus, NodeTrouble};
 
 impl Shared {
     pub(crate) fn status(&self, view: &EngineView) -> ClusterStatus {
-        let (nodes, layout) = (self.nodes(view), self.layout());
+        let (mut nodes, layout, end) = (self.nodes(view), self.layout(), self.node.log().last_position());
+        let topology = self.topology(view, &nodes, &layout);
+        let protection = assess(&topology);
+        for node in &mut nodes {
+            // A node that has left the layout is listed until the others have copied its files.
+            let is_handing_over = node.leaving && !node.replica && layout.holder(node.number).is_none();
+            node.may_stop = !is_handing_over && !protection.indispensable.contains(&node.number);
+        }
         let voting = voters(&view.members).len();
         let is_down = |node: &&ClusterNode| !is_reachable(node.trouble);
         let holders_down = nodes.iter().filter(is_down).filter(|node| layout.holder(node.number).is_some()).count();
@@ -24,7 +34,11 @@ impl Shared {
             serves: self.node.serves(),
             leader: view.leader.filter(|_| self.has_quorum(&nodes, voting)),
             term: Epoch(view.epoch).number(),
-            tolerated_failures: count(&nodes, is_fit).saturating_sub(majority(voting)) as u32,
+            last_term: Epoch(end.epoch).number(),
+            last_index: end.index,
+            tolerated_failures: protection.tolerated,
+            tolerated_for_writes: protection.tolerated_for_writes,
+            broken_links: protection.broken_links,
             exposed_since_ms: None,
             changing: view.members.voters.len() > 1 || !view.members_are_committed,
             preferred_zone: preferred_zone(&view.members).map(str::to_owned),
@@ -36,14 +50,38 @@ impl Shared {
                 COPIES_ALL => "all".to_owned(),
                 number => number.to_string(),
             },
-            files_lost: self.files_lost(&layout),
+            files_lost: topology.files_lost,
             files_unavailable: holders_down >= layout.copies.max(1) as usize || self.misses_last_copy(&layout),
             nodes,
         };
-        (status.condition, status.summary) = self.condition(view, &status);
+        (status.condition, status.summary) = self.condition(view, &status, protection.is_protected);
         let since_ms = self.health.lock().exposed_since_ms.unwrap_or_else(|| self.host.now_ms());
         status.exposed_since_ms = (status.condition != ClusterCondition::Protected).then_some(since_ms);
         status
+    }
+
+    fn topology(&self, view: &EngineView, nodes: &[ClusterNode], layout: &ClusterLayout) -> Topology {
+        let voters = voter_sets(view);
+        let mut numbers: BTreeSet<Member> = voters.iter().flatten().copied().collect();
+        numbers.extend(layout.holders.iter().map(|holder| holder.number as Member));
+        let participant = |number: Member| {
+            let node = nodes.iter().find(|node| node.number == number);
+            Participant {
+                number,
+                trouble: node.map_or(Some(NodeTrouble::Unreachable), |node| node.trouble),
+                holds_files: layout.holder(number).is_some(),
+                is_drained: node.is_some_and(|node| node.drained),
+                // Empty for this node: whom it does not reach has that as its trouble.
+                unreached: self.peers.get(number).report.unreached.iter().map(|node| *node as Member).collect(),
+            }
+        };
+        Topology {
+            voters,
+            nodes: numbers.into_iter().map(participant).collect(),
+            copies: layout.copies as usize,
+            copies_due: copies(layout, &view.members) as usize,
+            files_lost: self.files_lost(layout),
+        }
     }
 
     /// Whether a holder that responds lacks a file which only nodes that are down may have.
@@ -67,13 +105,12 @@ impl Shared {
         count(nodes, is_reachable) >= majority(voting) || self.is_replica && self.relay.barriers.is_current()
     }
 
-    fn condition(&self, view: &EngineView, status: &ClusterStatus) -> (ClusterCondition, String) {
+    fn condition(&self, view: &EngineView, status: &ClusterStatus, is_protected: bool) -> (ClusterCondition, String) {
         let (nodes, layout, tolerated) = (&status.nodes, self.layout(), status.tolerated_failures);
         let voting = voters(&view.members).len();
         let (is_current, has_quorum) = (self.relay.barriers.is_current(), self.has_quorum(nodes, voting));
         let is_voter = nodes.iter().any(|node| node.this && node.voter);
         let is_needed = |node: &&ClusterNode| node.voter || layout.holder(node.number).is_some();
-        let is_whole = nodes.iter().filter(is_needed).all(|node| node.trouble.is_none());
         let read_only = |why: &str| (ClusterCondition::ReadOnly, format!("Read only: {why}."));
         if let Some(reason) = self.refusal() {
             (ClusterCondition::Refused, format!("Refused: this node takes no part because {reason}."))
@@ -93,13 +130,9 @@ impl Shared {
             read_only("the disks of a majority of the nodes are full")
         } else if (count(nodes, is_fit) == 0 && !self.is_replica) || (view.leader.is_none() && !is_current) {
             read_only("the nodes have not elected a leader yet")
-        } else if voting > 1
-            && is_whole
-            && view.members.voters.len() == 1
-            && layout.copies == copies(&layout, &view.members)
-        {
+        } else if is_protected {
             let any = if tolerated == 1 { "one" } else { "two" };
-            let files = if layout.copies <= tolerated { "; files have only two copies" } else { "" };
+            let files = if tolerated < status.tolerated_for_writes { "; files have only two copies" } else { "" };
             let text = format!("Protected: {voting} of {voting} nodes are in sync, and any {any} may fail{files}.");
             (ClusterCondition::Protected, text)
         } else {
@@ -137,6 +170,7 @@ impl Shared {
                 makes_backups: seat.is_some_and(|seat| seat.backups),
                 zone: seat.map(|seat| seat.zone.clone()).filter(|zone| !zone.is_empty()),
                 drained: seat.is_some_and(|seat| seat.drained),
+                may_stop: false,
                 trouble: self.trouble_of(number),
                 heard_ms_ago: self.silence(number).map(|silence| silence.as_millis() as u64),
                 applied_index: report.applied,
@@ -156,8 +190,8 @@ fn count(nodes: &[ClusterNode], wanted: impl Fn(Option<NodeTrouble>) -> bool) ->
     nodes.iter().filter(|node| node.voter && wanted(node.trouble)).count()
 }
 
-const fn is_reachable(trouble: Option<NodeTrouble>) -> bool {
-    !matches!(trouble, Some(NodeTrouble::Unreachable | NodeTrouble::RolledBack))
+pub(crate) fn voter_sets(view: &EngineView) -> Vec<Vec<Member>> {
+    view.members.voters.iter().map(|set| set.numbers.iter().map(|number| *number as Member).collect()).collect()
 }
 
 /// What is wrong with these nodes, and what another failure would mean.
@@ -165,6 +199,13 @@ fn exposure<'a>(status: &ClusterStatus, troubled: impl Iterator<Item = &'a Clust
     let (nodes, tolerated) = (&status.nodes, status.tolerated_failures);
     let mut clauses: Vec<String> =
         troubled.filter_map(|node| Some(format!("node {} {}", node.number, phrase(node, node.trouble?)))).collect();
+    let is_only_files = nodes.iter().all(|node| !node.voter || is_fit(node.trouble)) && status.broken_links.is_empty();
+    clauses.extend(status.broken_links.iter().map(|[a, b]| format!("nodes {a} and {b} do not reach each other")));
+    match status.files_lost {
+        0 => {}
+        1 => clauses.push("1 file is lost".to_owned()),
+        count => clauses.push(format!("{count} files are lost")),
+    }
     if voting == 1 {
         let advice = match 3_usize.saturating_sub(nodes.iter().filter(|node| !node.leaving && !node.replica).count()) {
             0 => "the others vote once they are in sync",
@@ -177,10 +218,10 @@ fn exposure<'a>(status: &ClusterStatus, troubled: impl Iterator<Item = &'a Clust
     if clauses.is_empty() {
         return "the voters are being changed".to_owned();
     }
-    let is_only_files = nodes.iter().all(|node| !node.voter || is_fit(node.trouble));
     let outlook = match tolerated {
         _ if is_only_files && nodes.iter().all(|node| node.files_missing == 0) => "all messages are safe",
         _ if is_only_files => "all messages are safe, but some files have too few copies",
+        0 if status.tolerated_for_writes > 0 => "one more failure may make files unavailable",
         0 => "one more failure stops writing",
         _ => "one more node may fail",
     };

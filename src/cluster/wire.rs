@@ -254,6 +254,9 @@ pub(crate) struct Report {
     pub(crate) files_lost: u64,
     #[prost(uint64, tag = "15")]
     pub(crate) files_unavailable: u64,
+    /// The members to which it has no working link. Version 0.2.0 names none.
+    #[prost(uint32, repeated, tag = "16")]
+    pub(crate) unreached: Vec<u32>,
 }
 
 /// What an operator asks of the leader: the first of the optional fields that is set, or else to mark `nodes` as leaving.

@@ -19,6 +19,7 @@ fn report() -> Report {
         is_replica: true,
         files_lost: 14,
         files_unavailable: 15,
+        unreached: Vec::new(),
     }
 }
 
