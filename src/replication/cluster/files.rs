@@ -33,10 +33,11 @@ pub(super) fn sources(context: &Context, cluster: &Cluster, hash: &BlobHash) -> 
 
 /// Fetches a content from any node that has it. Returns whether one had.
 async fn fetch(context: &Context, blob: ListedBlob, into: &BlobStore) -> bool {
-    let Some(cluster) = context.cluster.get() else { return false };
-    for member in sources(context, cluster, &blob.hash) {
+    let members =
+        context.cluster.get().map_or_else(|| context.peers(), |cluster| sources(context, cluster, &blob.hash));
+    for member in members {
         let fetching = async { fetch_into(context, &mut dial_for_files(context, member).await?, blob, into).await };
-        if matches!(while_reached(cluster, member, Box::pin(fetching)).await, Some(Ok(true))) {
+        if matches!(as_long_as(|| context.is_reached(member), Box::pin(fetching)).await, Some(Ok(true))) {
             return true;
         }
     }
@@ -45,8 +46,12 @@ async fn fetch(context: &Context, blob: ListedBlob, into: &BlobStore) -> bool {
 
 /// Gives up some work with another node when that stops responding, which is noticed long before the link's own timeouts.
 pub(super) async fn while_reached<T>(cluster: &Cluster, member: Member, work: impl Future<Output = T>) -> Option<T> {
+    as_long_as(|| cluster.is_reached(member), work).await
+}
+
+async fn as_long_as<T>(is_reached: impl Fn() -> bool, work: impl Future<Output = T>) -> Option<T> {
     let lost = async {
-        while cluster.is_reached(member) {
+        while is_reached() {
             sleep(Duration::from_millis(CLUSTER_PAUSE_MS)).await;
         }
     };
@@ -180,7 +185,7 @@ pub(crate) async fn on_holders(context: &Arc<Context>, cluster: &Cluster, blob: 
 }
 
 impl Group {
-    /// In a cluster: fetches a content from any node that has it, unless it is here. Returns whether it is here then.
+    /// Fetches a content from any node that has it, unless it is here. Returns whether it is here then.
     pub async fn fetch_file(&self, blob: ListedBlob) -> bool {
         let (context, blobs) = (&self.context, self.context.blobs.clone());
         blocking(context, move || blobs.has(&blob.hash, blob.size)).await || fetch(context, blob, &context.blobs).await

@@ -109,6 +109,20 @@ impl Files {
         }
     }
 
+    /// Runs `read`. If it fails because this node's copy is damaged or missing, fetches another node's and runs it again.
+    pub async fn read_with_repair<T, E, F: Future<Output = Result<T, E>>>(
+        &self,
+        (hash, bytes): (BlobHash, u64),
+        read: impl Fn() -> F,
+    ) -> Result<T, E> {
+        let error = match read().await {
+            // A read that finds damage sets the copy aside.
+            Err(error) if !self.blobs.has(&hash, bytes) => error,
+            done => return done,
+        };
+        if Box::pin(self.group.fetch_file(ListedBlob { hash, size: bytes })).await { read().await } else { Err(error) }
+    }
+
     /// Begins an upload. What is too large is told now, not at its end.
     pub async fn begin(&self, owner: UserId, wish: Wish) -> Result<Upload, FileError> {
         let rules = files::rules(self.node.projection()).map_err(FileError::internal)?;

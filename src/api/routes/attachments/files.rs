@@ -130,6 +130,15 @@ pub(crate) async fn content(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let (hash, file) = local_file(&app, &user, place).await?;
+    app.files.read_with_repair((hash, file.bytes), || serve_content(&app, (hash, &file), &params, &headers)).await
+}
+
+async fn serve_content(
+    app: &App,
+    (hash, file): (BlobHash, &rows::File),
+    params: &FileParams,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
     if params.top {
         let top = app.files.derived().top(hash, &file.name).await.ok_or_else(missing)?;
         return serve_preview(&top, &hash).await;
@@ -139,7 +148,7 @@ pub(crate) async fn content(
         return serve_preview(&preview, &hash).await;
     }
     let served = Served { hash, name: &file.name, media_type: &file.media_type, download: params.download };
-    serve(app.files.blobs(), &served, &headers).await
+    serve(app.files.blobs(), &served, headers).await
 }
 
 /// A read-only preview of a text, CSV, Word or Excel file, for those who may download it. A file without one gets 422 with the code
@@ -153,7 +162,8 @@ pub(crate) async fn preview(
     Place(place): Place<(ChannelId, u64, String)>,
 ) -> Result<Response, ApiError> {
     let (hash, file) = local_file(&app, &user, place).await?;
-    let json = app.files.preview_document(user.id(), hash, &file.name).await.map_err(|error| match error {
+    let read = || app.files.preview_document(user.id(), hash, &file.name);
+    let json = app.files.read_with_repair((hash, file.bytes), read).await.map_err(|error| match error {
         DocumentError::Preview(reason) => {
             let title = "This file cannot be previewed.";
             ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, reason.code(), title).with_detail(reason.to_string())

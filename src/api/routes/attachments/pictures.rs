@@ -52,7 +52,9 @@ pub(crate) async fn one(
     let row = check_current(&app.node, || visible_picture(&app, &user, id, &name)).await?;
     let hash = BlobHash(row.hash.as_ref().try_into().map_err(ApiError::internal)?);
     app.files.fetch_for_reader(hash, row.bytes).await?;
-    let preview = app.files.derived().preview(hash, "", PreviewSize::Square.points()).await.ok_or_else(missing)?;
+    let read =
+        || async { app.files.derived().preview(hash, "", PreviewSize::Square.points()).await.ok_or_else(missing) };
+    let preview = app.files.read_with_repair((hash, row.bytes), read).await?;
     serve_preview(&preview, &hash).await
 }
 

@@ -165,5 +165,5 @@ pub(crate) async fn download(
     let file = held.files.iter().find(|file| file.hash.as_ref() == hash.0).ok_or_else(missing)?;
     app.files.fetch_for_reader(hash, file.bytes).await?;
     let served = Served { hash, name: &file.name, media_type: &file.media_type, download: true };
-    serve(app.files.blobs(), &served, &headers).await
+    app.files.read_with_repair((hash, file.bytes), || serve(app.files.blobs(), &served, &headers)).await
 }

@@ -192,8 +192,8 @@ pub(crate) async fn download(
         notices::phone_rules(app.node.projection())?.app.clone().ok_or_else(|| refused(RefusalCode::FileNotFound))?;
     let hash = BlobHash(file.hash.as_ref().try_into().map_err(ApiError::internal)?);
     app.files.fetch_for_reader(hash, file.bytes).await?;
-    let file =
-        serve(app.files.blobs(), &Served { hash, name: &file.name, media_type: APK, download: true }, &headers).await?;
+    let served = Served { hash, name: &file.name, media_type: APK, download: true };
+    let file = app.files.read_with_repair((hash, file.bytes), || serve(app.files.blobs(), &served, &headers)).await?;
     // A newer one has the same address.
     Ok(axum::response::IntoResponse::into_response(([("cache-control", "no-cache")], file)))
 }
