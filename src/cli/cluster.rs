@@ -2,6 +2,7 @@
 
 use std::io::{self, IsTerminal};
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand};
 use holdfast_base::ops::datadir::DataDir;
@@ -114,6 +115,8 @@ enum ClusterCommand {
     },
     /// Make this node the only voter after the majority is permanently lost; first shows what may be lost
     Recover(RecoverArgs),
+    #[command(flatten)]
+    Members(super::members::MembersCommand),
 }
 
 #[derive(Clone, Debug, Args)]
@@ -139,7 +142,7 @@ struct RecoverArgs {
     yes: bool,
 }
 
-fn node_number(typed: &str) -> Result<u16, &'static str> {
+pub(super) fn node_number(typed: &str) -> Result<u16, &'static str> {
     let number = holdfast_core::text::search_form(typed).trim().parse();
     number.map_err(|_| "expected a node's number, as shown by `holdfast cluster status`")
 }
@@ -181,6 +184,7 @@ pub(crate) fn run(global: &Global, args: &ClusterArgs, output: &Output) -> Resul
         ClusterCommand::Replace { node } => invite(&client, &json!({ "replace": node }), output),
         ClusterCommand::Remove(removal) => remove(&client, removal, output),
         ClusterCommand::Recover(recovery) => recover(&global.data, recovery, output),
+        ClusterCommand::Members(command) => super::members::run(&global.data, command, output),
     }
 }
 
@@ -203,12 +207,19 @@ fn place(client: &AdminClient, operation: &str, body: &Value, output: &Output) -
 fn drain(client: &AdminClient, node: u16, output: &Output) -> Result<(), CliError> {
     post(client, "drain", &json!({ "node": node, "drained": true }))?;
     let has_handed_over = |status: &Value| status["leader"] != node && !status["leader"].is_null();
-    let status = wait_for_answer(client, CLUSTER_PATH, has_handed_over)?;
-    let is_needed = |one: &Value| one["number"] == node && one["voter"] == true && one["trouble"] != "unreachable";
-    let is_needed =
-        status["tolerated_failures"] == 0 && status["nodes"].as_array().into_iter().flatten().any(is_needed);
-    let advice =
-        if is_needed { "Do not stop it yet: the others have no majority without it." } else { "It may be stopped." };
+    let may_stop = |status: &Value| {
+        status["nodes"].as_array().into_iter().flatten().any(|one| one["number"] == node && one["may_stop"] == true)
+    };
+    // The other nodes may be behind for a moment after a handover.
+    let settled_at = Instant::now() + Duration::from_millis(crate::limits::CLUSTER_SILENT_MS);
+    let is_final = |status: &Value| has_handed_over(status) && (may_stop(status) || Instant::now() >= settled_at);
+    let status = wait_for_answer(client, CLUSTER_PATH, is_final)?;
+    let advice = match may_stop(&status) {
+        true => "It may be stopped.",
+        false => {
+            "Do not stop it yet: the nodes that are in sync and not drained lack a connected majority or some files."
+        }
+    };
     output.show(&status, &format!("{}\nNode {node} is drained. {advice}", cluster_status::text(&status)))
 }
 

@@ -67,7 +67,7 @@ fn row(node: &Value, leader: &Value) -> Vec<String> {
         format!(
             "{role}{}{}{}",
             suffix("makes_backups", ", backups"),
-            suffix("drained", ", drained"),
+            suffix("drained", if node["may_stop"] == false { ", drained (keep it running)" } else { ", drained" }),
             suffix("leaving", ", leaving")
         ),
         state(node),

@@ -35,6 +35,18 @@ Examples:
   holdfast config show --data /srv/holdfast
   holdfast config show --json | jq '.entries[] | select(.source != \"default\")'")]
     Show(ShowArgs),
+    /// Copy another node's policy settings and installed certificate to this node, for its next start
+    Adopt {
+        /// The number of that node, which may have been removed
+        #[arg(value_parser = super::cluster::node_number)]
+        node: u16,
+    },
+    /// Discard the policy settings and the certificate that all nodes keep of a removed node
+    Discard {
+        /// The number of the removed node
+        #[arg(value_parser = super::cluster::node_number)]
+        node: u16,
+    },
 }
 
 /// `holdfast config show`
@@ -50,7 +62,25 @@ pub(crate) fn run(global: &Global, args: &ConfigArgs, output: &Output) -> Result
     match &args.command {
         ConfigCommand::Example => output.raw(&holdfast_base::config::example_file()),
         ConfigCommand::Show(args) => show(global, args, output),
+        ConfigCommand::Adopt { node } => adopt(global, *node, output),
+        ConfigCommand::Discard { node } => {
+            let path = format!("/api/v1/admin/policies/{node}");
+            AdminClient::new(&global.data).request_blocking(Method::DELETE, &path, None)?;
+            output.show(&json!({ "discarded": node }), &format!("The policy of node {node} is discarded."))
+        }
     }
+}
+
+fn adopt(global: &Global, node: u16, output: &Output) -> Result<(), CliError> {
+    super::as_owner(&global.data)?;
+    let changed = holdfast_replication::adopt_policy(&global.data, node).map_err(CliError::failed)?;
+    let data = global.data.display();
+    let outcome = match changed.is_empty() {
+        true => format!("{data} already has the policy of node {node}."),
+        false => format!("Changed in {data}:\n  {}\nRestart the server to apply this.", changed.join("\n  ")),
+    };
+    let text = format!("{outcome} Environment variables and a --config file take precedence over its holdfast.toml.");
+    output.show(&json!({ "changed": changed }), &text)
 }
 
 fn show(global: &Global, args: &ShowArgs, output: &Output) -> Result<(), CliError> {

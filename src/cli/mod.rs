@@ -21,6 +21,7 @@ pub(crate) mod init;
 mod join;
 pub(crate) mod log;
 pub(crate) mod media;
+mod members;
 mod output;
 pub mod pair;
 pub(crate) mod promote;

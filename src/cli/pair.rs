@@ -46,6 +46,8 @@ enum PairCommand {
     Set(SetArgs),
     /// Renew this data node's pair certificate now; it renews automatically a year before expiry
     Renew,
+    #[command(flatten)]
+    Members(super::members::MembersCommand),
 }
 
 #[derive(Clone, Debug, Args)]
@@ -114,6 +116,7 @@ pub fn run(global: &Global, args: &PairArgs, output: &Output) -> Result<(), CliE
         PairCommand::Leave(leave) => remove(global, leave, output),
         PairCommand::Set(set) => change(global, set, output),
         PairCommand::Renew => renew(global, output),
+        PairCommand::Members(command) => super::members::run(&global.data, command, output),
     }
 }
 

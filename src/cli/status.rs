@@ -63,7 +63,9 @@ fn headline(status: &Value) -> String {
         lines.push_str(&format!("{}: {}\n", part("level"), part("detail")));
     }
     for notice in status.get("notices").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str) {
-        lines.push_str(&format!("! {notice}\n"));
+        if status["first_finding"]["detail"] != notice {
+            lines.push_str(&format!("! {notice}\n"));
+        }
     }
     for alarm in status.get("backup_alarms").and_then(Value::as_array).into_iter().flatten() {
         let part = |name: &str| alarm.get(name).and_then(Value::as_str).unwrap_or_default();

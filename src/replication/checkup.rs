@@ -78,6 +78,7 @@ impl Checkup {
             Err(error) => return vec![Check::fail("pair_files", error.to_string(), "Join the pair again.")],
         };
         let is_cluster = is_cluster_node(&self.data);
+        let assigned = super::addresses::Assigned::read(&self.data.join("pair"));
         let (mut checks, mut responding) = (Vec::new(), 1);
         for member in settings.0.members.iter().filter(|member| member.number != own) {
             let name = match member.kind() {
@@ -86,7 +87,8 @@ impl Checkup {
                 PairMemberKind::Witness => "pair_witness",
             };
             let mut asked = Vec::new();
-            for address in &member.addresses {
+            let addresses = assigned.of(member.number as Member, settings).unwrap_or_else(|| member.addresses.clone());
+            for address in &addresses {
                 asked.push((address.as_str(), self.ask(pki, (&tls, member.number), address).await));
             }
             responding += usize::from(asked.iter().any(|(_, answer)| answer.is_ok()));

@@ -9,6 +9,7 @@ use holdfast_core::failover::Member;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
+use super::addresses::Assigned;
 use super::link::LinkError;
 use super::settings::PairSettings;
 use super::wire::Hello;
@@ -54,6 +55,9 @@ pub(super) struct Contacts {
     links: Mutex<BTreeMap<(Member, String), Contact>>,
     /// Where each member said last that it is.
     said: Mutex<BTreeMap<Member, Vec<String>>>,
+    assigned: Assigned,
+    /// Where each member accepted the latest link from this one.
+    found: Mutex<BTreeMap<Member, String>>,
     /// At which address another member has dialled this one last.
     reached_at: Mutex<Option<String>>,
     /// Another member said last that this one was removed. Only shown: a node that was off when it was removed cannot
@@ -64,6 +68,20 @@ pub(super) struct Contacts {
 }
 
 impl Contacts {
+    /// Starts with the addresses that an admin has assigned.
+    pub(super) fn open(pair_dir: &std::path::Path) -> Self {
+        Self { assigned: Assigned::read(pair_dir), ..Self::default() }
+    }
+
+    pub(super) fn found(&self, member: Member, address: &str) {
+        self.found.lock().insert(member, address.to_owned());
+    }
+
+    /// Whether a member accepted the latest link at an address that the settings do not have.
+    pub(super) fn was_found_elsewhere(&self, member: Member, settings: &PairSettings) -> bool {
+        self.found.lock().get(&member).is_some_and(|address| !settings.addresses(member).contains(address))
+    }
+
     pub(super) fn up(&self, member: Member, address: &str) {
         self.retired.store(false, Ordering::Relaxed);
         self.strangers.store(false, Ordering::Relaxed);
@@ -114,6 +132,11 @@ impl Contacts {
         if !hello.addresses.is_empty() {
             self.said.lock().insert(hello.member, hello.addresses.clone());
         }
+        self.note_dialled(hello);
+    }
+
+    /// Remembers only how a member has found this one.
+    pub(super) fn note_dialled(&self, hello: &Hello) {
         if !hello.dialled.is_empty() {
             *self.reached_at.lock() = Some(hello.dialled.clone());
         }
@@ -125,8 +148,11 @@ impl Contacts {
         let mut known = settings.addresses(member);
         if !known.iter().any(|address| self.is_up(member, address)) {
             let said = self.said.lock().get(&member).cloned().unwrap_or_default();
-            let new: Vec<String> = said.into_iter().filter(|address| !known.contains(address)).collect();
-            known.extend(new);
+            for address in self.assigned.of(member, settings).into_iter().flatten().chain(said) {
+                if !known.contains(&address) {
+                    known.push(address);
+                }
+            }
         }
         known
     }

@@ -119,6 +119,7 @@ pub(super) struct Context {
     /// Up to where records are committed.
     pub(super) committed: Watched<u64>,
     pub(super) contacts: Contacts,
+    pub(super) exchange: super::exchange::Exchange,
     /// Where the others reach this node.
     pub(super) peer_port: PeerPort,
     /// What other members said of themselves when a link was made.
@@ -233,6 +234,7 @@ impl Context {
             self.renewal.refused();
         }
         let (welcome, link) = dialled?;
+        self.contacts.found(member, address);
         self.note_hello(&welcome.hello);
         Ok((welcome, link))
     }

@@ -64,6 +64,8 @@ pub struct PairFiles {
     pub pending_bytes: u64,
     /// Of those, the files that only the other node has.
     pub missing_here: u64,
+    /// Files that no node has. They are not pending, as no copying helps.
+    pub lost: u64,
     /// The nodes are still comparing, so more files may turn out to be pending.
     pub comparing: bool,
 }
@@ -166,6 +168,7 @@ impl Group {
             files.pending_bytes += content.bytes;
             files.missing_here += u64::from(*gap == Gap::MissingHere);
         }
+        files.lost = state.open.len() as u64 - files.pending;
         if status.protected && state.catch_up.is_none_or(|(version, _)| version != status.pairing.version) {
             let committed = status.peer_commit.max(self.node.committed_index());
             state.catch_up = Some((status.pairing.version, committed.min(status.log.index)));
@@ -406,6 +409,7 @@ mod tests {
     #[test]
     fn progress_counts_files_and_bytes() {
         let files = PairFiles {
+            lost: 0,
             total: 400,
             total_bytes: 80_000_000,
             pending: 300,

@@ -365,6 +365,13 @@ impl Group {
     /// # Errors
     /// [`DeskError`] with what to do.
     pub async fn invite(&self, kind: PairMemberKind, actor: Actor) -> Result<Invitation, DeskError> {
+        let invitation = self.create_invitation(kind, &actor).await?;
+        self.audit_order(actor, PairEvent::Invited, (0, self.desk.name_of(kind).to_owned()));
+        Ok(invitation)
+    }
+
+    /// The same without the audit record.
+    pub(crate) async fn create_invitation(&self, kind: PairMemberKind, actor: &Actor) -> Result<Invitation, DeskError> {
         let desk = &self.desk;
         self.check_invitation(kind)?;
         if self.node.role() != holdfast_store::node::Role::Active {
@@ -385,13 +392,10 @@ impl Group {
             self.enable(tls).await.map_err(port)?;
             self.context.renewal.look_again();
         }
-        let invitation =
-            desk.invites.invite(&pki, desk.own_addresses()?, (kind, now_ms())).map_err(|error| match error {
-                InviteError::TooMany => DeskError::new("pair_refused", error.to_string()),
-                _ => DeskError::failed(error),
-            })?;
-        self.audit_order(actor, PairEvent::Invited, (0, desk.name_of(kind).to_owned()));
-        Ok(invitation)
+        desk.invites.invite(&pki, desk.own_addresses()?, (kind, now_ms())).map_err(|error| match error {
+            InviteError::TooMany => DeskError::new("pair_refused", error.to_string()),
+            _ => DeskError::failed(error),
+        })
     }
 
     /// Removes a member for ever: its number never comes back. `None` removes the other data node.

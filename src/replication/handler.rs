@@ -33,6 +33,14 @@ impl Handler {
     fn may_be_clone(&self, member: Member) -> bool {
         self.context.cluster.get().is_some_and(|cluster| cluster.is_reached(member))
     }
+
+    fn note_hello(&self, class: Class, hello: &Hello) {
+        match class {
+            Class::Join => {}
+            _ if self.may_be_clone(hello.member) => self.context.contacts.note_dialled(hello),
+            _ => self.context.note_hello(hello),
+        }
+    }
 }
 
 impl LinkHandler for Handler {
@@ -51,11 +59,9 @@ impl LinkHandler for Handler {
     }
 
     fn serve(&self, peer: PeerHello, link: Link) -> BoxFuture<'static, ()> {
-        let (context, node) = (self.context.clone(), self.node.clone());
+        let (context, node, group) = (self.context.clone(), self.node.clone(), self.group.clone());
         let (member, class) = (peer.hello.member, link.class());
-        if class != Class::Join && !self.may_be_clone(member) {
-            context.note_hello(&peer.hello);
-        }
+        self.note_hello(class, &peer.hello);
         if class == Class::Join {
             let inviter = self.group.inviter();
             return Box::pin(async move {
@@ -81,7 +87,7 @@ impl LinkHandler for Handler {
                     Class::Blob => files::serve(&context, &node, (member, link)).await,
                     Class::Salvage => salvage::serve(&context, &node, link).await,
                     Class::Jobs => jobs::serve(&context, link).await,
-                    Class::Question => questions::serve(&context, link).await,
+                    Class::Question => questions::serve(&group, member, link).await,
                     Class::Tunnel => super::tunnel::serve(&context, link).await,
                     Class::Cluster => match context.cluster.get() {
                         Some(cluster) => Box::pin(cluster.serve(member, link)).await,

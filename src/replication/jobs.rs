@@ -58,9 +58,20 @@ impl Group {
     pub async fn other_jobs(&self) -> Option<OtherJobs> {
         let backup_node =
             self.cluster().and_then(|cluster| cluster.backup_node()).filter(|node| *node != self.member());
-        let member = backup_node.or(self.other_data())?;
+        Some(self.jobs_of(backup_node.or(self.other_data())?).await)
+    }
+
+    /// In a cluster: asks the responding nodes that [`Self::other_jobs`] leaves out. One of them may serve a backup target.
+    pub async fn further_jobs(&self) -> Vec<OtherJobs> {
+        let Some(cluster) = self.cluster() else { return Vec::new() };
+        let mut members = self.reached_peers();
+        members.retain(|member| Some(*member) != cluster.backup_node());
+        futures_util::future::join_all(members.into_iter().map(|member| self.jobs_of(member))).await
+    }
+
+    async fn jobs_of(&self, member: Member) -> OtherJobs {
         if !self.context.is_reached(member) {
-            return Some(OtherJobs { member, jobs: Err("it is not reached at the moment".to_owned()) });
+            return OtherJobs { member, jobs: Err("it is not reached at the moment".to_owned()) };
         }
         let patience = Duration::from_millis(limits::PEER_JOBS_MS_MAX);
         let jobs = match tokio::time::timeout(patience, ask(&self.context, member)).await {
@@ -72,7 +83,7 @@ impl Group {
             Ok(Err(error)) => Err(error.to_string()),
             Err(_) => Err(format!("it did not answer within {} ms", limits::PEER_JOBS_MS_MAX)),
         };
-        Some(OtherJobs { member, jobs })
+        OtherJobs { member, jobs }
     }
 }
 

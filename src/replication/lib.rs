@@ -9,6 +9,7 @@
 //! | `contacts`, `peer_port`, `pulse` | where everybody is; whether this node still moves |
 //! | `bootstrap`, `rejoin`, `quarantine`, `salvage` | a new standby; a diverged tail |
 //! | `files`, `uploads`, `copies` | files and uploads on both data nodes |
+//! | `exchange`, `policy`, `invitations`, `addresses` | what nodes keep and compare outside the log |
 //!
 //! Must never decide who is active or what may be acknowledged: that is `core::failover`. Whatever a peer sends is
 //! bounded before it is allocated, and is never trusted to be well-formed.
@@ -16,6 +17,7 @@
 mod copies;
 pub mod limits;
 
+mod addresses;
 mod bootstrap;
 mod checkup;
 mod cluster;
@@ -27,16 +29,19 @@ mod desk;
 mod driver;
 mod durable;
 mod edit;
+mod exchange;
 mod face;
 mod files;
 mod follower;
 mod former;
 mod handler;
 mod hooks;
+mod invitations;
 mod jobs;
 mod mending;
 mod notices;
 mod peer_port;
+mod policy;
 mod probe;
 mod pulse;
 mod quarantine;
@@ -56,16 +61,21 @@ mod watched;
 mod watcher;
 mod witness;
 
+pub use addresses::{AddressBook, assign_addresses, peer_addresses};
 pub use checkup::Checkup;
-pub use cluster::founding::{RecoveryReport, is_cluster_node, order_recovery, recovery_report};
+pub use cluster::founding::is_cluster_node;
+pub use cluster::recovery::{RecoveryReport, order_recovery, recovery_report};
 pub use cluster::surplus::Verifier;
 pub use contacts::LinkState;
 pub use context::{Identity, Restart};
 pub use copies::PairFiles;
 pub use desk::{DeskError, ForceReport, SwitchoverReason, host_name, level_held};
 pub use driver::DriverHandle;
+pub use exchange::TargetAccess;
 pub use holdfast_cluster::{Cluster, ClusterCondition, ClusterNode, ClusterStatus, NodeTrouble};
 pub use holdfast_peer::{invite, link, net, pki, wire};
+pub use invitations::{InvitedRole, NodeInvitation, NodeInvitationList};
+pub use policy::{PolicyDifference, adopt_policy, restore_policy};
 pub use pulse::DISK_HANGS;
 
 /// Gives a data node that has just joined, with its files in `pair_dir`, an empty memory of votes.
@@ -74,6 +84,12 @@ pub use pulse::DISK_HANGS;
 /// When it cannot be written.
 pub fn begin_membership(pair_dir: &std::path::Path) -> std::io::Result<()> {
     cluster::founding::begin_membership(pair_dir)
+}
+
+/// Node numbers for a message: `2, 3`.
+#[must_use]
+pub fn number_list(nodes: &[u16]) -> String {
+    nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
 pub use face::Face;

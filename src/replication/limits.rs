@@ -132,6 +132,16 @@ pub const PEER_QUESTIONS_MAX: usize = 4;
 pub const PEER_QUESTION_DIAL_MS_MAX: u64 = 3_000;
 /// How long the other data node may take to answer: its doctor writes to the disk and calls the other members.
 pub const PEER_ANSWER_MS_MAX: u64 = 30_000;
+/// Milliseconds that a node may take to give its status, report or invitations: an admin or a backup waits for it.
+pub const PEER_SURVEY_MS_MAX: u64 = 3_000;
+/// Milliseconds between two exchanges of the nodes' reports: an admin who has corrected a node waits for the alarm to end.
+pub const NODE_EXCHANGE_MS: u64 = 5_000;
+/// Milliseconds between two checks for a node that has come or gone, which starts an exchange early.
+pub const NODE_EXCHANGE_LOOK_MS: u64 = 500;
+/// Milliseconds for which a split brain is reported after it was last seen: longer than a survey with silent nodes.
+pub const SPLIT_SHOWN_MS: u64 = 30_000;
+/// Days after a forced recovery for which the removed nodes are watched: longer than a machine's repair.
+pub const SPLIT_WATCH_DAYS: u64 = 90;
 
 // ---- files ----
 

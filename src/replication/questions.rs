@@ -49,17 +49,20 @@ impl Default for Questions {
 }
 
 /// Answers on a link that the other one has opened.
-pub(super) async fn serve(context: &Context, link: Link) -> Result<(), LinkError> {
+pub(super) async fn serve(group: &Group, from: Member, link: Link) -> Result<(), LinkError> {
     let (mut sender, mut receiver) = link.split();
     receiver.set_silence_max(Some(Duration::from_millis(limits::PEER_ANSWER_MS_MAX)));
     let QuestionMessage::Question(question) = receiver.receive::<QuestionMessage>().await? else {
         return Err(LinkError::WrongClass);
     };
     let (answer, answered) = oneshot::channel();
-    // Not before this node serves people, nor while it ends.
-    let taken = context.questions.asked.get().map(|asked| asked.try_send(Asked { question, answer }).is_ok());
-    if taken != Some(true) {
-        return Err(LinkError::Closed);
+    let is_data_node = group.peers().contains(&from);
+    if is_data_node && let Some(body) = group.answer_node(from, &question.target).await {
+        drop(answer.send(Answer { status: 200, headers: Vec::new(), body: body.into() }));
+    } else {
+        // Not before this node serves people, nor while it ends.
+        let asked = group.context.questions.asked.get().ok_or(LinkError::Closed)?;
+        asked.try_send(Asked { question, answer }).map_err(|_| LinkError::Closed)?;
     }
     let answer = tokio::select! {
         answer = answered => answer.map_err(|_| LinkError::Closed)?,

@@ -216,8 +216,7 @@ impl Group {
                 PairCondition::Removed => REMOVED.to_owned(),
                 PairCondition::MadeAnew => MADE_ANEW.to_owned(),
                 _ => {
-                    summary(condition, &status, &settings)
-                        + &copying(&files)
+                    with_files(summary(condition, &status, &settings), &files)
                         + &self.wrong_clock(&settings)
                         + &salvaging(&quarantine)
                         + &ends.as_ref().map_or_else(String::new, |ends| format!("; {ends}"))
@@ -476,9 +475,13 @@ fn summary(condition: PairCondition, status: &Status, settings: &PairSettings) -
     }
 }
 
-/// What is said of files that are not on both nodes.
-fn copying(files: &PairFiles) -> String {
-    if files.is_complete() { String::new() } else { format!("; {}", files.progress()) }
+/// Adds the files that are not on both nodes to a summary.
+fn with_files(mut summary: String, files: &PairFiles) -> String {
+    if !files.is_complete() {
+        summary += &format!("; {}", files.progress());
+    }
+    let not = if summary.starts_with("protected") { "not " } else { "" };
+    if files.lost == 0 { summary } else { format!("{not}{summary}; files that neither node has: {}", files.lost) }
 }
 
 /// What is said of a tail that is being proposed again.

@@ -163,7 +163,6 @@ impl PairService {
         self.check_memory(&node)?;
         let end = node.log().last_position();
         self.watcher.opened(end);
-        let listen = self.options.listen.parse().unwrap_or_else(|_| std::net::SocketAddr::from(([0, 0, 0, 0], 0)));
         let context = Arc::new(Context {
             member: self.options.identity.member,
             client_url: ArcSwap::from_pointee(self.options.identity.client_url.clone()),
@@ -176,8 +175,9 @@ impl PairService {
             watcher: self.watcher,
             active_epoch: Watched::new(None),
             committed: Watched::new(node.committed_index()),
-            contacts: Contacts::default(),
-            peer_port: PeerPort::new(self.options.addresses.clone(), listen),
+            contacts: Contacts::open(&self.options.pair_dir()),
+            exchange: Default::default(),
+            peer_port: self.options.peer_port(),
             hellos: parking_lot::Mutex::default(),
             renewal: Renewal::default(),
             lag: LagCell::default(),
@@ -235,6 +235,11 @@ const MEMORY_LOST: &str = "this node belongs to a pair or a cluster, but the fil
                            its memory of votes: empty the data directory and let it join again with a new invitation";
 
 impl PairOptions {
+    fn peer_port(&self) -> PeerPort {
+        let listen = self.listen.parse().unwrap_or_else(|_| std::net::SocketAddr::from(([0, 0, 0, 0], 0)));
+        PeerPort::new(self.addresses.clone(), listen)
+    }
+
     fn pair_dir(&self) -> PathBuf {
         self.place.data.join("pair")
     }
@@ -289,9 +294,11 @@ impl PairRuntime {
         tasks.spawn(salvage::keep_sending(context.clone(), node.clone()));
         tasks.spawn(renewal::keep_valid(context.clone(), node.clone()));
         tasks.spawn(self.handler.group.desk.clone().keep_settings_true());
+        tasks.spawn(cluster::split::watch(context.clone()));
         if let Some(cluster) = context.cluster.get() {
             tasks.spawn(cluster::follow_settings(context.clone(), node.clone(), cluster.clone(), leads));
             tasks.spawn(cluster::share::keep_complete(context.clone(), node.clone(), cluster.clone()));
+            tasks.spawn(super::addresses::record_moves(context.clone(), node.clone()));
             tasks.spawn(cluster::conversion::complete(context.clone(), cluster.clone()));
         } else {
             tasks.spawn(room::watch(self.handler.group.clone()));

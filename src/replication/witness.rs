@@ -198,7 +198,7 @@ impl WitnessService {
             net: options.net,
             tls: tls.clone(),
             settings,
-            contacts: Contacts::default(),
+            contacts: Contacts::open(&dir),
             peer_port: PeerPort::new(options.addresses, listen),
             events: sender,
             epoch: parking_lot::Mutex::new(state.epoch),

@@ -28,7 +28,7 @@ pub(super) fn findings(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
         }
         ClusterCondition::ReadOnly => {
             let advice = "Start the other nodes or repair the network. Only if the majority is permanently lost, run \
-                          `holdfast cluster recover` on the remaining node with the most records.";
+                          `holdfast cluster recover` on the remaining node with the newest log.";
             let silent = names(cluster, |node| node.trouble == Some(NodeTrouble::Unreachable));
             vec![with_advice(FindingCode::ClusterReadOnly, advice).about(silent)]
         }
@@ -73,6 +73,21 @@ fn of_nodes(cluster: &ClusterStatus, now_ms: u64) -> Vec<Finding> {
             "Zone {zone} has a majority of the voters, so the cluster does not survive its loss. Spread the voters over three zones."
         );
         found.push(Finding::new(FindingCode::ClusterZoneMajority, text).about(vec![zone.clone()]));
+    }
+    if !cluster.broken_links.is_empty() {
+        let links: Vec<String> = cluster.broken_links.iter().map(|[a, b]| format!("{a}–{b}")).collect();
+        let text = format!(
+            "These nodes do not reach each other: {}. Check the network between them, and `holdfast cluster addresses`.",
+            links.join(", ")
+        );
+        found.push(Finding::new(FindingCode::ClusterLinkDown, text).about(links).since(cluster.exposed_since_ms));
+    }
+    if cluster.files_lost > 0 {
+        let text = format!(
+            "Files that no node has: {}. Restore them from a backup with `holdfast files check`, or remove them with `holdfast files remove`.",
+            cluster.files_lost
+        );
+        found.push(Finding::new(FindingCode::ClusterFilesLost, text));
     }
     let drained = names(cluster, |node| node.drained);
     if !drained.is_empty() {
@@ -156,6 +171,7 @@ mod tests {
             makes_backups: false,
             zone: None,
             drained: false,
+            may_stop: false,
             trouble: *trouble,
             heard_ms_ago: None,
             applied_index: 0,
@@ -171,6 +187,10 @@ mod tests {
             leader: Some(1),
             term: 2,
             tolerated_failures: 0,
+            tolerated_for_writes: 0,
+            broken_links: Vec::new(),
+            last_term: 2,
+            last_index: 0,
             exposed_since_ms: Some(NOW),
             changing: false,
             preferred_zone: None,
@@ -233,6 +253,18 @@ mod tests {
             status.nodes[index].upstream = Some(2);
             assert_eq!(found(&status, NOW), [(FindingCode::ClusterSyncing, name)]);
         }
+    }
+
+    #[test]
+    fn broken_links_and_lost_files_are_findings() {
+        let status = ClusterStatus {
+            broken_links: vec![[2, 3]],
+            files_lost: 1,
+            ..cluster(ClusterCondition::Exposed, &[None; 3])
+        };
+        let expected =
+            [(FindingCode::ClusterLinkDown, "2–3".to_owned()), (FindingCode::ClusterFilesLost, String::new())];
+        assert_eq!(found(&status, NOW), expected);
     }
 
     #[test]

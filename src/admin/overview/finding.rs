@@ -22,12 +22,14 @@ pub(crate) enum FindingLevel {
 ///
 /// Critical: `disk_full`, `disk_hangs`, `records_lost`, `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
 /// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
+/// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
 /// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
 /// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
 /// `cluster_node_down`, `cluster_node_disk`, `cluster_node_damaged`, `cluster_node_rolled_back`, `cluster_node_behind` \[the nodes, each\],
 /// `cluster_too_small`, `cluster_zone_majority` \[the zone\],
+/// `cluster_link_down` \[pairs of nodes\], `policy_differs`, `policy_left_behind` \[settings with their values and nodes, each\],
 /// `site_lost`, `site_unreachable`, `site_behind`, `site_gap`, `site_too_new`, `site_refused`, `site_clock` \[each the site\], `site_conflicts`,
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
 /// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
@@ -67,6 +69,8 @@ pub enum FindingCode {
     ClusterReadOnly,
     /// The other nodes refuse this one.
     ClusterRefused,
+    /// The nodes that a forced recovery removed run as a second cluster.
+    ClusterSplit,
     /// Two copies of another site are running.
     SiteCloned,
     /// Two sites still differ after a repair.
@@ -79,6 +83,8 @@ pub enum FindingCode {
     LogDamaged,
     /// Files that messages refer to are missing or damaged, and could not be repaired.
     FilesMissing,
+    /// No node of the cluster has a copy of some files.
+    ClusterFilesLost,
     /// Browsers refuse the server.
     CertificateExpired,
     /// The built-in CA has expired, so clients refuse the server.
@@ -105,6 +111,12 @@ pub enum FindingCode {
     ClusterTooSmall,
     /// One zone has a majority of the voters.
     ClusterZoneMajority,
+    /// Two running nodes do not reach each other.
+    ClusterLinkDown,
+    /// A policy setting or the installed certificate is not the same on all nodes.
+    PolicyDiffers,
+    /// A removed node had a policy setting or a certificate that the members lack.
+    PolicyLeftBehind,
     /// A site is marked as lost.
     SiteLost,
     /// The link to a site is down.

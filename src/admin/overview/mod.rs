@@ -5,6 +5,7 @@ mod cluster;
 mod data;
 mod facts;
 mod finding;
+pub(crate) mod nodes;
 pub(crate) mod outside;
 mod pair;
 pub(crate) mod sites;
@@ -178,7 +179,7 @@ impl From<Facts> for Overview {
             state: OverviewState::of(&findings),
             findings,
             steps: facts.steps(),
-            protected: facts.pair.protected,
+            protected: facts.pair.protected && facts.pair.files.lost == 0,
             files: facts.pair.files.clone(),
             exposed_since_ms: facts.pair.exposed_since_ms,
             automatic_failover: facts.pair.automatic_failover,

@@ -56,6 +56,7 @@ mod tests {
             "cluster/copies",
             "cluster/drain",
             "cluster/invitations",
+            "cluster/invitations/{invitation_id}",
             "cluster/preferred-zone",
             "cluster/recovery",
             "cluster/remove",

@@ -142,7 +142,7 @@ impl Updates {
             is_leader: node.this,
             is_voter: node.voter,
             is_ready: node.trouble.is_none(),
-            may_stop: !node.voter || is_alone || status.tolerated_failures > 0 || !cluster.is_fit(node.number),
+            may_stop: !node.voter || is_alone || status.tolerated_for_writes > 0 || !cluster.is_fit(node.number),
             said: self.said_by(node).await,
         };
         let nodes = join_all(status.nodes.iter().map(see)).await;

@@ -15,7 +15,7 @@ pub use blob::Invitation;
 pub use desk::{Admitted, Inviter, JoinDesk, NUMBER_TAKEN, NewMember};
 pub use error::{InviteError, JoinError};
 pub use join::{Applicant, join};
-pub use tokens::{Invites, OpenInvite};
+pub use tokens::{Invites, ListedInvite, OpenInvite};
 
 #[cfg(test)]
 mod tests;

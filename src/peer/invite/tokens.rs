@@ -14,6 +14,8 @@ use crate::limits;
 use crate::pki::PairPki;
 
 const TOKEN_CONTEXT: &str = "holdfast 2026-11 pair invitation token";
+/// Hex digits of an ID: a cluster has at most 48 open invitations.
+const ID_CHARS: usize = 10;
 /// All addresses together, in the limiter's terms.
 const EVERYBODY: &str = "pair-join";
 
@@ -26,6 +28,27 @@ pub struct OpenInvite {
     pub expires_ms: u64,
 }
 
+/// An open invitation with its ID and purpose.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListedInvite {
+    /// See [`Invitation::id`].
+    pub id: String,
+    /// Its kind and expiry.
+    pub open: OpenInvite,
+    /// It is for a read replica.
+    pub is_replica: bool,
+    /// The node that the new one replaces.
+    pub replaces: Option<Member>,
+}
+
+impl Invitation {
+    /// Names it in lists and in the audit log. The token cannot be derived from it.
+    #[must_use]
+    pub fn id(&self) -> String {
+        id_of(&hash(&self.token))
+    }
+}
+
 struct Token {
     /// Compared in constant time: that is how `blake3::Hash` does it.
     hash: blake3::Hash,
@@ -34,6 +57,7 @@ struct Token {
     claimed: bool,
     /// It is for a read replica with these upstreams.
     replica: Option<Vec<Member>>,
+    replaces: Option<Member>,
 }
 
 /// The invitations that are open.
@@ -99,7 +123,13 @@ impl Invites {
         if tokens.len() >= limits::PAIR_INVITES_MAX {
             return Err(InviteError::TooMany);
         }
-        tokens.push(Token { hash: hash(&token), open: OpenInvite { kind, expires_ms }, claimed: false, replica: None });
+        tokens.push(Token {
+            hash: hash(&token),
+            open: OpenInvite { kind, expires_ms },
+            claimed: false,
+            replica: None,
+            replaces: None,
+        });
         drop(tokens);
         let (ca_fingerprint, cluster) = (pki.ca_fingerprint(), pki.membership().cluster);
         Ok(Invitation { addresses, ca_fingerprint, token, expires_ms, kind, cluster })
@@ -110,6 +140,32 @@ impl Invites {
         if let Some(token) = self.tokens.lock().iter_mut().find(|token| token.hash == hash(&invitation.token)) {
             token.replica = Some(upstreams);
         }
+    }
+
+    /// Notes which node the invited machine replaces.
+    pub fn note_replacement(&self, invitation: &Invitation, old: Member) {
+        if let Some(token) = self.tokens.lock().iter_mut().find(|token| token.hash == hash(&invitation.token)) {
+            token.replaces = Some(old);
+        }
+    }
+
+    /// As [`Self::open`], with their IDs and purposes.
+    #[must_use]
+    pub fn list(&self, now_ms: u64) -> Vec<ListedInvite> {
+        let mut tokens = self.tokens.lock();
+        forget_expired(&mut tokens, now_ms);
+        let listed = |token: &Token| ListedInvite {
+            id: id_of(&token.hash),
+            open: token.open,
+            is_replica: token.replica.is_some(),
+            replaces: token.replaces,
+        };
+        tokens.iter().map(listed).collect()
+    }
+
+    /// Ends an invitation. Returns false if there is none with this ID, or a machine is joining with it.
+    pub fn revoke(&self, id: &str) -> bool {
+        self.tokens.lock().extract_if(.., |token| !token.claimed && id_of(&token.hash) == id).count() > 0
     }
 
     /// The open ones, oldest first.
@@ -178,6 +234,10 @@ impl Drop for Claim {
 
 fn hash(token: &[u8; 32]) -> blake3::Hash {
     blake3::Hash::from_bytes(blake3::derive_key(TOKEN_CONTEXT, token))
+}
+
+fn id_of(hash: &blake3::Hash) -> String {
+    hash.to_hex().chars().take(ID_CHARS).collect()
 }
 
 fn forget_expired(tokens: &mut Vec<Token>, now_ms: u64) {

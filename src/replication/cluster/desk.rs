@@ -9,7 +9,8 @@ use holdfast_core::failover::Member;
 use holdfast_core::limits::CLUSTER_NODES_MAX;
 use holdfast_core::rows::PairMemberKind;
 
-use super::founding::{self, Order, RecoveryReport};
+use super::founding::Order;
+use super::recovery::{RecoveryReport, Survivor};
 use crate::desk::DeskError;
 use crate::invite::Invitation;
 use crate::service::Group;
@@ -150,13 +151,36 @@ impl Group {
     /// # Errors
     /// [`DeskError`] with why not.
     pub async fn add_node(&self, actor: Actor) -> Result<Invitation, DeskError> {
-        let cluster = self.require_cluster()?;
+        self.require_cluster()?;
         self.check_invitation(PairMemberKind::Data)?;
-        let marked = cluster.unused_replacements();
+        self.cancel_replacements(|_| true, &actor).await?;
+        self.invite_node(actor, (0, "a new node")).await
+    }
+
+    /// Keeps those of the chosen nodes that work, are marked to be replaced, and have no successor yet.
+    pub(crate) async fn cancel_replacements(
+        &self,
+        is_chosen: impl Fn(Member) -> bool,
+        actor: &Actor,
+    ) -> Result<(), DeskError> {
+        let cluster = self.require_cluster()?;
+        let mut marked = cluster.unused_replacements();
+        marked.retain(|node| is_chosen(*node));
         if !marked.is_empty() {
             cluster.mark(&marked, Leaving::No).await?;
         }
-        self.invite(PairMemberKind::Data, actor).await
+        for node in marked {
+            let text = format!("node {node} is no longer to be replaced");
+            self.audit_order(actor.clone(), PairEvent::ClusterChanged, (node, text));
+        }
+        Ok(())
+    }
+
+    /// Creates an invitation, and audits its ID and purpose. `member` is the node that it replaces; 0: none.
+    async fn invite_node(&self, actor: Actor, (member, purpose): (Member, &str)) -> Result<Invitation, DeskError> {
+        let invitation = self.create_invitation(PairMemberKind::Data, &actor).await?;
+        self.audit_order(actor, PairEvent::Invited, (member, format!("invitation {} for {purpose}", invitation.id())));
+        Ok(invitation)
     }
 
     /// Makes an invitation for a read replica that follows these nodes, or else any voter.
@@ -168,7 +192,7 @@ impl Group {
         if upstreams.iter().any(|node| self.settings().member(*node).is_none()) {
             return Err(self.explain(OrderRefusal::NotFound, &upstreams));
         }
-        let invitation = self.invite(PairMemberKind::Data, actor).await?;
+        let invitation = self.invite_node(actor, (0, "a read replica")).await?;
         self.desk.invites.reserve_for_replica(&invitation, upstreams);
         Ok(invitation)
     }
@@ -186,7 +210,9 @@ impl Group {
             PairEvent::ClusterChanged,
             (member, format!("node {member} is to be replaced")),
         );
-        self.invite(PairMemberKind::Data, actor).await
+        let invitation = self.invite_node(actor, (member, &format!("the replacement of node {member}"))).await?;
+        self.desk.invites.note_replacement(&invitation, member);
+        Ok(invitation)
     }
 
     /// Marks nodes to be removed. The leader changes the voters a moment later. `force` accepts the loss of files.
@@ -223,23 +249,26 @@ impl Group {
         self.context.notices.write_later_as(actor, note);
     }
 
-    /// What a forced recovery on this node would mean.
+    /// What a forced recovery on this node would mean. Asks the other nodes, and blocks meanwhile.
     ///
     /// # Errors
     /// [`DeskError`] while the cluster has a majority.
     pub fn recovery_report(&self) -> Result<RecoveryReport, DeskError> {
         let cluster = self.require_cluster()?;
         let status = cluster.status();
-        let reached = status.nodes.iter().filter(|node| node.this || cluster.is_reached(node.number));
-        if cluster.is_majority(&reached.map(|node| node.number).collect()) {
-            let text = "a majority of the nodes responds, so nothing needs to be forced: `holdfast cluster replace` replaces a lost node";
-            return Err(DeskError::new("cluster_has_majority", text));
-        }
         let known_index = status.nodes.iter().map(|node| node.applied_index).max().unwrap_or(0);
         let lacks = |content: &Content| !self.context.blobs.has(&BlobHash(content.hash), content.bytes);
         let files_missing = contents::filter(self.node.projection(), lacks).map_err(DeskError::failed)?.len() as u64;
-        let end = self.node.log().last_position();
-        founding::checked(RecoveryReport::new(end, self.peers(), known_index, Some(files_missing)))
+        let survivor = Survivor {
+            number: self.member(),
+            can_vote: !cluster.is_refused(),
+            voters: cluster.voter_sets(),
+            peers: self.peers(),
+            end: self.node.log().last_position(),
+            known_index,
+            files_missing: Some(files_missing),
+        };
+        survivor.assess(&self.context.place, &self.context.contacts)
     }
 
     /// Makes this node the only voter. The process restarts for it.

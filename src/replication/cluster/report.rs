@@ -25,7 +25,7 @@ impl Group {
         let all = usage(node.projection(), ALL).unwrap_or_default();
         let pending = status.nodes.iter().map(|one| one.files_missing).max().unwrap_or(0);
         let missing_here = context.cluster_files.share().missing;
-        let is_automatic = status.tolerated_failures > 0;
+        let is_automatic = status.tolerated_for_writes > 0;
         PairStatus {
             condition: PairCondition::Cluster(status.condition),
             paired: true,
@@ -39,6 +39,7 @@ impl Group {
                 total_bytes: all.bytes,
                 pending,
                 missing_here,
+                lost: status.files_lost,
                 ..PairFiles::default()
             },
             exposed_since_ms: status.exposed_since_ms,

@@ -499,11 +499,29 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /** The open invitations of all nodes of the cluster or pair, without their secrets. */
+        get: operations["list_admin_cluster_invitations"];
         put?: never;
         /** Creates an invitation for a new node, which is added, replaces another or is a read replica. */
         post: operations["create_admin_cluster_invitation"];
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/cluster/invitations/{invitation_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Revokes an invitation to the cluster or pair, whichever node created it. */
+        delete: operations["delete_admin_cluster_invitation"];
         options?: never;
         head?: never;
         patch?: never;
@@ -533,7 +551,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What a forced recovery on this node may lose. Refused with `cluster_has_majority` while the node serves. */
+        /** What a forced recovery on this node may lose. Refused with `cluster_has_majority` while a majority of the voters responds. */
         get: operations["get_admin_cluster_recovery"];
         put?: never;
         /** Makes this node the only voter of a cluster that has lost its majority. The server restarts after the response. */
@@ -1230,6 +1248,23 @@ export interface paths {
         put: operations["set_admin_phones"];
         post?: never;
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/policies/{number}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Discards the policy settings and the certificate that are kept of a removed node, which ends the alarm `policy_left_behind`. */
+        delete: operations["delete_admin_policy"];
         options?: never;
         head?: never;
         patch?: never;
@@ -6325,6 +6360,8 @@ export interface components {
             leaving: boolean;
             /** @description It makes the scheduled backups. */
             makes_backups: boolean;
+            /** @description Without it and all drained nodes, the others still have a connected majority and every file. */
+            may_stop: boolean;
             /** @description Its name. */
             name: string;
             /** @description Its number. */
@@ -6363,6 +6400,8 @@ export interface components {
         };
         /** @description The cluster, as one node sees it. */
         ClusterStatus: {
+            /** @description Pairs of voters or learners that respond to this node, but do not reach each other. */
+            broken_links: components["schemas"]["u16"][][];
             /** @description A change of the voters is in progress. */
             changing: boolean;
             /** @description The state in one word. */
@@ -6388,6 +6427,16 @@ export interface components {
             files_lost: number;
             /** @description As many nodes are down as a file has copies, so some files may not be readable. */
             files_unavailable: boolean;
+            /**
+             * Format: int64
+             * @description The index of that record.
+             */
+            last_index: number;
+            /**
+             * Format: int64
+             * @description The term of the last record in this node's log.
+             */
+            last_term: number;
             leader?: null | components["schemas"]["u16"];
             /** @description The zone that has a majority of the voters: the cluster does not survive its loss. */
             majority_zone?: string | null;
@@ -6408,9 +6457,14 @@ export interface components {
             term: number;
             /**
              * Format: int32
-             * @description How many more voters may fail before writing stops.
+             * @description How many more nodes may fail, whichever they are, before writing stops or a file becomes unavailable.
              */
             tolerated_failures: number;
+            /**
+             * Format: int32
+             * @description How many more may fail before writing stops.
+             */
+            tolerated_for_writes: number;
         };
         /** @description A request to transfer the leadership. */
         ClusterTransferRequest: {
@@ -7700,6 +7754,8 @@ export interface components {
              * @description Until when it is good, Unix milliseconds.
              */
             expires_ms: number;
+            /** @description Its ID in the list of open invitations. */
+            id: string;
             /** @description The text for `holdfast pair join`, `holdfast cluster join` or `holdfast witness --join`. A secret until it is used. */
             invitation: string;
         };
@@ -7801,6 +7857,11 @@ export interface components {
          * @enum {string}
          */
         InvitedKind: "standby" | "witness";
+        /**
+         * @description What an invited machine becomes.
+         * @enum {string}
+         */
+        InvitedRole: "node" | "replica" | "standby" | "witness";
         /** @description What a job does. */
         JobKind: {
             /** @description A full one; else what came since the last. */
@@ -9792,6 +9853,28 @@ export interface components {
             /** @description Active nodes take writes. */
             role: components["schemas"]["NodeRole"];
         };
+        /** @description An invitation that has not been used, revoked or expired. */
+        NodeInvitation: {
+            /**
+             * Format: int64
+             * @description When it expires, in Unix milliseconds.
+             */
+            expires_ms: number;
+            /** @description Its ID, which is no secret. */
+            id: string;
+            /** @description The node that created it. */
+            node: components["schemas"]["u16"];
+            replaces?: null | components["schemas"]["u16"];
+            /** @description What the invited machine becomes. */
+            role: components["schemas"]["InvitedRole"];
+        };
+        /** @description The open invitations of all nodes. */
+        NodeInvitationList: {
+            /** @description The oldest first. */
+            items: components["schemas"]["NodeInvitation"][];
+            /** @description Nodes whose invitations are not listed, because they do not respond or run an older version. */
+            unanswered: components["schemas"]["u16"][];
+        };
         /**
          * @description What a node is to its clients.
          * @enum {string}
@@ -10814,6 +10897,11 @@ export interface components {
             comparing: boolean;
             /**
              * Format: int64
+             * @description Files that no node has. They are not pending, as no copying helps.
+             */
+            lost: number;
+            /**
+             * Format: int64
              * @description Of those, the files that only the other node has.
              */
             missing_here: number;
@@ -11703,7 +11791,7 @@ export interface components {
             files_missing?: number | null;
             /**
              * Format: int64
-             * @description The last record in this node's log. Recover on the surviving node where it is highest.
+             * @description The index of that record. It decides between nodes with the same term.
              */
             last_index: number;
             /**
@@ -11711,6 +11799,12 @@ export interface components {
              * @description Its time, in Unix milliseconds. What the others acknowledged later is lost unless they return.
              */
             last_record_ms: number;
+            /**
+             * Format: int64
+             * @description The term of the last record in this node's log. Recover on the surviving node where it is highest.
+             */
+            last_term: number;
+            newer_node?: null | components["schemas"]["u16"];
             /**
              * Format: int64
              * @description Records that another node is known to have applied and this one lacks.
@@ -12034,6 +12128,8 @@ export interface components {
                  * @description The node's number from now on.
                  */
                 node: number;
+                /** @description What became of the configuration and the installed certificate, in English. */
+                notes?: string[];
                 /** @description The organisation. */
                 organisation: string;
                 /** @description The fingerprint of who signed. */
@@ -12170,6 +12266,8 @@ export interface components {
              * @description The node's number from now on.
              */
             node: number;
+            /** @description What became of the configuration and the installed certificate, in English. */
+            notes?: string[];
             /** @description The organisation. */
             organisation: string;
             /** @description The fingerprint of who signed. */
@@ -14905,6 +15003,31 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    list_admin_cluster_invitations: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NodeInvitationList"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     create_admin_cluster_invitation: {
         parameters: {
             query?: never;
@@ -14926,6 +15049,28 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["InvitationMade"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    delete_admin_cluster_invitation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                invitation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];
@@ -16366,6 +16511,28 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Phones"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    delete_admin_policy: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                number: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];

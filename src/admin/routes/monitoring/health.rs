@@ -100,7 +100,7 @@ async fn refresh_pair(app: &App) {
     let gauge = |name: &'static str, value: f64| ::metrics::gauge!(name).set(value);
     gauge(metrics::ACTIVE, f64::from(u8::from(app.node.role() == holdfast_store::node::Role::Active)));
     gauge(metrics::EPOCH, status.epoch as f64);
-    gauge(metrics::PAIR_PROTECTED, f64::from(u8::from(status.protected)));
+    gauge(metrics::PAIR_PROTECTED, f64::from(u8::from(status.protected && status.files.lost == 0)));
     gauge(metrics::PAIR_FILES_PENDING, status.files.pending as f64);
     gauge(metrics::PAIR_FILES_PENDING_BYTES, status.files.pending_bytes as f64);
     gauge(metrics::REPLICATION_LAG_RECORDS, status.lag_records as f64);

@@ -326,6 +326,7 @@ pub(crate) async fn status(
     let mut notices = app.notices.lock().clone();
     notices.extend(app.group.log_notice());
     notices.extend(app.first_run.notice());
+    notices.extend(crate::overview::nodes::findings(&app.group).into_iter().map(|finding| finding.detail));
     notices.extend(crate::overview::outside::of_directories(&app)?.into_iter().map(|finding| finding.detail));
     notices.extend(app.names.doubles(app.node.projection())?.iter().map(|names| same_name(names)));
     Ok(axum::Json(NodeStatus {

@@ -172,7 +172,7 @@ pub(crate) async fn remove(
     Ok(axum::Json(body))
 }
 
-/// What a forced recovery on this node may lose. Refused with `cluster_has_majority` while the node serves.
+/// What a forced recovery on this node may lose. Refused with `cluster_has_majority` while a majority of the voters responds.
 #[utoipa::path(get, path = "/admin/cluster/recovery", tag = "cluster", security(("bearer" = [])),
     responses((status = 200, body = RecoveryReport), (status = "4XX", body = Problem)))]
 pub(crate) async fn recovery_report(

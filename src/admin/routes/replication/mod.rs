@@ -2,6 +2,7 @@
 
 pub(crate) mod cluster;
 pub(crate) mod conflicts;
+mod nodes;
 pub(crate) mod pair;
 mod placement;
 
@@ -17,6 +18,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(conflicts::one))
         .routes(routes!(conflicts::resolve))
         .routes(routes!(pair::one, pair::update))
+        .routes(routes!(nodes::discard_policy))
 }
 
 /// The routes of this area that a standby also serves when they change something.
@@ -29,7 +31,8 @@ pub(super) fn every_node_router<const DESCRIBED: bool>() -> OpenApiRouter<AdminS
         .routes(routes!(pair::rescue))
         .routes(routes!(cluster::status, cluster::create, cluster::dissolve))
         .routes(routes!(cluster::convert))
-        .routes(routes!(cluster::invite))
+        .routes(routes!(nodes::invitations, cluster::invite))
+        .routes(routes!(nodes::revoke_invitation))
         .routes(routes!(cluster::transfer))
         .routes(routes!(cluster::remove))
         .routes(routes!(placement::set_zone))

@@ -57,6 +57,8 @@ pub(crate) struct InvitationAsked {
 /// An invitation, shown once.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct InvitationMade {
+    /// Its ID in the list of open invitations.
+    id: String,
     /// The text for `holdfast pair join`, `holdfast cluster join` or `holdfast witness --join`. A secret until it is used.
     invitation: String,
     /// SHA-256 of the pair's CA, to be compared on the other machine.
@@ -68,7 +70,7 @@ pub(crate) struct InvitationMade {
 impl From<&Invitation> for InvitationMade {
     fn from(made: &Invitation) -> Self {
         let (invitation, ca_fingerprint) = (made.to_text(), made.ca_fingerprint_text());
-        Self { invitation, ca_fingerprint, expires_ms: made.expires_ms }
+        Self { id: made.id(), invitation, ca_fingerprint, expires_ms: made.expires_ms }
     }
 }
 
@@ -125,6 +127,8 @@ pub(super) fn status_of(error: &DeskError) -> StatusCode {
         "pair_none"
         | "pair_member_not_found"
         | "cluster_none"
+        | "invitation_not_found"
+        | "policy_not_found"
         | "cluster_node_not_found"
         | "cluster_zone_not_found" => StatusCode::NOT_FOUND,
         "pair_failed" | "pair_port" => StatusCode::INTERNAL_SERVER_ERROR,

@@ -1,0 +1,52 @@
+//! Findings from comparing the nodes: differences in policy, and a split brain after a forced recovery.
+
+use holdfast_replication::{Group, PolicyDifference, number_list};
+
+use super::finding::{Finding, FindingCode};
+
+/// All findings of this kind.
+pub(crate) fn findings(group: &Group) -> Vec<Finding> {
+    let (lost, differing): (Vec<_>, Vec<_>) =
+        group.policy_differences().into_iter().partition(|it| it.removed.is_some());
+    let mut found = Vec::new();
+    let rivals = group.rival_nodes();
+    if !rivals.is_empty() {
+        let text = format!(
+            "Two clusters accept writes since a forced recovery; the other one has these nodes: {}. Stop the nodes that the recovery \
+             removed, and join them to the recovered cluster again.",
+            number_list(&rivals)
+        );
+        found.push(Finding::new(FindingCode::ClusterSplit, text).about(rivals.iter().map(ToString::to_string)));
+    }
+    if !differing.is_empty() {
+        let text = format!(
+            "The nodes' policies differ: {}. On each node that is wrong, run `holdfast config adopt NODE` with the number of a \
+             correct one, and restart it.",
+            list(&differing)
+        );
+        found.push(Finding::new(FindingCode::PolicyDiffers, text).about(differing.iter().map(name)));
+    }
+    for of_node in lost.chunk_by(|a, b| a.removed == b.removed) {
+        let node = of_node.first().and_then(|difference| difference.removed).unwrap_or_default();
+        let text = format!(
+            "Node {node} is gone, and its policy is not in force: {}. Run `holdfast config adopt {node}` on each node and restart \
+             it, or run `holdfast config discard {node}` once.",
+            list(of_node)
+        );
+        found.push(Finding::new(FindingCode::PolicyLeftBehind, text).about(of_node.iter().map(name)));
+    }
+    found
+}
+
+fn list(differences: &[PolicyDifference]) -> String {
+    differences.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+}
+
+/// The difference without words, for every language: `auth.password_chars_min: 12 (2, 3) ≠ 18 (1)`.
+fn name(difference: &PolicyDifference) -> String {
+    let values = difference
+        .values
+        .iter()
+        .map(|(value, nodes)| format!("{} ({})", value.as_deref().unwrap_or("—"), number_list(nodes)));
+    format!("{}: {}", difference.name, values.collect::<Vec<_>>().join(" ≠ "))
+}

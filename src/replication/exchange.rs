@@ -1,0 +1,144 @@
+//! What data nodes ask each other outside the log: their policy, the backup targets that they reach, a split brain, and invitations.
+//! These requests travel as questions, but never reach the HTTP routes. An older version answers 404.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use holdfast_base::config::Config;
+use holdfast_core::failover::Member;
+use parking_lot::Mutex;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::invitations;
+use crate::limits::{NODE_EXCHANGE_LOOK_MS, NODE_EXCHANGE_MS, PEER_SURVEY_MS_MAX, SPLIT_SHOWN_MS};
+use crate::policy::{Policies, PolicyStore};
+use crate::service::Group;
+use crate::wire::Question;
+
+const REPORT_PATH: &str = "/node/report";
+/// The sender was recovered by force, and has a cluster of its own.
+pub(crate) const RECOVERED_PATH: &str = "/node/recovered";
+
+/// How well a node reaches a backup target, the worst first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TargetAccess {
+    /// It does not respond, or its folder does not exist.
+    Unreachable,
+    /// It is a folder on the node's data disk, such as an empty mount point.
+    OnDataDisk,
+    /// It responds.
+    Reachable,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+struct NodeReport {
+    policies: Policies,
+    targets: BTreeMap<String, TargetAccess>,
+    rivals: Vec<Member>,
+}
+
+/// This node's side of the exchange.
+#[derive(Default)]
+pub(crate) struct Exchange {
+    pub(crate) policies: PolicyStore,
+    targets: Mutex<BTreeMap<String, TargetAccess>>,
+    /// The nodes on the other side of a forced recovery, and when they were last seen.
+    rivals: Mutex<Option<(Instant, Vec<Member>)>>,
+    /// The latest reports of the nodes that respond.
+    reports: Mutex<BTreeMap<Member, NodeReport>>,
+}
+
+impl Exchange {
+    pub(crate) fn note_rivals(&self, nodes: Vec<Member>) {
+        if !nodes.is_empty() && nodes != self.rivals() {
+            tracing::error!(?nodes, "split brain: these nodes run as a separate cluster since a forced recovery");
+        }
+        *self.rivals.lock() = Some((Instant::now(), nodes));
+    }
+
+    fn rivals(&self) -> Vec<Member> {
+        let recent = self.rivals.lock().clone().filter(|(at, _)| at.elapsed() < Duration::from_millis(SPLIT_SHOWN_MS));
+        recent.map(|(_, nodes)| nodes).unwrap_or_default()
+    }
+}
+
+impl Group {
+    /// The response to another data node's request; `None`: it is for the HTTP routes.
+    pub(crate) async fn answer_node(&self, from: Member, path: &str) -> Option<Vec<u8>> {
+        let exchange = &self.context.exchange;
+        match path {
+            REPORT_PATH => {
+                self.update_policies(Vec::new()).await;
+                let (policies, targets) = (exchange.policies.latest(), exchange.targets.lock().clone());
+                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals() }).ok()
+            }
+            RECOVERED_PATH => {
+                exchange.note_rivals(vec![from]);
+                Some(Vec::new())
+            }
+            invitations::LIST_PATH => serde_json::to_vec(&self.own_invitations()).ok(),
+            _ => serde_json::to_vec(&self.desk.invites.revoke(path.strip_prefix(invitations::REVOKE_PATH)?)).ok(),
+        }
+    }
+
+    /// `None`: the node does not respond, or its version does not know the request.
+    pub(crate) async fn ask_node<T: DeserializeOwned>(&self, member: Member, path: &str) -> Option<T> {
+        let asking = Box::pin(self.ask(member, Question::of_node(path.to_owned())));
+        let answer = timeout(Duration::from_millis(PEER_SURVEY_MS_MAX), asking).await.ok()?.ok()?;
+        serde_json::from_slice(&answer.body).ok().filter(|_| answer.status == 200)
+    }
+
+    /// The other data nodes that respond.
+    pub(crate) fn reached_peers(&self) -> Vec<Member> {
+        self.peers().into_iter().filter(|peer| self.context.is_reached(*peer)).collect()
+    }
+
+    /// Fetches the other nodes' reports now, and stores their policies.
+    pub async fn exchange_reports(&self) {
+        let ask = |member| async move { Some((member, self.ask_node::<NodeReport>(member, REPORT_PATH).await?)) };
+        let mut reports: BTreeMap<_, _> =
+            join_all(self.peers().into_iter().map(ask)).await.into_iter().flatten().collect();
+        let policies = reports.values_mut().map(|report| std::mem::take(&mut report.policies)).collect();
+        *self.context.exchange.reports.lock() = reports;
+        self.update_policies(policies).await;
+    }
+
+    /// Exchanges reports regularly and whenever a node comes or goes, until it is dropped. `config` is this node's.
+    pub async fn keep_exchanging(&self, config: &Config) {
+        self.context.exchange.policies.configure(config);
+        loop {
+            let (reached, due) = (self.reached_peers(), Instant::now() + Duration::from_millis(NODE_EXCHANGE_MS));
+            self.exchange_reports().await;
+            while Instant::now() < due && self.reached_peers() == reached {
+                sleep(Duration::from_millis(NODE_EXCHANGE_LOOK_MS)).await;
+            }
+        }
+    }
+
+    /// Sets what this node reports of the backup targets, by name.
+    pub fn report_targets(&self, targets: BTreeMap<String, TargetAccess>) {
+        *self.context.exchange.targets.lock() = targets;
+    }
+
+    /// How each node that has reported on a backup target reaches it, this one included.
+    #[must_use]
+    pub fn access_to(&self, target: &str) -> BTreeMap<Member, TargetAccess> {
+        let exchange = &self.context.exchange;
+        let own = exchange.targets.lock().get(target).map(|access| (self.member(), *access));
+        let reports = exchange.reports.lock();
+        reports.iter().filter_map(|(node, report)| Some((*node, *report.targets.get(target)?))).chain(own).collect()
+    }
+
+    /// The nodes that run as a separate cluster since a forced recovery, here or there.
+    #[must_use]
+    pub fn rival_nodes(&self) -> Vec<Member> {
+        let mut nodes = BTreeSet::from_iter(self.context.exchange.rivals());
+        nodes.extend(self.context.exchange.reports.lock().values().flat_map(|report| &report.rivals));
+        nodes.into_iter().collect()
+    }
+}
