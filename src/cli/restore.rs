@@ -386,6 +386,7 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
     if let Some(aside) = &report.moved_aside {
         text.push_str(&format!("The previous data was moved to {}\n", aside.display()));
     }
+    report.notes.iter().for_each(|note| text.push_str(&format!("{note}\n")));
     if report.files_missing > 0 {
         let files = super::output::counted(report.files_missing, "file");
         text.push_str(&format!("\nThe backup lacks {files} that messages refer to:\n"));

@@ -122,6 +122,9 @@ pub struct RestoreReport {
     /// It is one of several sites, and its links stay closed until `holdfast site resume`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub site_paused: bool,
+    /// What became of the configuration and the installed certificate, in English.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
 }
 
 /// What a restore would do.
@@ -267,11 +270,27 @@ pub fn restore(
     (report.bytes_read, report.took_ms) = (source.bytes_done(), started.elapsed().as_millis() as u64);
     if let Some(in_use) = &options.in_use {
         in_use.prepare((staging.dir(), &options.destination), &mut report)?;
+    } else {
+        report.notes = complete_configuration(plan, staging.dir())?;
     }
     let aside = staging.place(options.force, now_ms())?;
     report.moved_aside = aside.or(report.moved_aside);
     report.took_ms = started.elapsed().as_millis() as u64;
     Ok(report)
+}
+
+/// Adds the other nodes' policy to the restored configuration, and returns what the admin should check.
+fn complete_configuration(plan: &Plan, dir: &Path) -> Result<Vec<String>, RestoreError> {
+    if !plan.is_encrypted() {
+        let note = "An unencrypted backup has no holdfast.toml and no installed certificate. If you had password rules, a virus \
+                    scanner or a certificate, set them up again.";
+        return Ok(vec![note.to_owned()]);
+    }
+    let origin = dir.join("holdfast.toml").exists().then(|| {
+        format!("holdfast.toml is that of node {}: check its addresses and paths on this machine.", plan.newest().node)
+    });
+    let notes = holdfast_replication::restore_policy(dir).map_err(RestoreError::io("write into", dir))?;
+    Ok(origin.into_iter().chain(notes).collect())
 }
 
 /// The files that a restored state refers to and the backup lacks: how many, and the first of them for people.
@@ -306,6 +325,7 @@ fn report_of(opened: &Opened, plan: &Plan, counts: Counts) -> RestoreReport {
         missing_names: Vec::new(),
         checklist: Vec::new(),
         site_paused: false,
+        notes: Vec::new(),
     }
 }
 

@@ -436,6 +436,7 @@ impl BackupService {
         let (settings, organisation) = (self.settings()?, self.organisation()?);
         let (plan, _) = Plan::new(&settings, &organisation.time_zone);
         self.0.held.lock().retain(|name, _| settings.targets.iter().any(|target| target.name == *name));
+        self.report_targets();
         for target in settings.targets.iter().filter(|target| target.enabled) {
             self.look_if_old(target, now);
             if duty.is_here() || self.stands_in(target, (&plan, now)).await {
@@ -553,6 +554,10 @@ impl BackupService {
         let Some(target) = settings.targets.iter().find(|target| target.name == job.target) else {
             return Ended::failed("backup_target_not_found", "the target was removed".to_owned());
         };
+        if matches!(job.work, JobKind::Backup { .. }) && !settings.recipients.is_empty() {
+            // A certificate may have been installed on another node a moment ago.
+            tokio::runtime::Handle::current().block_on(self.0.options.pair.exchange_reports());
+        }
         let lane = self.0.held.lock().entry(target.name.clone()).or_default().lane.clone();
         let _lane = lane.lock();
         let work = Work {

@@ -45,14 +45,18 @@ impl BackupService {
     /// The jobs of both data nodes. The other one is asked now, and has two seconds.
     pub async fn all_jobs(&self) -> AllJobs {
         let mut jobs = self.jobs();
-        let Some(other) = self.0.options.pair.other_jobs().await else { return AllJobs { jobs, unheard: None } };
-        let unheard = match other.jobs {
-            Ok(told) => {
-                jobs.extend(told.iter().filter_map(|job| heard(job, other.member)));
-                None
+        let group = &self.0.options.pair;
+        let (first, further) = tokio::join!(Box::pin(group.other_jobs()), group.further_jobs());
+        let mut unheard = None;
+        if first.is_none() && further.is_empty() {
+            return AllJobs { jobs, unheard };
+        }
+        for other in further.into_iter().chain(first) {
+            match other.jobs {
+                Ok(told) => jobs.extend(told.iter().filter_map(|job| heard(job, other.member))),
+                Err(why) => unheard = Some(format!("the jobs of node {} are not shown: {why}", other.member)),
             }
-            Err(why) => Some(format!("the jobs of node {} are not shown: {why}", other.member)),
-        };
+        }
         jobs.sort_by_key(|job| (job.finished_ms.is_some(), Reverse(job.finished_ms.unwrap_or(job.created_ms))));
         AllJobs { jobs, unheard }
     }

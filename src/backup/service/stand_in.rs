@@ -1,7 +1,11 @@
 //! The active node helps out where the standby, whose work the backups are, makes none: a disk may be in the active's machine only.
-//! Must never work beside the standby on one repository.
+//! In a cluster, a node that reaches a target serves it if the backup node does not. Must never work beside another node on one repository.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use holdfast_core::rows::BackupTarget;
+use holdfast_replication::TargetAccess;
 
 use super::due::Plan;
 use super::{BackupService, others};
@@ -24,11 +28,36 @@ impl Overdue {
     }
 }
 
+/// The lowest of the nodes that reach a target best, if they reach it better than the backup node is known to.
+fn choose_stand_in(backup_node: u16, access: &BTreeMap<u16, TargetAccess>) -> Option<u16> {
+    let (node, best) = access.iter().max_by_key(|(node, access)| (**access, Reverse(**node)))?;
+    (best > access.get(&backup_node)?).then_some(*node)
+}
+
 impl BackupService {
-    /// Whether this node makes the backup that is due on a target, although the standby has the duty.
+    /// Tells the other nodes of a cluster which targets this one could serve.
+    pub(super) fn report_targets(&self) {
+        let access = |(name, held): (&String, &super::Held)| {
+            let access = match held.look.as_ref().filter(|_| self.0.options.node.serves())? {
+                look if look.error.is_some() => TargetAccess::Unreachable,
+                look if look.on_data_disk => TargetAccess::OnDataDisk,
+                _ => TargetAccess::Reachable,
+            };
+            Some((name.clone(), access))
+        };
+        self.0.options.pair.report_targets(self.0.held.lock().iter().filter_map(access).collect());
+    }
+
+    /// In a cluster: the node that serves a target in place of the backup node.
+    pub(super) fn stand_in_for(&self, target: &str) -> Option<u16> {
+        let group = &self.0.options.pair;
+        choose_stand_in(group.cluster()?.backup_node()?, &group.access_to(target))
+    }
+
+    /// Whether this node makes the backup that is due on a target, although another node has the duty.
     pub(super) async fn stands_in(&self, target: &BackupTarget, (plan, now): (&Plan, u64)) -> bool {
         if !self.0.duty.lock().is_of_standby() {
-            return false;
+            return self.stand_in_for(&target.name) == Some(self.0.options.member);
         }
         {
             let mut held = self.0.held.lock();
@@ -52,6 +81,16 @@ impl BackupService {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn one_node_stands_in_if_it_reaches_the_target_better() {
+        use TargetAccess::{OnDataDisk, Reachable, Unreachable};
+        let chosen = |access: &[TargetAccess]| choose_stand_in(3, &(1..).zip(access.iter().copied()).collect());
+        assert_eq!(chosen(&[Reachable, Reachable, Unreachable]), Some(1));
+        assert_eq!(chosen(&[OnDataDisk, Reachable, OnDataDisk]), Some(2), "the others have an empty mount point");
+        assert_eq!((chosen(&[Reachable; 3]), chosen(&[Unreachable; 3])), (None, None));
+        assert_eq!(chosen(&[Reachable; 2]), None, "the backup node has not reported");
+    }
 
     #[test]
     fn the_standby_has_its_time_and_only_a_look_after_it_counts() {

@@ -143,6 +143,13 @@ impl BackupService {
             drill_key: key.map(|path| read_identities(path).map(|_| ()).map_err(|error| error.to_string())),
         };
         let mut found = alarms::alarms(&facts, now);
+        for alarm in found.iter_mut().filter(|alarm| matches!(alarm.code, "target_unreachable" | "backup_too_old")) {
+            let stand_in = alarm.target.as_ref().and_then(|target| self.stand_in_for(target));
+            if let Some(node) = stand_in.filter(|node| *node != self.0.options.member) {
+                alarm.text +=
+                    &format!(" (as seen from this node; node {node} reaches the target and makes its backups)");
+            }
+        }
         for (target, look) in &looks {
             let notes = look.backups.last().and_then(|newest| Notes::about(&self.scratch(target), &newest.name));
             found.extend(notes.and_then(|notes| alarms::files_missing(target, &notes)));
