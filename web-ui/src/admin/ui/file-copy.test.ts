@@ -1,7 +1,15 @@
 import { expect, test } from "vitest";
 import { copyProgress } from "./file-copy";
 
-const COMPLETE = { total: 10, total_bytes: 1_000, pending: 0, pending_bytes: 0, missing_here: 0, comparing: false };
+const COMPLETE = {
+  total: 10,
+  total_bytes: 1_000,
+  pending: 0,
+  pending_bytes: 0,
+  missing_here: 0,
+  lost: 0,
+  comparing: false,
+};
 
 test("there is no progress once both servers have every file", () => {
   expect(copyProgress(COMPLETE)).toBeNull();

@@ -9,6 +9,7 @@ import { Conflicts } from "../pair/Conflicts";
 import { Copies } from "./Copies";
 import { useCluster } from "./calls";
 import { type ClusterAction, Dialog, type Request } from "./Dialog";
+import { Invitations } from "./Invitations";
 import { NodeMenu } from "./NodeMenu";
 import { StatusCards } from "./StatusCards";
 import { lacksMajority } from "./status";
@@ -43,6 +44,7 @@ export function Cluster() {
       <StatusCards
         menu={canChange && status ? (node) => <NodeMenu node={node} status={status} onAsk={setRequest} /> : undefined}
       />
+      <Invitations />
       {status ? <PreferredZone status={status} action={canChange ? button("prefer") : null} /> : null}
       {status ? <Copies status={status} action={canChange ? button("copies") : null} /> : null}
       {/* A node that joins again after a forced recovery may bring conflicting changes. */}

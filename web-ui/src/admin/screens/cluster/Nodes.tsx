@@ -58,6 +58,13 @@ export function Nodes({ status, menu }: { status: ClusterStatus; menu: NodeMenuO
             </small>
           ) : null}
           {node.drained ? <small className="hf-dim">{t("cluster.drained")}</small> : null}
+          {node.drained && isCurrent(node) ? (
+            <span>
+              <State tone={node.may_stop ? "good" : "warn"}>
+                {t(node.may_stop ? "cluster.may_stop" : "cluster.keep_running")}
+              </State>
+            </span>
+          ) : null}
           {node.leaving ? <small className="hf-dim">{t("cluster.leaving")}</small> : null}
         </span>
       ),

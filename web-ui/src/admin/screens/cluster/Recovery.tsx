@@ -37,6 +37,7 @@ export function Recovery({ status, onClose }: { status: ClusterStatus; onClose: 
         <p className="pr-text">
           <strong>
             {t("cluster.ask.recover.loss", {
+              term: number(report.last_term),
               index: number(report.last_index),
               time: fullDate(report.last_record_ms),
               records: number(report.records_known_lost),
@@ -44,7 +45,13 @@ export function Recovery({ status, onClose }: { status: ClusterStatus; onClose: 
             })}
           </strong>
         </p>
-        <p className="pr-text">{t("cluster.ask.recover.choice")}</p>
+        {report.newer_node ? (
+          <div className="hf-note" data-tone="warn">
+            {t("cluster.ask.recover.newer", { number: report.newer_node })}
+          </div>
+        ) : (
+          <p className="pr-text">{t("cluster.ask.recover.choice")}</p>
+        )}
       </div>
     </TypedConfirm>
   );

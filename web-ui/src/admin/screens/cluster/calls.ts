@@ -34,6 +34,13 @@ export const preferZone = (zone: string) => unwrap(http.POST(`${PATH}/preferred-
 export const setDrained = (node: number, drained: boolean) =>
   unwrap(http.POST(`${PATH}/drain`, { body: { node, drained } }));
 
+export type NodeInvitation = components["schemas"]["NodeInvitation"];
+
+export const useInvitations = () =>
+  useRead(["cluster", "invitations"], () => unwrap(http.GET(`${PATH}/invitations`)), { everyMs: LIVE_MS });
+export const revokeInvitation = (invitation_id: string) =>
+  unwrap(http.DELETE(`${PATH}/invitations/{invitation_id}`, { params: { path: { invitation_id } } }));
+
 // A recovery must happen on the node whose report was shown, so these name it.
 export const recoveryReport = (node: string) =>
   askNode<RecoveryReport>(node, "/admin/cluster/recovery", { waitMs: PATIENCE_MS });

@@ -17,7 +17,8 @@ function cluster(count: number, more: Partial<ClusterStatus>, changes: Record<nu
     applied_index: 100,
     ...changes[index + 1],
   }));
-  return { condition: "exposed", leader: 1, tolerated_failures: 0, changing: false, nodes, ...more } as ClusterStatus;
+  const usual: Partial<ClusterStatus> = { condition: "exposed", leader: 1, tolerated_failures: 0, broken_links: [] };
+  return { ...usual, nodes, ...more } as ClusterStatus;
 }
 
 const gone = { trouble: "unreachable" } as const;
@@ -28,6 +29,15 @@ beforeAll(async () => {
 });
 
 test.each([
+  [
+    cluster(3, { broken_links: [[2, 3]] }),
+    "Not all nodes reach each other; one more failure makes the cluster read-only.",
+  ],
+  [cluster(3, { files_lost: 1, tolerated_failures: 1 }), "Files are lost; 1 more node may fail."],
+  [
+    cluster(5, { tolerated_for_writes: 1 }, { 2: gone }),
+    "Node 2 is not responding; one more failure may make files unavailable.",
+  ],
   [
     cluster(3, { condition: "protected", tolerated_failures: 1 }),
     "All 3 voters are in sync, and any one of them may fail.",
@@ -70,18 +80,18 @@ test.each([
   expect(sentence(status, i18next.t)).toBe(expected);
 });
 
-test("lost files are a warning, also in a protected cluster", async () => {
+test("lost files are a warning", async () => {
   await setLocale("en", false);
   expect(warnings(cluster(3, { condition: "protected", files_lost: 0 }), i18next.t)).toEqual([]);
-  expect(warnings(cluster(3, { condition: "protected", files_lost: 2 }), i18next.t)).toEqual([
+  expect(warnings(cluster(3, { files_lost: 2 }), i18next.t)).toEqual([
     "All copies of 2 files are lost. Only a backup can bring them back.",
   ]);
 });
 
 test("two copies are a warning only if two nodes may fail", async () => {
   await setLocale("en", false);
-  expect(warnings(cluster(3, { file_copies: 2, tolerated_failures: 1 }), i18next.t)).toEqual([]);
-  expect(warnings(cluster(5, { file_copies: 2, tolerated_failures: 2 }), i18next.t)).toEqual([
+  expect(warnings(cluster(3, { file_copies: 2, tolerated_for_writes: 1 }), i18next.t)).toEqual([]);
+  expect(warnings(cluster(5, { file_copies: 2, tolerated_for_writes: 2 }), i18next.t)).toEqual([
     "Files have only two copies, so some cannot be opened while two nodes are down.",
   ]);
 });

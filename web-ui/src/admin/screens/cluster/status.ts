@@ -29,7 +29,8 @@ export function sentence(status: ClusterStatus, t: TFunction): string {
       return t("cluster.sentence.protected", { voters: voters.length, count });
     case "exposed": {
       if (voters.length === 1) return t("cluster.sentence.one_voter");
-      const margin = count === 0 ? t("cluster.sentence.no_margin") : t("cluster.sentence.margin", { count });
+      const risk = status.tolerated_for_writes > 0 ? "no_file_margin" : "no_margin";
+      const margin = count === 0 ? t(`cluster.sentence.${risk}`) : t("cluster.sentence.margin", { count });
       return t("cluster.sentence.exposed", { cause: cause(status, t), margin });
     }
     case "read_only": {
@@ -46,15 +47,18 @@ export function sentence(status: ClusterStatus, t: TFunction): string {
 /** What the sentence does not say. */
 export const warnings = (status: ClusterStatus, t: TFunction): string[] => [
   ...(status.majority_zone ? [t("cluster.majority_zone", { zone: status.majority_zone })] : []),
-  ...(status.file_copies <= status.tolerated_failures ? [t("cluster.few_copies")] : []),
+  ...(status.file_copies <= status.tolerated_for_writes ? [t("cluster.few_copies")] : []),
+  ...status.broken_links.map(([first, second]) => t("cluster.link_down", { first, second })),
   ...(status.files_lost > 0 ? [t("cluster.files_lost", { count: status.files_lost })] : []),
   ...(status.files_unavailable ? [t("cluster.files_unavailable")] : []),
 ];
 
 /** Why a cluster with several voters is exposed. A learner's trouble does not count. */
-function cause({ nodes, changing }: ClusterStatus, t: TFunction): string {
+function cause({ nodes, changing, broken_links, files_lost }: ClusterStatus, t: TFunction): string {
   const troubled = nodes.filter((node) => node.voter && node.trouble !== null);
   const [first] = troubled;
+  if (!first && broken_links.length > 0) return t("cluster.cause.links");
+  if (!first && files_lost > 0) return t("cluster.cause.files_lost");
   if (!first?.trouble) return t(changing ? "cluster.cause.changing" : "cluster.cause.unknown");
   if (troubled.length === 1) return t(`cluster.cause.${first.trouble}`, { number: first.number });
   const numbers = troubled.map((node) => node.number).join(t("common.list_separator"));

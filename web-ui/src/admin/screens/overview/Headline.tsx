@@ -10,7 +10,7 @@ import { Icon, type IconName } from "../../ui/icons";
 import { State, type Tone } from "../../ui/State";
 import { useWords } from "../../words";
 import type { Finding, Overview } from "./calls";
-import { ACTS, type ActName, FINDINGS, titleNames, UNDER_WAY } from "./findings";
+import { ACTS, type ActName, FINDINGS, LISTED, titleNames, UNDER_WAY } from "./findings";
 import { Lasts } from "./Lasts";
 import { ClusterProtection, Protection } from "./Protection";
 
@@ -88,6 +88,13 @@ function Told({ finding, main = false }: { finding: Finding; main?: boolean }) {
     <div className="ov-told" data-main={main || undefined}>
       {main ? <h2 id="overview-headline">{said}</h2> : <strong>{said}</strong>}
       <p>{text}</p>
+      {LISTED.has(finding.code)
+        ? finding.names.map((name) => (
+            <p key={name}>
+              <code>{name}</code>
+            </p>
+          ))
+        : null}
       <div className="hf-row ov-do">
         <ActButton act={FINDINGS[finding.code] ?? "support"} main={main} />
         <ManualLink to={`alarms.html#${finding.code}`}>{t("overview.manual")}</ManualLink>

@@ -10,13 +10,15 @@ export function Protection({ overview }: { overview: Overview }) {
   const { t } = useTranslation();
   const how = !overview.has_standby
     ? "alone"
-    : !overview.protected
-      ? overview.findings.some(({ code }) => code === "copying_files")
-        ? "copying_files"
-        : "exposed"
-      : overview.automatic_failover
-        ? "automatic"
-        : "by_hand";
+    : overview.files.lost > 0 && overview.exposed_since_ms === null
+      ? "files_lost"
+      : !overview.protected
+        ? overview.findings.some(({ code }) => code === "copying_files")
+          ? "copying_files"
+          : "exposed"
+        : overview.automatic_failover
+          ? "automatic"
+          : "by_hand";
   return (
     <p className="ov-protection" data-good={how === "automatic" || undefined}>
       <Icon name={how === "automatic" ? "shield" : "info"} />

@@ -42,6 +42,8 @@ export const FINDINGS: Record<string, ActName> = {
   pair_made_anew: "pair",
   cluster_read_only: "cluster",
   cluster_refused: "cluster",
+  cluster_split: "cluster",
+  cluster_files_lost: "files",
   site_cloned: "sites",
   sites_differ: "sites",
   no_owner: "support",
@@ -62,6 +64,9 @@ export const FINDINGS: Record<string, ActName> = {
   cluster_node_behind: "cluster",
   cluster_too_small: "cluster",
   cluster_zone_majority: "cluster",
+  cluster_link_down: "cluster",
+  policy_differs: "pair",
+  policy_left_behind: "pair",
   site_unreachable: "sites",
   site_behind: "sites",
   site_gap: "sites",
@@ -141,11 +146,14 @@ export const UNDER_WAY = new Set([
   "proposing_again",
 ]);
 
+/** The names of these findings are too long for a title, and are listed below it. */
+export const LISTED = new Set(["policy_differs", "policy_left_behind"]);
+
 /** A title has room for so many names. */
 const NAMES_MAX = 3;
 
 /** The names in a finding's title. Missing files are described in English there, so they are left to the Files page. */
 export function titleNames({ code, names }: { code: string; names: readonly string[] }, separator: string): string {
-  if (code === "files_missing") return "";
+  if (code === "files_missing" || LISTED.has(code)) return "";
   return names.slice(0, NAMES_MAX).join(separator) + (names.length > NAMES_MAX ? "…" : "");
 }

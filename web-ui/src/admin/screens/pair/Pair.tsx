@@ -15,6 +15,7 @@ import { Icon } from "../../ui/icons";
 import { Card, Cards, Page } from "../../ui/Page";
 import { Cluster } from "../cluster/Cluster";
 import { Conversion } from "../cluster/Conversion";
+import { Invitations } from "../cluster/Invitations";
 import { Advanced } from "./Advanced";
 import { Conflicts } from "./Conflicts";
 import * as calls from "./calls";
@@ -127,6 +128,7 @@ function Live({ seen: { view, node } }: { seen: calls.Seen }) {
         {works ? <Takeover status={status} /> : null}
         {status.members.length > 1 ? <Links status={status} /> : null}
       </Card>
+      <Invitations />
       <Conflicts />
       {settings && works ? (
         <Cards>

@@ -23,6 +23,8 @@ export const CONDITIONS = {
   protected: "good",
   /** Both have everything, but nobody would take over by itself. */
   unready: "warn",
+  /** Both are in sync, but neither has some files. */
+  files_lost: "bad",
   /** The standby is there and gets what it lacks. */
   filling: "work",
   /** Both have all messages, and not yet all files. */
@@ -62,6 +64,7 @@ export function judge(status: PairStatus): Condition {
   if (status.role !== "active" && !isHeard(second)) return "silent";
   if (status.isolated) return "isolated";
   if (status.switchover) return "switching";
+  if (status.protected && status.files.lost > 0) return "files_lost";
   if (status.protected) return status.automatic_failover ? "protected" : "unready";
   if (!isHeard(second) || !status.peer_takes_records) return "exposed";
   return status.summary.includes(COPYING_FILES) ? "copying_files" : "filling";
@@ -72,6 +75,7 @@ export const WORKS: ReadonlySet<Condition> = new Set([
   "switching",
   "protected",
   "unready",
+  "files_lost",
   "filling",
   "copying_files",
   "exposed",

@@ -58,6 +58,7 @@ export function Deed({ act }: { act: Act }) {
     kind: words(`security.value.${text(record, "text") || text(record, "kind")}`) ?? "",
     why: words(`security.why.${WHY[text(record, "text")] ?? "other"}`) ?? "",
     zone: clusterChange(act)?.value ?? "",
+    value: clusterChange(act)?.value ?? "",
     count: records,
     records: number(records),
   });

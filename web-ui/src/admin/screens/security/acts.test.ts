@@ -57,5 +57,8 @@ test("a change of the cluster says what was changed", () => {
   const variants = texts.map((text) => variant(act(text)));
   expect(variants).toEqual(["cluster.drained", "cluster.zone", "cluster.none_preferred", "pair.cluster_changed"]);
   for (const name of variants) expect(en.security.did).toHaveProperty(name);
+  const invited = { ...act("invitation 0a1b for the replacement of node 2"), action: "pair.invited" };
+  expect([variant(invited), clusterChange(invited)?.value]).toEqual(["cluster.invited_replacement", "0a1b"]);
+  expect(variant({ ...act("its removal was ordered"), action: "pair.left" })).toBe("cluster.removal");
   expect(clusterChange(act("zone 上海 is preferred"))?.value).toBe("上海");
 });

@@ -145,6 +145,16 @@ const CLUSTER_CHANGES: Record<string, RegExp> = {
   undrained: /^node \d+ is back in service$/,
   upstreams: /^node \d+ follows /,
   copies: /^copies of each file: /,
+  invited: /^invitation (\w+) for a new node$/,
+  invited_replica: /^invitation (\w+) for a read replica$/,
+  invited_replacement: /^invitation (\w+) for the replacement of node \d+$/,
+  revoked: /^invitation (\w+) of node \d+ is revoked$/,
+  kept: /^node \d+ is no longer to be replaced$/,
+  moved: /^node \d+ has moved to (.+)$/,
+  policy_discarded: /^the policy of node \d+ is discarded$/,
+  removal: /^its removal was ordered$/,
+  forced_removal: /^its removal was ordered, even if/,
+  recovered: /^the cluster was recovered without a majority; removed nodes: (.+)$/,
   replaced: /^node \d+ is to be replaced$/,
 };
 
@@ -170,6 +180,9 @@ export function variant(act: Act): string {
       return "restored" in record ? "message.restore_many" : act.action;
     case "files.remove":
       return countOf(act) === 0 ? "files.purge" : act.action;
+    case "pair.invited":
+    case "pair.left":
+    case "pair.promoted_by_force":
     case "pair.cluster_changed": {
       const change = clusterChange(act);
       return change ? `cluster.${change.name}` : act.action;
