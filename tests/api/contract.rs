@@ -101,7 +101,9 @@ async fn unknown_ids_are_404() {
     for route in all().into_iter().filter(|route| route.who != Who::App) {
         for name in placeholders(route.path) {
             // Names are texts: `backups.rs`, `files.rs`, `pictures.rs` and `marks.rs` ask for those that are not there.
-            if ["target", "backup", "drill", "upload_id", "file_id", "picture", "emoji"].contains(&name.as_str()) {
+            if ["target", "backup", "drill", "upload_id", "file_id", "picture", "emoji", "invitation_id"]
+                .contains(&name.as_str())
+            {
                 continue;
             }
             let code = match name.as_str() {
@@ -117,6 +119,7 @@ async fn unknown_ids_are_404() {
                 "command_id" => "command_not_found",
                 "directory_id" => "directory_not_found",
                 "conflict_id" => "conflict_not_found",
+                "number" if route.path.starts_with("/admin/policies/") => "policy_not_found",
                 "number" => "pair_member_not_found",
                 "job" => "backup_job_not_found",
                 "owner_id" => "file_not_found",

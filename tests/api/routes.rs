@@ -87,7 +87,7 @@ impl Places {
             "invite_id" => self.invite.clone(),
             "seq" => "1".to_owned(),
             // There is none without a fork: `conflicts.rs` makes one.
-            "conflict_id" => "1".to_owned(),
+            "conflict_id" | "invitation_id" => "1".to_owned(),
             // `webhooks.rs` makes some.
             "app_id" | "user" | "channel" | "webhook_id" | "command_id" | "directory_id" => "1".to_owned(),
             "number" | "plan_id" | "report_id" | "assistant_id" | "desk_id" | "question_id" => "77".to_owned(),
@@ -651,6 +651,9 @@ fn cluster() -> Vec<Route> {
             Admin,
             json!({"replace": 9, "replica": false, "upstreams": []}),
         ),
+        route("GET", "/admin/cluster/invitations", Auditor),
+        route("DELETE", "/admin/cluster/invitations/{invitation_id}", Admin),
+        route("DELETE", "/admin/policies/{number}", Admin),
         with_body("POST", "/admin/cluster/transfer", Admin, json!({"to": 9})),
         with_body("POST", "/admin/cluster/remove", Admin, json!({"nodes": [9], "force": false})),
         route("GET", "/admin/cluster/recovery", Admin),

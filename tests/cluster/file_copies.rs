@@ -135,8 +135,14 @@ async fn a_deletion_cures_the_full_disks_of_both_nodes() {
 async fn the_first_check_finds_a_file_that_both_nodes_have_lost() {
     let pair = Pair::start(PairOptions::default()).await;
     let lost = send(&pair, 0, b"lost twice").await;
+    // One damaged copy does not even fail the first download.
+    std::fs::write(stored_at(pair.nodes[0].data(), &lost), b"lost  once").unwrap();
+    assert_eq!(read(&pair.owner.api, &pair.channel, &lost).await.text(), "lost twice");
     pair.nodes.iter().for_each(|node| std::fs::remove_file(stored_at(node.data(), &lost)).unwrap());
     let checked = pair.nodes[0].command(&["files", "check"]).run().await;
     assert!(checked.expect(1).stdout.contains(&lost["files"][0]["id"].as_str().unwrap()[..12]), "{checked:?}");
+    let status = pair.until_status(0, "the loss is counted", |status| status["files"]["lost"] == 1).await;
+    assert!(!status["summary"].as_str().unwrap().starts_with("protected"), "{status}");
+    assert!(pair.owner.api.try_get("/metrics").await.unwrap().text().contains("\nholdfast_pair_protected 0\n"));
     pair.finish().await;
 }

@@ -61,6 +61,20 @@ fn a_leader_that_reaches_one_of_a_connected_three_does_not_block_their_election(
 }
 
 #[test]
+fn a_node_that_reaches_all_is_not_protected_while_the_others_do_not_reach_each_other() {
+    on_machines(3, async |lan| {
+        let rig = Rig::start(&lan, 3).await;
+        rig.part(&[1], &[2]);
+        let is_known = |status: &serde_json::Value| status["broken_links"] == serde_json::json!([[2, 3]]);
+        let status = rig.cluster.until_status(0, "node 1 knows of the cut", is_known).await;
+        assert!(status["condition"] != "protected" && status["tolerated_failures"] == 0, "{status}");
+        assert_eq!(status["nodes"][0]["may_stop"], false);
+        lan.heal();
+        rig.finish().await;
+    });
+}
+
+#[test]
 fn a_returning_node_does_not_change_the_term() {
     /// A busy machine can cause an election at any time. Without pre-vote, every return causes one.
     const ATTEMPTS: usize = 4;

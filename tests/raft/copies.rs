@@ -81,6 +81,8 @@ async fn two_of_three_nodes_hold_a_file_and_search_and_backups_have_all() {
     lose(&cluster.nodes[before[0]], &files[0]).await;
     cluster.person(before[0], &cluster.owner).api.post("/admin/files/check", json!({})).await.expect(202);
     until("the lost copy is repaired", async || (holders(&cluster, &files[0]) == before).then_some(())).await;
+    std::fs::write(stored_at(cluster.nodes[before[0]].data(), &files[0]), content(1)).unwrap();
+    all_are_readable(&cluster, before[0], &files[..1]).await;
     cluster.nodes[1].kill9();
     all_are_readable(&cluster, 0, &files).await;
 }
@@ -160,7 +162,10 @@ async fn last_copies_go_only_by_force_and_the_status_counts_the_lost_files() {
     })
     .await;
     let lost = places.iter().filter(|place| *place == doomed).count();
-    let is_counted = |status: &Value| status["condition"] == "protected" && status["files_lost"] == lost;
+    let is_counted = |status: &Value| {
+        let is_settled = listed(status).len() == 3 && listed(status).iter().all(|node| node["trouble"].is_null());
+        is_settled && status["condition"] == "exposed" && status["files_lost"] == lost
+    };
     cluster.until_status(0, &format!("nodes {first} and {second} are gone, with {lost} files"), is_counted).await;
 }
 
@@ -184,4 +189,14 @@ async fn a_file_that_only_a_dead_node_has_is_reported_until_that_returns() {
     cluster.protected().await;
     all_are_readable(&cluster, 0, &files).await;
     cluster.nodes[0].command(&["files", "check"]).run().await.expect(0);
+
+    // Without any copy the cluster is not protected, although no node has anything left to fetch.
+    until_copies(&cluster, &files, 2).await;
+    for index in [0, other] {
+        std::fs::remove_file(stored_at(cluster.nodes[index].data(), file)).unwrap();
+    }
+    cluster.nodes[0].command(&["files", "check"]).run().await;
+    let is_lost = |status: &Value| status["summary"] == "Exposed: 1 file is lost; all messages are safe.";
+    cluster.until_status(0, "the file is lost", is_lost).await;
+    assert!(cluster.owner.api.try_get("/metrics").await.unwrap().text().contains("\nholdfast_cluster_protected 0\n"));
 }

@@ -1,5 +1,6 @@
 //! Clusters of real server processes; `support::raft` starts them.
 
+mod addresses;
 mod balancers;
 mod bench;
 mod conversion;
@@ -8,6 +9,7 @@ mod interrupted;
 mod joining;
 mod operation;
 mod placement;
+mod policy;
 mod replicas;
 mod serving;
 

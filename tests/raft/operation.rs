@@ -56,6 +56,7 @@ async fn a_cluster_is_inspected_grown_shrunk_and_repaired() {
     let file = send_file(&cluster.owner, &cluster.channel, "plan.txt", b"the plan").await;
     status_and_monitoring_know_the_cluster(&cluster).await;
     impossible_requests_change_nothing(&cluster).await;
+    invitations_are_listed_and_revoked_on_any_node(&cluster).await;
     the_leadership_is_transferred(&cluster).await;
     it_grows_to_five_and_shrinks_to_three(&mut cluster).await;
     a_dead_node_is_replaced(&mut cluster).await;
@@ -123,6 +124,32 @@ async fn impossible_requests_change_nothing(cluster: &Cluster) {
     until_members(cluster, 0, &[1, 2, 3]).await;
 }
 
+async fn invitations_are_listed_and_revoked_on_any_node(cluster: &Cluster) {
+    let made = cluster.nodes[1].command(&["cluster", "replace", "3", "--json"]).run().await.json();
+    let (id, owner) = (made["id"].as_str().unwrap(), &cluster.owner);
+    let open = json!({"id": id, "node": 2, "role": "node", "replaces": 3, "expires_ms": made["expires_ms"]});
+    assert_eq!(
+        owner.api.get("/admin/cluster/invitations").await.expect(200),
+        json!({"items": [open], "unanswered": []})
+    );
+    assert!(print(&cluster.nodes[2], &["cluster", "invitations"]).await.contains("replacement of node 3"));
+    print(&cluster.nodes[2], &["cluster", "revoke", id]).await;
+    refuse(&cluster.nodes[1], &["cluster", "revoke", id], "invitation_not_found").await;
+    let join = ["cluster", "join", "--yes", made["invitation"].as_str().unwrap()];
+    refuse(&Server::prepare(with_fixed_port(Options::plain())), &join, "invitation").await;
+    cluster.protected().await;
+    for (action, member, text) in [
+        ("pair.invited", 3, format!("invitation {id} for the replacement of node 3")),
+        ("pair.cluster_changed", 2, format!("invitation {id} of node 2 is revoked")),
+        ("pair.cluster_changed", 3, "node 3 is no longer to be replaced".to_owned()),
+    ] {
+        let record =
+            until(&text, async || owner.audited(action).await.into_iter().find(|act| act["after"]["text"] == text))
+                .await;
+        assert_eq!(record["after"]["member"], member);
+    }
+}
+
 async fn the_leadership_is_transferred(cluster: &Cluster) {
     let follower = cluster.follower().await;
     let number = follower + 1;
@@ -156,7 +183,9 @@ async fn it_grows_to_five_and_shrinks_to_three(cluster: &mut Cluster) {
     assert_eq!(ready["reasons"], json!(["not_active", "cluster_refused"]));
     let removed = cluster.person(1, &cluster.owner);
     until("it serves no reads", async || (removed.api.get("/me").await.status == 503).then_some(())).await;
+    refuse(&cluster.nodes[1], &["cluster", "recover"], "this node was removed").await;
     cluster.nodes[1].stop().await;
+    refuse(&cluster.nodes[1], &["cluster", "recover"], "this node was removed").await;
     cluster.nodes[4].stop().await;
 }
 
@@ -215,16 +244,30 @@ async fn without_a_majority_reading_goes_on_and_a_forced_recovery_takes_the_old_
     owner.say(&channel, "after the recovery").await;
     until_finding(&owner, "cluster_too_small").await;
     until("the recovery is audited", async || owner.audited("pair.promoted_by_force").await.pop()).await;
+    the_old_majority_raises_an_alarm_on_both_sides(&mut cluster).await;
 
     for index in [1, 2] {
         let invitation = raft::invite(&cluster.nodes[0]).await;
         raft::join_with(&mut cluster.nodes[index], &invitation).await;
     }
     until_members(&cluster, 0, &[1, 4, 5]).await;
+    until("the alarm ends", async || owner.finding("cluster_split").await.is_none().then_some(())).await;
     until("the lost message is resubmitted", async || (bodies(&owner, &channel).await.len() >= 3).then_some(())).await;
     assert_eq!(bodies(&owner, &channel).await, ["on all three", "after the recovery", "on the lost majority"]);
     its_backup_restores_to_a_single_server(&cluster).await;
     cluster.assert_same().await;
+}
+
+async fn the_old_majority_raises_an_alarm_on_both_sides(cluster: &mut Cluster) {
+    for node in &mut cluster.nodes[1..] {
+        node.start_again().await;
+    }
+    for (index, others) in [(0, json!(["2", "3"])), (2, json!(["1"]))] {
+        cluster.until_status(index, "it serves", |status| status["serves"] == true).await;
+        let finding = until_finding(&cluster.person(index, &cluster.owner), "cluster_split").await;
+        assert_eq!((&finding["level"], &finding["names"]), (&json!("critical"), &others));
+    }
+    cluster.nodes[1..].iter_mut().for_each(Server::kill9);
 }
 
 async fn its_backup_restores_to_a_single_server(cluster: &Cluster) {

@@ -24,6 +24,10 @@ async fn the_leader_returns_to_its_zone_and_a_drained_node_only_votes() {
     zones_are_set_on_any_node(&cluster).await;
     a_drained_leader_hands_over_and_sends_its_clients_away(&mut cluster).await;
 
+    cluster.until_status(0, "the drained node may stop", |status| listed(status)[2]["may_stop"] == true).await;
+    assert!(run(&cluster, 0, &["drain", "2"]).await.contains("Do not stop it yet"), "node 3 may be stopped already");
+    run(&cluster, 0, &["undrain", "2"]).await;
+
     // With one more node down, the drained one is needed for a majority.
     cluster.nodes[1].kill9();
     load.until_more(5).await;

@@ -67,6 +67,7 @@ async fn a_chain_of_replicas_serves_without_voting() {
     cluster.until_status(2, "it serves", |status| status["serves"] == true).await;
     let shown = cluster.nodes[2].command(&["cluster", "follow", "3", "2", "--json"]).run().await;
     assert_eq!(listed(&shown.expect(0).json())[2]["upstreams"], json!([2]));
+    replicas_do_not_count_in_a_recovery(&mut cluster).await;
 
     // The far one loses its only upstream, follows any voter, and continues after a restart.
     cluster.nodes[0].command(&["cluster", "remove", "2"]).run().await.expect(0);
@@ -80,4 +81,15 @@ async fn a_chain_of_replicas_serves_without_voting() {
     assert_eq!(far.history(&channel).await, owner.history(&channel).await);
     cluster.nodes.remove(1);
     cluster.assert_same().await;
+}
+
+/// The stopped replica and the running one are two of three members, but neither votes.
+async fn replicas_do_not_count_in_a_recovery(cluster: &mut Cluster) {
+    cluster.nodes[..2].iter_mut().for_each(crate::support::Server::kill9);
+    cluster.nodes[1].command(&["cluster", "recover"]).run().await.expect(0);
+    super::operation::refuse(&cluster.nodes[0], &["cluster", "recover"], "nothing needs to be forced").await;
+    for index in [0, 1] {
+        cluster.nodes[index].start_again().await;
+        cluster.until_status(index, "it serves", |status| status["serves"] == true).await;
+    }
 }

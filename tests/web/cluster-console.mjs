@@ -90,21 +90,27 @@ test("nodes get zones, and the leader moves to the preferred one", async () => {
   await row(2).getByText(words.role.leader).waitFor();
 });
 
-test("a node is drained and returned to service", async () => {
+test("a node is drained and returned to service, and an invitation is revoked", async () => {
   await choose(2, "drain");
   await confirm(words.action.drain);
   await row(2).getByText(words.role.follower).waitFor();
+  await row(2).getByText(words.may_stop).waitFor();
+  const { id } = await ask(TOKEN, "POST", "/admin/cluster/invitations", { replica: true });
   const chinese = await open("zh-CN");
   for (const [on, t, locale] of [
     [page, words, "en"],
     [chinese, zh.cluster, "zh-CN"],
   ]) {
     await on.getByText(t.drained, { exact: true }).waitFor();
+    await on.getByText(id).waitFor();
     await checkPage(on, `cluster-console.zones.${locale}`, until);
   }
   await clusterPage(() => chinese, zh.cluster).choose(3, "zone");
   await screen(chinese, "cluster-console.zone.zh-CN");
   await chinese.context().close();
+  await press(fill(words.invitations.revoke_title, { id }), page);
+  await confirm(words.invitations.revoke);
+  await page.getByText(id).waitFor({ state: "detached" });
   await choose(2, "undrain");
   await confirm(words.action.undrain);
   await row(2).getByText(words.drained).waitFor({ state: "detached" });

@@ -113,6 +113,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/admin/channels", Auditors),
     ("/admin/configuration", Auditors),
     ("/admin/conflicts", Auditors),
+    ("/admin/cluster/invitations", Auditors),
     ("/admin/directories", Auditors),
     ("/admin/doctor", Auditors),
     ("/admin/figures", Auditors),
