@@ -182,7 +182,7 @@ const METRICS: [Metric; 50] = [
     metric(CLUSTER_LEADER, Kind::Gauge, Unit::Count, "1 on the leader of a cluster."),
     metric(CLUSTER_VOTERS, Kind::Gauge, Unit::Count, "Voters of the cluster."),
     metric(CLUSTER_VOTERS_IN_SYNC, Kind::Gauge, Unit::Count, "Voters that are in sync and have every file."),
-    metric(CLUSTER_TOLERATED_FAILURES, Kind::Gauge, Unit::Count, "Voters that may still fail before writing stops."),
+    metric(CLUSTER_TOLERATED_FAILURES, Kind::Gauge, Unit::Count, "Nodes that may fail with writes and files intact."),
     metric(REPLICATION_LAG_RECORDS, Kind::Gauge, Unit::Count, "Records that the standby is behind."),
     metric(HTTP_REQUESTS_TOTAL, Kind::Counter, Unit::Count, "HTTP requests by route, method and status."),
     metric(NOT_ACTIVE_TOTAL, Kind::Counter, Unit::Count, "Requests answered not_active: the other node is active."),
