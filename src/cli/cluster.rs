@@ -10,7 +10,7 @@ use holdfast_replication::{is_cluster_node, order_recovery, recovery_report};
 use hyper::Method;
 use serde_json::{Value, json};
 
-use super::admin_client::AdminClient;
+use super::admin_client::{AdminClient, AdminError};
 use super::join::{JoinArgs, is_server_running, join_data_node, show_invitation, wait_for_answer};
 use super::log::place_of;
 use super::pair::confirmed;
@@ -268,7 +268,18 @@ fn remove(client: &AdminClient, args: &RemoveArgs, output: &Output) -> Result<()
     let numbers: Vec<String> = args.nodes.iter().map(ToString::to_string).collect();
     let nodes = format!("{} {}", if numbers.len() == 1 { "node" } else { "nodes" }, numbers.join(", "));
     confirm(&format!("Permanently remove {nodes} from the cluster?"), args.yes)?;
-    let answer = post(client, "remove", &json!({ "nodes": args.nodes, "force": args.force }))?;
+    let body = |force: bool| json!({ "nodes": args.nodes, "force": force });
+    // The refusal says what would be lost.
+    let answer = match client.request_blocking(Method::POST, &format!("{CLUSTER_PATH}/remove"), Some(&body(false))) {
+        answer if !args.force => answer?,
+        Err(AdminError::Problem(refusal)) if matches!(refusal.code.as_str(), "cluster_last_copy" | "pair_refused") => {
+            super::output::complain(&refusal.detail);
+            confirm("Accept this loss?", args.yes)?;
+            post(client, "remove", &body(true))?
+        }
+        Ok(answer) => post(client, "remove", &body(true)).unwrap_or(answer),
+        Err(_) => post(client, "remove", &body(true))?,
+    };
     let text = format!("Removing {nodes}. Stop a server only when `holdfast cluster status` no longer lists it.");
     output.show(&answer, &text)
 }

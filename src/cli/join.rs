@@ -98,6 +98,10 @@ fn join_stopped(
     let pair_dir = dir.path("pair");
     let before = PairPki::load(&pair_dir).map_err(CliError::failed)?.map(|pki| pki.membership());
     let retired_member = before.filter(|before| before.cluster == invitation.cluster).map(|before| before.member);
+    // An interrupted join or a forced recovery leaves a former member without its certificate.
+    let was_member = pair_dir.join("settings.bin").exists()
+        && dir.identity().cluster_id_bytes().is_ok_and(|own| own == invitation.cluster);
+    let retired_member = retired_member.or(was_member.then_some(dir.identity().node));
     if retired_member.is_none() && !dir.is_unused().map_err(CliError::failed)? {
         drop(lock);
         return while_stopped(data, config, invitation, options);

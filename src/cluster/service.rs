@@ -448,12 +448,6 @@ impl Cluster {
         self.0.host.file_share().unavailable + peers.map(|peer| peer.report.files_unavailable).sum::<u64>()
     }
 
-    /// Whether the voters that respond are a majority, but elect nobody because some wait for records that they have lost.
-    #[must_use]
-    pub fn awaits_lost_records(&self) -> bool {
-        self.0.awaits_lost_records()
-    }
-
     /// Whether a node responds, is in sync and has a sound disk.
     #[must_use]
     pub fn is_fit(&self, member: Member) -> bool {

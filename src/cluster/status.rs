@@ -75,6 +75,8 @@ pub struct ClusterStatus {
     pub tolerated_failures: u32,
     /// How many more may fail before writing stops.
     pub tolerated_for_writes: u32,
+    /// A majority responds, but elects no leader: a node has lost records that only a node that is down may still have.
+    pub awaits_lost_records: bool,
     /// Pairs of voters or learners that respond to this node, but do not reach each other.
     pub broken_links: Vec<[Member; 2]>,
     /// Since when the cluster has not been protected, in Unix milliseconds.

@@ -38,6 +38,7 @@ impl Shared {
             last_index: end.index,
             tolerated_failures: protection.tolerated,
             tolerated_for_writes: protection.tolerated_for_writes,
+            awaits_lost_records: !self.relay.barriers.is_current() && self.awaits_lost_records(),
             broken_links: protection.broken_links,
             exposed_since_ms: None,
             changing: view.members.voters.len() > 1 || !view.members_are_committed,
@@ -126,6 +127,8 @@ impl Shared {
             let (reachable, needed) = (count(nodes, is_reachable), majority(voting));
             let verb = if reachable == 1 { "is" } else { "are" };
             read_only(&format!("{reachable} of {voting} nodes {verb} reachable, {needed} are needed"))
+        } else if status.awaits_lost_records {
+            read_only("a node has lost records, and waits for the nodes that are down and may still have them")
         } else if status.disks_full {
             read_only("the disks of a majority of the nodes are full")
         } else if (count(nodes, is_fit) == 0 && !self.is_replica) || (view.leader.is_none() && !is_current) {

@@ -311,7 +311,9 @@ pub(super) async fn serve_snapshots(context: &Arc<Context>, node: &Node, mut lin
 async fn offer(context: &Arc<Context>, node: &Node, have_index: u64) -> SnapshotMessage {
     let applied = node.is_clustered().then(|| Epoch(node.projection().applied().epoch));
     let Some(epoch) = applied.or(context.active_epoch.get()) else { return SnapshotMessage::Gone };
-    if node.role() != Role::Active {
+    // A leader may need the asking node for its majority.
+    let is_leader = context.cluster.get().is_some_and(|cluster| cluster.leader() == Some(context.member));
+    if node.role() != Role::Active && !is_leader {
         return SnapshotMessage::Gone; // its first record is not committed yet
     }
     let making = context.snapshots.lock().await;

@@ -215,8 +215,10 @@ impl Desk {
 
     /// The member that a joining machine has been. In a cluster, a copy of a node that still responds must not remove the original.
     fn retired_by(&self, claimed: Option<Member>) -> Option<u32> {
-        let is_alive = |member: &Member| *member == self.context.member || self.context.is_reached(*member);
-        claimed.filter(|member| !(self.node.is_clustered() && is_alive(member))).map(u32::from)
+        let is_alive = |member: &Member| {
+            *member == self.context.member || self.node.is_clustered() && self.context.is_reached(*member)
+        };
+        claimed.filter(|member| !is_alive(member)).map(u32::from)
     }
 
     /// Lets a machine in that held a valid token; with `upstreams`, as a read replica.
@@ -407,6 +409,7 @@ impl Group {
         let other = self.other_data();
         if let Some(other) = other.filter(|other| member.is_none_or(|member| member == *other)) {
             self.refuse_to_drop_files(other).await?;
+            self.refuse_to_drop_unmerged(&[other]).await?;
         }
         self.remove_by_force(member, actor).await
     }

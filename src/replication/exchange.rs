@@ -1,4 +1,4 @@
-//! What data nodes ask each other outside the log: their policy, the backup targets that they reach, a split brain, and invitations.
+//! What data nodes ask each other outside the log: their policy, the backup targets that they reach, a split brain, unmerged data, and invitations.
 //! These requests travel as questions, but never reach the HTTP routes. An older version answers 404.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,6 +40,7 @@ struct NodeReport {
     policies: Policies,
     targets: BTreeMap<String, TargetAccess>,
     rivals: Vec<Member>,
+    has_unmerged: bool,
 }
 
 /// This node's side of the exchange.
@@ -75,7 +76,8 @@ impl Group {
             REPORT_PATH => {
                 self.update_policies(Vec::new()).await;
                 let (policies, targets) = (exchange.policies.latest(), exchange.targets.lock().clone());
-                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals() }).ok()
+                let has_unmerged = !self.unmerged().is_empty();
+                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), has_unmerged }).ok()
             }
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);
@@ -132,6 +134,13 @@ impl Group {
         let own = exchange.targets.lock().get(target).map(|access| (self.member(), *access));
         let reports = exchange.reports.lock();
         reports.iter().filter_map(|(node, report)| Some((*node, *report.targets.get(target)?))).chain(own).collect()
+    }
+
+    /// The other nodes that respond and have unmerged data in quarantine.
+    #[must_use]
+    pub fn peers_with_unmerged(&self) -> Vec<Member> {
+        let reports = self.context.exchange.reports.lock();
+        reports.iter().filter(|(_, report)| report.has_unmerged).map(|(node, _)| *node).collect()
     }
 
     /// The nodes that run as a separate cluster since a forced recovery, here or there.

@@ -103,7 +103,7 @@ impl PairService {
         let dir = options.pair_dir();
         let durable = DurableFile::at(&dir).map_err(failed)?;
         let state = durable.load().map_err(failed)?;
-        let settings = Arc::new(SettingsCache::open(&dir).map_err(failed)?);
+        let settings = Arc::new(SettingsCache::open(&dir).map_err(failed)?.owned_by(options.identity.member));
         let (driver, events) = DriverHandle::new();
         let seed = ClusterSeed::open(&dir, options.place.origin).map_err(failed)?;
         let consensus = seed.as_ref().map(ClusterSeed::consensus);

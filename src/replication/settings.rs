@@ -156,6 +156,8 @@ pub struct SettingsCache {
     writing: Mutex<()>,
     /// The node joins with a state that may be of another history, whose version numbers mean nothing here.
     ignores_state: AtomicBool,
+    /// The data node whose log and state feed these settings.
+    owner: Option<Member>,
 }
 
 impl SettingsCache {
@@ -177,7 +179,22 @@ impl SettingsCache {
             latest: ArcSwap::from_pointee(latest),
             writing: Mutex::new(()),
             ignores_state: false.into(),
+            owner: None,
         })
+    }
+
+    /// The same for this data node.
+    pub(super) fn owned_by(self, member: Member) -> Self {
+        Self { owner: Some(member), ..self }
+    }
+
+    /// Whether settings from the own log or state are of the history before this node joined again, where a higher version means nothing.
+    /// Those do not know its number or, after a restore or a forced recovery, any current certificate.
+    fn is_of_old_history(&self, row: &holdfast_core::rows::Pair) -> bool {
+        let current = &self.latest().0.members;
+        let shares_certificate =
+            current.iter().any(|known| row.members.iter().any(|it| it.fingerprint == known.fingerprint));
+        current.len() > 1 && (!shares_certificate || self.owner.is_some_and(|own| pair::next_number(row) <= own.into()))
     }
 
     /// The newest settings known.
@@ -200,7 +217,8 @@ impl SettingsCache {
             return Ok(self.latest());
         }
         let row = node.projection().row::<holdfast_core::rows::Pair>(Key::Pair).map_err(std::io::Error::other)?;
-        if let Some(row) = row.filter(|row| row.version > self.latest.load().version()) {
+        if let Some(row) = row.filter(|row| row.version > self.latest.load().version() && !self.is_of_old_history(row))
+        {
             self.advance(PairSettings((*row).clone()))?;
         }
         Ok(self.latest())
@@ -226,7 +244,7 @@ impl SettingsCache {
             return Ok(false);
         };
         let _writing = self.writing.lock();
-        match self.latest.load().after(update) {
+        match self.latest.load().after(update).filter(|next| !self.is_of_old_history(&next.0)) {
             Some(settings) => self.keep(settings).map(|()| true),
             None => Ok(false),
         }
@@ -272,6 +290,25 @@ fn may_be_update(payload: &[u8]) -> bool {
 mod tests {
     use super::*;
     use holdfast_core::command::{Actor, SendMessage};
+
+    #[test]
+    fn settings_from_before_a_node_joined_again_are_recognised() {
+        let row = |members: [(u32, u8); 2]| {
+            let member = |(number, key)| holdfast_core::rows::PairMember {
+                number,
+                fingerprint: vec![key].into(),
+                ..Default::default()
+            };
+            holdfast_core::rows::Pair { members: members.map(member).into(), ..Default::default() }
+        };
+        let dir = tempfile::tempdir().unwrap();
+        let cache = SettingsCache::open(dir.path()).unwrap().owned_by(6);
+        cache.put(PairSettings(row([(5, 50), (6, 60)]))).unwrap();
+        let (renewed, replaced, promoted, restored) =
+            ([(5, 50), (6, 61)], [(5, 50), (7, 70)], [(4, 40), (5, 50)], [(5, 1), (6, 2)]);
+        let found = [renewed, replaced, promoted, restored].map(|members| cache.is_of_old_history(&row(members)));
+        assert_eq!(found, [false, false, true, true]);
+    }
 
     #[test]
     fn an_update_is_told_from_a_message_by_its_first_bytes() {

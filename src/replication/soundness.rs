@@ -4,11 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_store::last_copy::{self, Unmerged};
+use holdfast_core::failover::Member;
+use holdfast_store::last_copy::{self, Evidence, Unmerged};
 use holdfast_store::node::{Node, Role};
 
 use super::bootstrap::blocking;
 use super::context::Context;
+use super::desk::DeskError;
 use super::service::Group;
 use crate::limits;
 
@@ -33,6 +35,22 @@ impl Group {
     #[must_use]
     pub fn unmerged(&self) -> Vec<Unmerged> {
         self.context.unmerged.lock().clone()
+    }
+
+    /// Refuses to let a node go whose quarantine holds unmerged data: its disk would be erased next.
+    pub(crate) async fn refuse_to_drop_unmerged(&self, nodes: &[Member]) -> Result<(), DeskError> {
+        if !self.peers_with_unmerged().is_empty() {
+            self.exchange_reports().await;
+        }
+        let mut keepers = self.peers_with_unmerged();
+        keepers.extend(self.unmerged().first().map(|_| self.member()));
+        keepers.retain(|node| nodes.contains(node));
+        last_copy::guard("a quarantine", Evidence::Compared { without_copy: keepers.len() as u64 }).map_err(|_| {
+            let nodes = crate::number_list(&keepers);
+            let text =
+                format!("these nodes have unmerged data in quarantine: {nodes}. Review it and move it away first");
+            DeskError::new("pair_refused", text)
+        })
     }
 
     /// Whether this node receives what the active node or the majority commits.

@@ -70,6 +70,7 @@ async fn a_tail_is_merged_at_its_proven_fork_or_quarantined_with_an_alarm() {
     assert!(alarm["level"] == "critical" && begins(kept).is_some() && kept.join("state").is_dir(), "{alarm}");
     until("the active node shows it too", async || owner.finding("records_unmerged").await).await;
     old.until_texts(&channel, &merged).await;
+    assert!(pair.nodes[1].command(&["pair", "leave", "--yes"]).run().await.expect(1).stderr.contains("unmerged"));
     std::fs::remove_dir_all(kept).unwrap();
     until("the alarm ends", async || old.finding("records_unmerged").await.is_none().then_some(())).await;
 }

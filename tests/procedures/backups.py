@@ -44,7 +44,7 @@ def restore_on(world: World, machine: Machine, folder: str, *options: object) ->
     world.drop_witness()
     while world.spares:
         world.spares.pop().wipe()
-    world.nodes[:], world.checked, world.clustered = [machine], [], False
+    world.nodes[:], world.checked, world.clustered, world.dissolved = [machine], [], False, False
     with interrupted(world, machine):
         until("the backup is restored", lambda: machine.run("restore", "--from", folder, "--force", *options))
         machine.configure()

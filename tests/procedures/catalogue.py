@@ -30,8 +30,13 @@ def any_pair(world: World) -> str | None:
     return None if len(world.nodes) == 2 and not world.clustered else single_server(world) or "pair-add-standby"
 
 
+def pair_for_witness(world: World) -> str | None:
+    """CLUSTER.md: a former cluster needs a restore before it can add a witness."""
+    return "restore" if world.clustered or world.dissolved else any_pair(world)
+
+
 def pair_with_witness(world: World) -> str | None:
-    return any_pair(world) or (None if world.witness else "pair-add-witness")
+    return pair_for_witness(world) or (None if world.witness else "pair-add-witness")
 
 
 def pair_without_witness(world: World) -> str | None:
@@ -96,7 +101,7 @@ PROCEDURES = {
     "cluster-roll-back": Procedure(disks.roll_back, three_voters, 2),
     "cluster-truncate-log": Procedure(disks.truncate_log, three_voters, 4),
     "pair-add-standby": Procedure(pair.add_standby, single_server, 1),
-    "pair-add-witness": Procedure(pair.add_witness, any_pair, 4),
+    "pair-add-witness": Procedure(pair.add_witness, pair_for_witness, 4),
     "pair-remove-witness": Procedure(pair.remove_witness, pair_with_witness, 1),
     "pair-remove-standby": Procedure(pair.remove_standby, any_pair, 1),
     "pair-replace": Procedure(pair.replace_node, any_pair, 3),

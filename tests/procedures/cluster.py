@@ -35,7 +35,7 @@ def dissolve(world: World) -> None:
 
     with interrupted(world):
         until("the cluster is dissolved", attempt)
-        world.clustered = False
+        world.clustered, world.dissolved = False, True
 
 
 def add_nodes(world: World) -> None:

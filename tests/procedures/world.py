@@ -29,6 +29,7 @@ class World:
         self.spares: list[Machine] = []  # former members that still have their data
         self.witness: Machine | None = None
         self.clustered = False
+        self.dissolved = False
         self.load = Load(seed, self.nodes)
 
     def set_up(self) -> None:

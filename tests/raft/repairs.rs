@@ -48,6 +48,8 @@ async fn both_old_nodes_join_after_a_forced_recovery_and_their_tails_count_once(
     assert!(owner.api.delete(&format!("/channels/{private}/members/{}", member.id)).await.status < 300);
     owner.say(&private, "signed").await;
 
+    // As a join leaves it that was interrupted.
+    std::fs::remove_file(cluster.nodes[0].data().join("pair/pair.toml")).unwrap();
     let invitation = raft::invite(&cluster.nodes[2]).await;
     raft::join_with(&mut cluster.nodes[0], &invitation).await;
     owner.until_texts(&channel, &["back", "approved", "at four", "last"]).await;
@@ -81,6 +83,8 @@ async fn a_shortened_log_waits_for_the_sound_one(cluster: &mut Cluster) {
     }
     let waits = |status: &serde_json::Value| status["summary"].as_str().unwrap().contains("lost records");
     assert_eq!(cluster.until_status(2, "it says why nobody leads", waits).await["serves"], false);
+    cluster.until_status(1, "the damaged node says so too", waits).await;
+    cluster.nodes[2].command(&["cluster", "recover"]).run().await.expect(0);
     let damaged = cluster.person(1, &cluster.owner);
     damaged.api.get("/me").await.refused(503, "not_active");
     let quarantine = cluster.nodes[1].data().join("quarantine");

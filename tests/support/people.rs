@@ -190,7 +190,7 @@ impl Person {
     /// Waits until the messages of a channel that are not deleted have exactly these texts.
     pub(crate) async fn until_texts(&self, channel: &str, wanted: &[&str]) {
         super::until(&format!("the channel reads {wanted:?}"), async || {
-            let page = self.api.try_get(&format!("/channels/{channel}/messages")).await.ok()?.json();
+            let page = self.api.try_get(&format!("/api/v1/channels/{channel}/messages")).await.ok()?.json();
             let texts = page["items"].as_array()?.iter().filter_map(|message| message["body"].as_str());
             texts.filter(|text| !text.is_empty()).eq(wanted.iter().copied()).then_some(())
         })

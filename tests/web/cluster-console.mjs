@@ -2,7 +2,7 @@
 //
 // HOLDFAST_URL           origin of the pair's active node
 // HOLDFAST_TOKEN         a session of the owner
-// HOLDFAST_CLUSTER_FILE  a file that this test writes "join INVITATION" or "kill NUMBER" into; it is removed when that is done
+// HOLDFAST_CLUSTER_FILE  a file that this test writes "join INVITATION", "files NUMBER" or "kill NUMBER" into; it is removed when that is done
 //
 // run: cargo nextest run --test system a_cluster_is_run_from_the_console
 import assert from "node:assert/strict";
@@ -188,12 +188,16 @@ test("a node that may have the last copy of a file is removed only by force", as
     await joinNode(number);
   }
   await isProtected();
+  await order("files 7");
   for (const number of [7, 8]) await order(`kill ${number}`);
   for (const number of [7, 8]) await row(number).getByText(words.state.unreachable).waitFor();
   await choose(8, "remove");
   await dialog().getByRole("textbox").fill(words.ask.remove.word);
   await press(words.action.remove);
   await dialog().getByText(words.errors.cluster_last_copy).waitFor();
+  await dialog()
+    .getByText(/may be lost: [1-9]/)
+    .waitFor();
   await dialog().getByLabel(words.ask.remove.force).check();
   await screen(page, "cluster-console.forced-removal");
   await confirm(words.action.remove);

@@ -2,12 +2,22 @@
 
 use super::{run_script, with_own_servers};
 use crate::raft::SENDERS;
+use crate::support::files::send_file;
 use crate::support::raft::{join_with, with_fixed_port};
-use crate::support::{Load, Options, Pair, PairOptions, Server};
+use crate::support::{Load, Options, Pair, PairOptions, Person, Server};
 
 #[test]
 fn one_server_grows_into_a_cluster_and_is_updated_while_people_chat() {
     with_own_servers("cluster-growth.mjs", 8);
+}
+
+/// Sends so many files through a node that any two nodes hold some of them alone.
+async fn send_files(node: &Server, owner: &Person) {
+    let sender = Person { api: node.api().with_token(owner.token()), ..owner.clone() };
+    let channel = sender.channel("public", &[]).await;
+    for number in 0..30 {
+        send_file(&sender, &channel, "plan.txt", format!("plan {number}").as_bytes()).await;
+    }
 }
 
 #[test]
@@ -28,6 +38,7 @@ fn a_cluster_is_run_from_the_console() {
         let Ok(order) = std::fs::read_to_string(&orders) else { return };
         match order.split_once(' ').unwrap() {
             ("kill", number) => nodes[number.parse::<usize>().unwrap() - 1].kill9(),
+            ("files", number) => runtime.block_on(send_files(&nodes[number.parse::<usize>().unwrap() - 1], &owner)),
             (_, invitation) => {
                 let mut node = Server::prepare(with_fixed_port(Options::default()));
                 runtime.block_on(join_with(&mut node, invitation));

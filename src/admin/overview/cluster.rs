@@ -194,6 +194,7 @@ mod tests {
             term: 2,
             tolerated_failures: 0,
             tolerated_for_writes: 0,
+            awaits_lost_records: false,
             broken_links: Vec::new(),
             last_term: 2,
             last_index: 0,

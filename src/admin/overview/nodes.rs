@@ -1,4 +1,4 @@
-//! Findings from comparing the nodes: differences in policy, and a split brain after a forced recovery.
+//! Findings from comparing the nodes: differences in policy, unmerged data, and a split brain after a forced recovery.
 
 use holdfast_replication::{Group, PolicyDifference, number_list};
 
@@ -17,6 +17,16 @@ pub(crate) fn findings(group: &Group) -> Vec<Finding> {
             number_list(&rivals)
         );
         found.push(Finding::new(FindingCode::ClusterSplit, text).about(rivals.iter().map(ToString::to_string)));
+    }
+    let keepers = group.peers_with_unmerged();
+    if !keepers.is_empty() {
+        let text = format!(
+            "These nodes have data in quarantine that was not merged: {}. Run `holdfast status` there, and keep their disks.",
+            number_list(&keepers)
+        );
+        let settings = group.settings();
+        let name = |node: &u16| format!("{} ({node})", settings.member(*node).map_or("", |member| &member.name));
+        found.push(Finding::new(FindingCode::RecordsUnmerged, text).about(keepers.iter().map(name)));
     }
     if !differing.is_empty() {
         let text = format!(

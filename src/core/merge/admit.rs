@@ -121,7 +121,7 @@ impl<V: View> Admission<'_, V> {
     }
 
     /// An edit or deletion from a cluster's tail. With `seq` 0 its message is of the tail; otherwise `seen` has the times of the tail's
-    /// earlier edits of it.
+    /// earlier changes of it.
     fn continue_change(&mut self, mut command: Command) -> Ruled<Option<Command>> {
         let is_edit = matches!(command, Command::EditMessage(_));
         let (Command::EditMessage(EditMessage { channel, seq, version, .. })
@@ -141,8 +141,8 @@ impl<V: View> Admission<'_, V> {
         if is_of_tail && (row.deleted_ms > 0 || is_edit && row.edited_ms > self.item.edited_ms) {
             return Ok(None);
         }
-        let has_tails_edit = self.item.seen.chunks(size_of::<u64>()).any(|time| time == row.edited_ms.to_be_bytes());
-        if is_of_tail || has_tails_edit && row.deleted_ms == 0 {
+        let changed_ms = row.edited_ms.max(row.deleted_ms).to_be_bytes();
+        if is_of_tail || self.item.seen.chunks(changed_ms.len()).any(|time| time == changed_ms) {
             *version = row.edits + 1;
         }
         Ok(Some(command))

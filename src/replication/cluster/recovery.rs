@@ -111,7 +111,10 @@ impl Survivor {
             || self.voters.clone(),
             |status| vec![status.nodes.iter().filter(|node| node.voter).map(|node| node.number).collect()],
         );
-        let others = statuses.iter().filter(|(_, status)| status.condition != "refused").map(|(node, _)| *node);
+        let others = statuses
+            .iter()
+            .filter(|(_, status)| status.condition != "refused" && !status.awaits_lost_records)
+            .map(|(node, _)| *node);
         let available: Vec<Member> = others.chain(self.can_vote.then_some(self.number)).collect();
         let is_majority =
             |set: &Vec<Member>| 2 * set.iter().filter(|node| available.contains(node)).count() > set.len();
@@ -221,7 +224,17 @@ mod tests {
     fn response(from: Member, condition: &str, (last_term, last_index): (u64, u64)) -> (Member, Response) {
         let node = |number| PeerNode { number, this: number == from, voter: number <= 3, applied_index: 0 };
         let (condition, nodes) = (condition.to_owned(), (1..=5).map(node).collect());
-        (from, Response::Status(PeerStatus { condition, leader: Some(2), last_term, last_index, nodes }))
+        (
+            from,
+            Response::Status(PeerStatus {
+                condition,
+                awaits_lost_records: false,
+                leader: Some(2),
+                last_term,
+                last_index,
+                nodes,
+            }),
+        )
     }
 
     #[test]

@@ -46,11 +46,14 @@ impl Group {
     /// Refuses to let silent nodes go while some files are on no node that responds, unless that is forced.
     pub(super) async fn check_last_copies(&self, members: &[Member], force: bool) -> Result<(), DeskError> {
         let cluster = self.require_cluster()?;
+        if !force {
+            self.refuse_to_drop_unmerged(members).await?;
+        }
         let silent = self.silent_nodes(cluster);
         if !self.node.serves() || !members.iter().any(|node| silent.contains(node)) {
             return Ok(());
         }
-        let names = silent.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+        let names = crate::number_list(&silent);
         let (layout, node, blobs) = (cluster.layout(), self.node.clone(), self.context.blobs.clone());
         let is_unreachable = move |content: &Content| {
             layout.holders_of(&content.hash).iter().all(|holder| silent.contains(holder))

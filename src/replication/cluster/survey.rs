@@ -32,6 +32,7 @@ pub(super) const STATUS_PATH: &str = "/api/v1/admin/cluster";
 pub(super) struct PeerStatus {
     pub(super) condition: String,
     pub(super) leader: Option<Member>,
+    pub(super) awaits_lost_records: bool,
     pub(super) last_term: u64,
     pub(super) last_index: u64,
     pub(super) nodes: Vec<PeerNode>,

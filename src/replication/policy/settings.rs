@@ -28,6 +28,7 @@ pub(super) fn scope(name: &str) -> Option<Scope> {
     Some(match name.split_once('.')? {
         ("auth", "password_chars_min" | "login_account_burst" | "login_address_burst")
         | ("limits", "sends_per_second")
+        | ("pair", "stale_read_seconds_max")
         | ("storage", "require_encrypted") => Scope::Policy,
         ("files", "virus_scanner") => Scope::Presence,
         ("server", "listen" | "public_url" | "behind_proxy" | "trusted_proxies")

@@ -196,6 +196,7 @@ impl Node {
             applied
         };
         let replayed = replay(&mut applier, (applied, known))?;
+        shared.watermark.begin(shared.projection.applied());
         shared.gate.commit(known);
         let backlog = (known < last && shared.consensus.is_none()).then_some((known + 1, last));
         let node = Self::with_work(shared, log, (applier, backlog), &options)?;

@@ -104,9 +104,13 @@ impl Watermark {
             let file = file.inspect_err(|error| tracing::warn!(%error, "cannot open the watermark")).ok()?;
             Some((dir.to_owned(), file, marks))
         });
-        let watermark = Self { start: marks, shown, lost_end, boot, open: Mutex::new(open) };
-        watermark.update(true, |_| {});
-        watermark
+        Self { start: marks, shown, lost_end, boot, open: Mutex::new(open) }
+    }
+
+    /// The node starts with this state. From now on a power cut makes the marks inexact.
+    pub(super) fn begin(&self, applied: Applied) {
+        self.note_applied(applied);
+        self.update(true, |_| {});
     }
 
     /// A file that cannot be written is removed, so that the next start does not trust it.

@@ -294,6 +294,7 @@ impl Rig {
     /// Heals everything, lets the cluster come to rest, and gives what the checker has found.
     pub(crate) fn conclude(&mut self) -> Vec<String> {
         self.heal();
+        self.check_leader_completeness();
         let (members, before) = (self.others(&[]), self.world.history.lock().acknowledged.len());
         let is_broken = |rig: &Self| !rig.world.history.lock().violations.is_empty();
         self.until("writing goes on", |rig| {
@@ -312,6 +313,21 @@ impl Rig {
             self.check_contents(at);
         }
         self.world.history.lock().violations.clone()
+    }
+
+    /// No log that ends in a later term than an applied record may end before it. Followers refuse such a leader, so it shows nowhere else.
+    fn check_leader_completeness(&self) {
+        let nodes: Vec<_> = self.others(&[]).into_iter().filter_map(|me| self.running(me)).collect();
+        for (one, other) in nodes.iter().flat_map(|one| nodes.iter().map(move |other| (one, other))) {
+            let (applied, end) = (one.node.projection().applied(), other.node.log().last_position());
+            if end.epoch > applied.epoch && end.index <= applied.index {
+                self.world
+                    .history
+                    .lock()
+                    .violations
+                    .push(format!("the logs fork: a later term lacks record {}", applied.index));
+            }
+        }
     }
 
     fn check_contents(&self, (me, at): (usize, Running)) {

@@ -170,6 +170,13 @@ fn a_voter_that_returns_with_less_than_it_acknowledged_is_refused() {
     rig.crash(victim);
     lose_records(&rig, victim, 30);
     rig.restart(victim);
+    rig.until("a node that knows its loss has caught up", |rig| rig.running(victim)?.node.serves().then_some(()));
+    rig.run_for(1_000);
+    rig.crash(victim);
+    lose_records(&rig, victim, 30);
+    // As after a rollback, it does not know.
+    std::fs::remove_file(rig.world.dirs[victim].join("pair/watermark")).unwrap();
+    rig.restart(victim);
     let refused =
         rig.until("its refusal", |rig| rig.status(victim).filter(|status| status.summary.starts_with("Refused")));
     assert!(refused.summary.contains("wiped or rolled back"), "{}", refused.summary);

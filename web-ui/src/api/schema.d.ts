@@ -6400,6 +6400,8 @@ export interface components {
         };
         /** @description The cluster, as one node sees it. */
         ClusterStatus: {
+            /** @description A majority responds, but elects no leader: a node has lost records that only a node that is down may still have. */
+            awaits_lost_records: boolean;
             /** @description Pairs of voters or learners that respond to this node, but do not reach each other. */
             broken_links: components["schemas"]["u16"][][];
             /** @description A change of the voters is in progress. */

@@ -14,6 +14,7 @@ const AUDIT_ROWS_MAX: usize = 20_000;
 /// What the audit log has said so far.
 #[derive(Default)]
 pub(super) struct Forks {
+    is_clustered: bool,
     /// The last audit record that was read.
     read_index: u64,
     /// The index and time of each fork.
@@ -29,6 +30,10 @@ pub(super) struct Forks {
 }
 
 impl Forks {
+    pub(super) fn new(is_clustered: bool) -> Self {
+        Self { is_clustered, ..Self::default() }
+    }
+
     /// The lowest index that may mean something else to a client. `epoch_first` is where the current epoch begins.
     pub(super) fn earliest(
         &mut self,
@@ -37,7 +42,7 @@ impl Forks {
         now_ms: u64,
     ) -> Result<Option<u64>, ViewError> {
         let members = view.row::<rows::Pair>(Key::Pair)?.map_or(0, |pair| pair.members.len());
-        let is_pair = members > 1 && view.get(&Key::Cluster)?.is_none();
+        let is_pair = members > 1 && !self.is_clustered;
         let range = Key::Audit(self.read_index + 1)..=Key::Audit(u64::MAX);
         for (key, row) in view.rows::<rows::Audit>(range, Direction::Down, AUDIT_ROWS_MAX)?.iter().rev() {
             if let Key::Audit(index) = key {

@@ -54,7 +54,7 @@ pub(super) struct Histories {
 impl Histories {
     pub(super) fn new(node: &Node) -> Self {
         let (log, state) = (node.log().clone(), node.projection().clone());
-        Self { log, state, epochs: Epochs::default(), forks: Mutex::default() }
+        Self { log, state, epochs: Epochs::default(), forks: Mutex::new(Forks::new(node.is_clustered())) }
     }
 
     fn span(&self, pos: u64) -> Option<Span> {

@@ -21,9 +21,13 @@ export function RemoveNodes({
   const [chosen, setChosen] = useState([String(first.number)]);
   // Null until the server has refused because files may be lost.
   const [acceptsLoss, setAcceptsLoss] = useState<boolean | null>(null);
+  const [files, setFiles] = useState("");
   const removeChosen = () =>
     remove(chosen.map(Number), acceptsLoss === true).catch((error: unknown) => {
-      if (error instanceof ApiError && error.code === "cluster_last_copy") setAcceptsLoss(false);
+      if (error instanceof ApiError && error.code === "cluster_last_copy") {
+        setFiles(/(\d+) files/.exec(error.message)?.[1] ?? "?");
+        setAcceptsLoss(false);
+      }
       throw error;
     });
   return (
@@ -63,7 +67,7 @@ export function RemoveNodes({
           mt="lg"
           color="red"
           label={t("cluster.ask.remove.force")}
-          description={t("cluster.ask.remove.force_text")}
+          description={t("cluster.ask.remove.force_text", { files })}
           checked={acceptsLoss}
           onChange={(event) => setAcceptsLoss(event.currentTarget.checked)}
         />
