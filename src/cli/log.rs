@@ -118,6 +118,11 @@ fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliErro
     let mut text = "These records are permanently lost:\n\n".to_owned();
     loss.gaps.iter().for_each(|gap| text.push_str(&format!("  {gap}\n")));
     text.push_str(&format!("\n{} later records are kept and will be reapplied at the next start.", loss.kept));
+    text.push_str(
+        "\n\nMessages sent after the damage cannot be identified by their numbers. They return as first sent, even if they were edited \
+         or deleted since, without reactions or forwards, and replies to them go to the channel. Messages in a channel or thread whose \
+         creation is lost do not return. Restore a backup instead if it has these records.",
+    );
     if loss.has_other {
         text.push_str(
             "\n\nTHIS NODE BELONGS TO A PAIR OR CLUSTER. Another node probably has everything: start that one instead, and continue here only if it is permanently lost.",

@@ -34,7 +34,7 @@ pub(crate) fn run(global: &Global, _args: &StatusArgs, output: &Output) -> Resul
         Some(cluster) => format!("{}\n{}", cluster_status::node_table(cluster), text(&of_cluster_node(&status))),
         None => text(&status),
     };
-    output.show(&status, &format!("{}{details}", headline(&status)))
+    output.show(&status, &format!("{}{details}", headline(&status, &overview)))
 }
 
 /// The status without the roles of a pair, and without what the sentence and the table of nodes have shown.
@@ -51,15 +51,16 @@ fn of_cluster_node(status: &Value) -> Value {
 }
 
 /// What an operator wants to know first, in sentences; the figures follow.
-fn headline(status: &Value) -> String {
+fn headline(status: &Value, overview: &Value) -> String {
     let mut lines = String::new();
     let sentences = [status.pointer("/pair/summary"), status.get("backup_summary"), status.get("summary")];
     for sentence in sentences.into_iter().flatten().filter_map(Value::as_str) {
         lines.push_str(&format!("{sentence}\n"));
     }
     // Programs read the sentence of the pair on the first line.
-    if let Some(first) = status.get("first_finding") {
-        let part = |name: &str| first.get(name).and_then(Value::as_str).unwrap_or_default();
+    let critical = overview["findings"].as_array().into_iter().flatten().skip(1).filter(|it| it["level"] == "critical");
+    for finding in status.get("first_finding").into_iter().chain(critical) {
+        let part = |name: &str| finding.get(name).and_then(Value::as_str).unwrap_or_default();
         lines.push_str(&format!("{}: {}\n", part("level"), part("detail")));
     }
     for notice in status.get("notices").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str) {
@@ -114,7 +115,12 @@ mod tests {
     fn what_is_most_urgent_follows_the_sentences() {
         let first = json!({ "code": "disk_full", "level": "critical", "detail": "The data disk is nearly full." });
         let status = json!({ "backup_summary": "backups are in order", "first_finding": first });
-        assert_eq!(headline(&status), "backups are in order\ncritical: The data disk is nearly full.\n\n");
+        let overview =
+            json!({ "findings": [first, { "level": "critical", "detail": "More." }, { "level": "warning" }] });
+        assert_eq!(
+            headline(&status, &overview),
+            "backups are in order\ncritical: The data disk is nearly full.\ncritical: More.\n\n"
+        );
     }
 
     #[test]

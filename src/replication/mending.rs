@@ -2,7 +2,7 @@
 //! that stands behind it is kept and proposed again. Must never happen without a person's word. Here it is only ordered: the next start does it.
 
 use holdfast_base::ops::durable_file::create_private_dir;
-use holdfast_store::node::applied_on_disk;
+use holdfast_store::node::{applied_on_disk, forget_watermark};
 use holdfast_store::oplog::{self, Gap, LogError};
 
 use super::rejoin::{Place, RejoinError, failed, order_rewind};
@@ -46,6 +46,10 @@ impl Loss {
     pub fn accept(&self, place: &Place) -> Result<(), RejoinError> {
         let Some(first) = self.gaps.first() else { return Ok(()) };
         create_private_dir(&place.data.join("pair")).map_err(failed)?;
+        if !self.has_other {
+            // No other node can resupply the records, and the admin has seen their loss.
+            forget_watermark(&place.data.join("pair")).map_err(failed)?;
+        }
         order_rewind(place, first.first).map_err(failed)
     }
 }

@@ -193,7 +193,7 @@ fn rewind(place: &Place, order: RewindOrder) -> Result<Option<String>, RejoinErr
     remove_durably(&place.rewind_order()).map_err(failed)?;
     Ok(told(&tails, |records, dir| {
         format!(
-            "{records} records from index {} on that the active node does not have were moved to {dir} and are proposed to it again",
+            "{records} records from index {} on were moved to {dir}, and those that are missing are resubmitted",
             order.fork
         )
     }))
@@ -296,14 +296,18 @@ fn remove_snapshots_beyond(place: &Place, last: u64) -> Result<(), RejoinError> 
 /// Stores what has to be resubmitted of a tail. Records that cannot be placed raise the alarm for unmerged data.
 fn plan_merge(place: &Place, state: &Projection, tail: &Tail) -> Result<(), RejoinError> {
     let plan = fork::plan(state, tail)?;
-    let ambiguous = plan.dropped.iter().filter(|dropped| dropped.why == merge::AMBIGUOUS).count();
-    if ambiguous > 0 {
+    let ambiguous = plan.dropped.iter().filter(|dropped| dropped.why == merge::AMBIGUOUS);
+    let indexes: Vec<String> = ambiguous.map(|dropped| format!("{}\n", dropped.index)).collect();
+    if !indexes.is_empty() {
         let reason = format!(
-            "{ambiguous} edits, deletions, reactions or forwards in {} were not applied, as their messages cannot be identified after \
-             the gap in the log",
+            "{} edits, deletions, reactions, forwards or threads were not applied, as their messages cannot be identified after the gap \
+             in the log; records.txt has their indexes in {}",
+            indexes.len(),
             tail.archive().display()
         );
-        last_copy::quarantine(&place.data, &format!("after-gap-{}", tail.fork), &reason, &[]).map_err(failed)?;
+        let name = format!("gap-{}-{}", tail.fork + tail.records - 1, tail.epoch);
+        let dir = last_copy::quarantine(&place.data, &name, &reason, &[]).map_err(failed)?;
+        write_private(&dir.join("records.txt"), indexes.concat().as_bytes()).map_err(failed)?;
     }
     tail.write_items(&plan.items).map_err(failed)
 }

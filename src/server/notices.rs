@@ -9,7 +9,7 @@ pub(super) fn notices(report: &StartReport, rejoined: Vec<String>) -> Vec<StartN
     let mut notices: Vec<StartNotice> =
         rejoined.into_iter().map(|text| StartNotice { code: FindingCode::RecordsSetAside, text }).collect();
     let mut tell = |code, text| notices.push(StartNotice { code, text });
-    if let Some(cut) = &report.log.cut_tail {
+    if let Some(cut) = report.log.cut_tail.as_ref().filter(|_| report.lost.is_none()) {
         let text = format!(
             "{} bytes of an unfinished, never acknowledged write were cut off {} at the last start",
             cut.bytes,

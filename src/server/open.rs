@@ -69,8 +69,7 @@ impl Service {
         let (tls, face, data) = (open_tls(&options, &reach)?, Face::alone(url.clone()), options.dir.root().to_owned());
         let pair = PairService::open(pair_options(&options, (place, url), (&hub, &face))).map_err(failed)?;
         let (blobs, alone, lone) = (pair.blobs().clone(), pair.is_alone(), pair.is_lone());
-        let derived = Derived::open(options.dir.path("previews"), blobs.clone()).map_err(failed)?;
-        let told = told(&options, hub, (cluster, derived.clone()));
+        let (told, derived) = told(&options, hub, (cluster, blobs.clone()))?;
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
         let (runtime, group) = pair.with_node(node.clone()).map_err(failed)?;
         let backups = open_backups(&options, (&node, &group), blobs.clone())?;
@@ -312,15 +311,21 @@ pub(super) async fn keep_setup_link(app: AdminState, data: PathBuf) {
     }
 }
 
-/// Everything that follows the node's events.
-fn told(options: &ServiceOptions, hub: Hub, (cluster, derived): ([u8; 16], Derived)) -> Told {
+/// Everything that follows the node's events, and the store of previews that the search index shares.
+fn told(
+    options: &ServiceOptions,
+    hub: Hub,
+    (cluster, blobs): ([u8; 16], BlobStore),
+) -> Result<(Told, Derived), ServiceError> {
     let data = options.dir.root();
-    Told {
+    let derived = Derived::open(options.dir.path("previews"), blobs).map_err(failed)?;
+    let told = Told {
         hub,
         names: SignInNames::default(),
         figures: FigureKeeper::new(data, options.dir.identity().node),
-        search: SearchIndex::new(data, cluster, derived, options.search_index),
+        search: SearchIndex::new(data, cluster, derived.clone(), options.search_index),
         phones: Phones::default(),
         thread_files: ThreadFiles::default(),
-    }
+    };
+    Ok((told, derived))
 }

@@ -81,3 +81,26 @@ async fn a_standby_gets_from_a_snapshot_what_is_damaged_on_the_active() {
     assert_eq!(pair.protected().await, 0);
     book.check(&pair.person(1, &pair.owner), &pair.channel).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_damaged_nodes_are_repaired_in_turn() {
+    let mut pair = Pair::start(PairOptions::alone()).await;
+    let book = flood(&pair.owner, &pair.channel, 50).await;
+    for _ in 0..20 {
+        pair.owner.channel("public", &[]).await;
+    }
+    pair.equal_logs().await;
+    for node in pair.nodes.iter_mut().rev() {
+        node.stop().await;
+        rot(node.data());
+    }
+    for node in &mut pair.nodes {
+        node.start_again().await;
+    }
+    let active = pair.active().await;
+    filled_again(&pair, 1 - active).await;
+    let switch = async || pair.nodes[active].command(&["switchover"]).run().await.stderr.is_empty().then_some(());
+    until("the repaired node takes over", switch).await;
+    filled_again(&pair, active).await;
+    settle(pair, &book).await;
+}

@@ -9,6 +9,7 @@
 mod admit;
 mod arrived;
 mod conflict;
+mod gap;
 mod late;
 mod overlay;
 mod plan;
@@ -17,8 +18,9 @@ pub use admit::{admit, depends_on_earlier, is_placeholder, placeholder};
 pub use arrived::Arrived;
 pub(crate) use conflict::resolve;
 pub use conflict::{conflict_of, view_of};
+pub use gap::{AMBIGUOUS, salvage_after_gap};
 pub(crate) use late::free_name;
-pub use plan::{AMBIGUOUS, Dropped, Plan, salvage, salvage_after_gap};
+pub use plan::{Dropped, Plan, salvage};
 
 use bytes::Bytes;
 use prost::Message as _;

@@ -85,18 +85,6 @@ pub fn salvage(view: &dyn View, tail: &[Entry]) -> Result<Plan, ApplyError> {
     Reading::new(view).read(tail)
 }
 
-/// The same for records that follow a gap in a damaged log; `view` is the state before the gap. A `seq` beyond that state may mean a lost
-/// message, so a record that names one is dropped as [`AMBIGUOUS`].
-///
-/// # Errors
-/// As [`salvage`].
-pub fn salvage_after_gap(view: &dyn View, tail: &[Entry]) -> Result<Plan, ApplyError> {
-    Reading { is_after_gap: true, ..Reading::new(view) }.read(tail)
-}
-
-/// The reason of a [`Dropped`] record whose message cannot be identified.
-pub const AMBIGUOUS: &str = "its message cannot be identified after the gap";
-
 /// Set in the `node` of a [`TailId`] that names one term of a cluster's tail. The other bits are from the clock of its first record.
 const TERM_FLAG: u32 = 1 << 31;
 
@@ -109,7 +97,6 @@ struct Reading<'a> {
     /// Whose read marks moved, with the record that moved one last.
     readers: BTreeMap<UserId, Header>,
     dropped: Vec<Dropped>,
-    is_after_gap: bool,
     /// Of a cluster's tail: each term with its first draft. Other nodes may hold a shorter or longer copy of such a tail, so a record
     /// must get the same tail ID and ordinal in all of them.
     terms: Vec<(usize, TailId)>,
@@ -121,7 +108,7 @@ impl<'a> Reading<'a> {
         let (drafts, dropped) = (Vec::new(), Vec::new());
         let (slots, readers) = (HashMap::new(), BTreeMap::new());
         let (terms, arrived) = (Vec::new(), Arrived::default());
-        Self { fork, end: Overlay::new(fork), drafts, slots, readers, dropped, is_after_gap: false, terms, arrived }
+        Self { fork, end: Overlay::new(fork), drafts, slots, readers, dropped, terms, arrived }
     }
 
     fn read(mut self, tail: &[Entry]) -> Result<Plan, ApplyError> {
@@ -135,30 +122,10 @@ impl<'a> Reading<'a> {
                 let term = TailId { node: TERM_FLAG | entry.hlc.0 as u32, epoch: entry.epoch, fork };
                 self.terms.push((self.drafts.len(), term));
             }
-            if self.is_after_gap && self.is_ambiguous(entry)? {
-                self.drop(entry.index, AMBIGUOUS);
-                continue;
-            }
             let applied = machine.apply(entry, &self.end)?;
             self.entry(entry, &applied)?;
         }
         Ok(self.finish(TailId { node: last.origin.node.into(), epoch: last.epoch, fork })?)
-    }
-
-    /// Whether a record names a message by a `seq` that the state at the fork does not have.
-    fn is_ambiguous(&self, entry: &Entry) -> Result<bool, ViewError> {
-        let envelope = opened(entry).filter(|_| entry.kind == EntryKind::Command);
-        let Some(mut command) = envelope.and_then(|(_, envelope)| envelope.command) else { return Ok(false) };
-        let places: Vec<(u64, u64)> = match &mut command {
-            Command::EditMessage(c) => vec![(c.channel, c.seq)],
-            Command::DeleteMessage(c) => vec![(c.channel, c.seq)],
-            Command::SendTranscript(c) => c.sources.iter().map(|source| (source.channel, source.seq)).collect(),
-            Command::SendMessage(c) | Command::SendAndCopy(c) => {
-                c.extras.iter().filter_map(|extras| extras.forwarded).map(|from| (from.channel, from.seq)).collect()
-            }
-            other => other.message_put_on().map(|(channel, seq)| (*channel, *seq)).into_iter().collect(),
-        };
-        places.into_iter().try_fold(false, |found, (id, seq)| Ok(found || seq > self.last_seq_at_fork(ChannelId(id))?))
     }
 
     /// A command from an earlier tail names its message by that tail's `seq`. Gives it the one in this log.
@@ -453,7 +420,7 @@ impl<'a> Reading<'a> {
             pin: _,
             versions: _,
         } = MessageContent::read_sent(&self.end, place)?.without_removed_files();
-        if let Some(quote) = extras.as_ref().map(|row| row.quote).filter(|quote| *quote > 0 && !self.is_after_gap) {
+        if let Some(quote) = extras.as_ref().map(|row| row.quote).filter(|quote| *quote > 0) {
             self.aims_at(item, (place.0, quote))?;
         }
         let message = SendMessage { files, extras: extras.map(|row| rows::Extras { confirmed: 0, ..row }), ..message };

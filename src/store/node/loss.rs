@@ -17,8 +17,9 @@ pub(super) fn quarantine_state(data: &Path, state: Applied, log_end: u64) -> io:
     last_copy::quarantine(data, &format!("state-{}-{}", state.index, state.epoch), &reason, &sources)
 }
 
+/// The last record of a state, or of what followed a gap, by the name that it was quarantined under.
 fn position_of(kept: &Unmerged) -> Option<Applied> {
-    let (index, epoch) = kept.name.strip_prefix("state-")?.split_once('-')?;
+    let (index, epoch) = kept.name.strip_prefix("state-").or(kept.name.strip_prefix("gap-"))?.split_once('-')?;
     Some(Applied { index: index.parse().ok()?, epoch: epoch.parse().ok()? })
 }
 
@@ -47,7 +48,7 @@ impl Node {
             && in_log().or_else(|| self.log().lineage().epoch_at(record.index)) == Some(record.epoch)
     }
 
-    /// Removes a quarantined state if the log has all its records again. Returns whether it did. Blocks.
+    /// Removes a quarantined state, or the note on a gap, if the log has all its records again. Returns whether it did. Blocks.
     ///
     /// # Errors
     /// When it cannot be removed.

@@ -1,5 +1,7 @@
 //! Tails that the active has in part: copies of a cluster's tail, a log that is submitted again, and records after a gap.
 
+use holdfast::core::command::OpenThread;
+
 use super::*;
 
 /// Proposes the items as a server does: each after its check against the state.
@@ -84,8 +86,17 @@ fn after_a_gap_no_change_hits_another_message() {
     {
         old.order(&Envelope { actor: actor.clone(), command: Some(command) }).outcome.unwrap();
     }
+    let mut order = |command| old.order(&Envelope { actor: actor.clone(), command: Some(command) }).outcome.unwrap();
+    let Reply::Thread { id, .. } = order(Command::OpenThread(OpenThread { channel, seq: 2 })) else {
+        panic!("no thread")
+    };
+    for (channel, number, body, quote) in [(channel, 3, "a quote", 2), (id.0, 4, "a reply", 0)] {
+        let Command::SendMessage(plain) = send(number, body) else { unreachable!() };
+        let extras = (quote > 0).then(|| rows::Extras { quote, ..rows::Extras::default() });
+        order(Command::SendMessage(SendMessage { channel, extras, ..plain }));
+    }
     let plan = merge::salvage_after_gap(&view, &old.log[base + 1..]).unwrap();
-    assert_eq!(Vec::from_iter(plan.dropped.iter().map(|dropped| dropped.why)), [merge::AMBIGUOUS]);
+    assert_eq!(Vec::from_iter(plan.dropped.iter().map(|dropped| dropped.why)), [merge::AMBIGUOUS; 2]);
     admit_all(&mut active, plan);
-    assert_eq!(Vec::from_iter(texts(&active).into_values()), ["kept"]);
+    assert_eq!(Vec::from_iter(texts(&active).into_values()), ["kept", "a quote", "a reply"]);
 }

@@ -19,9 +19,11 @@ impl DataMember {
     }
 
     /// Whether another node is the better one to take over: this one knows of damage in its log, and the record does not say that it alone
-    /// has everything.
+    /// has everything. If both logs are damaged, votes decide, and the nodes are repaired in turn.
     pub(super) fn leaves_it_to_others(&self) -> bool {
-        self.damaged && !self.durable.pairing.state.is_solo_of(self.me)
+        self.damaged
+            && self.seen.peer_trouble != Some(Trouble::Damaged)
+            && !self.durable.pairing.state.is_solo_of(self.me)
     }
 
     /// Whether it may take over when it is asked to.
