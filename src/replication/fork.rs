@@ -43,6 +43,7 @@ impl Verdict {
     fn compare(place: &Place, ready: BootstrapReady) -> Result<Self, RejoinError> {
         let log = match open_log(place) {
             Err(error @ LogError::Corrupt { .. }) => {
+                withdraw_tails_after(place, 0)?;
                 let reason = format!("the old log cannot be compared with the new history: {error}");
                 return Ok(Self::Quarantine { name: format!("before-{}", ready.index), reason });
             }
@@ -54,7 +55,11 @@ impl Verdict {
             reason: format!("records {from} to {} of the old log may exist nowhere else: {why}", end.index),
         };
         let is_uncommitted = |from: u64| ready.committed.is_some_and(|committed| from > committed);
-        Ok(match log.ancestry(&other) {
+        let ancestry = log.ancestry(&other);
+        if let Ancestry::Fork(from) | Ancestry::Unknown(from) = ancestry {
+            withdraw_tails_after(place, from)?;
+        }
+        Ok(match ancestry {
             Ancestry::Contained => Self::Contained,
             Ancestry::Ahead => Self::Ahead,
             Ancestry::Fork(from) | Ancestry::Unknown(from) if is_uncommitted(from) => Self::Contained,
@@ -103,6 +108,17 @@ impl Verdict {
     }
 }
 
+/// The history is being replaced from `fork` on. Quarantines earlier tails that still wait to be merged and were planned on a later state.
+pub(crate) fn withdraw_tails_after(place: &Place, fork: u64) -> Result<(), RejoinError> {
+    let waiting = quarantine::unsalvaged(&place.data).map_err(failed)?;
+    let outdated: Vec<PathBuf> = waiting.into_iter().filter(|tail| tail.fork > fork).map(|tail| tail.dir).collect();
+    if !outdated.is_empty() {
+        let reason = "the history was replaced again before these records were merged";
+        last_copy::quarantine(&place.data, &format!("after-{fork}"), reason, &outdated).map_err(failed)?;
+    }
+    Ok(())
+}
+
 fn open_log(place: &Place) -> Result<LogReader, LogError> {
     let opened = match LogWriter::open(place.log_options()) {
         Err(LogError::Corrupt { .. }) => {
@@ -134,4 +150,32 @@ pub(crate) fn plan(state: &Projection, tail: &Tail) -> Result<Plan, RejoinError>
     let entries = tail.entries().collect::<Result<Vec<Entry>, _>>().map_err(failed)?;
     let salvage = if tail.fork == state.applied().index + 1 { merge::salvage } else { merge::salvage_after_gap };
     salvage(state, &entries).map_err(failed)
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_store::node::Execution;
+    use holdfast_store::oplog::LogPosition;
+
+    use super::*;
+
+    #[test]
+    fn a_waiting_tail_is_withdrawn_if_its_fork_is_replaced() {
+        let dir = tempfile::tempdir().unwrap();
+        let place = Place {
+            data: dir.path().to_owned(),
+            cluster: [1; 16],
+            origin: Default::default(),
+            execution: Execution::Threads,
+        };
+        let [earlier, _later] = [10, 11].map(|fork| {
+            let tail = quarantine::new_tail(dir.path(), (fork, LogPosition { index: 20, ..LogPosition::default() }));
+            create_private_dir(&tail.dir).unwrap();
+            std::fs::write(tail.archive(), "").and_then(|()| tail.write_items(&[])).unwrap();
+            tail
+        });
+        withdraw_tails_after(&place, 10).unwrap();
+        assert_eq!(quarantine::unsalvaged(dir.path()).unwrap(), [earlier]);
+        assert_eq!(last_copy::unmerged(dir.path()).unwrap().len(), 1);
+    }
 }

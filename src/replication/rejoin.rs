@@ -162,6 +162,9 @@ fn rewind(place: &Place, order: RewindOrder) -> Result<Option<String>, RejoinErr
     for tail in &tails {
         last_copy::guard("the diverged tail", Evidence::Quarantined(&tail.archive())).map_err(failed)?;
     }
+    if !tails.is_empty() {
+        fork::withdraw_tails_after(place, order.fork)?;
+    }
     // After `log mend` the record at the fork is lost, which the node must remember.
     if tails.first().is_some_and(|tail| tail.fork == order.fork) {
         forget_watermark(&place.data.join("pair")).map_err(failed)?;

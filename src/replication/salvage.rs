@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_core::command::{self, Actor, Command, Envelope, NotePair, PairEvent};
-use holdfast_core::failover::Member;
+use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::merge;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::view::ViewError;
@@ -65,7 +65,9 @@ pub(super) async fn keep_sending(context: Arc<Context>, node: Node) {
         }
         // A node of a cluster proposes by itself, once it has joined.
         let active = if node.is_clustered() { node.serves().then_some(context.member) } else { context.leader().await };
-        let Some(active) = active else { continue };
+        // Only a log that continues the active node's proves that the fork is part of its history.
+        let last_writer = Epoch(node.log().last_position().epoch).member();
+        let Some(active) = active.filter(|active| [context.member, last_writer].contains(active)) else { continue };
         for tail in tails {
             let sent = if active == context.member {
                 propose_all(&context, &node, &tail).await
