@@ -12,7 +12,7 @@ async fn a_diverged_tail_does_not_resume_before_or_after_it_is_merged() {
     let mut pair = Pair::start(PairOptions::alone()).await;
     let (channel, loser, winner) = (pair.channel.clone(), pair.owner.clone(), pair.person(1, &pair.owner));
     feed::set(&loser.api, json!({"on": true})).await.expect(200);
-    pair.protected().await;
+    until("the pair is protected", async || loser.audited("pair.protected").await.pop()).await;
     pair.nodes[1].kill9();
     let shared = current(&loser.api).await;
     let tail = loser.say(&channel, "in the tail").await;

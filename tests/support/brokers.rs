@@ -67,9 +67,14 @@ impl Broker {
         std::fs::write(format!("{folder}/conf"), change(settings)).unwrap();
         std::fs::create_dir_all(format!("{folder}/data")).unwrap();
         let mut command = Command::new(if self.kind == "redis" { "redis-server" } else { "/usr/sbin/nats-server" });
-        command.args((self.kind == "nats").then_some("-c")).arg("conf").current_dir(folder).stdout(Stdio::null());
+        command.args((self.kind == "nats").then_some("-c")).arg("conf").current_dir(folder);
+        let log = self.folder.path().join("log");
+        command.stdout(Stdio::from(std::fs::File::create(&log).unwrap()));
         self.process = Some(command.spawn().expect("`make bench-servers` installs it"));
         until("the broker listens", async || tokio::net::TcpStream::connect(("127.0.0.1", self.port)).await.ok()).await;
+        // Redis listens while it still loads its data, and refuses commands.
+        let is_loaded = || self.kind == "nats" || std::fs::read_to_string(&log).unwrap().contains("Ready to accept");
+        until("the broker is ready", async || is_loaded().then_some(())).await;
     }
 
     pub(crate) fn kill9(&mut self) {

@@ -25,7 +25,7 @@ pub(super) struct Forks {
     is_unfenced: bool,
     /// A fork, unless the other node returns without a diverged tail.
     suspected: Option<u64>,
-    /// The last record of a promotion or a protected pair.
+    /// The last record of a promotion or a protected pair; before those, the first record about the pair.
     pair_index: Option<u64>,
 }
 
@@ -59,6 +59,9 @@ impl Forks {
     fn note(&mut self, index: u64, row: &rows::Audit, has_witness: bool) {
         self.read_index = index;
         let is = |event: PairEvent| row.action == event.action();
+        if row.action.starts_with("pair.") {
+            self.pair_index.get_or_insert(index);
+        }
         if row.action == "server.restore" {
             self.known.push((named_index(row).map_or(index, |last| last + 1), row.at_ms));
         } else if is(PairEvent::PromotedByForce) || is(PairEvent::Promoted) {
