@@ -3,9 +3,9 @@
 
 use std::path::PathBuf;
 
-use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::entry::Entry;
-use holdfast_core::merge::{self, Plan};
+use holdfast_core::merge;
 use holdfast_store::last_copy::{self, Evidence};
 use holdfast_store::node::{applied_on_disk, forget_watermark};
 use holdfast_store::oplog::{Ancestry, Lineage, LogError, LogReader, LogWriter};
@@ -133,7 +133,7 @@ fn open_log(place: &Place) -> Result<LogReader, LogError> {
 fn prepare_merge(place: &Place, fork: u64) -> Result<Option<Tail>, RejoinError> {
     let Some(state) = state_before(place, fork)? else { return Ok(None) };
     let Some(tail) = archive(place, fork)?.into_iter().find(|tail| tail.fork == fork) else { return Ok(None) };
-    tail.write_items(&plan(&state, &tail)?.items).map_err(failed)?;
+    plan_merge(place, &state, std::slice::from_ref(&tail))?;
     Ok(Some(tail))
 }
 
@@ -145,11 +145,28 @@ pub(crate) fn state_before(place: &Place, fork: u64) -> Result<Option<Projection
     Projection::open_at(&place.data, place.cluster, fork - 1, on_disk).map_err(failed)
 }
 
-/// What to resubmit of a tail that follows `state`, directly or after a gap that an admin has accepted.
-pub(crate) fn plan(state: &Projection, tail: &Tail) -> Result<Plan, RejoinError> {
-    let entries = tail.entries().collect::<Result<Vec<Entry>, _>>().map_err(failed)?;
-    let salvage = if tail.fork == state.applied().index + 1 { merge::salvage } else { merge::salvage_after_gap };
-    salvage(state, &entries).map_err(failed)
+/// Stores what to resubmit of the pieces of a tail that follows `state`. Records that cannot be placed after a gap raise an alarm.
+pub(crate) fn plan_merge(place: &Place, state: &Projection, pieces: &[Tail]) -> Result<(), RejoinError> {
+    let (Some((first, later)), Some(last)) = (pieces.split_first(), pieces.last()) else { return Ok(()) };
+    let entries = pieces.iter().flat_map(Tail::entries).collect::<Result<Vec<Entry>, _>>().map_err(failed)?;
+    let plan = merge::plan(state, state.applied().index + 1, &entries).map_err(failed)?;
+    let ambiguous = plan.dropped.iter().filter(|dropped| dropped.why == merge::AMBIGUOUS);
+    let indexes: Vec<String> = ambiguous.map(|dropped| format!("{}\n", dropped.index)).collect();
+    if !indexes.is_empty() {
+        let archives: Vec<String> = pieces.iter().map(|piece| piece.archive().display().to_string()).collect();
+        let reason = format!(
+            "{} messages or changes were not applied, as they may depend on records that the log has lost; records.txt has their \
+             indexes in {}",
+            indexes.len(),
+            archives.join(", ")
+        );
+        let name = format!("gap-{}-{}", last.fork + last.records - 1, last.epoch);
+        let dir = last_copy::quarantine(&place.data, &name, &reason, &[]).map_err(failed)?;
+        write_private(&dir.join("records.txt"), indexes.concat().as_bytes()).map_err(failed)?;
+    }
+    // The first piece gets all items, and last: after a crash it is planned again with the others.
+    later.iter().try_for_each(|piece| piece.write_items(&[])).map_err(failed)?;
+    first.write_items(&plan.items).map_err(failed)
 }
 
 #[cfg(test)]

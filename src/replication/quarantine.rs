@@ -7,10 +7,9 @@ use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 use holdfast_base::ops::durable_file::write_private;
-use holdfast_core::command::Salvage;
 use holdfast_core::entry::Entry;
+use holdfast_core::merge::Item;
 use holdfast_store::oplog::{self, LogError, LogPosition};
-use prost::Message as _;
 
 use crate::limits;
 
@@ -155,10 +154,11 @@ impl Tail {
     }
 
     /// Keeps what has to be proposed again.
-    pub(super) fn write_items(&self, items: &[Salvage]) -> io::Result<()> {
+    pub(super) fn write_items(&self, items: &[Item]) -> io::Result<()> {
         let mut bytes = Vec::new();
-        for item in items {
-            item.encode_length_delimited(&mut bytes).map_err(io::Error::other)?;
+        for item in items.iter().map(Item::encode) {
+            prost::encode_length_delimiter(item.len(), &mut bytes).map_err(io::Error::other)?;
+            bytes.extend(item);
         }
         write_private(&self.items_path(), &bytes)
     }

@@ -13,7 +13,6 @@ use holdfast_base::ops::durable_file::{
     create_private_dir, create_private_file, remove_durably, sync_dir, write_private,
 };
 use holdfast_core::entry::Origin;
-use holdfast_core::merge;
 use holdfast_store::last_copy::{self, Evidence};
 use holdfast_store::node::{Execution, forget_watermark};
 use holdfast_store::oplog::{self, ArchiveHeader, LogError, LogOptions, LogWriter};
@@ -187,8 +186,11 @@ fn rewind(place: &Place, order: RewindOrder) -> Result<Option<String>, RejoinErr
         }
     }
     // An earlier try may have cut the log already and not come further.
-    for tail in quarantine::without_items(&place.data).map_err(failed)?.iter().filter(|tail| tail.fork >= order.fork) {
-        plan_merge(place, &state, tail)?;
+    let unplanned = quarantine::without_items(&place.data).map_err(failed)?;
+    if let Some(first) = unplanned.iter().find(|tail| tail.fork >= order.fork) {
+        let mut pieces = quarantine::tails(&place.data).map_err(failed)?;
+        pieces.retain(|piece| piece == first || piece.fork >= first.fork + first.records && !piece.is_salvaged());
+        fork::plan_merge(place, &state, &pieces)?;
     }
     state.close().map_err(failed)?;
     remove_snapshots_beyond(place, order.fork - 1)?;
@@ -294,25 +296,6 @@ fn remove_snapshots_beyond(place: &Place, last: u64) -> Result<(), RejoinError> 
         }
     }
     Ok(())
-}
-
-/// Stores what has to be resubmitted of a tail. Records that cannot be placed raise the alarm for unmerged data.
-fn plan_merge(place: &Place, state: &Projection, tail: &Tail) -> Result<(), RejoinError> {
-    let plan = fork::plan(state, tail)?;
-    let ambiguous = plan.dropped.iter().filter(|dropped| dropped.why == merge::AMBIGUOUS);
-    let indexes: Vec<String> = ambiguous.map(|dropped| format!("{}\n", dropped.index)).collect();
-    if !indexes.is_empty() {
-        let reason = format!(
-            "{} edits, deletions, reactions, forwards or threads were not applied, as their messages cannot be identified after the gap \
-             in the log; records.txt has their indexes in {}",
-            indexes.len(),
-            tail.archive().display()
-        );
-        let name = format!("gap-{}-{}", tail.fork + tail.records - 1, tail.epoch);
-        let dir = last_copy::quarantine(&place.data, &name, &reason, &[]).map_err(failed)?;
-        write_private(&dir.join("records.txt"), indexes.concat().as_bytes()).map_err(failed)?;
-    }
-    tail.write_items(&plan.items).map_err(failed)
 }
 
 /// Lets the finished bootstrap take the place of the log. From the moment that `ready.json` is durable it is decided; a

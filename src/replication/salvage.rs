@@ -16,9 +16,10 @@ use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::merge;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::view::ViewError;
+use holdfast_store::last_copy;
 use holdfast_store::node::{Answer, Node, ProposeError, ReplyTo};
+use holdfast_store::oplog::Lineage;
 use parking_lot::Mutex;
-use prost::Message as _;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
@@ -153,6 +154,12 @@ impl<'a> Sending<'a> {
         tracing::info!(%tail, proposed, refused = refusals.len(), "the tail was proposed again");
         let refused: Vec<String> =
             refusals.values().map(|one| format!("{}: {} ({})", one.ordinal, one.text, one.code)).collect();
+        if let Some(first) = refusals.values().next() {
+            let (count, archive) = (refusals.len(), self.tail.archive());
+            let reason = format!("{count} records of {} were not merged: {}", archive.display(), first.text);
+            let name = format!("refused-{}-{}", self.tail.fork, self.tail.epoch);
+            last_copy::quarantine(&self.context.place.data, &name, &reason, &[])?;
+        }
         self.tail.salvaged(proposed, &refused)
     }
 }
@@ -214,6 +221,7 @@ struct Admission {
     arrived: merge::Arrived,
     /// A record was found that this log does not have, so it has none of the later ones.
     has_diverged: bool,
+    lineage: Option<Lineage>,
 }
 
 /// An item of a tail after that check.
@@ -221,7 +229,8 @@ enum Admitted {
     New(Box<command::Salvage>),
     /// It was applied before.
     Known,
-    Unreadable,
+    /// With the reason.
+    Rejected(&'static str),
 }
 
 impl Admission {
@@ -229,35 +238,48 @@ impl Admission {
     fn check(&mut self, node: &Node, items: Vec<Bytes>) -> Result<Vec<Admitted>, ViewError> {
         let (mut admitted, mut has_new) = (Vec::with_capacity(items.len()), false);
         for bytes in items {
-            let Ok(item) = command::Salvage::decode(bytes) else {
-                admitted.push(Admitted::Unreadable);
+            let Some(item) = merge::Item::decode(bytes) else {
+                admitted.push(Admitted::Rejected("it cannot be read"));
                 continue;
             };
-            if item.ordinal < merge::next_ordinal(node.projection(), &item.tail.unwrap_or_default())? {
+            if item.salvage.ordinal < merge::next_ordinal(node.projection(), &item.salvage.tail.unwrap_or_default())? {
                 admitted.push(Admitted::Known);
                 continue;
             }
-            if std::mem::replace(&mut has_new, true) && merge::depends_on_earlier(&item) {
+            if has_new && item.depends_on_earlier() {
                 break;
             }
-            let item = if self.is_logged(node, &item) {
-                merge::placeholder(&item)
-            } else {
-                merge::admit(node.projection(), &mut self.arrived, item)?
+            let salvage = match self.is_logged(node, &item) {
+                Some(true) => merge::placeholder(&item.salvage),
+                Some(false) => merge::admit(node.projection(), &mut self.arrived, item)?,
+                None => {
+                    admitted.push(Admitted::Rejected("the log is trimmed, so it is unknown whether they were applied"));
+                    continue;
+                }
             };
-            admitted.push(Admitted::New(Box::new(item)));
+            has_new |= !merge::is_placeholder(&salvage);
+            admitted.push(Admitted::New(Box::new(salvage)));
         }
         Ok(admitted)
     }
 
-    /// Whether this log has the item's own record, as when the other node has mended its log.
-    fn is_logged(&mut self, node: &Node, item: &command::Salvage) -> bool {
-        if self.has_diverged || merge::is_placeholder(item) {
-            return false;
+    /// Whether this history has the item's own record, as when the other node has mended its log. `None` if that is unknown.
+    fn is_logged(&mut self, node: &Node, item: &merge::Item) -> Option<bool> {
+        let command::Salvage { index, epoch, hlc, .. } = item.salvage;
+        let record = item.hints.after_gap.unwrap_or(merge::Record { index, epoch, hlc });
+        if self.has_diverged || record.index == 0 {
+            return Some(false);
         }
-        let own = node.log().read_from(item.index).ok().and_then(|mut entries| entries.next()?.ok());
-        self.has_diverged = own.is_none_or(|own| (own.epoch, own.hlc.0) != (item.epoch, item.hlc));
-        !self.has_diverged
+        let log = node.log();
+        let is_logged = match log.read_from(record.index).ok().and_then(|mut entries| entries.next()?.ok()) {
+            Some(own) => (own.epoch, own.hlc.0) == (record.epoch, record.hlc),
+            None if item.hints.after_gap.is_some() && record.index <= log.last_durable_index() => {
+                self.lineage.get_or_insert_with(|| log.lineage()).epoch_at(record.index)? == record.epoch
+            }
+            None => false,
+        };
+        self.has_diverged = !is_logged;
+        Some(is_logged)
     }
 }
 
@@ -335,9 +357,9 @@ impl<'a> Taking<'a> {
                     proposed.push(Proposed::Known);
                     continue;
                 }
-                Admitted::Unreadable => {
+                Admitted::Rejected(reason) => {
                     self.broken = true;
-                    let (code, text) = ("invalid_command".to_owned(), "it cannot be read".to_owned());
+                    let (code, text) = ("invalid_command".to_owned(), reason.to_owned());
                     proposed.push(Proposed::Refused(SalvageRefusal { ordinal: number, code, text }));
                     continue;
                 }

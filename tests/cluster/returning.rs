@@ -1,6 +1,6 @@
 //! A machine returns to a pair whose log has been trimmed beyond the end of its own.
 
-use crate::support::damage::begins;
+use crate::support::damage::{begins, rot_later};
 use crate::support::load::flood;
 use crate::support::pair::{invite, join_with};
 use crate::support::{Pair, PairOptions, Person, until};
@@ -73,4 +73,29 @@ async fn a_tail_is_merged_at_its_proven_fork_or_quarantined_with_an_alarm() {
     assert!(pair.nodes[1].command(&["pair", "leave", "--yes"]).run().await.expect(1).stderr.contains("unmerged"));
     std::fs::remove_dir_all(kept).unwrap();
     until("the alarm ends", async || old.finding("records_unmerged").await.is_none().then_some(())).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_needless_mend_repeats_nothing_that_the_other_node_has_trimmed() {
+    let env = vec![("HOLDFAST_TEST_SMALL_LIMITS".to_owned(), "1".to_owned())];
+    let mut pair = Pair::start(PairOptions { env, ..PairOptions::alone() }).await;
+    let (owner, guest) = (pair.person(1, &pair.owner), pair.owner.invite("member", &[]).await);
+    let channel = pair.owner.channel("private", &[]).await;
+    pair.owner.say(&channel, &"long ".repeat(1_000)).await;
+    let damage = rot_later(pair.nodes[0].data());
+    let member = format!("/channels/{channel}/members/{}", guest.id);
+    pair.owner.api.put(&member, serde_json::json!({})).await.expect(200);
+    pair.nodes[0].stop().await;
+    pair.is_active(1).await;
+    owner.api.delete(&member).await.expect(204);
+    replace(&pair, &owner).await;
+
+    damage();
+    for derived in ["state", "snapshots"] {
+        drop(std::fs::remove_dir_all(pair.nodes[0].data().join(derived)));
+    }
+    assert!(pair.nodes[0].command(&["log", "mend", "--yes", "--json"]).run().await.json()["kept"].as_u64() > Some(0));
+    join_again(&mut pair).await;
+    pair.until_status(0, "the tail is merged", |status| status["quarantine"][0]["salvaged"] == true).await;
+    pair.person(1, &guest).api.get(&format!("/channels/{channel}/messages")).await.expect(404);
 }

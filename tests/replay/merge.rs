@@ -1,6 +1,7 @@
 //! What holds for every fork: a common history, two tails, one salvaged into the other. Whatever people did on either side
 //! is there afterwards, once; nothing depends on caches; doing it again changes nothing.
 
+mod faithful;
 mod overlap;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,9 +14,9 @@ use holdfast::core::entry::{Entry, EntryKind};
 use holdfast::core::ids::ChannelId;
 use holdfast::core::keys::Key;
 use holdfast::core::machine::Machine;
-use holdfast::core::merge::{self, Plan};
+use holdfast::core::merge::{self, Merge};
 use holdfast::core::rows::{self, Value};
-use holdfast::core::view::{StateHash, View as _, ViewExt as _};
+use holdfast::core::view::{StateHash, View, ViewExt as _};
 use proptest::prelude::*;
 
 use crate::replay::crowd::{FROM_A_BACKUP, Step};
@@ -60,6 +61,27 @@ impl Side {
     fn order(&mut self, envelope: &Envelope) -> holdfast::core::machine::Applied {
         let entry = self.node.command(envelope);
         self.take(entry)
+    }
+
+    /// Gives the record's ID.
+    fn by_founder(&mut self, command: Command) -> u64 {
+        self.order(&Envelope { actor: Some(self.node.crowd.founder()), command: Some(command) }).outcome.unwrap();
+        self.log.last().unwrap().id()
+    }
+
+    fn say(&mut self, channel: u64, body: &str) {
+        let client_id = format!("{body:16.16}").into();
+        self.by_founder(Command::SendMessage(SendMessage {
+            channel,
+            client_id,
+            body: body.into(),
+            ..Default::default()
+        }));
+    }
+
+    /// The merge of all but the first `base` records.
+    fn plan(&self, fork: &dyn View, base: usize) -> Merge {
+        merge::plan(fork, self.log[base - 1].index + 1, &self.log[base..]).unwrap()
     }
 
     /// Every text is another one, and no client of one side has the client ids of the other: what is there twice
@@ -165,8 +187,11 @@ fn resend(active: &mut Side, tail: &[Written], every: usize) -> BTreeSet<u64> {
 }
 
 /// Proposes the items on the active; each must be done, and the same without what the machine remembers.
-fn propose(active: &mut Side, plan: &Plan) {
+fn propose(active: &mut Side, plan: &Merge) {
+    let mut arrived = merge::Arrived::default();
     for item in &plan.items {
+        let item = merge::Item::decode(item.encode().into()).unwrap();
+        let item = merge::admit(&active.node.view, &mut arrived, item).unwrap();
         let envelope = Envelope { actor: Some(Actor::system()), command: Some(Command::Salvage(item.clone())) };
         let entry = active.node.command(&envelope);
         let fresh = Machine::default().apply(&entry, &active.node.view).unwrap();
@@ -219,7 +244,7 @@ fn nothing_is_lost(active: &Side, tail: &[Written], again: &BTreeSet<u64>) {
         let found: Vec<_> = by_client.get(&key).into_iter().flatten().filter(same).collect();
         let found = found.as_slice();
         if message.row.deleted_ms > 0 {
-            assert!(found.is_empty(), "a message that was taken back came back");
+            assert!(found.iter().all(|found| found.row.deleted_ms > 0), "a message that was taken back came back");
             continue;
         }
         let [Written { channel, row, .. }] = found else { panic!("{:?} is there {} times", message.row, found.len()) };
@@ -289,7 +314,7 @@ fn steps(most: usize) -> impl Strategy<Value = Vec<Step>> {
 struct Forked {
     active: Side,
     tail: Vec<Written>,
-    plan: Plan,
+    plan: Merge,
 }
 
 fn forked((common, here, there): (&[Step], &[Step], &[Step])) -> Forked {
@@ -300,7 +325,7 @@ fn forked((common, here, there): (&[Step], &[Step], &[Step])) -> Forked {
     active.live(here);
     old.tail = true;
     old.live(there);
-    let plan = merge::salvage(&fork_view, &old.log[base..]).unwrap();
+    let plan = old.plan(&fork_view, base);
     // The tail is proposed after all of this: no moment comes twice, nor does an id.
     active.node.now_ms = active.node.now_ms.max(old.node.now_ms) + 1;
     Forked { active, tail: written(&old, &fork), plan }
@@ -324,8 +349,8 @@ proptest! {
         let again = if resent { resend(&mut active, &tail, every) } else { BTreeSet::new() };
         let before = State::of(&active.node);
 
-        let plan = merge::salvage(&fork_view, &old.log[base..]).unwrap();
-        prop_assert_eq!(&plan, &merge::salvage(&fork_view, &old.log[base..]).unwrap());
+        let plan = old.plan(&fork_view, base);
+        prop_assert_eq!(&plan, &old.plan(&fork_view, base));
         propose(&mut active, &plan);
 
         nothing_is_lost(&active, &tail, &again);
@@ -335,10 +360,8 @@ proptest! {
 
         // Again, from the beginning or from the middle: nothing.
         let hash = active.node.view.state_hash();
-        if let Some(id) = plan.tail.filter(|_| !plan.items.is_empty()) {
-            prop_assert_eq!(merge::next_ordinal(&active.node.view, &id).unwrap(), plan.items.len() as u64 + 1);
-        }
-        for item in plan.items.iter().rev().chain(&plan.items) {
+        for item in plan.items.iter().rev().chain(&plan.items).map(|item| &item.salvage) {
+            prop_assert!(merge::next_ordinal(&active.node.view, &item.tail.unwrap()).unwrap() > item.ordinal);
             let envelope = Envelope { actor: Some(Actor::system()), command: Some(Command::Salvage(item.clone())) };
             let applied = active.order(&envelope);
             prop_assert_eq!(applied.outcome, Ok(Reply::Done));
@@ -367,9 +390,9 @@ proptest! {
         next.name = b'n';
         next.live(&last);
         plan.items.truncate(done);
-        let salvaged: BTreeSet<u64> = plan.items.iter().map(|item| item.index).collect();
+        let salvaged: BTreeSet<u64> = plan.items.iter().map(|item| item.salvage.index).collect();
         propose(&mut active, &plan);
-        let again = merge::salvage(&fork_view, &active.log[base..]).unwrap();
+        let again = active.plan(&fork_view, base);
         let second = written(&active, &fork);
         propose(&mut next, &again);
         State::of(&next.node).check(&next.node);
@@ -379,7 +402,7 @@ proptest! {
         // A reply and its copy come from one record.
         let (paired, single): (Vec<_>, Vec<_>) = of_the_first.partition(|message| message.is_paired);
         prop_assert!(single.len() + paired.len() / 2 <= salvaged.len());
-        prop_assert_eq!(again, merge::salvage(&fork_view, &active.log[base..]).unwrap());
+        prop_assert_eq!(again, active.plan(&fork_view, base));
     }
 }
 
@@ -425,7 +448,7 @@ fn texts_put_back_in_a_tail_replace_nothing_that_was_written_here() {
     order(&mut old, Command::RestoreMessages(put_back));
     order(&mut old, delete(3, 3));
 
-    propose(&mut active, &merge::salvage(&fork_view, &old.log[base..]).unwrap());
+    propose(&mut active, &old.plan(&fork_view, base));
     let here = State::of(&active.node);
     let bodies: Vec<&str> = here.messages[&channel].values().map(|row| row.body.as_str()).collect();
     assert_eq!(bodies, [newer.as_str(), "out of a backup 2", ""]);

@@ -1,60 +1,50 @@
 //! The check of a tail's item against the current state, just before it is proposed. It is no rule, so released logs replay unchanged.
 
-use bytes::Bytes;
-
 use super::arrived::{Arrived, Sought};
 use super::inner;
 use super::plan::sealed;
+use super::variant::{Item, Variant, fingerprint, placeholder, subject, target};
 use crate::chat::{Ruled, head};
-use crate::command::{Actor, Command, DeleteMessage, EditMessage, Envelope, MarkRead, Salvage};
+use crate::command::{Actor, Command, DeleteMessage, EditMessage, Envelope, Salvage};
 use crate::ids::{ChannelId, Hlc, InviteId, SessionId, UserId, WebhookId, earlier_id};
 use crate::keys::Key;
 use crate::refusal::RuleError;
 use crate::view::{View, ViewError, ViewExt};
 use crate::{rows, sites};
 
-/// An item that only takes up its ordinal.
-#[must_use]
-pub fn placeholder(item: &Salvage) -> Salvage {
-    Salvage { tail: item.tail, ordinal: item.ordinal, envelope: no_change(), ..Salvage::default() }
-}
-
-/// Whether an item is a [`placeholder`].
-#[must_use]
-pub fn is_placeholder(item: &Salvage) -> bool {
-    item.envelope == no_change()
-}
-
-fn no_change() -> Bytes {
-    sealed(Actor::system(), Command::MarkRead(MarkRead::default()))
-}
-
-/// Whether [`admit`] must see the effects of all earlier items of the tail to judge this one.
-#[must_use]
-pub fn depends_on_earlier(item: &Salvage) -> bool {
-    let command = || inner(item).and_then(|envelope| envelope.command);
-    !item.seen.is_empty() && matches!(command(), Some(Command::EditMessage(_) | Command::DeleteMessage(_)))
-}
-
-/// The item as it may be proposed in this state: a [`placeholder`] if the ID that it would create exists, and with the current `seq` and
-/// version if it continues a change that another node has merged.
+/// What to propose for an item in this state: its variant if that applies, and a [`placeholder`] if the ID that it would create exists.
 ///
 /// # Errors
 /// A failing state.
-pub fn admit(view: &impl View, arrived: &mut Arrived, item: Salvage) -> Result<Salvage, ViewError> {
-    let Some(Envelope { actor: Some(actor), command: Some(command) }) = inner(&item) else { return Ok(item) };
-    let mut admission = Admission { view, arrived, item: &item };
-    let admitted = if depends_on_earlier(&item) {
-        admission.continue_change(command).map(|command| command.map(|command| sealed(actor, command)))
-    } else {
-        admission.is_duplicate(&actor, &command).map(|is_duplicate| (!is_duplicate).then(|| item.envelope.clone()))
-    };
-    match admitted {
-        Ok(Some(envelope)) => Ok(Salvage { envelope, ..item }),
-        Ok(None) => Ok(placeholder(&item)),
-        Err(RuleError::Refused(_)) => Ok(item),
-        Err(RuleError::View(error)) => Err(error),
+pub fn admit(view: &impl View, arrived: &mut Arrived, item: Item) -> Result<Salvage, ViewError> {
+    let mut admission = Admission { view, arrived, item: item.salvage };
+    if let Some(variant) = &item.hints.variant
+        && let Ok(Envelope { actor: Some(actor), command: Some(mut command) }) = Envelope::read(&variant.envelope)
+        && holds(admission.adapt(&mut command, variant))?
+    {
+        let may_create = target(&mut command).is_some();
+        admission.item.envelope = sealed(actor, command);
+        if !may_create {
+            return Ok(admission.item);
+        }
     }
+    if let Some(Envelope { actor: Some(actor), command: Some(command) }) = inner(&admission.item)
+        && holds(admission.is_duplicate(&actor, &command))?
+    {
+        return Ok(placeholder(&admission.item));
+    }
+    Ok(admission.item)
+}
+
+fn holds(check: Ruled<bool>) -> Result<bool, ViewError> {
+    match check {
+        Err(RuleError::View(error)) => Err(error),
+        other => Ok(other.unwrap_or(false)),
+    }
+}
+
+fn alias(view: &impl View, channel: u64) -> Result<u64, ViewError> {
+    Ok(view.row::<rows::Reference>(Key::ChannelAlias(ChannelId(channel)))?.map_or(channel, |alias| alias.id))
 }
 
 /// The channel and `seq` of the message that a tail sent to `channel`. `origin` is its sender's ID followed by its client ID.
@@ -65,8 +55,7 @@ pub(super) fn locate(
     origin: &[u8],
 ) -> Ruled<Option<(ChannelId, u64)>> {
     let Some((sender, client_id)) = origin.split_first_chunk() else { return Ok(None) };
-    let alias = view.row::<rows::Reference>(Key::ChannelAlias(ChannelId(channel)))?;
-    let channel = ChannelId(alias.map_or(channel, |alias| alias.id));
+    let channel = ChannelId(alias(view, channel)?);
     let between = (seq_at_fork, head(view, channel)?.last_seq);
     let sought = Sought { channel, sender: UserId(u64::from_be_bytes(*sender)), client_id, between };
     Ok(arrived.find_also_late(view, &sought)?.map(|seq| (channel, seq)))
@@ -75,11 +64,15 @@ pub(super) fn locate(
 struct Admission<'a, V> {
     view: &'a V,
     arrived: &'a mut Arrived,
-    item: &'a Salvage,
+    item: Salvage,
 }
 
 impl<V: View> Admission<'_, V> {
     fn is_duplicate(&mut self, actor: &Actor, command: &Command) -> Ruled<bool> {
+        if let Command::SetPassword(c) = command {
+            let user = self.view.row::<rows::User>(Key::User(UserId(c.user)))?;
+            return Ok(user.is_some_and(|user| user.password_hash == c.password_hash));
+        }
         // Read marks borrow the header of another record. At a site the rule itself checks the ID.
         if matches!(command, Command::MarkRead(_)) || sites::own(self.view)?.is_some() {
             return Ok(false);
@@ -120,31 +113,52 @@ impl<V: View> Admission<'_, V> {
         keys.iter().try_fold(false, |found, key| Ok(found || self.view.get(key)?.is_some()))
     }
 
-    /// An edit or deletion from a cluster's tail. With `seq` 0 its message is of the tail; otherwise `seen` has the times of the tail's
-    /// earlier changes of it.
-    fn continue_change(&mut self, mut command: Command) -> Ruled<Option<Command>> {
-        let is_edit = matches!(command, Command::EditMessage(_));
-        let (Command::EditMessage(EditMessage { channel, seq, version, .. })
-        | Command::DeleteMessage(DeleteMessage { channel, seq, version })) = &mut command
-        else {
-            return Ok(Some(command));
-        };
-        let is_of_tail = *seq == 0;
-        if is_of_tail {
-            let found = locate(self.view, self.arrived, (*channel, self.item.seq_at_fork), &self.item.seen)?;
-            let Some((id, number)) = found else { return Ok(None) };
-            (*channel, *seq) = (id.0, number);
+    /// Gives a variant's command the numbers of this state. False if it does not apply.
+    fn adapt(&mut self, command: &mut Command, variant: &Variant) -> Ruled<bool> {
+        if let Some(key) = subject(command) {
+            let is_unchanged = fingerprint(self.view.get(&key)?.as_ref()) == variant.base;
+            if is_unchanged && matches!(command, Command::SetPassword(_)) {
+                let user = self.view.row::<rows::User>(key)?.unwrap_or_default();
+                self.item.seen = super::password_mark(&user.password_hash);
+            }
+            return Ok(is_unchanged);
         }
+        if let Command::RevokeSession(c) = command {
+            return Ok(self.view.get(&Key::Session(SessionId(c.session)))?.is_some());
+        }
+        if let Command::PutMember(c) = command {
+            let is_enabled = self.view.row::<rows::User>(Key::User(UserId(c.user)))?.is_some_and(|user| !user.disabled);
+            return Ok(is_enabled && self.view.get(&Key::Member(ChannelId(c.channel), UserId(c.user)))?.is_none());
+        }
+        let Some((channel, seq)) = target(command) else { return Ok(false) };
+        *channel = alias(self.view, *channel)?;
+        if let Some(seq) = seq.filter(|_| !variant.origin.is_empty()) {
+            let found = locate(self.view, self.arrived, (*channel, variant.seq_at_fork), &variant.origin)?;
+            let Some((_, number)) = found else { return Ok(false) };
+            *seq = number;
+        }
+        self.continue_change(command, variant)
+    }
+
+    /// Gives an edit or deletion the message's current version, if it continues what the tail has made of the message so far.
+    fn continue_change(&self, command: &mut Command, variant: &Variant) -> Ruled<bool> {
+        let (channel, seq, version, body) = match command {
+            Command::EditMessage(EditMessage { channel, seq, version, body, .. }) => {
+                (channel, seq, version, Some(body))
+            }
+            Command::DeleteMessage(DeleteMessage { channel, seq, version }) => (channel, seq, version, None),
+            _ => return Ok(true),
+        };
         let Some(row) = self.view.row::<rows::Message>(Key::Message(ChannelId(*channel), *seq))? else {
-            return Ok(Some(command));
+            return Ok(false);
         };
-        if is_of_tail && (row.deleted_ms > 0 || is_edit && row.edited_ms > self.item.edited_ms) {
-            return Ok(None);
+        *version = row.edits + 1;
+        let continues = variant.changed_ms.contains(&row.edited_ms.max(row.deleted_ms));
+        if variant.origin.is_empty() {
+            return Ok(continues);
         }
-        let changed_ms = row.edited_ms.max(row.deleted_ms).to_be_bytes();
-        if is_of_tail || self.item.seen.chunks(changed_ms.len()).any(|time| time == changed_ms) {
-            *version = row.edits + 1;
-        }
-        Ok(Some(command))
+        // The send has made a conflict if the message was also sent to the active, and edited there.
+        let is_newer = row.edits == 0 || row.late_ms > 0 && row.edited_ms <= self.item.edited_ms;
+        Ok(row.deleted_ms == 0 && body.is_none_or(|body| *body != row.body && (continues || is_newer)))
     }
 }

@@ -3,51 +3,47 @@
 
 use std::collections::HashMap;
 
-use super::plan::{Dropped, Plan, salvage};
 use crate::command::{Command, Envelope, SendMessage};
 use crate::entry::{Entry, EntryKind};
 use crate::ids::ChannelId;
 use crate::keys::Key;
-use crate::machine::ApplyError;
 use crate::rows;
 use crate::view::{View, ViewError, ViewExt};
 
-/// The reason of a [`Dropped`] record whose message cannot be identified.
-pub const AMBIGUOUS: &str = "its message cannot be identified after the gap";
+/// The reason of a [`Dropped`](super::Dropped) record that may depend on a lost one.
+pub const AMBIGUOUS: &str = "it may depend on a record in the gap";
 
-/// As [`salvage`], where `view` is the state before the gap. A record about a later message is dropped as [`AMBIGUOUS`], a quote of one is
-/// removed, and a reply in its thread goes to the channel.
-///
-/// # Errors
-/// As [`salvage`].
-pub fn salvage_after_gap(view: &dyn View, tail: &[Entry]) -> Result<Plan, ApplyError> {
-    let mut gap = Gap { view, threads: HashMap::new() };
-    let (mut entries, mut dropped) = (tail.to_vec(), Vec::new());
-    for entry in entries.iter_mut().filter(|entry| entry.kind == EntryKind::Command) {
-        let Ok(Envelope { actor, command: Some(mut command) }) = Envelope::read(&entry.payload) else { continue };
-        if gap.is_ambiguous(&mut command)? {
-            if let Command::OpenThread(open) = &command {
-                gap.threads.insert(entry.id(), open.channel);
-            }
-            entry.erased = true;
-            dropped.push(Dropped { index: entry.index, why: AMBIGUOUS });
-        } else if let Some(detached) = gap.detach(&command)? {
-            entry.payload = super::encoded(&Envelope { actor, command: Some(detached) });
-        }
-    }
-    let mut plan = salvage(view, &entries)?;
-    plan.dropped.retain(|other| dropped.binary_search_by_key(&other.index, |one| one.index).is_err());
-    plan.dropped.extend(dropped);
-    Ok(plan)
-}
-
-struct Gap<'a> {
+pub(super) struct Gap<'a> {
     view: &'a dyn View,
     /// The channel of each thread that could not be opened.
     threads: HashMap<u64, u64>,
 }
 
-impl Gap<'_> {
+impl<'a> Gap<'a> {
+    /// `view` is a state before the gap.
+    pub(super) fn new(view: &'a dyn View) -> Self {
+        Self { view, threads: HashMap::new() }
+    }
+
+    /// `None` for a record about a later message. A quote of such a message is removed, and a reply in its thread goes to the channel.
+    pub(super) fn usable(&mut self, entry: &Entry) -> Result<Option<Entry>, ViewError> {
+        let mut entry = entry.clone();
+        if entry.kind == EntryKind::Command
+            && let Ok(Envelope { actor, command: Some(mut command) }) = Envelope::read(&entry.payload)
+        {
+            if self.is_ambiguous(&mut command)? {
+                if let Command::OpenThread(open) = &command {
+                    self.threads.insert(entry.id(), open.channel);
+                }
+                return Ok(None);
+            }
+            if let Some(detached) = self.detach(&command)? {
+                entry.payload = super::encoded(&Envelope { actor, command: Some(detached) });
+            }
+        }
+        Ok(Some(entry))
+    }
+
     fn is_later(&self, (channel, seq): (u64, u64)) -> Result<bool, ViewError> {
         Ok(seq
             > self.view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(channel)))?.map_or(0, |head| head.last_seq))
@@ -57,13 +53,15 @@ impl Gap<'_> {
         let places: Vec<(u64, u64)> = match command {
             Command::EditMessage(c) => vec![(c.channel, c.seq)],
             Command::DeleteMessage(c) => vec![(c.channel, c.seq)],
+            Command::Plan(c) => vec![(c.channel, c.seq)],
             Command::SendTranscript(c) => c.sources.iter().map(|source| (source.channel, source.seq)).collect(),
             Command::SendMessage(c) | Command::SendAndCopy(c) => {
                 c.extras.iter().filter_map(|extras| extras.forwarded).map(|from| (from.channel, from.seq)).collect()
             }
             Command::Salvage(item) => {
                 let inner = super::inner(item).and_then(|envelope| envelope.command);
-                let change = inner.filter(|it| matches!(it, Command::EditMessage(_) | Command::DeleteMessage(_)));
+                let change = inner
+                    .filter(|it| matches!(it, Command::EditMessage(_) | Command::DeleteMessage(_) | Command::Plan(_)));
                 return change.map_or(Ok(false), |mut change| self.is_ambiguous(&mut change));
             }
             other => other.message_put_on().map(|(channel, seq)| (*channel, *seq)).into_iter().collect(),

@@ -1,4 +1,4 @@
-//! What happens to a diverged tail: what one side of a fork acknowledged and the active lacks. `salvage` makes a list of
+//! What happens to a diverged tail: what one side of a fork acknowledged and the active lacks. `plan` makes a list of
 //! commands out of it, on the returning node; `apply` takes each of them on the active, under its original id, time and
 //! author; what both sides changed becomes a conflict that an admin decides. `DESIGN.md` beside this file has the rules.
 //!
@@ -13,14 +13,16 @@ mod gap;
 mod late;
 mod overlay;
 mod plan;
+mod variant;
 
-pub use admit::{admit, depends_on_earlier, is_placeholder, placeholder};
+pub use admit::admit;
 pub use arrived::Arrived;
 pub(crate) use conflict::resolve;
 pub use conflict::{conflict_of, view_of};
-pub use gap::{AMBIGUOUS, salvage_after_gap};
+pub use gap::AMBIGUOUS;
 pub(crate) use late::free_name;
-pub use plan::{Dropped, Plan, salvage};
+pub use plan::{Dropped, Merge, Plan, plan, salvage};
+pub use variant::{Hints, Item, Record, is_placeholder, placeholder};
 
 use bytes::Bytes;
 use prost::Message as _;

@@ -1,17 +1,8 @@
-//! Tails that the active has in part: copies of a cluster's tail, a log that is submitted again, and records after a gap.
+//! Tails that the active has in part: copies of a tail, a log that is submitted again, and records after a gap.
 
-use holdfast::core::command::OpenThread;
+use holdfast::core::command::{CreateChannel, OpenThread};
 
 use super::*;
-
-/// Proposes the items as a server does: each after its check against the state.
-fn admit_all(active: &mut Side, plan: Plan) {
-    let mut arrived = merge::Arrived::default();
-    for item in plan.items {
-        let items = vec![merge::admit(&active.node.view, &mut arrived, item).unwrap()];
-        propose(active, &Plan { items, ..Plan::default() });
-    }
-}
 
 /// The text of each message that is not deleted, by ID.
 fn texts(side: &Side) -> BTreeMap<u64, String> {
@@ -28,24 +19,22 @@ proptest! {
     ) {
         let mut old = Side::founded();
         old.live(&common);
-        let members = old.node.entry(EntryKind::Members, bytes::Bytes::new());
-        old.take(members);
         let (base, fork_view) = (old.log.len(), old.node.view.clone());
         let mut active = old.fork(2);
         active.live(&here);
         old.tail = true;
         old.live(&shared);
-        let shorter = merge::salvage(&fork_view, &old.log[base..]).unwrap();
+        let shorter = old.plan(&fork_view, base);
         if has_election {
             old = Side { name: b'e', ..old.fork(3) };
         }
         old.live(&rest);
-        let longer = merge::salvage(&fork_view, &old.log[base..]).unwrap();
+        let longer = old.plan(&fork_view, base);
         active.node.now_ms = active.node.now_ms.max(old.node.now_ms) + 1;
 
         let [alone, after, before] = [vec![&longer], vec![&shorter, &longer], vec![&longer, &shorter]].map(|plans| {
             let mut merged = active.fork(2);
-            plans.into_iter().for_each(|plan| admit_all(&mut merged, plan.clone()));
+            plans.into_iter().for_each(|plan| propose(&mut merged, plan));
             State::of(&merged.node).check(&merged.node);
             // A message that one copy deleted and the other restored stays in its backup.
             let mut texts = texts(&merged);
@@ -61,8 +50,8 @@ proptest! {
         let mut side = Side::founded();
         let (base, view) = (side.log.len(), side.node.view.clone());
         side.live(&history);
-        let (before, plan) = (texts(&side), merge::salvage(&view, &side.log[base..]).unwrap());
-        admit_all(&mut side, plan);
+        let (before, plan) = (texts(&side), side.plan(&view, base));
+        propose(&mut side, &plan);
         State::of(&side.node).check(&side.node);
         prop_assert_eq!(texts(&side), before);
     }
@@ -95,8 +84,25 @@ fn after_a_gap_no_change_hits_another_message() {
         let extras = (quote > 0).then(|| rows::Extras { quote, ..rows::Extras::default() });
         order(Command::SendMessage(SendMessage { channel, extras, ..plain }));
     }
-    let plan = merge::salvage_after_gap(&view, &old.log[base + 1..]).unwrap();
+    let plan = merge::plan(&view, old.log[base].index, &old.log[base + 1..]).unwrap();
     assert_eq!(Vec::from_iter(plan.dropped.iter().map(|dropped| dropped.why)), [merge::AMBIGUOUS; 2]);
-    admit_all(&mut active, plan);
+    propose(&mut active, &plan);
     assert_eq!(Vec::from_iter(texts(&active).into_values()), ["kept", "a quote", "a reply"]);
+}
+
+#[test]
+fn after_gaps_a_message_returns_or_is_reported() {
+    let mut old = Side::founded();
+    let (mut active, base, view) = (old.fork(2), old.log.len(), old.node.view.clone());
+    let channels = ["lost", "between the gaps", "lost too"].map(|name| {
+        let kind = rows::ChannelKind::Public.into();
+        old.by_founder(Command::CreateChannel(CreateChannel { kind, name: name.into(), ..Default::default() }))
+    });
+    old.say(channels[0], "without its channel");
+    old.say(channels[1], "kept");
+    let readable = [1, 3, 4].map(|offset| old.log[base + offset].clone());
+    let plan = merge::plan(&view, old.log[base].index, &readable).unwrap();
+    assert_eq!(plan.dropped, [merge::Dropped { index: readable[1].index, why: merge::AMBIGUOUS }]);
+    propose(&mut active, &plan);
+    assert_eq!(Vec::from_iter(texts(&active).into_values()), ["kept"]);
 }
