@@ -173,7 +173,8 @@ fn before_routing(app: &App, rules: RouteRules, request: &Request, takes_writes:
     if is_read(request.method()) {
         let refusal = app.staleness.check(app).err()?;
         let is_public = matches!(path, "/api/v1/server" | "/api/v1/tls/ca.pem");
-        return (!is_public && !is_for_operator()).then(|| refusal.into_response());
+        let is_status = matches!(path, "/api/v1/admin/pair" | "/api/v1/admin/overview");
+        return (!is_public && !is_status && !is_for_operator()).then(|| refusal.into_response());
     }
     let answered = is_for_operator() || path.starts_with(routes::HOOKS);
     (!answered).then(|| ApiError::from(&ProposeError::NotActive).into_response())

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use axum::http::StatusCode;
 use holdfast_base::clock::now_ms;
-use holdfast_store::node::{Node, ProposeError};
+use holdfast_store::node::Node;
 
 use crate::{ApiError, App, limits};
 
@@ -40,6 +41,12 @@ impl Staleness {
         }
     }
 
+    /// Says that reads are refused, and why; `None` while they are answered.
+    #[must_use]
+    pub fn notice(&self, app: &App) -> Option<String> {
+        self.check(app).err().map(|refusal| format!("reads are refused: {}", refusal.detail()))
+    }
+
     /// Refuses with `not_active` if the node may not answer from its state.
     pub(crate) fn check(&self, app: &App) -> Result<(), ApiError> {
         if app.node.serves() {
@@ -54,6 +61,7 @@ impl Staleness {
         } else {
             return Ok(());
         };
-        Err(ApiError::from(&ProposeError::NotActive).with_detail(detail))
+        let refusal = ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "not_active", "This node does not answer reads.");
+        Err(refusal.with_retry(1).with_detail(detail))
     }
 }

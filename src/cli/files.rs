@@ -137,7 +137,9 @@ fn remove(client: &AdminClient, files: &[StoredFile], output: &Output) -> Result
     let removed =
         if files.is_empty() { String::new() } else { format!("Messages and pictures changed: {}. ", done["uses"]) };
     let freed = match &done["freed"] {
-        Value::Null => "The space is freed once the pair's conflicts are resolved.".to_owned(),
+        Value::Null => {
+            "The space is freed once this node has no open conflicts and no unmerged data in quarantine.".to_owned()
+        }
         freed => format!("Freed: {}.", amount(freed)),
     };
     output.show(&done, &(removed + &freed))

@@ -1,9 +1,11 @@
 //! `holdfast log`: reads the operation log without a server, or beside one; mends it for a server that does not start.
 
+use std::path::PathBuf;
+
 use clap::{Args, Subcommand};
 use holdfast_base::ops::datadir::DataDir;
 use holdfast_core::entry::{Entry, Origin};
-use holdfast_replication::{Loss, Place};
+use holdfast_replication::{Diagnosis, Loss, Place, Rebase};
 use holdfast_store::node::Execution;
 use holdfast_store::oplog::{self, Gap, Met, describe};
 use serde_json::{Value, json};
@@ -40,18 +42,44 @@ Examples:
   holdfast log dump --data /srv/holdfast --from 1000 | head
   holdfast log dump --data /srv/holdfast --json | jq .kind")]
     Dump(DumpArgs),
-    /// Repair the log by discarding damaged records, so that the server can start
+    /// Repair a damaged or shortened log, so that the server can start
     #[command(after_help = "\
 Use this when a damaged log prevents the server from starting and neither
 another node nor a newer backup has the missing records. Stop the server first.
 Shows what will be lost and asks for confirmation. All records after the damage
 are kept: the next start reapplies them and marks their messages as late.
 
+If an intact state or snapshot has what the log has lost, nothing is discarded:
+a new log begins after it, and the old one moves to quarantine/.
+
 Example:
   holdfast log mend --data /srv/holdfast")]
     #[command(visible_alias = "repair")]
     Mend(MendArgs),
+    /// Return to a quarantined state, and merge what was written since
+    #[command(after_help = "\
+For a single server whose log lost records that the state still had. Stop the
+server first. Messages sent since are kept, and marked as late.
 
+Example:
+  holdfast log recover unmerged-state-840-65537 --data /srv/holdfast")]
+    Recover {
+        /// The directory that the alarm names
+        directory: PathBuf,
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Print the messages of a quarantined state, one per line
+    #[command(after_help = "\
+Works while the server is running. Protect the output like the data itself.
+
+Example:
+  holdfast log messages unmerged-state-840-65537 | sort | tail")]
+    Messages {
+        /// The directory that the alarm names
+        directory: PathBuf,
+    },
     /// Print the chain hash after a record, to compare it with a copy
     #[command(after_help = "\
 The syslog export sends an index and its chain hash every minute (log.chain).
@@ -85,13 +113,16 @@ pub struct DumpArgs {
 /// Runs it.
 pub(crate) fn run(global: &Global, args: &LogArgs, output: &Output) -> Result<(), CliError> {
     let dir = global.data.join("log");
-    if !dir.is_dir() {
+    let needs_log = matches!(args.command, LogCommand::Verify | LogCommand::Dump(_) | LogCommand::Chain { .. });
+    if !dir.is_dir() && (needs_log || !["state", "snapshots"].iter().any(|name| global.data.join(name).is_dir())) {
         return Err(CliError::failed(format!("there is no log in {}; check --data", global.data.display())));
     }
     match &args.command {
         LogCommand::Verify => verify(&dir, output),
         LogCommand::Dump(dump_args) => dump(&dir, dump_args.from.unwrap_or(0), output),
         LogCommand::Mend(mend_args) => mend(global, mend_args, output),
+        LogCommand::Recover { directory, yes } => recover(global, directory, *yes, output),
+        LogCommand::Messages { directory } => super::log_messages::run(global, directory, output),
         LogCommand::Chain { index } => chain(&dir, *index, output),
     }
 }
@@ -111,7 +142,17 @@ fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliErro
     as_owner(&global.data)?;
     let (dir, _lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
     let place = place_of(&dir)?;
+    let diagnosis = Diagnosis::of(&place).map_err(CliError::failed)?;
+    if let Diagnosis::Rebase(plan) = &diagnosis {
+        return rebase(&place, plan, args.yes, output);
+    }
     let Some(loss) = Loss::of(&place).map_err(CliError::failed)? else {
+        if let Diagnosis::Refuses(why) = diagnosis {
+            return Err(CliError::failed(format!(
+                "this log cannot be repaired. Keep this data directory, and restore a backup or join the other nodes with an empty \
+                 one. The cause: {why}"
+            )));
+        }
         let text = "No repair is needed: the state already includes every damaged record. Start the server.";
         return output.show(&json!({ "lost": [], "kept": 0 }), text);
     };
@@ -134,6 +175,28 @@ fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliErro
     loss.accept(&place).map_err(CliError::failed)?;
     let lost: Vec<Value> = loss.gaps.iter().map(gap_json).collect();
     output.show(&json!({ "lost": lost, "kept": loss.kept }), &format!("{text}\n\nNow start the server."))
+}
+
+fn recover(global: &Global, directory: &std::path::Path, yes: bool, output: &Output) -> Result<(), CliError> {
+    as_owner(&global.data)?;
+    let (dir, _lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
+    let place = place_of(&dir)?;
+    rebase(&place, &Rebase::onto_quarantined(&place, directory).map_err(CliError::failed)?, yes, output)
+}
+
+fn rebase(place: &Place, plan: &Rebase, yes: bool, output: &Output) -> Result<(), CliError> {
+    let (source, index, kept) = (plan.source(), plan.index(), plan.kept);
+    let text = format!(
+        "{} is intact and includes the records up to {index}. A new log begins after it; {kept} later records are kept. A node of a \
+         pair or cluster receives anything newer from the others.",
+        source.display()
+    );
+    if !yes && !confirmed(&format!("{text}\n\nReplace the log?"))? {
+        return Err(CliError::failed("nothing was done"));
+    }
+    let old = plan.apply(place).map_err(CliError::failed)?;
+    let text = format!("{text}\n\nThe old log is in {}. Now start the server, and make a full backup.", old.display());
+    output.show(&json!({ "lost": [], "kept": kept, "continues_after": index, "old_log": old }), &text)
 }
 
 fn verify(dir: &std::path::Path, output: &Output) -> Result<(), CliError> {

@@ -20,6 +20,7 @@ pub(crate) mod figures;
 pub(crate) mod init;
 mod join;
 pub(crate) mod log;
+mod log_messages;
 pub(crate) mod media;
 mod members;
 mod output;

@@ -168,7 +168,11 @@ fn remove(global: &Global, args: &LeaveArgs, output: &Output) -> Result<(), CliE
     let path = if args.force { "/admin/v1/pair/remove?force=true" } else { "/admin/v1/pair/remove" };
     let answer = post_when_files_are_copied(&client, path, &body)?;
     let member = answer.get("member").and_then(Value::as_u64).unwrap_or(0);
-    output.show(&answer, &format!("Member {member} was removed from the pair. It keeps its data and can join again."))
+    let text = format!(
+        "Member {member} was removed from the pair. It keeps its data and can join again. If it was not in sync, do not erase it: \
+         messages that only it has are merged when it joins with its data."
+    );
+    output.show(&answer, &text)
 }
 
 /// Posts a request, and repeats it with a progress line as long as the nodes are copying files.

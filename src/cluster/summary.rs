@@ -112,6 +112,7 @@ impl Shared {
         let (is_current, has_quorum) = (self.relay.barriers.is_current(), self.has_quorum(nodes, voting));
         let is_voter = nodes.iter().any(|node| node.this && node.voter);
         let is_needed = |node: &&ClusterNode| node.voter || layout.holder(node.number).is_some();
+        let can_write = |trouble| is_fit(trouble) || is_current && trouble == Some(NodeTrouble::LogDamaged);
         let read_only = |why: &str| (ClusterCondition::ReadOnly, format!("Read only: {why}."));
         if let Some(reason) = self.refusal() {
             (ClusterCondition::Refused, format!("Refused: this node takes no part because {reason}."))
@@ -131,7 +132,7 @@ impl Shared {
             read_only("a node has lost records, and waits for the nodes that are down and may still have them")
         } else if status.disks_full {
             read_only("the disks of a majority of the nodes are full")
-        } else if (count(nodes, is_fit) == 0 && !self.is_replica) || (view.leader.is_none() && !is_current) {
+        } else if (count(nodes, can_write) == 0 && !self.is_replica) || (view.leader.is_none() && !is_current) {
             read_only("the nodes have not elected a leader yet")
         } else if is_protected {
             let any = if tolerated == 1 { "one" } else { "two" };

@@ -140,6 +140,8 @@ pub(super) struct Context {
     pub(super) questions: Questions,
     /// What is in quarantine and was not merged, as last listed.
     pub(super) unmerged: Mutex<Vec<holdfast_store::last_copy::Unmerged>>,
+    /// The nodes that have such data.
+    pub(super) keepers: crate::keepers::Keepers,
     pub(super) blobs: BlobStore,
     /// Who follows this node's log and is asked to take files.
     pub(super) followers: Followers,

@@ -526,7 +526,10 @@ impl Group {
     pub async fn force_report(&self) -> Result<ForceReport, DeskError> {
         self.require_pair()?;
         let status = self.driver().status().await.ok_or_else(stopping)?;
-        let known = status.peer_commit.max(self.context.lag.latest().last);
+        // Until the other node is heard, it is taken to have the records that this one has lost.
+        let lost_end = self.node.lost_end().filter(|_| status.peer_log.index == 0);
+        let peer_end = lost_end.map_or(status.peer_log.index, |lost| lost.index);
+        let known = status.peer_commit.max(self.context.lag.latest().last).max(peer_end);
         let records_lost = known.saturating_sub(status.log.index);
         let peer_heard_ms_ago = status.peer.and_then(|peer| peer.heard_ms_ago);
         let active = status.role == Role::Active;

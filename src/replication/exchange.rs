@@ -12,7 +12,9 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::bootstrap::blocking;
 use crate::invitations;
+use crate::keepers::Counters;
 use crate::limits::{NODE_EXCHANGE_LOOK_MS, NODE_EXCHANGE_MS, PEER_SURVEY_MS_MAX, SPLIT_SHOWN_MS};
 use crate::policy::{Policies, PolicyStore};
 use crate::service::Group;
@@ -40,7 +42,7 @@ struct NodeReport {
     policies: Policies,
     targets: BTreeMap<String, TargetAccess>,
     rivals: Vec<Member>,
-    has_unmerged: bool,
+    unmerged: Counters,
 }
 
 /// This node's side of the exchange.
@@ -76,8 +78,8 @@ impl Group {
             REPORT_PATH => {
                 self.update_policies(Vec::new()).await;
                 let (policies, targets) = (exchange.policies.latest(), exchange.targets.lock().clone());
-                let has_unmerged = !self.unmerged().is_empty();
-                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), has_unmerged }).ok()
+                let unmerged = self.context.keepers.report(self.member(), !self.unmerged().is_empty());
+                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), unmerged }).ok()
             }
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);
@@ -106,7 +108,12 @@ impl Group {
         let mut reports: BTreeMap<_, _> =
             join_all(self.peers().into_iter().map(ask)).await.into_iter().flatten().collect();
         let policies = reports.values_mut().map(|report| std::mem::take(&mut report.policies)).collect();
+        for report in reports.values() {
+            self.context.keepers.merge(&report.unmerged);
+        }
         *self.context.exchange.reports.lock() = reports;
+        let context = self.context.clone();
+        blocking(&self.context, move || context.keepers.store()).await;
         self.update_policies(policies).await;
     }
 
@@ -136,11 +143,10 @@ impl Group {
         reports.iter().filter_map(|(node, report)| Some((*node, *report.targets.get(target)?))).chain(own).collect()
     }
 
-    /// The other nodes that respond and have unmerged data in quarantine.
+    /// The other nodes that had unmerged data in quarantine when they last responded.
     #[must_use]
     pub fn peers_with_unmerged(&self) -> Vec<Member> {
-        let reports = self.context.exchange.reports.lock();
-        reports.iter().filter(|(_, report)| report.has_unmerged).map(|(node, _)| *node).collect()
+        self.peers().into_iter().filter(|node| self.context.keepers.contains(*node)).collect()
     }
 
     /// The nodes that run as a separate cluster since a forced recovery, here or there.

@@ -119,7 +119,7 @@ pub(crate) fn withdraw_tails_after(place: &Place, fork: u64) -> Result<(), Rejoi
     Ok(())
 }
 
-fn open_log(place: &Place) -> Result<LogReader, LogError> {
+pub(crate) fn open_log(place: &Place) -> Result<LogReader, LogError> {
     let opened = match LogWriter::open(place.log_options()) {
         Err(LogError::Corrupt { .. }) => {
             LogWriter::open_behind_damage(place.log_options(), applied_on_disk(&place.data, place.cluster))

@@ -143,8 +143,9 @@ impl PairService {
         self.watcher.clone()
     }
 
-    /// Refuses a node that its state knows as a member, but that has no memory of votes.
+    /// Loads the settings, and refuses a node that its state knows as a member, but that has no memory of votes.
     fn check_memory(&self, node: &Node) -> Result<(), PairError> {
+        self.settings.ignore_state(self.seed.as_ref().is_some_and(ClusterSeed::is_joining));
         let has_others =
             self.settings.refresh(node).map_err(failed)?.others(self.options.identity.member) != (None, None);
         let is_member = has_others || node.projection().get(&Key::Cluster).map_err(failed)?.is_some();
@@ -159,7 +160,6 @@ impl PairService {
     /// # Errors
     /// [`PairError`]: the log knows this node as the member of a pair, but its memory of votes is gone.
     pub fn with_node(self, node: Node) -> Result<(PairRuntime, Group), PairError> {
-        self.settings.ignore_state(self.seed.as_ref().is_some_and(ClusterSeed::is_joining));
         self.check_memory(&node)?;
         let end = node.log().last_position();
         self.watcher.opened(end);
@@ -189,6 +189,7 @@ impl PairService {
             tell_jobs: OnceLock::new(),
             questions: Questions::default(),
             unmerged: holdfast_store::last_copy::unmerged(&self.options.place.data).unwrap_or_default().into(),
+            keepers: crate::keepers::Keepers::open(&self.options.pair_dir()),
             blobs: self.blobs,
             followers: Followers::default(),
             transfers: Default::default(),

@@ -47,8 +47,10 @@ impl Group {
         keepers.retain(|node| nodes.contains(node));
         last_copy::guard("a quarantine", Evidence::Compared { without_copy: keepers.len() as u64 }).map_err(|_| {
             let nodes = crate::number_list(&keepers);
-            let text =
-                format!("these nodes have unmerged data in quarantine: {nodes}. Review it and move it away first");
+            let text = format!(
+                "these nodes have unmerged data in quarantine: {nodes}. Review it and move it away while they run, or \
+                 remove them with --force and keep their disks"
+            );
             DeskError::new("pair_refused", text)
         })
     }

@@ -20,7 +20,8 @@ pub(super) fn notices(report: &StartReport, rejoined: Vec<String>) -> Vec<StartN
     if let Some((log_end, state_end)) = report.lost {
         let text = format!(
             "the disk damaged the end of the log: the acknowledged records {} to {state_end} were missing at the last start; check the \
-             disk. They come back if another node has them; otherwise restore from a backup if they matter",
+             disk. They come back if another node has them; otherwise use the quarantined state if there is one (`holdfast log --help`), \
+             or restore from a backup made before the loss: it gets pinned, and later backups lack them",
             log_end + 1
         );
         tell(FindingCode::RecordsLost, text);

@@ -232,8 +232,8 @@ impl EventSink for Told {
 }
 
 /// The other nodes have everything, and a restore or a repair would cut this one off from them.
-const REPLACE_NODE: &str = "this node belongs to a cluster: while the others have a majority, do not restore or repair it. Run \
-                            `holdfast cluster replace` on one of them, and join with an empty data directory. It cannot start because ";
+const REPLACE_NODE: &str = "this node belongs to a cluster: while the others have a majority, do not restore it or discard records. Run \
+                            `holdfast cluster replace` on one of them, keep this data directory, and join with an empty one. It cannot start because ";
 
 async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(Node, StartReport), ServiceError> {
     let (identity, names, search) = (dir.identity(), told.names.clone(), told.search.clone());
@@ -257,6 +257,10 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
         Ok::<_, ServiceError>((node, report))
     });
     let (node, report) = started.await.map_err(failed)??;
+    // Without a log, the only node of a cluster has no membership and would wait for a leader forever.
+    if pair.is_lone() && node.is_clustered() && matches!(report.lost, Some((0, _))) {
+        return Err(ServiceError("the log is missing: run `holdfast log mend`, or restore from a backup".to_owned()));
+    }
     hub.learn_rules(&(&habits::rules(node.projection()).map_err(failed)?).into());
     tracing::info!(
         replayed = report.replayed,

@@ -66,6 +66,22 @@ pub struct Unmerged {
     pub reason: String,
 }
 
+impl Unmerged {
+    /// Adds a clause to the stored reason, unless it is there.
+    ///
+    /// # Errors
+    /// When the directory is gone, or the disk refuses.
+    pub fn add_note(&self, note: &str) -> io::Result<()> {
+        let path = self.dir.join(REASON);
+        let reason = fs::read_to_string(&path)?;
+        if reason.contains(note) {
+            Ok(())
+        } else {
+            write_private(&path, format!("{}; {note}\n", reason.trim()).as_bytes())
+        }
+    }
+}
+
 /// Moves those of these directories that are not empty into quarantine, and gives their new parent. Can be repeated after a crash.
 ///
 /// # Errors

@@ -16,6 +16,7 @@ mod file_faults;
 mod files;
 mod insight;
 mod join;
+mod lost_log;
 mod marks;
 mod members;
 mod outgoing;

@@ -71,8 +71,16 @@ async fn a_tail_is_merged_at_its_proven_fork_or_quarantined_with_an_alarm() {
     until("the active node shows it too", async || owner.finding("records_unmerged").await).await;
     old.until_texts(&channel, &merged).await;
     assert!(pair.nodes[1].command(&["pair", "leave", "--yes"]).run().await.expect(1).stderr.contains("unmerged"));
+    pair.nodes[0].stop().await;
+    pair.nodes[1].stop().await;
+    pair.nodes[1].start_again().await;
+    pair.nodes[1].command(&["promote", "--force", "--yes"]).run().await.expect(0);
+    pair.is_active(1).await;
+    assert!(owner.finding("records_unmerged").await.is_some(), "it is remembered while the node is off");
+    assert!(pair.nodes[1].command(&["pair", "leave", "--yes"]).run().await.expect(1).stderr.contains("unmerged"));
+    pair.nodes[0].start_again().await;
     std::fs::remove_dir_all(kept).unwrap();
-    until("the alarm ends", async || old.finding("records_unmerged").await.is_none().then_some(())).await;
+    until("the alarm ends", async || owner.finding("records_unmerged").await.is_none().then_some(())).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

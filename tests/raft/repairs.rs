@@ -84,7 +84,9 @@ async fn a_shortened_log_waits_for_the_sound_one(cluster: &mut Cluster) {
     let waits = |status: &serde_json::Value| status["summary"].as_str().unwrap().contains("lost records");
     assert_eq!(cluster.until_status(2, "it says why nobody leads", waits).await["serves"], false);
     cluster.until_status(1, "the damaged node says so too", waits).await;
-    cluster.nodes[2].command(&["cluster", "recover"]).run().await.expect(0);
+    for node in &cluster.nodes[1..] {
+        node.command(&["cluster", "recover"]).run().await.expect(0);
+    }
     let damaged = cluster.person(1, &cluster.owner);
     damaged.api.get("/me").await.refused(503, "not_active");
     let quarantine = cluster.nodes[1].data().join("quarantine");
@@ -179,7 +181,10 @@ async fn a_node_that_restarts_alone_shows_nothing_older_and_only_for_a_limited_t
     node.start_again().await;
     until("reads end", async || owner.api.get(&path).await.text().contains("stale_read_seconds_max").then_some(()))
         .await;
-    owner.api.get("/admin/cluster").await.expect(200);
+    for status in ["/admin/cluster", "/admin/pair", "/admin/overview"] {
+        owner.api.get(status).await.expect(200);
+    }
+    assert!(node.command(&["status"]).run().await.stdout.contains("reads are refused"));
 
     // As after a power cut, the node does not know how far it had applied its log.
     node.kill9();
@@ -190,4 +195,20 @@ async fn a_node_that_restarts_alone_shows_nothing_older_and_only_for_a_limited_t
     owner.api.get(&path).await.refused(503, "not_active");
     cluster.nodes[1].start_again().await;
     owner.until_texts(&channel, &["kept"]).await;
+    until_serving(&cluster, 0).await;
+    a_damaged_sole_voter_is_not_called_read_only(&mut cluster).await;
+}
+
+async fn a_damaged_sole_voter_is_not_called_read_only(cluster: &mut Cluster) {
+    for number in 0..10 {
+        cluster.owner.say(&cluster.channel, &format!("order {number}")).await;
+    }
+    cluster.nodes[0].stop().await;
+    cluster.nodes.iter_mut().for_each(Server::kill9);
+    rot(cluster.nodes[0].data());
+    cluster.nodes[0].start_again().await;
+    cluster.nodes[0].command(&["cluster", "recover", "--force", "--yes"]).run().await.expect(0);
+    let is_exposed =
+        |status: &serde_json::Value| status["condition"] == "exposed" && listed(status)[0]["trouble"] == "log_damaged";
+    cluster.until_status(0, "it is exposed", is_exposed).await;
 }

@@ -34,8 +34,9 @@ pub(super) fn findings(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
 
 fn of_unmerged(kept: &Unmerged) -> Finding {
     let dir = kept.dir.display().to_string();
+    let how = if kept.dir.join("state").is_dir() { " with `holdfast log messages`" } else { "" };
     let text = format!(
-        "Data was quarantined in {dir} and not merged. {} Check it, then move that directory out of the data directory. Until then \
+        "Data was quarantined in {dir} and not merged. {} Check it{how}, then move that directory out of the data directory. Until then \
          this node purges no deleted files.",
         sentence(&kept.reason)
     );

@@ -13,6 +13,7 @@ mod duty;
 mod failing;
 mod jobs;
 mod look;
+mod lost;
 mod mounted;
 mod others;
 mod preview;

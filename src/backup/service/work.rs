@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::jobs::{Job, JobKind, JobOutcome, JobProgress, JobState};
-use super::{BackupOptions, look, mounted};
+use super::{BackupOptions, look, lost, mounted};
 use crate::crypt::{CryptError, Identity, Recipient};
 use crate::job::Damage;
 use crate::job::{self, Extra, Facts, Source};
@@ -120,6 +120,9 @@ impl Work<'_> {
             let text = "the settings have no signing key; save them once more".to_owned();
             return Ok(Ended::failed("signing_key_missing", text));
         };
+        if let Err(error) = lost::pin_last_copies(self.options, &self.target.name, repository) {
+            tracing::warn!(%error, target = self.target.name, "cannot pin the backup that has lost records");
+        }
         let source = self.source(Arc::new(signer));
         let is_damaged = self.find_damage(repository, watch)?;
         let kind = if full || is_damaged { BackupKind::Full } else { BackupKind::Incremental };
@@ -199,6 +202,9 @@ impl Work<'_> {
             return Ok(Ended::done(JobOutcome { text, ..JobOutcome::default() }));
         };
         let zone = TimeZone::get(self.zone).unwrap_or(TimeZone::UTC);
+        if !dry_run {
+            lost::pin_last_copies(self.options, &self.target.name, repository)?;
+        }
         let options = PruneOptions { keep, zone, now_ms: self.now_ms, dry_run };
         Ok(Ended::done(pruned(&repository.prune(&options, watch)?)))
     }

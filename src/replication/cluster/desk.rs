@@ -233,7 +233,7 @@ impl Group {
         let files_missing = contents::filter(self.node.projection(), lacks).map_err(DeskError::failed)?.len() as u64;
         let survivor = Survivor {
             number: self.member(),
-            can_vote: !cluster.is_refused(),
+            can_vote: !cluster.is_refused() && !status.awaits_lost_records,
             voters: cluster.voter_sets(),
             peers: self.peers(),
             end: self.node.log().last_position(),

@@ -45,7 +45,7 @@ pub struct RecoveryReport {
 #[derive(Clone, Default)]
 pub(super) struct Survivor {
     pub(super) number: Member,
-    /// False if it is refused, or has lost its vote.
+    /// False if it is refused, has lost its vote, or waits for lost records.
     pub(super) can_vote: bool,
     /// One set, or two during a joint change; none if they are not known.
     pub(super) voters: Vec<Vec<Member>>,

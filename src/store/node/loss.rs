@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::Node;
+use super::watermark::Marks;
 use crate::last_copy::{self, Evidence, Unmerged};
 use crate::projection::{Applied, snapshot};
 
@@ -17,10 +18,24 @@ pub(super) fn quarantine_state(data: &Path, state: Applied, log_end: u64) -> io:
     last_copy::quarantine(data, &format!("state-{}-{}", state.index, state.epoch), &reason, &sources)
 }
 
-/// The last record of a state, or of what followed a gap, by the name that it was quarantined under.
-fn position_of(kept: &Unmerged) -> Option<Applied> {
-    let (index, epoch) = kept.name.strip_prefix("state-").or(kept.name.strip_prefix("gap-"))?.split_once('-')?;
-    Some(Applied { index: index.parse().ok()?, epoch: epoch.parse().ok()? })
+/// Quarantines the state of a stopped node whose log ends before it, and records the loss in the watermark.
+///
+/// # Errors
+/// When the disk refuses.
+pub fn set_state_aside(data: &Path, state: Applied, log_end: u64) -> io::Result<()> {
+    let mut marks = Marks::read(&data.join("pair"));
+    (marks.durable, marks.applied) = (marks.durable.max(state), marks.applied.max(state));
+    marks.store(&data.join("pair"))?;
+    quarantine_state(data, state, log_end).map(drop)
+}
+
+impl Unmerged {
+    /// The last record of a state, or of what followed a gap, by the name that it was quarantined under.
+    #[must_use]
+    pub fn last_record(&self) -> Option<Applied> {
+        let (index, epoch) = self.name.strip_prefix("state-").or(self.name.strip_prefix("gap-"))?.split_once('-')?;
+        Some(Applied { index: index.parse().ok()?, epoch: epoch.parse().ok()? })
+    }
 }
 
 impl Node {
@@ -42,7 +57,15 @@ impl Node {
         self.has_applied(self.shared.watermark.start.applied)
     }
 
-    fn has_applied(&self, record: Applied) -> bool {
+    /// The last record that was applied before the start, unless it is applied again. Blocks.
+    #[must_use]
+    pub fn last_lost_record(&self) -> Option<Applied> {
+        Some(self.shared.watermark.start.applied).filter(|last| last.index > 0 && !self.has_recovered())
+    }
+
+    /// Whether this record is known to be part of the applied history. Blocks.
+    #[must_use]
+    pub fn has_applied(&self, record: Applied) -> bool {
         let in_log = || self.log().position_at(record.index).ok().map(|position| position.epoch);
         self.applied_index() >= record.index
             && in_log().or_else(|| self.log().lineage().epoch_at(record.index)) == Some(record.epoch)
@@ -53,7 +76,7 @@ impl Node {
     /// # Errors
     /// When it cannot be removed.
     pub fn release_if_recovered(&self, kept: &Unmerged) -> io::Result<bool> {
-        let without_copy = u64::from(!position_of(kept).is_some_and(|record| self.has_applied(record)));
+        let without_copy = u64::from(!kept.last_record().is_some_and(|record| self.has_applied(record)));
         if last_copy::guard("a quarantined state", Evidence::Compared { without_copy }).is_err() {
             return Ok(false);
         }

@@ -37,6 +37,7 @@ use tokio::sync::oneshot;
 
 pub use burst::Burst;
 pub use consensus::{Consensus, LogTask, TaskDone};
+pub use loss::set_state_aside;
 pub use queue::{QueueState, Received, dated};
 pub use start::{Execution, NodeOptions, StartError, StartReport, applied_on_disk};
 pub use watermark::forget_watermark;

@@ -112,7 +112,7 @@ impl std::fmt::Display for StartError {
             Self::Trimmed { needed, first } => write!(
                 f,
                 "the state must be rebuilt from log index {needed}, but the log begins at {first} and no snapshot is \
-                 good; restore from a backup"
+                 good; run `holdfast log mend`, or restore from a backup"
             ),
             Self::Replay(reason) => f.write_str(reason),
             Self::Thread(error) => write!(f, "cannot start a thread: {error}"),
@@ -323,8 +323,9 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
     } else {
         Projection::open
     };
+    let needs_mending = || options.alone && (last == 0 || newest_snapshot(&options.data) > last);
     let opened = match open(&state) {
-        Ok(opened) if opened.applied.index > last && !(options.alone && newest_snapshot(&options.data) > last) => {
+        Ok(opened) if opened.applied.index > last && !needs_mending() => {
             let ahead = opened.applied;
             drop(opened);
             (marks.durable, marks.applied) = (marks.durable.max(ahead), marks.applied.max(ahead));
@@ -354,7 +355,8 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
     }
     if opened.applied.index > last {
         return Err(StartError::Replay(format!(
-            "every snapshot is beyond the log's end {last}: the log has lost records; restore from a backup"
+            "the log has lost its records after {last}, but the state has them up to {}: run `holdfast log mend` to continue from it",
+            opened.applied.index
         )));
     }
     Ok(opened)

@@ -325,6 +325,7 @@ pub(crate) async fn status(
     let log = app.node.log().damage();
     let mut notices = app.notices.lock().clone();
     notices.extend(app.group.log_notice());
+    notices.extend(app.staleness.notice(&app.app));
     notices.extend(app.first_run.notice());
     notices.extend(crate::overview::nodes::findings(&app.group).into_iter().map(|finding| finding.detail));
     notices.extend(crate::overview::outside::of_directories(&app)?.into_iter().map(|finding| finding.detail));

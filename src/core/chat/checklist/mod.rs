@@ -130,7 +130,8 @@ pub fn open_tasks(view: &(impl View + ?Sized)) -> Result<Vec<OpenRestoreTask>, V
             RestoreTask::Standby,
             row.standby && !has_standby(view)?,
             Vec::new(),
-            "The server had a standby and now runs alone. Add one with `holdfast pair invite`.",
+            "The server was in a pair or cluster and now runs alone. Add a standby with `holdfast pair invite`, or run \
+             `holdfast cluster create`.",
         ),
     ];
     let open = tasks.into_iter().filter(|(_, is_open, ..)| *is_open);
