@@ -79,7 +79,8 @@ use super::ids::UserId;
 ///   whole scheduled messages (`ScheduleMessage`, `UpdatePlan`, `SendPlan`); replies that are also sent to the channel (`SendAndCopy`);
 ///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`; `UpdateCluster`; `Site`; `Feed`;
 ///   `App`; `OpenBot`; `Extras::data`; `Assistant`; `Extras::automatic`.
-pub const LEVEL: u32 = 5;
+/// - 6: the fourth level of the rules.
+pub const LEVEL: u32 = 6;
 
 /// Who asked for a change.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -709,7 +710,7 @@ pub struct RaiseRules {
 /// The level of commands ([`LEVEL`]) from which on a program knows each level of the rules. A rule that has to be corrected gets a
 /// new level here, and asks [`rules_in_force`](super::machine::rules_in_force): an old log goes on by the old rule, so it still
 /// leads to the same state.
-pub const RULES_SINCE: &[u32] = &[1, 4, 5];
+pub const RULES_SINCE: &[u32] = &[1, 4, 5, 6];
 
 /// The newest level of the rules.
 pub const RULES: u32 = RULES_SINCE.len() as u32;

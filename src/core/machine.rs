@@ -259,6 +259,14 @@ pub fn rules_in_force(view: &(impl View + ?Sized)) -> Result<u32, ViewError> {
     Ok(view.row::<rows::Rules>(Key::Rules)?.map_or(1, |rules| rules.level))
 }
 
+/// Whether the corrections of the fourth level of the rules apply.
+///
+/// # Errors
+/// A failing state.
+pub fn has_fourth_rules(view: &(impl View + ?Sized)) -> Result<bool, ViewError> {
+    Ok(rules_in_force(view)? >= 4)
+}
+
 fn raise_rules(ctx: &mut Context<'_>, level: u32) -> Ruled<Reply> {
     if !ctx.actor.is_system() || level > RULES {
         return Err(RefusalCode::Forbidden.into());

@@ -46,7 +46,8 @@ use super::sites::row::{
 ///   pinned replies; replies to announcements; the index of confirmation requests; the content of scheduled messages; copies of replies;
 ///   the membership, layout and rolling update of a cluster; sites; the change feed; apps; open bots; the `data` of messages;
 ///   assistants, help desks and automatic replies.
-pub const FORMAT: u32 = 4;
+/// - 5: more records of sites.
+pub const FORMAT: u32 = 5;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
 /// something new. A kind that came later asks for its own format, but only where there is such a row: an older member of the pair
@@ -557,7 +558,7 @@ records! {
     180 QueuedCase(desk: u64, channel: ChannelId) => Reference, Small, "queued_cases", since 4;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
-    255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 4;
+    255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 5;
 }
 
 impl Key {

@@ -9,15 +9,16 @@ use super::*;
 use crate::projection::store::Batch;
 use crate::projection::unit::{Packer, UnitKey};
 
-/// The rows of formats 1 to 3, which are released: these files never change.
+/// The rows of formats 1 to 4, which are released: these files never change.
 const RELEASED: &str = concat!(
     include_str!("../../../../tests/fixtures/rows-v1.txt"),
-    include_str!("../../../../tests/fixtures/rows-v3.txt")
+    include_str!("../../../../tests/fixtures/rows-v3.txt"),
+    include_str!("../../../../tests/fixtures/rows-v4.txt")
 );
-const RELEASED_BLAKE3: &str = "44ef2d308ef4d34ccd9015bfdeb75e247bd1676742b61698b474b262a441e8b0";
-const RELEASED_FORMAT: u32 = 3;
+const RELEASED_BLAKE3: &str = "8ead27d95459c6be531d8c975501a42e84be6578e72ac4c9ffbe9b710c969724";
+const RELEASED_FORMAT: u32 = 4;
 /// The rows that came with the present format. `UPDATE_GOLDEN=1` writes them anew, as long as it is not released.
-const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/rows-v4.txt");
+const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/rows-v5.txt");
 
 fn present() -> String {
     let text = std::fs::read_to_string(PRESENT).unwrap();
@@ -60,8 +61,7 @@ fn rows_of_every_format_keep_their_bytes_and_can_be_read() {
         }
         assert_eq!(fresh.next(), Some(line.as_str()), "{name} is new, or its bytes changed");
         let known = RELEASED.lines().any(|line| line.split(' ').next() == Some(name));
-        // Such a message exists only beside the row of a site.
-        let since = if name == "received_message" { holdfast_core::keys::Key::Site.since() } else { key.since() };
+        let since = key.since();
         assert!(since == FORMAT || known && FORMAT_LEAST == FORMAT, "{name}: `since`, or FORMAT_LEAST, has to grow");
     }
     assert_eq!(fresh.next(), None, "a row without a sample");
