@@ -171,7 +171,13 @@ impl Desk {
             let own = number == self.context.member;
             let said = if own {
                 let (level, client_url) = (self.context.identity.level, self.context.client_url());
-                Some(Said { level, client_url, next: self.context.renewal.next(), ahead_ms: 0, version: String::new() })
+                Some(Said {
+                    level,
+                    client_url,
+                    next: self.context.renewal.wanted(),
+                    ahead_ms: 0,
+                    version: String::new(),
+                })
             } else {
                 self.context.hello_of(number)
             };

@@ -125,6 +125,10 @@ impl Group {
             self.exchange_reports().await;
             while Instant::now() < due && self.reached_peers() == reached {
                 sleep(Duration::from_millis(NODE_EXCHANGE_LOOK_MS)).await;
+                // Such a node may release its data at any moment, and cannot say so once it has failed.
+                if reached.iter().any(|node| self.context.keepers.contains(*node)) {
+                    break;
+                }
             }
         }
     }

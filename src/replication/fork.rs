@@ -5,7 +5,9 @@ use std::path::PathBuf;
 
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::entry::Entry;
-use holdfast_core::merge;
+use holdfast_core::keys::Key;
+use holdfast_core::view::ViewExt as _;
+use holdfast_core::{merge, rows};
 use holdfast_store::last_copy::{self, Evidence};
 use holdfast_store::node::{applied_on_disk, forget_watermark};
 use holdfast_store::oplog::{Ancestry, Lineage, LogError, LogReader, LogWriter};
@@ -14,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::quarantine::{self, Tail};
 use crate::rejoin::{BootstrapReady, Place, RejoinError, archive, failed, read_json, write_json};
+use crate::settings::SettingsCache;
 
 /// The decision about the old data. It is stored before anything is moved, so that a crash does not change it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -150,6 +153,15 @@ pub(crate) fn plan_merge(place: &Place, state: &Projection, pieces: &[Tail]) -> 
     let (Some((first, later)), Some(last)) = (pieces.split_first(), pieces.last()) else { return Ok(()) };
     let entries = pieces.iter().flat_map(Tail::entries).collect::<Result<Vec<Entry>, _>>().map_err(failed)?;
     let plan = merge::plan(state, state.applied().index + 1, &entries).map_err(failed)?;
+    // After a gap the other members may have these records.
+    if first.fork == state.applied().index + 1
+        && let Some(pair) = state.row::<rows::Pair>(Key::Pair).map_err(failed)?
+    {
+        let settings = SettingsCache::open(&place.data.join("pair"));
+        settings
+            .and_then(|settings| settings.owned_by(place.origin.node).revert((*pair).clone(), &entries))
+            .map_err(failed)?;
+    }
     let ambiguous = plan.dropped.iter().filter(|dropped| dropped.why == merge::AMBIGUOUS);
     let indexes: Vec<String> = ambiguous.map(|dropped| format!("{}\n", dropped.index)).collect();
     if !indexes.is_empty() {

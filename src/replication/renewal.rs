@@ -24,6 +24,8 @@ use crate::limits;
 pub(super) struct Renewal {
     /// The certificate that waits for the settings to name it.
     next: Mutex<Option<Fingerprint>>,
+    /// The one that waits, or else the one in use.
+    wanted: Mutex<Option<Fingerprint>>,
     validity: Mutex<Option<Validity>>,
     /// An operator wants a new one now.
     asked: AtomicBool,
@@ -38,6 +40,11 @@ impl Renewal {
     /// The certificate that this node wants to show.
     pub(super) fn next(&self) -> Option<Fingerprint> {
         *self.next.lock()
+    }
+
+    /// The certificate that the settings should name. The record that named it may have been in a diverged tail.
+    pub(super) fn wanted(&self) -> Option<Fingerprint> {
+        *self.wanted.lock()
     }
 
     /// Until when the certificates are valid; `None` without a pair.
@@ -136,8 +143,11 @@ async fn look(context: &Context, node: &Node) -> Result<(), PkiError> {
         tracing::info!("a new certificate for the pair is made; it is shown as soon as the pair's settings name it");
     }
     *renewal.next.lock() = next;
+    *renewal.wanted.lock() = Some(next.unwrap_or(pki.as_allowed().fingerprint));
     let Some(next) = next else { return Ok(()) };
-    let known = renewal.is_known(named == next);
+    // The other node of a pair would refuse a certificate that was named while it was away, and the two would never meet again.
+    let is_told = node.is_clustered() || context.peers().iter().all(|peer| context.is_reached(*peer));
+    let known = renewal.is_known(named == next && is_told);
     if known || renewal.refused.swap(false, Ordering::AcqRel) {
         let renewed = PairPki::install_next(&dir, tls)?;
         *renewal.next.lock() = None;
@@ -183,7 +193,7 @@ impl Group {
                 return Ok(now.validity());
             }
         }
-        let text = "the new certificate is made; it is shown as soon as the active node has taken it into the pair's settings: \
+        let text = "the new certificate is made; it is shown as soon as both nodes have it in the pair's settings: \
                     look at `holdfast status`";
         Err(DeskError::new("pair_renewal_pending", text))
     }

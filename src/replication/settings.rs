@@ -236,18 +236,29 @@ impl SettingsCache {
     /// # Errors
     /// When the file cannot be written.
     pub(super) fn note(&self, entry: &Entry) -> std::io::Result<bool> {
-        if entry.kind != EntryKind::Command || !may_be_update(&entry.payload) {
-            return Ok(false);
-        }
-        let Ok(Envelope { command: Some(Command::UpdatePair(update)), .. }) = Envelope::decode(entry.payload.clone())
-        else {
-            return Ok(false);
-        };
+        let Some(update) = update_in(entry) else { return Ok(false) };
         let _writing = self.writing.lock();
         match self.latest.load().after(update).filter(|next| !self.is_of_old_history(&next.0)) {
             Some(settings) => self.keep(settings).map(|()| true),
             None => Ok(false),
         }
+    }
+
+    /// Takes back what a diverged tail has changed, whose version would hide the changes of the history that goes on. The certificates and
+    /// addresses of other members stay, as they may use them already.
+    pub(crate) fn revert(&self, mut at_fork: holdfast_core::rows::Pair, tail: &[Entry]) -> std::io::Result<()> {
+        let updates = tail.iter().filter_map(update_in);
+        let end = updates.fold(PairSettings(at_fork.clone()), |now, update| now.after(update).unwrap_or(now));
+        // Other settings came with a new invitation.
+        if end.0 == at_fork || end.0 != self.latest().0 || at_fork.members.len() < 2 {
+            return Ok(());
+        }
+        for member in at_fork.members.iter_mut().filter(|member| self.owner.map(u32::from) != Some(member.number)) {
+            if let Some(known) = end.0.members.iter().find(|known| known.number == member.number) {
+                (member.fingerprint, member.addresses) = (known.fingerprint.clone(), known.addresses.clone());
+            }
+        }
+        self.put(PairSettings(at_fork))
     }
 
     /// Keeps these settings: what a new member was told when it joined.
@@ -264,6 +275,17 @@ impl SettingsCache {
         write_private(&self.path, &settings.0.encode_to_vec())?;
         self.latest.store(Arc::new(settings));
         Ok(())
+    }
+}
+
+fn update_in(entry: &Entry) -> Option<UpdatePair> {
+    if entry.kind != EntryKind::Command || !may_be_update(&entry.payload) {
+        return None;
+    }
+    if let Command::UpdatePair(update) = Envelope::decode(entry.payload.clone()).ok()?.command? {
+        Some(update)
+    } else {
+        None
     }
 }
 

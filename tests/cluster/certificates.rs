@@ -138,3 +138,21 @@ async fn doctor_examines_a_witness_as_a_witness() {
     );
     pair.finish().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_renewal_in_a_diverged_tail_locks_nobody_out() {
+    let mut pair = Pair::start(PairOptions::alone()).await;
+    let before = shown(&pair.nodes[0]);
+    pair.nodes[1].stop().await;
+    pair.nodes[0].command(&["pair", "set", "--auto-promote", "false"]).run().await.expect(0);
+    assert!(pair.nodes[0].command(&["pair", "renew"]).run().await.expect(1).stderr.contains("pair_renewal_pending"));
+    pair.nodes[0].kill9();
+    pair.nodes[1].start_again().await;
+    pair.nodes[1].command(&["promote", "--force", "--yes"]).run().await.expect(0);
+    pair.nodes[0].start_again().await;
+    until("it shows the new one", async || (shown(&pair.nodes[0]) != before).then_some(())).await;
+    assert_eq!(pair.protected().await, 1);
+    pair.nodes[1].command(&["switchover"]).run().await.expect(0);
+    pair.nodes[0].command(&["pair", "set", "--auto-promote", "false"]).run().await.expect(0);
+    assert_eq!(pair.protected().await, 0);
+}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 from pathlib import Path
 from random import Random
@@ -83,7 +84,8 @@ class World:
         return until(f"{args[0]} {args[1]} succeeds", lambda: self.serving().run(*args))
 
     def remove_failed_joins(self) -> None:
-        for number in self.listed().keys() - {machine.number for machine in self.members}:
+        staying = {number for number, entry in self.listed().items() if not entry.get("leaving")}
+        for number in staying - {machine.number for machine in self.members}:
             self.serving().run(*(("cluster", "remove") if self.clustered else ("pair", "leave")), number, "--yes")
 
     def join(self, machine: Machine, *invite: object) -> None:
@@ -152,6 +154,9 @@ class World:
                 require(node.serves(), reason)
             merging = [tail for tail in pair["quarantine"] if not tail["salvaged"]]
             require(not merging, f"{node} has not merged {merging}")
+            keepers = node.data / "pair/unmerged.json"
+            counters = json.loads(keepers.read_text()) if keepers.exists() else {}
+            require(not any(counters.get(str(it), 0) % 2 for it in numbers), f"{node} knows of unmerged data")
 
     def settle(self) -> None:
         """Waits for `Protected`, or for the best status that this many nodes can have."""
