@@ -209,6 +209,11 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for AnyUser {
         let (node, meant) = (&state.as_ref().node, meant_site(&parts.headers)?);
         sites::require_meant(node.projection(), meant)?;
         let identity = check_current(node, || authenticate(node.projection(), token, now_ms())).await?;
+        // Only an owner can sign in again meanwhile.
+        if identity.user.role() == Role::Owner && sites::restored::is_suspended(node.projection(), identity.session.id)?
+        {
+            return Err(ApiError::unauthenticated());
+        }
         sites::admit(node.projection(), &identity.user, identity.session.id, meant)?;
         if apps::owner_of(node.projection(), identity.user.id)?.is_some() {
             let origin = super::cors::foreign_origin(state.as_ref(), &parts.headers);

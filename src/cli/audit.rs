@@ -54,6 +54,9 @@ pub struct ExportArgs {
     /// Only actions before this time
     #[arg(long, value_name = "TIME")]
     pub to: Option<String>,
+    /// Print the copies of this site's records instead of the local log
+    #[arg(long, value_name = "SITE")]
+    pub site: Option<String>,
 }
 
 impl ExportArgs {
@@ -76,6 +79,7 @@ impl ExportArgs {
             ("target", self.target.clone()),
             ("from_ms", ms("--from", &self.from)?),
             ("to_ms", ms("--to", &self.to)?),
+            ("site", self.site.clone()),
         ];
         for (name, value) in filters {
             if let Some(value) = value {

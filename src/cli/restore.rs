@@ -392,12 +392,11 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
         text.push_str(&format!("\nThe backup lacks {files} that messages refer to:\n"));
         report.missing_names.iter().for_each(|name| text.push_str(&format!("  {name}\n")));
     }
-    text.push_str(&format!(
-        "\nStart the server:  holdfast serve --data {}\nAll users must sign in again.\n",
-        options.destination.display()
-    ));
+    text.push_str(&format!("\nStart the server:  holdfast serve --data {}\n", options.destination.display()));
     if report.site_paused {
         text.push_str("This is one of several sites. Only owners can sign in until you run:  holdfast site resume\n");
+    } else {
+        text.push_str("All users must sign in again.\n");
     }
     if !report.checklist.is_empty() {
         text.push_str("\nNot restored (the console's Overview has this checklist too):\n");

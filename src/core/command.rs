@@ -79,7 +79,7 @@ use super::ids::UserId;
 ///   whole scheduled messages (`ScheduleMessage`, `UpdatePlan`, `SendPlan`); replies that are also sent to the channel (`SendAndCopy`);
 ///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`; `UpdateCluster`; `Site`; `Feed`;
 ///   `App`; `OpenBot`; `Extras::data`; `Assistant`; `Extras::automatic`.
-/// - 6: the fourth level of the rules.
+/// - 6: the fourth level of the rules; the site action `Upgrade`.
 pub const LEVEL: u32 = 6;
 
 /// Who asked for a change.

@@ -784,3 +784,8 @@ impl Event {
         }
     }
 }
+
+/// The event, only in the change feed, of a text that another site replaced before it could be shown here.
+pub(crate) fn superseded(message: &Message) -> String {
+    format!(r#"{{"event":"message.superseded","message":{}}}"#, serde_json::to_string(message).unwrap_or_default())
+}

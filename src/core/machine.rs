@@ -132,7 +132,7 @@ impl Machine {
         let ruled = self.run(&mut ctx, command, view);
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply));
-        match ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, entry.id(), view).map(|()| reply)?)) {
+        match ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, (entry.id(), command), view).map(|()| reply)?)) {
             Ok(reply) => Ok(Applied {
                 writes: ctx.changes.into_writes(),
                 outcome: Ok(reply),

@@ -46,7 +46,7 @@ use super::sites::row::{
 ///   pinned replies; replies to announcements; the index of confirmation requests; the content of scheduled messages; copies of replies;
 ///   the membership, layout and rolling update of a cluster; sites; the change feed; apps; open bots; the `data` of messages;
 ///   assistants, help desks and automatic replies.
-/// - 5: more records of sites.
+/// - 5: copies of audit records, zone exits and the upgrade of a site.
 pub const FORMAT: u32 = 5;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -556,6 +556,12 @@ records! {
     179 Case(channel: ChannelId) => Case = 1, Small, "cases", since 4;
     /// The waiting and assigned cases of a desk.
     180 QueuedCase(desk: u64, channel: ChannelId) => Reference, Small, "queued_cases", since 4;
+    /// The slot of a copy of a site's audit record, by time.
+    235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
+    /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.
+    236 ZoneExit(branch: u64, scope: u64) => Reference, Small, "zone_exits", since 5;
+    /// How far a step of a site's upgrade has come.
+    237 SiteUpgrade(step: u64) => Reference, Small, "site_upgrade", since 5;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 5;

@@ -33,6 +33,10 @@ pub(super) async fn keep(app: App) {
 /// Does what is due; what a failover interrupts the other node does.
 async fn do_due(app: &App) {
     // A state that cannot be read stops the node by itself.
+    // A plan may have been cancelled or sent at another site.
+    if holdfast_core::sites::restored::is_catching_up(app.node.projection()).unwrap_or(true) {
+        return;
+    }
     let Ok(found) = due(app.node.projection(), now_ms(), limits::PLANNED_DONE_AT_ONCE) else { return };
     for (user, plan, row) in found {
         let is_atomic = app.node.level() >= SCHEDULING_LEVEL;

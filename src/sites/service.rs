@@ -97,6 +97,9 @@ impl Sites {
         while self.own()?.indexing {
             self.propose(Action::Index(INDEX_ROWS)).await?;
         }
+        while sites::upgrade::is_due(self.view(), &self.own()?)? {
+            self.propose(Action::Upgrade(())).await?;
+        }
         Ok(())
     }
 

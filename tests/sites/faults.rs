@@ -30,6 +30,7 @@ async fn a_restored_site_waits_for_resume_and_gets_its_own_changes_back() {
     let (member, leaver) = (owner.invite("member", &[&channel]).await, owner.invite("member", &[]).await);
     let (mut second, folder) = (first.linked("Guangzhou").await, tempfile::tempdir().unwrap());
     let (repository, data) = (folder.path().join("backups"), folder.path().join("data"));
+    let earlier = [second.sign_in(&member).await, second.sign_in(&owner).await];
     back_up(&image(&mut second).await.path().join("data"), &repository).await;
     second.sign_in(&member).await.say(&channel, "after the backup").await;
     owner.api.patch(&format!("/users/{}", leaver.id), 1, json!({"disabled": true})).await.expect(200);
@@ -43,13 +44,21 @@ async fn a_restored_site_waits_for_resume_and_gets_its_own_changes_back() {
     assert!(second.server.command(&["doctor"]).run().await.stdout.contains("holdfast site resume"));
     log_in(&second.server.api(), &leaver.username, PASSWORD).await.refused(503, "site_catching_up");
     assert_eq!(second.sign_in(&owner).await.history(&channel).await.len(), 1);
+    let earlier = earlier.map(|person| second.server.api().with_token(person.token()));
+    assert_eq!([earlier[0].get("/me").await.status, earlier[1].get("/me").await.status], [503, 401]);
     second.ok(&["resume"]).await;
     second.alarm("site_restored").await;
     assert_eq!(texts(&second.sign_in(&owner).await, &channel, 2).await[1], "after the backup");
     second.sync(&first).await;
     second.sign_in(&member).await;
     assert_ne!(log_in(&second.server.api(), &leaver.username, PASSWORD).await.status, 200);
-    member.api.get("/me").await.expect(200);
+    for api in [&member.api, &earlier[0], &earlier[1]] {
+        api.get("/me").await.expect(200);
+    }
+    let restores = owner.api.get("/audit?site=guangzhou&action=server.restore").await.expect(200);
+    assert_eq!(restores["items"].as_array().unwrap().len(), 1);
+    let export = second.server.command(&["audit", "export", "--site", first.name]).run().await;
+    assert!(export.expect(0).stdout.contains("server.set_up"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -141,3 +141,51 @@ async fn a_pair_of_the_released_version_is_upgraded_while_people_chat() {
     }
     pair.finish().await;
 }
+
+/// The released site relays between two of this version, and is then updated. A release without sites is updated before it joins.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn sites_are_upgraded_one_by_one() {
+    use crate::support::sites::{self, texts};
+    let (mut options, address) = sites::node();
+    options.site = options.site.runs(&released());
+    let mut old = sites::Site { name: "Beijing", server: Server::start(options).await, address };
+    let owner = old.server.set_up().await;
+    let channel = owner.channel("public", &[]).await;
+    let update = async |server: &mut Server| {
+        server.stop().await;
+        server.change(|options| options.site.launcher.clear());
+        server.restart().await;
+    };
+    if released_level().await.as_str() < "5" {
+        update(&mut old.server).await;
+    }
+    old.ok(&["init", old.name]).await;
+    let ends = [old.linked("Guangzhou").await, old.linked("Shanghai").await];
+    let people = [ends[0].sign_in(&owner).await, ends[1].sign_in(&owner).await, owner.clone()];
+    let hook = owner.api.post(&format!("/channels/{channel}/webhooks"), json!({"name": "alerts"})).await.expect(201);
+    for round in 1..=2 {
+        for (site, person) in ends.iter().zip(&people) {
+            old.sync(site).await;
+            person
+                .api
+                .post(&format!("/webhooks/{}/address", hook["webhook"]["id"].as_str().unwrap()), json!({}))
+                .await
+                .expect(200);
+            old.sync(site).await;
+        }
+        for person in &people {
+            person.say(&channel, "hello").await;
+        }
+        for (site, person) in ends.iter().chain([&old]).zip(&people) {
+            assert_eq!(texts(person, &channel, 3 * round).await.len(), 3 * round);
+            site.run(&["verify"]).await.expect(0);
+            assert_eq!(site.status().await.unwrap()["site"]["conflicts"], 0);
+        }
+        update(&mut old.server).await;
+    }
+    for person in &people {
+        let copies = async || person.api.get("/audit?site=Guangzhou&action=webhook.").await.expect(200);
+        until("the audit records are there", async || (copies().await["items"].as_array()?.len() == 2).then_some(()))
+            .await;
+    }
+}

@@ -59,7 +59,9 @@ async fn publish_profile(app: &AdminState, site: &Site) -> Result<(), ApiError> 
             .extend(sites::peer(view, peer)?.link.as_ref().map(|link| (peer, SiteLink::of(Some(link)).carrier.name())));
     }
     let addresses = addresses(app).iter().map(WebAddress::to_string).collect();
-    let current = Profile { addresses, links, archives_private: feed::state(view)?.settings.private };
+    let (feed, annexes) = (feed::state(view)?, holdfast_core::machine::has_fourth_rules(view)?);
+    let (archives, archives_private) = (annexes && feed.settings.on, feed.settings.private);
+    let current = Profile { addresses, links, archives_private, archives, annexes };
     if profile::of(view, site.number)? != current {
         app.sites.propose(profile::action(Kind::SiteProfile, 0, &current)).await?;
     }

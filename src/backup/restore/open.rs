@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use data_encoding::HEXLOWER;
 use holdfast_base::ops::durable_file::{create_private_dir, create_private_file};
 use holdfast_core::chat::checklist::{self, OpenRestoreTask};
-use holdfast_core::command::{Actor, Command, Envelope, NoteRestore, RestoredBy};
+use holdfast_core::command::{Actor, Command, Envelope, NoteRestore, RULES, RaiseRules, RestoredBy};
 use holdfast_core::entry::{Digest, Origin};
 use holdfast_core::failover::Epoch;
 use holdfast_core::ids::{ChannelId, Hlc, UserId};
@@ -326,6 +326,11 @@ fn note_restore(node: &Node, epoch: Epoch, note: NoteRestore) -> Result<(), Rest
     let propose = async {
         let mut role = node.watch_role();
         role.wait_for(|role| *role == Role::Active).await.map_err(|e| e.to_string())?;
+        // The rules of an older backup would sign this site's users out at every site.
+        if holdfast_core::sites::own(node.projection()).map_err(|e| e.to_string())?.is_some() {
+            let command = Some(Command::RaiseRules(RaiseRules { rules: RULES }));
+            node.propose(&Envelope { command, ..envelope.clone() }).await.map_err(|e| format!("{e:?}"))?;
+        }
         let answer = node.propose(&envelope).await.map_err(|e| format!("{e:?}"))?;
         answer.outcome.map(|_| ()).map_err(|refusal| refusal.code.as_str().to_owned())
     };

@@ -3,6 +3,7 @@
 use super::row::{Feed, FeedEvent, FeedRow, Item};
 use crate::access::is_open;
 use crate::chat::Context;
+use crate::command::Command;
 use crate::event::{Audience, Event, Message};
 use crate::ids::ChannelId;
 use crate::keys::Key;
@@ -41,8 +42,17 @@ pub(super) fn unchanged(view: &dyn View, channel: ChannelId, seq: u64) -> Result
     Ok(row.map(|row| stored(&Event::MessageCreated { message: Message::of(channel, seq, &row) })))
 }
 
+fn is_private(view: &dyn View, channel: u64) -> Result<bool, ViewError> {
+    Ok(channel != 0
+        && view.row::<rows::Channel>(Key::Channel(ChannelId(channel)))?.is_none_or(|row| !is_open(row.kind())))
+}
+
 /// `before` is the state without the entry.
-pub(crate) fn record(ctx: &mut Context<'_>, entry: u64, before: &dyn View) -> Result<(), ViewError> {
+pub(crate) fn record(
+    ctx: &mut Context<'_>,
+    (entry, command): (u64, &Command),
+    before: &dyn View,
+) -> Result<(), ViewError> {
     let Some(feed) = ctx.changes.row::<Feed>(Key::Feed)?.filter(|feed| feed.settings.on && feed.trimmed < ctx.index)
     else {
         return Ok(());
@@ -51,8 +61,7 @@ pub(crate) fn record(ctx: &mut Context<'_>, entry: u64, before: &dyn View) -> Re
     let has_updates = ctx.events.iter().any(|event| matches!(event, Event::MessageUpdated { .. }));
     for (event, channel) in ctx.events.iter().filter_map(|event| Some((event, channel_of(event)?))) {
         let id = ChannelId(channel);
-        let private =
-            channel != 0 && changes.row::<rows::Channel>(Key::Channel(id))?.is_none_or(|row| !is_open(row.kind()));
+        let private = is_private(changes, channel)?;
         let mut item = Item { channel, seq: 0, stored: true, private };
         match event {
             // Without a change it only has pages fetch something again.
@@ -73,6 +82,16 @@ pub(crate) fn record(ctx: &mut Context<'_>, entry: u64, before: &dyn View) -> Re
             changes.replace(Key::FeedEvent(ctx.index, items.len() as u64), None, stored(event));
         }
         items.push(item);
+    }
+    if matches!(command, Command::Site(_)) && crate::machine::has_fourth_rules(before)? {
+        for (channel, message) in crate::sites::superseded::arrived(before, changes, command)? {
+            let private = is_private(changes, channel)?;
+            if !private || feed.settings.private {
+                let json = crate::event::superseded(&message);
+                changes.replace(Key::FeedEvent(ctx.index, items.len() as u64), None, FeedEvent { json });
+                items.push(Item { channel, seq: 0, stored: true, private });
+            }
+        }
     }
     if !items.is_empty() {
         changes.replace(Key::FeedRow(0, ctx.index), None, FeedRow { entry, at_ms: ctx.now_ms, items });

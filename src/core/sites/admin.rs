@@ -53,6 +53,7 @@ fn require_peer(site: &Site, number: u32) -> Ruled<()> {
 fn by_node(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, action: &Action) -> Ruled<()> {
     match action {
         Action::Index(count) => export::index_existing(ledger, (*count as usize).max(1)),
+        Action::Upgrade(()) => super::upgrade::run(ledger),
         Action::Receive(received) => {
             require_peer(&ledger.site, received.site)?;
             require(!ledger.site.paused, RefusalCode::SitePaused)?;
@@ -99,6 +100,9 @@ fn by_admin(ledger: &mut Ledger<'_, '_>, action: &Action) -> Ruled<(&'static str
             ("site.recover", json!({ "site": branch }))
         }
         Action::Resume(admits_all) => {
+            if *admits_all && ledger.site.catching_up {
+                super::restored::hold_overdue(ledger)?;
+            }
             ledger.site.paused = false;
             ledger.site.catching_up &= !admits_all;
             ("site.resume", json!({ "admit_all": admits_all }))

@@ -23,7 +23,8 @@ impl Arrivals {
     /// A log entry has one audit record, so it lists them all.
     pub(super) fn record(self, ledger: &mut Ledger<'_, '_>) -> Read<()> {
         let mut public = Vec::new();
-        for (name, version) in self.0 {
+        let knows_fields = crate::machine::has_fourth_rules(ledger.view())?;
+        for (name, version) in self.0.into_iter().filter(|(name, _)| !knows_fields || super::split::is_listed(name)) {
             public.extend((!conflicts::is_conversation(ledger.view(), name.scope)?).then_some((name, version)));
         }
         let Some((_, first)) = public.first() else { return Ok(()) };

@@ -10,12 +10,13 @@ use super::mutation::Mutation;
 use super::name::{Home, Kind, Name, ORGANISATION};
 use super::row::Site;
 use super::values::{self, MessageValue, PlanValue};
-use super::{Read, cells, fields, index, zones};
+use super::{Read, audit_copies, cells, fields, index, superseded, zones};
 use crate::access::is_open;
 use crate::chat::{emoji, files};
 use crate::ids::{ChannelId, UserId, WebhookId};
 use crate::keys::Key;
 use crate::limits::{MESSAGE_BYTES_MAX, SITE_STAMP_MS_MAX, SITE_VALUE_BYTES_MAX};
+use crate::machine::has_fourth_rules;
 use crate::rows::{self, ChannelKind, MemberRole};
 use crate::view::{View, ViewExt};
 
@@ -23,11 +24,26 @@ struct Branch<'a> {
     view: &'a dyn View,
     site: &'a Site,
     number: u32,
+    /// The scopes that it is leaving still count as its own.
+    is_lenient: bool,
+}
+
+/// Whether a branch may still hand over a cell after its scope has left. Credentials and scheduled messages would outlast that.
+pub(super) fn is_handed_over(name: &Name) -> bool {
+    let kind = name.kind();
+    kind.home() == Home::Channel && kind != Kind::Plan || kind == Kind::Participants || superseded::is_named(name)
+}
+
+/// Whether a branch sends its part of a scope.
+pub(super) fn sends(view: &dyn View, site: &Site, number: u32, scope: u64) -> Read<bool> {
+    Ok(zones::may_hold(view, site, number, scope)?
+        || scope == audit_copies::SCOPE && has_fourth_rules(view)?
+        || zones::is_leaving(view, number, scope)?)
 }
 
 /// The part of a cell that a branch has written itself. A branch does not relay.
 pub(super) fn own_part(view: &dyn View, site: &Site, number: u32, name: &Name, mut cell: Cell) -> Read<Option<Cell>> {
-    let branch = Branch { view, site, number };
+    let branch = Branch { view, site, number, is_lenient: is_handed_over(name) };
     if name.kind().merge() == Merge::Rising {
         return Ok(branch.may_raise(name, &cell)?.then_some(cell));
     }
@@ -37,9 +53,15 @@ pub(super) fn own_part(view: &dyn View, site: &Site, number: u32, name: &Name, m
 
 /// Whether a branch may add this state to a cell.
 pub(super) fn may_write(view: &dyn View, site: &Site, number: u32, name: &Name, cell: &Cell) -> Read<bool> {
-    let branch = Branch { view, site, number };
+    let branch = Branch { view, site, number, is_lenient: is_handed_over(name) };
     if Mutation::TrustBranch.is_on() {
         return Ok(true);
+    }
+    if name.scope == audit_copies::SCOPE {
+        return Ok(has_fourth_rules(view)? && audit_copies::is_valid(view, number, name, cell)?);
+    }
+    if superseded::is_named(name) {
+        return Ok(has_fourth_rules(view)? && branch.may_keep(name, cell)?);
     }
     if !branch.is_in_scope(name)? || cell.newest_ms() > SITE_STAMP_MS_MAX {
         return Ok(false);
@@ -63,7 +85,23 @@ pub(super) fn may_write(view: &dyn View, site: &Site, number: u32, name: &Name, 
 
 impl Branch<'_> {
     fn holds(&self, scope: u64) -> Read<bool> {
+        Ok(self.holds_now(scope)? || self.is_lenient && zones::is_leaving(self.view, self.number, scope)?)
+    }
+
+    fn holds_now(&self, scope: u64) -> Read<bool> {
         zones::may_hold(self.view, self.site, self.number, scope)
+    }
+
+    /// Whether this is a superseded text of a message that it may write.
+    fn may_keep(&self, name: &Name, cell: &Cell) -> Read<bool> {
+        let [version] = &cell.versions[..] else { return Ok(false) };
+        let kept = values::decode::<superseded::Superseded>(&version.value).unwrap_or_default();
+        Ok(cell.life == 0
+            && cell.newest_ms() <= SITE_STAMP_MS_MAX
+            && version.value.len() <= SITE_VALUE_BYTES_MAX
+            && self.wrote(name, version)
+            && self.is_in_scope(&name.message())?
+            && self.may_send(name, &kept.message)?)
     }
 
     fn is_user(&self, id: u64) -> Read<bool> {
@@ -115,7 +153,11 @@ impl Branch<'_> {
         }
         let (people, known): (Vec<u64>, _) = (cell.marks.keys().copied().collect(), self.participants(name.id)?);
         if !known.is_empty() {
-            return Ok(self.holds(name.id)? && (known.len() > 2 || people == known));
+            return Ok(if people == known {
+                self.holds(name.id)?
+            } else {
+                known.len() > 2 && self.holds_now(name.id)?
+            });
         }
         let is_its_own = match people[..] {
             [one] => name.id == direct_id(one, one),

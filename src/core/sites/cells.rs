@@ -35,7 +35,8 @@ pub(super) fn exists(view: &dyn View, name: &Name) -> Read<bool> {
 
 /// The value in effect.
 pub(super) fn value(view: &dyn View, name: &Name) -> Read<Bytes> {
-    Ok(locate(view, name)?.1.map(|row| values::shown(name, &row.cell)).unwrap_or_default())
+    let shown = locate(view, name)?.1.map(|row| values::shown(name, &row.cell));
+    super::split::combined(view, name, shown.unwrap_or_default())
 }
 
 pub(super) fn json<T: DeserializeOwned + Default>(view: &dyn View, name: &Name) -> Read<T> {

@@ -230,7 +230,7 @@ pub struct SiteCommand {
     /// What to do.
     #[prost(
         oneof = "Action",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 55"
     )]
     pub action: Option<Action>,
 }
@@ -316,6 +316,9 @@ pub enum Action {
     /// Sets a send-only link back.
     #[prost(message, tag = "26")]
     Resend(Resend),
+    /// Takes the next step of [`upgrade`](super::upgrade). Level 6.
+    #[prost(message, tag = "55")]
+    Upgrade(()),
 }
 
 impl Join {
@@ -361,6 +364,6 @@ impl SiteCommand {
             ) => crate::command::facts::makes(crate::rows::ConflictKind::Other),
             _ => Late::Overruled("other sites send again what the active node lacks"),
         };
-        facts("site", 5, late)
+        facts("site", if matches!(self.action, Some(Action::Upgrade(()))) { 6 } else { 5 }, late)
     }
 }

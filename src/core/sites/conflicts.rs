@@ -7,10 +7,11 @@ use super::commands::{Rename, Resolve};
 use super::ledger::Ledger;
 use super::name::{Kind, Name, ORGANISATION};
 use super::row::{Site, SiteCell};
-use super::{Cell, Read, Version, cells, numbers, show, values, zones};
+use super::{Cell, Read, Version, cells, numbers, show, split, values, zones};
 use crate::chat::{Ruled, users};
 use crate::ids::UserId;
 use crate::keys::{Key, name_hash};
+use crate::machine::has_fourth_rules;
 use crate::refusal::RefusalCode;
 use crate::rows::{self, Reference, Role};
 use crate::view::{Direction, View, ViewExt};
@@ -55,6 +56,11 @@ pub(super) fn is_conversation(view: &dyn View, scope: u64) -> Read<bool> {
 
 /// A value as admins may see it.
 pub(super) fn redacted(view: &dyn View, name: &Name, value: &[u8]) -> Read<Json> {
+    if let Some(field) = split::describe(name, value)
+        && has_fourth_rules(view)?
+    {
+        return Ok(field);
+    }
     let channel = view.row::<rows::Channel>(Key::Channel(crate::ids::ChannelId(name.scope)))?;
     let is_private = matches!(name.kind(), Kind::ChannelName | Kind::Topic)
         && channel.is_none_or(|row| !crate::access::is_open(row.kind()));
@@ -82,7 +88,8 @@ fn is_disputed(view: &dyn View, name: &Name, version: &Version) -> Read<bool> {
         name.kind(),
         Kind::Role | Kind::Disabled | Kind::Password | Kind::Setting | Kind::Zone | Kind::Placement | Kind::Directory
     );
-    if !needs_admin || version.user == 0 || version.user == name.user {
+    let is_of_webhook = split::whole_of(name).is_some_and(|whole| whole.kind() == Kind::Webhook);
+    if !needs_admin || is_of_webhook && has_fourth_rules(view)? || version.user == 0 || version.user == name.user {
         return Ok(false);
     }
     let earlier = |kind| {
@@ -103,6 +110,11 @@ pub(super) fn update(ledger: &mut Ledger<'_, '_>, name: &Name, slot: u64, cell: 
     };
     let is_open =
         cell.versions.iter().any(differs) && !is_conversation(view, name.scope)? || is_disputed(view, name, last)?;
+    // A split record has its conflicts in its fields.
+    let is_split =
+        cell.versions.len() > 1 && cell.versions.iter().all(|version| split::is_marked(kind, &version.value));
+    let is_hidden = (is_split || !split::is_listed(name)) && has_fourth_rules(view)?;
+    let is_open = is_open && !is_hidden;
     ledger.set(Key::SiteConflict(name.scope, slot), is_open.then_some(Reference { id: slot })).map(drop)
 }
 
@@ -113,7 +125,8 @@ pub fn list(view: &dyn View, site: &Site, limit: usize) -> Read<Vec<Conflict>> {
         let Key::SiteConflict(scope, slot) = key else { continue };
         let holds = zones::may_hold(view, site, site.number, scope)?;
         let Some(row) = view.row::<SiteCell>(Key::SiteCell(scope, slot))?.filter(|_| holds) else { continue };
-        let (kind, shown) = (row.name.kind(), values::shown(&row.name, &row.cell));
+        let shown = split::shown(&row.name, &row.cell).unwrap_or_else(|| values::shown(&row.name, &row.cell));
+        let kind = row.name.kind();
         let choice = |version: &Version| {
             Ok(Choice {
                 site: version.stamp.site,
@@ -150,10 +163,17 @@ pub(super) fn resolve(ledger: &mut Ledger<'_, '_>, command: &Resolve) -> Ruled<J
         Kind::Role => roles.extend(row.cell.versions.iter().map(|version| values::parse::<Role>(&version.value))),
         Kind::Zone | Kind::Placement | Kind::Directory => roles.push(Role::Owner),
         Kind::Setting if name.text == "two_factor/roles" => roles.push(Role::Owner),
+        Kind::Setting if name.text.starts_with("directory/") && has_fourth_rules(view)? => roles.push(Role::Owner),
         _ => {}
     }
     users::require_owner_for(acting, &roles)?;
-    ledger.write(name, chosen.value.clone())?;
+    split::write(ledger, name, chosen.value.clone())?;
+    if let Some(whole) = split::whole_of(name)
+        && has_fourth_rules(ledger.view())?
+    {
+        // For sites that show only the whole record.
+        split::write(ledger, &whole, cells::value(ledger.view(), &whole)?)?;
+    }
     show::cell(ledger, name)?;
     let id = name.user.max(name.id).to_string();
     Ok(

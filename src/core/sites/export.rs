@@ -9,7 +9,7 @@ use super::index::{self, Place};
 use super::ledger::Ledger;
 use super::name::{Home, Kind, Name};
 use super::row::SiteIndexing;
-use super::{Read, cells, messages, own, show, zones};
+use super::{Read, cells, messages, own, restored, show, split, zones};
 use crate::chat::{Context, Ruled};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
@@ -24,7 +24,11 @@ pub(crate) fn export(ctx: &mut Context<'_>, before: &dyn View) -> Ruled<()> {
         key => !matches!(fields::sharing(&key), Sharing::Local | Sharing::Derived),
     };
     let mut writes: Vec<Write> = ctx.changes.writes().iter().filter(is_shared).cloned().collect();
-    let Some(site) = own(&ctx.changes)?.filter(|_| !writes.is_empty()) else { return Ok(()) };
+    let is_audited = || ctx.changes.writes().iter().any(|write| matches!(write.key, Key::Audit(_)));
+    let Some(site) = own(&ctx.changes)?.filter(|_| !writes.is_empty() || is_audited()) else { return Ok(()) };
+    if writes.iter().any(|write| !matches!(&write.before, Some(Value::Session(row)) if row.is_phone())) {
+        restored::require_current(ctx, &site)?;
+    }
     if site.indexing
         && let Some(progress) = ctx.changes.row::<SiteIndexing>(Key::SiteIndexing)?.filter(|row| !row.messages_done)
     {
@@ -107,7 +111,11 @@ fn read_seq(value: Option<&Value>) -> u64 {
 
 fn read_mark(view: &dyn View, place: Place, user: UserId) -> Read<(Name, Bytes)> {
     let name = Name { user: user.0, ..index::name_in(view, Kind::Read, place.0)? };
-    Ok((name, fields::rising(index::marks_at(view, place)?)))
+    let mut marks = index::marks_at(view, place)?;
+    if place.1 > 0 && crate::machine::has_fourth_rules(view)? {
+        index::add_count(&mut marks, place.1);
+    }
+    Ok((name, fields::rising(marks)))
 }
 
 fn moved_read_mark(ledger: &Ledger<'_, '_>, write: &Write, all: &[Write]) -> Read<Option<(Name, Bytes)>> {
@@ -139,7 +147,7 @@ fn write(ledger: &mut Ledger<'_, '_>, name: &Name, value: Bytes) -> Ruled<()> {
         Kind::Participants | Kind::FactorStep => value.is_empty(),
         _ => false,
     };
-    if stays { Ok(()) } else { ledger.write(name, value) }
+    if stays { Ok(()) } else { split::write(ledger, name, value) }
 }
 
 /// Indexes the next rows from before `site init`.

@@ -80,7 +80,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::ReceiptRequest(..) | K::WebhookToken(_) | K::ChannelWebhook(..) | K::OpenReport(_) | K::SuspendedFrom(..)
         | K::Identity(_) | K::NameAtSuspension(..) | K::CopyOf(..) | K::PinnedThread(..) | K::SiteScope(_)
         | K::MessageAnchor(..) | K::StrayMessage(..) | K::SiteConflict(..) | K::NameClash(_) | K::AwaitedFile(_)
-        | K::SiteCell(..) | K::QueuedCase(..) => Sharing::Derived,
+        | K::SiteCell(..) | K::QueuedCase(..) | K::AuditCopy(..) | K::ZoneExit(..) | K::SiteUpgrade(_) => Sharing::Derived,
 
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::Pair | K::TailMark(_) | K::Conflict(_) | K::OpenConflict(_)
         | K::ChannelAlias(_) | K::Backups | K::Rules | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::AddressRules

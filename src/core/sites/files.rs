@@ -119,8 +119,9 @@ pub fn may_have(view: &dyn View, site: &Site, peer: u32, request: &FileRequest) 
 pub fn request(view: &dyn View, site: &Site, peer: u32, file: &AwaitedFile) -> Read<Option<FileRequest>> {
     for cell in &file.cells {
         let request = FileRequest { hash: file.hash.clone(), cell: cell.clone(), ..FileRequest::default() };
-        // A trusted site may still have the files of a channel that has moved away from it.
-        let holder = if site.is_branch(peer) { peer } else { site.number };
+        // A trusted site may still have the files of a channel that has moved away from it, and a branch those of its own messages.
+        let is_author = cell.kind() == Kind::Message && site.origin_of(cell.id) == peer;
+        let holder = if site.is_branch(peer) && !is_author { peer } else { site.number };
         if may_have(view, site, holder, &request)? {
             return Ok(Some(request));
         }

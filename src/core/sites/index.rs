@@ -136,12 +136,38 @@ fn anchor_before(view: &dyn View, (stream, seq): Place, origin: &Origin) -> Read
     Ok(best)
 }
 
+/// The key among read marks of how many messages they covered where they were set, above a checksum of those marks.
+const COUNT: u64 = u64::BITS as u64;
+const CHECKSUM_BITS: u32 = 20;
+
+fn checksum_of(marks: &ReadMarks) -> u64 {
+    marks.range(..COUNT).fold(0, |sum, (_, id)| super::name::checksum([sum, *id])) % (1 << CHECKSUM_BITS)
+}
+
+pub(super) fn add_count(marks: &mut ReadMarks, count: u64) {
+    marks.insert(COUNT, count << CHECKSUM_BITS | checksum_of(marks));
+}
+
+/// Whether marks cover more messages here than their reader saw, because the reader's site had lost some.
+pub(super) fn covers_unseen(view: &dyn View, stream: ChannelId, marks: &ReadMarks) -> Read<bool> {
+    let count = marks.get(&COUNT).filter(|count| *count % (1 << CHECKSUM_BITS) == checksum_of(marks));
+    count.map_or(Ok(false), |count| Ok(covered(view, stream, marks)? > count >> CHECKSUM_BITS))
+}
+
+fn mark_of(marks: &ReadMarks, site: u32) -> u64 {
+    let found = if Mutation::ReadById.is_on() { marks.values().max() } else { marks.get(&site.into()) };
+    found.copied().unwrap_or(0)
+}
+
 /// The `seq` up to which marks cover every message. A user's own messages count as read.
 pub(super) fn read_seq(view: &dyn View, stream: ChannelId, user: u64, marks: &ReadMarks) -> Read<u64> {
-    let mark = |site: u32| {
-        let found = if Mutation::ReadById.is_on() { marks.values().max() } else { marks.get(&site.into()) };
-        found.copied().unwrap_or(0)
-    };
+    let read = covered(view, stream, marks)?;
+    let is_read = |row: &rows::Message| row.sender == user || row.id <= mark_of(marks, site_bits(row.id));
+    Ok(read + window(view, stream, Some(read + 1))?.iter().take_while(|(_, row)| is_read(row)).count() as u64)
+}
+
+fn covered(view: &dyn View, stream: ChannelId, marks: &ReadMarks) -> Read<u64> {
+    let mark = |site: u32| mark_of(marks, site);
     let mut read = view.row::<rows::ChannelHead>(Key::ChannelHead(stream))?.map_or(0, |head| head.last_seq);
     for &Origin { site, id, .. } in scope(view, stream.0)?.origins.iter().filter(|origin| origin.id > mark(origin.site))
     {
@@ -152,8 +178,7 @@ pub(super) fn read_seq(view: &dyn View, stream: ChannelId, user: u64, marks: &Re
         };
         read = read.min(unread.map_or(0, |seq| seq - 1));
     }
-    let next = window(view, stream, Some(read + 1))?;
-    Ok(read + next.iter().take_while(|(_, row)| row.sender == user || row.id <= mark(site_bits(row.id))).count() as u64)
+    Ok(read)
 }
 
 /// Whether everything after `seq` came from one site. If a user then sends a message there, other sites infer that the user has read it

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use super::index::Place;
 use super::ledger::Ledger;
 use super::mutation::Mutation;
-use super::name::{Lane, Name};
+use super::name::{ANNEX, Lane, Name};
 use super::packet::{Mark, Position};
-use super::row::{Item, JournalRow, Site};
-use super::{Read, numbers, peer};
+use super::row::{Item, JournalRow, Site, SiteCell};
+use super::{Read, bit, numbers, peer, superseded};
 use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::limits::{SITE_JOURNAL_KEPT_MS, SITE_JOURNAL_KEPT_MS_MAX, SITE_JOURNAL_TRIM_ROWS};
@@ -102,11 +102,25 @@ fn oldest(view: &dyn View, site: &Site, last: u64) -> Read<Vec<(u64, Arc<Journal
 }
 
 pub(super) fn trim(ledger: &mut Ledger<'_, '_>, last: u64) -> Read<()> {
-    for (index, _) in oldest(ledger.view(), &ledger.site, last)? {
+    let erases = crate::machine::has_fourth_rules(ledger.view())?;
+    for (index, row) in oldest(ledger.view(), &ledger.site, last)? {
+        for item in row.items.iter().filter(|item| erases && ANNEX.slots().contains(&item.slot)) {
+            let cell = ledger.view().row::<SiteCell>(Key::SiteCell(item.scope, item.slot))?.unwrap_or_default();
+            if superseded::is_named(&cell.name) {
+                superseded::release(ledger, &cell.name, confirming(ledger.view(), &ledger.site, index)?)?;
+            }
+        }
         for lane in [Lane::Control, Lane::Chat] {
             ledger.set(Key::Journal(lane as u16, index), None::<JournalRow>)?;
         }
         ledger.site.trimmed = index;
     }
     Ok(())
+}
+
+/// The peers that have confirmed a row, as a mask.
+fn confirming(view: &dyn View, site: &Site, index: u64) -> Read<u64> {
+    numbers(site.peers()).try_fold(0, |mask, number| {
+        Ok(if peer(view, number)?.acked.is_some_and(|at| at.covers(index)) { mask | bit(number) } else { mask })
+    })
 }

@@ -237,6 +237,11 @@ impl<'c, 'a> Ledger<'c, 'a> {
     /// Writes the journal rows of this entry.
     pub(super) fn finish(mut self) -> Ruled<()> {
         zones::settle(&mut self)?;
+        let audited = self.ctx.changes.writes().iter().rfind(|write| matches!(write.key, Key::Audit(_)));
+        if let Some(Value::Audit(row)) = audited.and_then(|write| write.after.clone()) {
+            let index = self.ctx.index;
+            super::audit_copies::share(&mut self, index, &row)?;
+        }
         let Self { ctx, mut site, source, initial, control, chat, sum, .. } = self;
         if !(initial.indexing || control.is_empty() && chat.is_empty()) {
             site.head = Mark { index: ctx.index, hash: checksum([site.head.hash, ctx.id, sum]) };

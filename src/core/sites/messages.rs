@@ -143,6 +143,7 @@ pub(super) fn store(
     new: Cell,
     echo: bool,
 ) -> Read<()> {
+    super::superseded::keep(ledger, name, old, &new)?;
     ledger.store(name, old, new)?;
     ledger.note(Lane::Chat, Item { edited: true, echo, ..Item::of_message(name, place) });
     Ok(())

@@ -4,6 +4,7 @@
 
 mod admin;
 mod audit;
+pub mod audit_copies;
 mod branch;
 pub mod cells;
 pub mod commands;
@@ -23,13 +24,17 @@ pub mod pack;
 pub mod packet;
 pub mod profile;
 pub mod receive;
+pub mod restored;
 pub mod row;
 #[cfg(any(test, feature = "test-support"))]
 pub mod samples;
 pub mod sender;
 mod settings;
 mod show;
+mod split;
+pub(crate) mod superseded;
 pub mod takeover;
+pub mod upgrade;
 mod values;
 pub mod verify;
 pub mod zones;
@@ -117,7 +122,16 @@ pub fn admit(view: &dyn View, user: &rows::User, session: u64, meant: Option<u32
     if meant.unwrap_or_else(|| site.origin_of(session)) != site.number {
         return Err(RefusalCode::WrongSite.into());
     }
-    admit_user(view, user)
+    admit_session(view, user, session)
+}
+
+/// Refuses a session that may have been ended elsewhere.
+pub fn admit_session(view: &dyn View, user: &rows::User, session: u64) -> Ruled<()> {
+    if restored::is_suspended(view, session)? {
+        Err(RefusalCode::SiteCatchingUp.into())
+    } else {
+        admit_user(view, user)
+    }
 }
 
 /// Refuses all but owners while this site may lack a removal.
@@ -135,10 +149,4 @@ pub(crate) fn sign_out(ctx: &mut Context<'_>, user: UserId, keep: SessionId) -> 
     }
     let spared = ctx.changes.get(&Key::Session(keep))?.map_or(0, |_| keep.0);
     ctx.changes.put(Key::SignOut(user), row::SignOut { id: ctx.id, spared })
-}
-
-/// Closes the links of a restored site, whose original may still be running.
-pub(crate) fn pause(ctx: &mut Context<'_>) -> Read<()> {
-    let Some(site) = own(&ctx.changes)?.filter(|site| site.peers() != 0) else { return Ok(()) };
-    ctx.changes.put(Key::Site, Site { paused: true, catching_up: true, ..site })
 }

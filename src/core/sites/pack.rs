@@ -176,9 +176,12 @@ impl<'a> Reader<'a> {
             return Ok(*known);
         }
         let (row, site) = (index::scope(self.view, scope)?, &self.site);
-        let needed = bit(self.peer) | bit(site.number) & site.branches;
+        let is_own = !site.is_branch(site.number)
+            || self.state.recovery != 0
+            || branch::sends(self.view, site, site.number, scope)?;
+        let needed = bit(self.peer);
         let is_sent =
-            row.holders.is_some_and(|holders| holders.mask(site) & needed == needed || Mutation::NoZone.is_on());
+            row.holders.is_some_and(|holders| is_own && holders.mask(site) & needed != 0 || Mutation::NoZone.is_on());
         // Other scopes depend on the organisation's rows, so those keep their place.
         let of_scope =
             row.filled.get(&self.peer.into()).filter(|_| scope != ORGANISATION && !Mutation::NoSince.is_on());
@@ -234,6 +237,10 @@ impl<'a> Reader<'a> {
     fn push(&mut self, mut fact: Fact) -> Read<()> {
         self.room = self.room.saturating_sub(fact.encoded_len());
         if self.site.is_branch(self.site.number) && !fact.begins_fill && self.state.recovery == 0 {
+            let is_held = zones::may_hold(self.view, &self.site, self.site.number, fact.name.scope)?;
+            if !(is_held || fact.name.scope == super::audit_copies::SCOPE || branch::is_handed_over(&fact.name)) {
+                return Ok(());
+            }
             let Some(own) = branch::own_part(self.view, &self.site, self.site.number, &fact.name, fact.cell)? else {
                 return Ok(());
             };

@@ -24,6 +24,10 @@ pub struct Profile {
     pub links: Vec<(u32, String)>,
     /// Its change feed includes private conversations.
     pub archives_private: bool,
+    /// Its change feed is on, and takes superseded texts.
+    pub archives: bool,
+    /// It accepts audit records and superseded texts from a branch.
+    pub annexes: bool,
 }
 
 fn name(kind: Kind, author: u32, receiver: u32) -> Name {
@@ -48,6 +52,12 @@ pub fn of(view: &dyn View, site: u32) -> Read<Profile> {
 /// The profiles of the other sites that have not been removed.
 pub fn of_peers(view: &dyn View) -> Read<Vec<Profile>> {
     numbers(own(view)?.map_or(0, |site| site.peers())).map(|site| of(view, site)).collect()
+}
+
+/// Whether this site may write audit copies and superseded texts. Version 0.2 would refuse them from a branch.
+pub(super) fn accepts_annexes(view: &dyn View, site: &super::row::Site) -> Read<bool> {
+    let judges = if site.is_branch(site.number) { site.peers() & !site.branches } else { 0 };
+    numbers(judges).try_fold(crate::machine::has_fourth_rules(view)?, |all, peer| Ok(all && of(view, peer)?.annexes))
 }
 
 /// The origins of all sites. A page outlives the site that it was loaded from, so removed ones are included.

@@ -8,7 +8,7 @@ use super::mutation::Mutation;
 use super::name::{Home, Kind, Lane, Name, ORGANISATION};
 use super::packet::{Fact, Packet, Position, Receipt};
 use super::row::{Item, Reached, Site, SitePeer, Source};
-use super::{Cell, Read, branch, cells, index, journal, messages, peer, show, zones};
+use super::{Cell, Read, audit_copies, branch, cells, index, journal, messages, peer, show, superseded, zones};
 use crate::chat::Ruled;
 use crate::chat::messages::SentRings;
 use crate::ids::ChannelId;
@@ -16,6 +16,7 @@ use crate::keys::Key;
 use crate::limits::{
     SITE_NOTED_EVERY_MS, SITE_POSITIONS_RECENT, SITE_REPAIR_EVERY_MS, SITE_ROUNDS_RECENT, SITE_SCOPES_LISTED_MAX,
 };
+use crate::machine::has_fourth_rules;
 use crate::view::View;
 
 /// How a packet relates to what this site has.
@@ -112,6 +113,10 @@ pub(super) fn apply(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, sender: 
     {
         // A branch does not know what the other sites have done, unless there are none.
         ledger.site.catching_up &= site.is_branch(sender) && site.peers() & !site.branches != 0;
+        // Only a new packet shows that nothing is left: a bare receipt repeats an old position.
+        if let Some(known) = packet.receipt.reached.first().filter(|_| site.is_branch(sender) && fit == Fit::Next) {
+            zones::confirm_exits(ledger, sender, known)?;
+        }
     }
     ledger.set(Key::SitePeer(sender.into()), Some(exchange.state))?;
     exchange.fills.into_iter().try_for_each(|scope| Ok(ledger.fill(sender, scope)?))
@@ -150,7 +155,7 @@ fn merge_all(
             holes.remove(&name.scope);
             state.repairs.retain(|scope| *scope != name.scope);
             true
-        } else if holes.contains(&name.scope) {
+        } else if holes.contains(&name.scope) && !is_outside_zone(ledger, sender, name.scope)? {
             false
         } else if !ledger.site.is_branch(sender) {
             merge(ledger, rings, name, cell, &mut arrivals)?
@@ -160,7 +165,8 @@ fn merge_all(
             if let Some(cell) = of_branch(ledger, sender, state, packet.receipt.recovery, (name, cell))? {
                 merge(ledger, rings, name, &cell, &mut arrivals)?;
             }
-            zones::may_hold(ledger.view(), &ledger.site, sender, name.scope)?
+            is_recovered(ledger.view(), state, packet.receipt.recovery)?
+                || branch::sends(ledger.view(), &ledger.site, sender, name.scope)?
         };
         holes.extend((!is_applied && !Mutation::NoHoles.is_on()).then_some(name.scope));
     }
@@ -184,6 +190,17 @@ fn has_prerequisites(view: &dyn View, name: &Name) -> Read<bool> {
     })
 }
 
+/// Whether a branch sends a scope that it may not. Such facts are refused with an alarm, as no fill will bring them later.
+fn is_outside_zone(ledger: &Ledger<'_, '_>, sender: u32, scope: u64) -> Read<bool> {
+    let (view, site) = (ledger.view(), &ledger.site);
+    Ok(site.is_branch(sender) && has_fourth_rules(view)? && !branch::sends(view, site, sender, scope)?)
+}
+
+/// Whether a packet answers an owner's request for all that a branch has, including its messages in scopes that it has left.
+fn is_recovered(view: &dyn View, state: &SitePeer, recovery: u64) -> Read<bool> {
+    Ok(recovery != 0 && recovery == state.recovery && has_fourth_rules(view)?)
+}
+
 /// What is accepted of a fact from a branch.
 fn of_branch(
     ledger: &Ledger<'_, '_>,
@@ -196,7 +213,10 @@ fn of_branch(
     let own = match recovery {
         0 => Some(cell.clone()),
         _ if recovery == state.recovery => {
-            return Ok(zones::may_hold(view, site, branch, name.scope)?.then(|| cell.clone()));
+            let is_left_over = is_recovered(view, state, recovery)?
+                && (name.kind() == Kind::Message && site.origin_of(name.id) == branch
+                    || audit_copies::is_valid(view, branch, name, cell)?);
+            return Ok((is_left_over || zones::may_hold(view, site, branch, name.scope)?).then(|| cell.clone()));
         }
         // The branch has not yet heard that the recovery is over.
         _ => branch::own_part(view, site, branch, name, cell.clone())?,
@@ -234,6 +254,9 @@ fn merge_cell(ledger: &mut Ledger<'_, '_>, name: &Name, cell: &Cell, arrivals: &
         arrivals.add(name, cell);
         if name.kind() == Kind::SignOut {
             show::end_phones(ledger, name.user)?;
+        }
+        if superseded::is_named(name) && has_fourth_rules(ledger.view())? {
+            superseded::release(ledger, name, super::bit(ledger.site.number))?;
         }
         return show::cell(ledger, name);
     }

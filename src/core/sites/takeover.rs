@@ -60,7 +60,8 @@ pub(super) fn falls_here(view: &dyn View, site: &Site, preferred: Option<u32>, a
 
 /// Whether this site does the work that only one may do for a record, such as reading a directory. Always true without sites.
 pub fn is_responsible(view: &dyn View, id: u64) -> Read<bool> {
-    own(view)?.map_or(Ok(true), |site| falls_here(view, &site, Some(site.origin_of(id)), u64::MAX))
+    own(view)?
+        .map_or(Ok(true), |site| Ok(!site.catching_up && falls_here(view, &site, Some(site.origin_of(id)), u64::MAX)?))
 }
 
 /// The home site that an admin has set, or else the site of a session.
@@ -74,7 +75,8 @@ pub fn is_home(view: &dyn View, user: UserId) -> Read<bool> {
     let Some(site) = own(view)? else { return Ok(true) };
     let newest =
         crate::chat::sessions::of_user(view, user)?.iter().filter(|row| !row.is_phone()).map(|row| row.id).max();
-    falls_here(view, &site, home(view, &site, user, newest)?, zones::holders(view, &site, user.0)?)
+    Ok(!site.catching_up
+        && falls_here(view, &site, home(view, &site, user, newest)?, zones::holders(view, &site, user.0)?)?)
 }
 
 /// The sites at which a user can work, best first. After the home site, the order spreads users evenly.

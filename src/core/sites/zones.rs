@@ -4,10 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::ledger::Ledger;
 use super::name::{Kind, Name, ORGANISATION};
+use super::packet::Position;
 use super::row::{Holders, Site};
 use super::{Read, bit, cells, index, numbers, show, values};
 use crate::chat::Ruled;
-use crate::view::View;
+use crate::keys::Key;
+use crate::rows::Reference;
+use crate::view::{Direction, View, ViewExt};
 
 impl Holders {
     const TRUSTED: Self = Self { trusted: true, sites: 0 };
@@ -87,6 +90,24 @@ pub fn may_hold(view: &dyn View, site: &Site, holder: u32, scope: u64) -> Read<b
     Ok(holders(view, site, scope)? & bit(holder) != 0)
 }
 
+/// Whether a branch has lost a scope, or a user of that conversation, and may not have sent all that it wrote there before.
+pub(super) fn is_leaving(view: &dyn View, branch: u32, scope: u64) -> Read<bool> {
+    let users = cells::get(view, &Name::global(Kind::Participants, scope))?.marks.into_keys();
+    users
+        .chain([scope])
+        .try_fold(false, |found, id| Ok(found || view.get(&Key::ZoneExit(branch.into(), id))?.is_some()))
+}
+
+/// A branch has sent everything, and knew the zones as of this position.
+pub(super) fn confirm_exits(ledger: &mut Ledger<'_, '_>, branch: u32, known: &Position) -> Read<()> {
+    let range = Key::ZoneExit(branch.into(), 0)..=Key::ZoneExit(branch.into(), u64::MAX);
+    let exits = ledger.view().rows::<Reference>(range, Direction::Up, usize::MAX)?;
+    exits
+        .iter()
+        .filter(|(_, exit)| known.control.row > exit.id)
+        .try_for_each(|(key, _)| ledger.ctx.changes.delete(*key))
+}
+
 /// Applies the changes of zones so far: fills what a peer may now hold, and hides or shows what this site has lost or gained.
 pub(super) fn settle(ledger: &mut Ledger<'_, '_>) -> Ruled<()> {
     if ledger.rezoned.is_empty() {
@@ -100,6 +121,12 @@ pub(super) fn settle(ledger: &mut Ledger<'_, '_>) -> Ruled<()> {
             ledger.site.rezoned = ledger.ctx.index;
             ledger.change_scope(scope, |_, row| Ok(row.holders.replace(new)))?;
             let (old, new) = (old.mask(&site), new.mask(&site));
+            if crate::machine::has_fourth_rules(ledger.view())? {
+                for branch in numbers((old ^ new) & site.branches) {
+                    let exit = (old & bit(branch) != 0).then_some(Reference { id: ledger.ctx.index });
+                    ledger.set(Key::ZoneExit(branch.into(), scope), exit)?;
+                }
+            }
             numbers(new & !old & site.peers()).for_each(|peer| gained.entry(peer).or_default().push(scope));
             if (old ^ new) & bit(site.number) != 0 {
                 show::access(ledger, scope)?;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast::core::assistants::row::Assistant;
 use holdfast::core::ids::ChannelId;
 use holdfast::core::keys::Key;
 use holdfast::core::rows::{self, Value};
@@ -44,7 +45,8 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
             (row.id, format!("{key:?} {}", site.user(row.id).unwrap().password_hash))
         }
         (_, Value::Settings(row)) => (0, format!("{:?}", rows::Settings { version: 0, ..(**row).clone() })),
-        (Key::Status(_), _) => (0, format!("{key:?} {value:?}")),
+        (_, Value::Assistant(row)) => (0, format!("{:?}", Assistant { version: 0, ..(**row).clone() })),
+        (Key::Status(_) | Key::App(_) | Key::OpenBot(_), _) => (0, format!("{key:?} {value:?}")),
         // The crowd reuses a few tokens, which are random in a real server.
         (_, Value::Session(row)) if !row.is_phone() && row.token_hash[8..] >= 8_u64.to_be_bytes()[..] => {
             (row.user, format!("{row:?}"))
@@ -92,7 +94,7 @@ pub(super) fn agree(one: &Site, other: &Site, branch_has_two_links: bool) {
     let own = one.own();
     // Trusted sites that only a branch connects do not get each other's changes.
     let is_connected = |scope| {
-        let trusted = own.known & !own.branches;
+        let trusted = own.known & !own.branches & !own.removed;
         !branch_has_two_links || sites::zones::holders(&one.node.view, &own, scope).unwrap() & trusted == trusted
     };
     let shared: BTreeSet<u64> = scopes(one)

@@ -1,10 +1,12 @@
 //! Several sites on the real rules: a seeded model with faults, the broken rules that it must catch, and known traps.
 
 mod agreement;
+mod disasters;
 mod feed;
 mod model;
 mod oracle;
 mod parts;
+mod revocations;
 mod traps;
 mod world;
 
@@ -50,6 +52,12 @@ fn sites_agree_after_every_kind_of_command() {
 #[test]
 fn sites_agree_after_contended_changes() {
     assert!(holds(Mix::Contended).contains("update_user"));
+}
+
+#[test]
+fn sites_agree_after_restores_takeovers_and_rebuilds() {
+    let given = holds(Mix::Disasters);
+    assert!(["note_restore", "lost", "rebuild"].iter().all(|name| given.contains(name)), "{given:?}");
 }
 
 /// Each search starts at a seed that is known to find the fault, which keeps it short.

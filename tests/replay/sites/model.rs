@@ -1,15 +1,16 @@
 //! Three or four sites as mesh, hub or ring: packets are lost, repeated and reordered, clocks are wrong, journals are trimmed, zones
-//! change, and sites are restored, cloned and damaged.
+//! change, and sites are rolled back, restored, cloned, damaged, declared lost and rebuilt.
 
 use std::collections::BTreeSet;
 
 use holdfast::core::command::{self as c, Actor, Command};
 use holdfast::core::keys::Key;
 use holdfast::core::rows::Value;
-use holdfast::core::sites::commands::{Action, Place, Resolve, SetZone};
+use holdfast::core::sites::commands::{Action, Place, Resolve, SetLost, SetZone};
 use holdfast::core::sites::name::Kind;
 use holdfast::core::sites::pack::Room;
 use holdfast::core::sites::packet::Packet;
+use holdfast::core::sites::profile::{self, Profile};
 use holdfast::core::sites::{bit, conflicts, files, verify};
 use holdfast::core::view::{View as _, Write};
 
@@ -36,6 +37,8 @@ pub(super) enum Mix {
     Everything,
     /// Few kinds of changes to few records, so that many are concurrent.
     Contended,
+    /// The same, with restores from backups, takeovers and rebuilds.
+    Disasters,
 }
 
 struct Replica {
@@ -93,7 +96,7 @@ impl Model {
             cut: Vec::new(),
             flying: Vec::new(),
             backups: Vec::new(),
-            has_faults: random.below(2) == 0,
+            has_faults: random.below(2) == 0 || mix == Mix::Disasters,
             copies: 0,
             users: ["mia", "adam"].map(|name| site.user_id(name)),
             channels: ["general", "secret"].map(|name| site.channel_id(name)),
@@ -128,6 +131,12 @@ impl Model {
                 self.oracle.confined.insert(self.users[at], sites);
             }
             self.oracle.confined.insert(self.channels[at], sites);
+        }
+        if self.mix == Mix::Disasters {
+            let profile = Profile { annexes: true, archives: true, archives_private: true, ..Profile::default() };
+            (0..self.replicas.len()).for_each(|at| {
+                self.run_at(at, Actor::system(), profile::action(Kind::SiteProfile, 0, &profile).into())
+            });
         }
         trace!("links {:?}, branch {branch:?}, allowed {:b}, channels {:?}", self.links, self.allowed, self.channels);
         self.oracle.branch = branch;
@@ -181,6 +190,12 @@ impl Model {
     fn step(&mut self) {
         let (ms, at) = (1 + self.random.below(1_000), self.pick(self.replicas.len()));
         self.pass(ms);
+        if self.links.iter().all(|link| link.0 != self.replicas[at].site.own().number) {
+            return; // destroyed
+        }
+        if self.mix == Mix::Disasters && self.pick(25) == 0 {
+            return self.disaster(at);
+        }
         match self.random.below(200) {
             0..70 => self.act(at),
             70..126 => {
@@ -264,6 +279,10 @@ impl Model {
                 let number = old.site.own().number as usize;
                 trace!("{number} is restored to {}", old.site.node.index);
                 (self.replicas[number], self.oracle.rolled_back) = (old, true);
+                if self.mix == Mix::Disasters && kind > 3 {
+                    self.pass(1);
+                    self.run_at(number, Actor::system(), Command::NoteRestore(c::NoteRestore::default()));
+                }
             }
             6 => {
                 let clone = copy(&self.replicas[at]);
@@ -278,6 +297,45 @@ impl Model {
         }
     }
 
+    fn disaster(&mut self, at: usize) {
+        let (number, other) = (self.replicas[at].site.own().number, self.pick(self.count as usize) as u32);
+        let first = self.replicas[0].site.own();
+        match self.pick(6) {
+            0..2 => {
+                let lost = SetLost { site: other, successor: (self.pick(3) > 0).then_some(number) };
+                let is_done = self.replicas[at].site.run(Actor::operator(), Action::SetLost(lost)).outcome.is_ok();
+                self.given.extend(is_done.then_some("lost"));
+            }
+            2 if number > 0 && !first.is_branch(number) && first.removed == 0 && !first.catching_up => {
+                self.rebuild(number)
+            }
+            _ => self.fault(at),
+        }
+    }
+
+    /// Destroys a site with all that has not left it, and replaces it by an empty one.
+    fn rebuild(&mut self, old: u32) {
+        let new = self.count;
+        trace!("{old} is rebuilt as {new}");
+        self.replicas.truncate(new as usize);
+        self.backups.clear();
+        self.flying.retain(|sent| sent.from != old && sent.to != old);
+        let site = self.replicas[0].site.invite_in_place_of(false, Some(old));
+        self.replicas.push(Replica { site, knows: Knowledge::new(), skew_ms: 0 });
+        let renamed = |number| if number == old { new } else { number };
+        let to_first = (1..new).filter(|number| Some(*number) != self.oracle.branch).flat_map(|to| [(0, to), (to, 0)]);
+        let links: BTreeSet<_> =
+            self.links.iter().copied().chain(to_first).map(|(a, b)| (renamed(a), renamed(b))).collect();
+        for sites in
+            self.oracle.confined.values_mut().chain([&mut self.allowed]).filter(|sites| **sites & bit(old) != 0)
+        {
+            *sites |= bit(new);
+        }
+        (self.links, self.count, self.oracle.rolled_back) = (links.into_iter().collect(), new + 1, true);
+        self.given.insert("rebuild");
+        self.heal();
+    }
+
     fn run_at(&mut self, at: usize, actor: Actor, command: Command) {
         let Replica { site, knows, .. } = &mut self.replicas[at];
         self.given.insert(payloads::name(&command));
@@ -288,7 +346,7 @@ impl Model {
             self.oracle.note(site, knows, (&actor, &command), &applied);
         }
         if matches!(command, Command::NoteRestore(_)) {
-            site.run(Actor::operator(), Action::Resume(true));
+            site.run(Actor::operator(), Action::Resume(self.mix != Mix::Disasters));
         }
     }
 

@@ -33,16 +33,16 @@ pub(super) fn three(last_is_branch: bool) -> ([Site; 3], u64, u64) {
     (sites, mia, general)
 }
 
-fn pass(sites: &mut [Site], ms: u64) {
+pub(super) fn pass(sites: &mut [Site], ms: u64) {
     sites.iter_mut().for_each(|site| site.node.now_ms += ms);
 }
 
-fn converge(sites: &mut [Site; 3]) {
+pub(super) fn converge(sites: &mut [Site; 3]) {
     settle(sites, &MESH);
     MESH.iter().for_each(|&(one, other)| agreement::agree(&sites[one], &sites[other], false));
 }
 
-fn open_conflicts(site: &Site) -> Vec<conflicts::Conflict> {
+pub(super) fn open_conflicts(site: &Site) -> Vec<conflicts::Conflict> {
     conflicts::list(&site.node.view, &site.own(), 100).unwrap()
 }
 

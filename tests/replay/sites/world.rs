@@ -6,7 +6,7 @@ use bytes::Bytes;
 use holdfast::core::command::{
     Actor, Command, CreateChannel, Envelope, PutMember, SendMessage, UpdateChannel, UpdateUser,
 };
-use holdfast::core::entry::Entry;
+use holdfast::core::entry::{Entry, EntryKind};
 use holdfast::core::ids::{ChannelId, UserId};
 use holdfast::core::keys::Key;
 use holdfast::core::machine::Applied;
@@ -110,10 +110,27 @@ impl Site {
         }));
     }
 
+    pub(super) fn set_rules(&mut self, rules: u32) {
+        let record = holdfast::core::command::EpochRecord { rules: Some(rules) };
+        let entry = self.node.entry(EntryKind::EpochStarted, prost::Message::encode_to_vec(&record).into());
+        self.log.push(entry.clone());
+        self.node.apply(&entry);
+    }
+
+    pub(super) fn upgrade(&mut self) {
+        while sites::upgrade::is_due(&self.node.view, &self.own()).unwrap() {
+            self.ok(Actor::system(), Action::Upgrade(()));
+        }
+    }
+
     pub(super) fn invite(&mut self, branch: bool) -> Self {
+        self.invite_in_place_of(branch, None)
+    }
+
+    pub(super) fn invite_in_place_of(&mut self, branch: bool, replaces: Option<u32>) -> Self {
         let number = sites::next_number(&self.own());
         let site = SiteInfo { number, name: format!("site {number}"), branch, ..SiteInfo::default() };
-        self.admin(Action::Invite(Invite { site, ..Invite::default() }));
+        self.admin(Action::Invite(Invite { site, replaces, ..Invite::default() }));
         let mut new = Self::empty();
         new.node.now_ms = self.node.now_ms;
         new.admin(Action::Join(sites::invitation(&self.node.view, &self.own(), number, SiteKeys::default()).unwrap()));

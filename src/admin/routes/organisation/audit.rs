@@ -11,12 +11,13 @@ use holdfast_core::chat::forms;
 use holdfast_core::event::Audit;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::{Key, name_hash};
-use holdfast_core::rows;
 use holdfast_core::view::ViewError;
 use holdfast_core::view::{Direction, View, ViewExt};
+use holdfast_core::{rows, sites};
 use holdfast_services::actions::Caller;
 use serde::Deserialize;
 use std::borrow::Cow;
+use std::sync::Arc;
 use utoipa::IntoParams;
 
 use crate::limits;
@@ -38,6 +39,8 @@ pub(crate) struct AuditParams {
     from_ms: Option<u64>,
     /// Only acts before this time, in Unix milliseconds.
     to_ms: Option<u64>,
+    /// The copies of the records of the site with this name, instead of this site's own log.
+    site: Option<String>,
     /// How many, 1 to 200; 50 if absent.
     limit: Option<usize>,
     /// Where the page before ended.
@@ -224,6 +227,8 @@ struct Filter {
     reader: Caller,
     actor: Option<u64>,
     target: Option<u64>,
+    /// The sites whose copies are read; none for the own log. A rebuilt site has the name of its predecessor.
+    sites: Vec<u32>,
     asked: AuditParams,
 }
 
@@ -264,7 +269,32 @@ impl Filter {
                 }
             }
         };
-        Ok(Self { reader, actor, target, asked })
+        let mut sites = Vec::new();
+        if let Some(name) = asked.site.as_deref().map(str::trim) {
+            let view = app.node.projection();
+            if sites::own(view)?.is_some_and(|own| own.is_branch(own.number)) {
+                return refuse("site: only trusted sites have the records of other sites".to_owned());
+            }
+            sites.extend(
+                sites::all(view)?.iter().filter(|site| site.name.eq_ignore_ascii_case(name)).map(|site| site.number),
+            );
+            if sites.is_empty() {
+                return refuse(format!("site: no site has the name {name:?}"));
+            }
+        }
+        Ok(Self { reader, actor, target, sites, asked })
+    }
+
+    /// The newest records below an index, unfiltered.
+    fn read(&self, view: &impl View, before: u64, limit: usize) -> Result<Vec<(u64, Arc<rows::Audit>)>, ViewError> {
+        if !self.sites.is_empty() {
+            return sites::audit_copies::page(view, &self.sites, before, limit);
+        }
+        let rows = view.rows(Key::Audit(0)..=Key::Audit(before.saturating_sub(1)), Direction::Down, limit)?;
+        Ok(rows
+            .into_iter()
+            .filter_map(|(key, row)| if let Key::Audit(index) = key { Some((index, row)) } else { None })
+            .collect())
     }
 
     /// A record as the reader may see it. The operator can read the data directory anyway.
@@ -339,11 +369,9 @@ pub(crate) async fn list(
 fn acts(app: &App, filter: &Filter, page: (u64, Collector<Audit>)) -> Result<Page<Audit>, ApiError> {
     let (mut before, mut collector) = page;
     loop {
-        let range = Key::Audit(0)..=Key::Audit(before.saturating_sub(1));
-        let rows = app.node.projection().rows::<rows::Audit>(range, Direction::Down, limits::PAGE_CHUNK_ROWS)?;
+        let rows = filter.read(app.node.projection(), before, limits::PAGE_CHUNK_ROWS)?;
         let whole = rows.len() == limits::PAGE_CHUNK_ROWS;
-        for (key, row) in rows {
-            let Key::Audit(index) = key else { continue };
+        for (index, row) in rows {
             before = index;
             let shown = filter.matches(&row).then(|| filter.visible(app.node.projection(), &row)).transpose()?;
             if !collector.offer(shown.map(|row| Audit::of(index, &row))) {

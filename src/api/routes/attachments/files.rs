@@ -44,7 +44,7 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Reader {
         let node = &state.as_ref().node;
         let identity = check_current(node, || auth::by_ticket(node.projection(), &ticket, now_ms())).await?;
         // A file is named by its hash too, so another site's `seq` cannot select a wrong one.
-        holdfast_core::sites::admit_user(node.projection(), &identity.user)?;
+        holdfast_core::sites::admit_session(node.projection(), &identity.user, identity.session.id)?;
         ApiError::unless_ready(&identity)?;
         let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
         Ok(Self(Authed(AnyUser { identity, address })))

@@ -28,7 +28,10 @@ pub struct OpenRestoreTask {
 /// Writes the checklist. Called before the restore ends the sessions and the pair.
 pub(super) fn begin(ctx: &mut Context<'_>, new_ca: bool, apps: Vec<u64>) -> Ruled<()> {
     let all = Key::Session(SessionId(0))..=Key::Session(SessionId(u64::MAX));
-    let all = ctx.changes.rows::<rows::Session>(all, Direction::Up, usize::MAX)?;
+    let mut all = ctx.changes.rows::<rows::Session>(all, Direction::Up, usize::MAX)?;
+    if crate::sites::restored::relies_on_peers(&ctx.changes)? {
+        all.retain(|(_, row)| row.is_phone());
+    }
     let owners = |wanted: fn(&rows::Session) -> bool| {
         let users: BTreeSet<u64> = all.iter().filter(|(_, row)| wanted(row)).map(|(_, row)| row.user).collect();
         users.into_iter().collect()

@@ -145,7 +145,7 @@ fn make_due(ctx: &mut Context<'_>, (user, plan): (UserId, u64), row: &rows::Plan
 }
 
 /// After a restore, holds the scheduled messages that are overdue: they may have been sent or cancelled after the backup.
-pub(super) fn hold_overdue(ctx: &mut Context<'_>) -> Ruled<()> {
+pub(crate) fn hold_overdue(ctx: &mut Context<'_>) -> Ruled<()> {
     for (user, plan, row) in due(&ctx.changes, ctx.now_ms, usize::MAX)? {
         if row.seq == 0 {
             make_due(ctx, (user, plan), &row, "overdue_at_restore")?;

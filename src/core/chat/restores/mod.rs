@@ -20,6 +20,7 @@ use crate::keys::Key;
 use crate::limits;
 use crate::refusal::RefusalCode;
 use crate::rows::{self, Value};
+use crate::sites::restored;
 use crate::view::{View, ViewError, ViewExt};
 
 /// What became of messages that a backup still has.
@@ -66,10 +67,12 @@ pub(crate) fn note(ctx: &mut Context<'_>, command: &NoteRestore) -> Ruled<Reply>
     let apps = super::apps::revoke_restored(ctx)?;
     if ctx.has_third_rules()? {
         checklist::begin(ctx, command.new_ca, apps)?;
-        super::planned::hold_overdue(ctx)?;
+        if !restored::relies_on_peers(&ctx.changes)? {
+            super::planned::hold_overdue(ctx)?;
+        }
         ctx.changes.put(Key::LastRestore, rows::Reference { id: ctx.id })?;
     }
-    crate::sites::pause(ctx)?;
+    restored::pause(ctx)?;
     let ended = sessions::end_everybodys(ctx)?;
     let pair = ctx.changes.row::<rows::Pair>(Key::Pair)?;
     if pair.is_some() {

@@ -119,6 +119,9 @@ pub(crate) fn end_everybodys(ctx: &mut Context<'_>) -> Ruled<u64> {
     // The sessions of other sites go on there.
     let site = crate::sites::own(&ctx.changes)?;
     all.retain(|(_, row)| site.is_none_or(|site| site.origin_of(row.id) == site.number));
+    if crate::sites::restored::relies_on_peers(&ctx.changes)? {
+        all.retain(|(_, row)| row.is_phone());
+    }
     for (_, row) in &all {
         end(ctx, UserId(row.user), SessionId(row.id))?;
     }

@@ -96,6 +96,11 @@ pub(super) fn following(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
 
 pub(super) fn read(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
     let Some(stream) = index::stream_of(ledger.view(), name)? else { return Ok(()) };
+    if crate::machine::has_fourth_rules(ledger.view())?
+        && index::covers_unseen(ledger.view(), stream, &cells::get(ledger.view(), name)?.marks)?
+    {
+        return Ok(());
+    }
     let seq = read_seq(ledger.view(), stream, name)?;
     crate::chat::messages::move_read_mark(ledger.ctx, stream, UserId(name.user), seq)
 }

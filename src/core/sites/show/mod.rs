@@ -10,10 +10,11 @@ mod profiles;
 
 use super::ledger::Ledger;
 use super::name::{Kind, Name};
-use super::{Read, cells, settings};
+use super::{Read, audit_copies, cells, settings, split};
 use crate::chat::Ruled;
 use crate::ids::UserId;
 use crate::keys::Key;
+use crate::machine::has_fourth_rules;
 use crate::rows::{App, AppKey, Reference, Value};
 use crate::view::ViewExt;
 
@@ -25,10 +26,18 @@ pub(super) fn is_exact(kind: Kind) -> bool {
 /// Brings the rows of a cell up to date.
 pub(super) fn cell(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
     match name.kind() {
+        _ if name.scope == audit_copies::SCOPE && has_fourth_rules(ledger.view())? => {
+            Ok(audit_copies::show(ledger, name)?)
+        }
         Kind::SiteRemoved | Kind::SiteLost => marks::adopt_plans(ledger),
         Kind::HomeSite | Kind::SiteProfile | Kind::DrillRequest | Kind::DrillAnswer => Ok(()),
         Kind::Site | Kind::Zone | Kind::Placement | Kind::Participants | Kind::ThreadId => Ok(()),
-        Kind::Setting => Ok(settings::show(ledger, name)?),
+        Kind::Setting => match split::whole_of(name) {
+            Some(whole) if has_fourth_rules(ledger.view())? && cells::exists(ledger.view(), &whole)? => {
+                cell(ledger, &whole)
+            }
+            _ => Ok(settings::show(ledger, name)?),
+        },
         Kind::Directory => accounts::directory(ledger, name),
         Kind::SlashCommand => accounts::slash_command(ledger, name),
         Kind::Username => accounts::user(ledger, name.user).and_then(|()| names::retry(ledger)),

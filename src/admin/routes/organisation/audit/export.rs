@@ -19,7 +19,7 @@ use holdfast_core::event::Audit;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
-use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_core::view::{View, ViewError, ViewExt};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
@@ -73,6 +73,8 @@ pub(crate) struct ExportParams {
     from_ms: Option<u64>,
     /// Only acts before this time, in Unix milliseconds.
     to_ms: Option<u64>,
+    /// The copies of the records of the site with this name, instead of this site's own log.
+    site: Option<String>,
 }
 
 /// All acts that match, the newest first, as a file.
@@ -84,9 +86,9 @@ pub(crate) async fn whole(
     RawQuery(query): RawQuery,
     Params(params): Params<ExportParams>,
 ) -> Result<Response, ApiError> {
-    let ExportParams { format, separator, actor, action, target_kind, target, from_ms, to_ms } = params;
+    let ExportParams { format, separator, actor, action, target_kind, target, from_ms, to_ms, site } = params;
     let (limit, cursor) = (None, None);
-    let asked = AuditParams { actor, action, target_kind, target, from_ms, to_ms, limit, cursor };
+    let asked = AuditParams { actor, action, target_kind, target, from_ms, to_ms, site, limit, cursor };
     let filter = Filter::of(&app, caller, asked)?;
     audit_notes::record(&app, caller, AuditEvent::AuditExported, &query.unwrap_or_default()).await;
     let settings = app.node.projection().row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
@@ -279,10 +281,8 @@ impl Reading {
             piece = self.form.beginning();
             self.place = Place::First;
         }
-        let range = Key::Audit(0)..=Key::Audit(self.before.saturating_sub(1));
-        let rows = view.rows::<rows::Audit>(range, Direction::Down, limits::AUDIT_EXPORT_ROWS)?;
-        for (key, row) in &rows {
-            let Key::Audit(index) = *key else { continue };
+        let rows = self.filter.read(view, self.before, limits::AUDIT_EXPORT_ROWS)?;
+        for &(index, ref row) in &rows {
             self.before = index;
             if !self.filter.matches(row) {
                 continue;
@@ -341,10 +341,17 @@ mod tests {
             target: None,
             from_ms,
             to_ms: None,
+            site: None,
             limit: None,
             cursor: None,
         };
-        let filter = Filter { reader: holdfast_services::actions::Caller::OPERATOR, actor: None, target: None, asked };
+        let filter = Filter {
+            reader: holdfast_services::actions::Caller::OPERATOR,
+            actor: None,
+            target: None,
+            sites: Vec::new(),
+            asked,
+        };
         let form = Form { format, separator: ';', zone: TimeZone::get("Asia/Shanghai").unwrap() };
         let mut reading = Reading { filter, form, before: u64::MAX, place: Place::Beginning };
         let (mut all, mut longest) = (String::new(), 0);

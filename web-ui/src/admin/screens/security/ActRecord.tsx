@@ -3,7 +3,7 @@ import { Button, Drawer } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { CopyButton, ErrorNote, Loading } from "../../../ui/feedback";
-import { PageLink } from "../../address";
+import { PageLink, useAddress } from "../../address";
 import { exactly } from "../../format";
 import { useRead } from "../../reading";
 import { Facts } from "../../ui/Page";
@@ -30,7 +30,8 @@ export function ActRecord({
   const { t } = useTranslation();
   const wanted = Number(index);
   const listed = known.find((act) => act.index === wanted);
-  const read = useRead(["act", wanted], () => calls.act(wanted).then((act) => act ?? null), {
+  const { site } = useAddress().params;
+  const read = useRead(["act", wanted, site ?? ""], () => calls.act(wanted, site).then((act) => act ?? null), {
     enabled: Boolean(index) && !listed && Number.isSafeInteger(wanted),
   });
   const act = listed ?? (read.data?.index === wanted ? read.data : undefined);

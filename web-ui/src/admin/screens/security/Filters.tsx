@@ -7,6 +7,7 @@ import { users } from "../../../api/calls";
 import { useAddress } from "../../address";
 import { useRead } from "../../reading";
 import { Icon } from "../../ui/icons";
+import { status } from "../sites/calls";
 import { ACTS, GROUPS, KINDS } from "./acts";
 import { FILTERS, type FilterName, fromField, toField } from "./filters";
 
@@ -90,6 +91,7 @@ function Fields({ wrong }: { wrong: FilterName | null }) {
           onChange={(event) => change({ [name]: fromField(event.currentTarget.value) })}
         />
       ))}
+      <SiteChoice value={params.site ?? ""} error={error("site")} onChoose={(site) => change({ site })} />
       {FILTERS.some((name) => params[name]) ? (
         <Button
           variant="subtle"
@@ -107,6 +109,25 @@ interface Field {
   value: string;
   error: string | undefined;
   onChoose: (value: string) => void;
+}
+
+/** Only a trusted site has copies of other sites' records. */
+function SiteChoice({ value, error, onChoose }: Field) {
+  const { t } = useTranslation();
+  const { data } = useRead(["sites", "status"], status);
+  if (!data?.site || data.site.branch) return null;
+  return (
+    <Select
+      label={t("security.audit.site")}
+      placeholder={t("security.audit.site_local")}
+      data={[...new Set([data.site, ...data.peers].map((site) => site.name))]}
+      clearable
+      clearButtonProps={{ "aria-label": t("console.clear") }}
+      value={value || null}
+      error={error}
+      onChange={(site) => onChoose(site ?? "")}
+    />
+  );
 }
 
 /** What is in the field until it counts; follows the address when that changes. */

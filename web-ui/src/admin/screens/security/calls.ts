@@ -38,8 +38,8 @@ export const startLogCheck = () => unwrap(http.POST(`${V1}/admin/log/check`));
 export const acts = (trail: Trail, cursor: string | undefined, limit: number) =>
   unwrap(http.GET(`${V1}/audit`, { params: { query: { ...trail, limit, ...(cursor ? { cursor } : {}) } } }));
 /** One act by its place in the log: a page of one that begins there. */
-export const act = async (index: number): Promise<Act | undefined> => {
-  const { items } = await acts({}, String(index + 1), 1);
+export const act = async (index: number, site?: string): Promise<Act | undefined> => {
+  const { items } = await acts(site ? { site } : {}, String(index + 1), 1);
   return items.find((found) => found.index === index);
 };
 export const channel = (id: string) =>

@@ -4,7 +4,7 @@ import { toApiError } from "../../../api/errors";
 import type { Params } from "../../address";
 import type { Trail } from "./calls";
 
-export const FILTERS = ["actor", "action", "target_kind", "target", "from", "to"] as const;
+export const FILTERS = ["actor", "action", "target_kind", "target", "from", "to", "site"] as const;
 export type FilterName = (typeof FILTERS)[number];
 
 const timeOf = (text: string | undefined): number | undefined => {
@@ -19,6 +19,7 @@ export function trailOf(params: Params): Trail {
     ...(params.action ? { action: params.action } : {}),
     ...(params.target_kind ? { target_kind: params.target_kind } : {}),
     ...(params.target ? { target: params.target } : {}),
+    ...(params.site ? { site: params.site } : {}),
     ...(from_ms === undefined ? {} : { from_ms }),
     ...(to_ms === undefined ? {} : { to_ms }),
   };

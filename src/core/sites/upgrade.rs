@@ -1,0 +1,75 @@
+//! One pass over what a site stored before it had the fourth rules, or before it was a site: audit records, their copies, and split records.
+
+use super::ledger::Ledger;
+use super::name::Kind;
+use super::row::Site;
+use super::{Read, audit_copies, cells, conflicts, profile, show, split, verify};
+use crate::chat::Ruled;
+use crate::keys::Key;
+use crate::limits::PAGE_CHUNK_ROWS;
+use crate::rows::{Audit, Reference};
+use crate::view::{Direction, View, ViewExt};
+
+/// Does some work from a position on, and returns the next position.
+type Step = fn(&mut Ledger<'_, '_>, u64) -> Ruled<Option<u64>>;
+
+const STEPS: [Step; 3] = [show_fields, index_copies, share_records];
+const DONE: u64 = u64::MAX;
+
+fn next(view: &dyn View) -> Read<Option<(Key, Step, u64)>> {
+    for (key, step) in (0..).map(Key::SiteUpgrade).zip(STEPS) {
+        let position = view.row::<Reference>(key)?.map_or(0, |row| row.id);
+        if position != DONE {
+            return Ok(Some((key, step, position)));
+        }
+    }
+    Ok(None)
+}
+
+/// Whether the pass can and must go on.
+pub fn is_due(view: &dyn View, site: &Site) -> Read<bool> {
+    Ok(!site.indexing && next(view)?.is_some() && profile::accepts_annexes(view, site)?)
+}
+
+pub(super) fn run(ledger: &mut Ledger<'_, '_>) -> Ruled<()> {
+    if is_due(ledger.view(), &ledger.site)?
+        && let Some((key, step, position)) = next(ledger.view())?
+    {
+        let id = step(ledger, position)?.unwrap_or(DONE);
+        ledger.ctx.changes.put(key, Reference { id })?;
+    }
+    Ok(())
+}
+
+fn show_fields(ledger: &mut Ledger<'_, '_>, mut first: u64) -> Ruled<Option<u64>> {
+    for _ in 0..PAGE_CHUNK_ROWS {
+        let Some(scope) = verify::next_scope(ledger.view(), first)? else { return Ok(None) };
+        for field in cells::of_kind(ledger.view(), scope, Kind::Setting)? {
+            let Some(whole) = split::whole_of(&field.name) else { continue };
+            show::cell(ledger, &whole)?;
+            for name in [&field.name, &whole] {
+                let (slot, row) = cells::locate(ledger.view(), name)?;
+                conflicts::update(ledger, name, slot, &row.unwrap_or_default().cell)?;
+            }
+        }
+        first = scope + 1;
+    }
+    Ok(Some(first))
+}
+
+fn index_copies(ledger: &mut Ledger<'_, '_>, first: u64) -> Ruled<Option<u64>> {
+    let page = cells::page(ledger.view(), audit_copies::SCOPE, first, u64::MAX)?;
+    page.iter().try_for_each(|(_, row)| audit_copies::show(ledger, &row.name))?;
+    Ok(page.get(PAGE_CHUNK_ROWS - 1).map(|(slot, _)| slot + 1))
+}
+
+fn share_records(ledger: &mut Ledger<'_, '_>, first: u64) -> Ruled<Option<u64>> {
+    let page = ledger.view().rows::<Audit>(Key::Audit(first)..=Key::Audit(u64::MAX), Direction::Up, PAGE_CHUNK_ROWS)?;
+    let mut next = None;
+    for (key, row) in &page {
+        let Key::Audit(index) = *key else { continue };
+        audit_copies::share(ledger, index, row)?;
+        next = Some(index + 1);
+    }
+    Ok(next.filter(|_| page.len() == PAGE_CHUNK_ROWS))
+}
