@@ -10,8 +10,6 @@ pub const UNPACKED_BYTES_MAX: usize = 512 << 10;
 pub const SEALED_BYTES_MAX: usize = UNPACKED_BYTES_MAX + (16 << 10);
 /// Bytes of facts per lane and packet: about 5 ms of the receiver's apply thread.
 pub const LANE_BYTES: usize = 128 << 10;
-/// The time between two packets of the control lane during a burst of local writes. A removal waits no longer than that.
-pub const BURST_PACKET_INTERVAL: Duration = Duration::from_millis(500);
 /// Packets of a backlog that wait in the log at once. A local send may have to wait behind them.
 pub const PIPELINE_PACKETS: usize = 4;
 /// Bytes of a file per packet.

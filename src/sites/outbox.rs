@@ -8,11 +8,10 @@ use holdfast_core::sites::commands::Action;
 use holdfast_core::sites::pack::Room;
 use holdfast_core::sites::packet::{FileRequest, Position};
 use holdfast_core::sites::sender::Sender;
-use holdfast_store::node::Burst;
 
 use crate::envelope::Frame;
 use crate::health::FaultKind;
-use crate::limits::{BURST_PACKET_INTERVAL, LANE_BYTES, TICK};
+use crate::limits::{LANE_BYTES, TICK};
 use crate::{Result, Sites, random};
 
 /// The timing of a carrier.
@@ -33,7 +32,6 @@ pub(crate) const FOLDER: Pace = Pace { delay: TICK, heartbeat: Duration::from_se
 
 /// Room for facts in both lanes.
 pub(crate) const FULL: Room = Room::each(LANE_BYTES);
-const CONTROL_ONLY: Room = Room { chat: 0, ..FULL };
 
 /// What goes into a packet.
 #[derive(Default)]
@@ -79,30 +77,6 @@ impl Sites {
     }
 }
 
-/// Holds chat back during a burst of local writes: packing a message for each peer costs a third as much as accepting it. Changes to
-/// accounts and memberships go on.
-#[derive(Default)]
-struct Throttle {
-    burst: Burst,
-    /// When the control lane is sent next; `None` outside a burst.
-    due: Option<Instant>,
-}
-
-impl Throttle {
-    /// The room for facts in a packet that is sent now. `has_more_control`: the last packet's control lane was full.
-    fn room(&mut self, has_more_control: bool, applied: u64, now: Instant) -> Room {
-        if !self.burst.is_waited_for(applied, now) {
-            self.due = None;
-            return FULL;
-        }
-        if !has_more_control && self.due.is_some_and(|due| now < due) {
-            return Room::default();
-        }
-        self.due = Some(now + BURST_PACKET_INTERVAL);
-        CONTROL_ONLY
-    }
-}
-
 pub(crate) struct Outbox {
     sites: Sites,
     pace: Pace,
@@ -113,34 +87,18 @@ pub(crate) struct Outbox {
     receipt: (Option<Position>, u64),
     requests: Vec<FileRequest>,
     next_heartbeat: Instant,
-    throttle: Throttle,
 }
 
 impl Outbox {
     pub(crate) fn new(sites: &Sites, peer: u32, pace: Pace, encrypt: bool) -> Result<Self> {
         let (sender, next_heartbeat) = (Sender::new(sites.view(), peer, random()?)?, Instant::now());
-        let (in_flight, receipt, requests, throttle) = Default::default();
-        Ok(Self { sites: sites.clone(), pace, encrypt, sender, in_flight, receipt, requests, next_heartbeat, throttle })
+        let (in_flight, receipt, requests) = Default::default();
+        Ok(Self { sites: sites.clone(), pace, encrypt, sender, in_flight, receipt, requests, next_heartbeat })
     }
 
     /// Whether the last packet was full, so that the next one need not wait.
     pub(crate) fn has_backlog(&self) -> bool {
         self.sender.sent.is_some_and(|sent| !sent.covers(sent.head.index))
-    }
-
-    /// Asks the throttle, and logs when it starts or stops holding chat back.
-    fn allowed_room(&mut self) -> Room {
-        let has_more_control = self.sender.sent.is_some_and(|sent| sent.control.row <= sent.head.index);
-        let (was_holding, site) = (self.throttle.due.is_some(), || self.sites.name_of(self.sender.peer));
-        let room = self.throttle.room(has_more_control, self.sites.node.applied_index(), Instant::now());
-        match (was_holding, self.throttle.due.is_some()) {
-            (false, true) => {
-                tracing::info!(site = site(), "messages for a site are held back during a burst of writes")
-            }
-            (true, false) => tracing::info!(site = site(), "messages for a site are no longer held back"),
-            _ => {}
-        }
-        room
     }
 
     /// The next packet, if one is due.
@@ -152,52 +110,19 @@ impl Outbox {
         let receipt = (state.reached.last().map(|last| last.position), state.stuck);
         let has_facts = self.in_flight.len() < self.pace.window
             && self.sender.sent.is_none_or(|sent| !sent.covers(site.head.index));
-        let allowed = self.allowed_room();
-        let room = if has_facts { allowed } else { Room::default() };
-        let facts = room != Room::default();
+        let room = if has_facts { FULL } else { Room::default() };
         let digests = may_beat && Instant::now() >= self.next_heartbeat;
-        let is_due = facts || digests || has_rewound || receipt != self.receipt || requests != self.requests;
+        let is_due = has_facts || digests || has_rewound || receipt != self.receipt || requests != self.requests;
         if !is_due || state.link.is_none() || self.sites.shared.health.has(peer, FaultKind::Cloned) {
             return Ok(None);
         }
         let contents = Contents { room, digests, requests, offers_up_to: None };
         let (sealed, _) = self.sites.next_packet(&mut self.sender, &contents, self.encrypt).await?;
-        self.in_flight.extend(self.sender.sent.filter(|_| facts));
+        self.in_flight.extend(self.sender.sent.filter(|_| has_facts));
         (self.receipt, self.requests) = (receipt, contents.requests);
         if digests {
             self.next_heartbeat = Instant::now() + self.pace.heartbeat;
         }
         Ok(Some(sealed))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// For each second at these rates of writes, how many of its 50 packets may have chat, and how many may have control facts.
-    fn packets(rates: impl IntoIterator<Item = u64>, has_more_control: bool) -> Vec<(usize, usize)> {
-        let (mut throttle, start, mut applied) = (Throttle::default(), Instant::now(), 0);
-        let in_second = |(second, rate): (u64, u64)| {
-            let room = |tick: u64| {
-                applied += rate / 50;
-                throttle.room(has_more_control, applied, start + Duration::from_millis(second * 1_000 + tick * 20))
-            };
-            (0..50).map(room).fold((0, 0), |(chat, control), it| (chat + it.chat.min(1), control + it.control.min(1)))
-        };
-        (0..).zip(rates).map(in_second).collect()
-    }
-
-    #[test]
-    fn a_burst_holds_back_only_chat_and_only_for_a_limited_time() {
-        let packets = packets([5_000; 2].into_iter().chain([40_000; 20]), false);
-        assert_eq!(packets[..2], [(50, 50); 2]);
-        assert_eq!(packets[3..17], [(0, 2); 14]);
-        assert_eq!(packets[18..], [(50, 50); 4]);
-    }
-
-    #[test]
-    fn a_backlog_of_the_control_lane_is_not_slowed_down() {
-        assert_eq!(packets([40_000; 3], true)[1..], [(0, 50); 2]);
     }
 }

@@ -134,7 +134,7 @@ pub const REPLAY_CHUNKS_WAITING_MAX: usize = 8;
 pub const BURST_RECORDS_PER_SECOND: u64 = 10_000;
 /// The shortest time over which that rate is measured, in milliseconds.
 pub const BURST_SAMPLE_MS: u64 = 500;
-/// How long the search index and links to other sites wait for a burst to end, in milliseconds. After that they work beside it.
+/// How long the search index waits for a burst to end, in milliseconds. After that it works beside it.
 pub const BURST_MS_MAX: u64 = 15_000;
 /// The pause after which a high rate counts as a new burst, in milliseconds.
 pub const BURST_PAUSE_MS: u64 = 5_000;

@@ -1,7 +1,6 @@
 //! The output of `holdfast site` for people.
 
 use holdfast_base::clock::now_ms;
-use holdfast_store::limits::{BURST_MS_MAX, BURST_RECORDS_PER_SECOND};
 use serde_json::Value;
 
 use crate::cli::output::{counted, table};
@@ -44,14 +43,8 @@ fn title(site: &Value) -> String {
 
 /// What a peer still lacks. `done` is what has not happened to it.
 fn behind(peer: &Value, done: &str) -> String {
-    let [seconds, backlog] = ["lag_seconds", "backlog"].map(|field| peer[field].as_u64().unwrap_or(0));
-    let text = format!("the changes of the last {} are not {done}", duration(seconds.max(1)));
-    let is_burst = backlog >= BURST_RECORDS_PER_SECOND * seconds.max(1) && peer["link"]["carrier"] != "manual";
-    if is_burst {
-        format!("{text}; they are a burst of writes, which is sent up to {} s late", BURST_MS_MAX / 1_000)
-    } else {
-        text
-    }
+    let seconds = peer["lag_seconds"].as_u64().unwrap_or(0);
+    format!("the changes of the last {} are not {done}", duration(seconds.max(1)))
 }
 
 fn peer(peer: &Value) -> String {
@@ -175,24 +168,4 @@ pub(super) fn removal(removal: &Value) -> String {
         Some(joined(&removal[field])).filter(|list| !list.is_empty()).map(|list| format!("\n{text}: {list}"))
     };
     "The site is removed. Shut down its servers.".to_owned() + &notes.into_iter().filter_map(note).collect::<String>()
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn a_backlog_is_put_down_to_a_burst_only_at_the_rate_of_one() {
-        let shown = |carrier, seconds, backlog| {
-            behind(&json!({ "link": { "carrier": carrier }, "lag_seconds": seconds, "backlog": backlog }), "confirmed")
-        };
-        assert_eq!(
-            shown("direct", 4, 90_000),
-            "the changes of the last 4 s are not confirmed; they are a burst of writes, which is sent up to 15 s late"
-        );
-        assert_eq!(shown("direct", 60, 90_000), "the changes of the last 60 s are not confirmed");
-        assert_eq!(shown("manual", 4, 90_000), "the changes of the last 4 s are not confirmed");
-    }
 }
