@@ -235,7 +235,11 @@ pub const BENCH_INDEXED_SECONDS_MAX: u64 = 300;
 pub const BENCH_SITE_BACKLOG: u64 = 1_000_000;
 /// Sends per second while the lag between sites is measured.
 pub const BENCH_SITE_LAG_RATE: u64 = 1_000;
-/// The round trip of the line between them, in milliseconds.
+/// The share of a send rate that must arrive at the other site meanwhile, for the rate to count as sustained.
+pub const BENCH_SITE_SUSTAINED_SHARE: f64 = 0.97;
+/// Steps of the search for that rate. Six find it to 2 % of the peak rate.
+pub const BENCH_SITE_SEARCH_STEPS_MAX: u64 = 6;
+/// The round trip of the line between sites, in milliseconds.
 pub const BENCH_SITE_ROUND_TRIP_MS: u64 = 100;
 /// Milliseconds between looks at a site.
 pub const BENCH_SITE_POLL_MS: u64 = 50;

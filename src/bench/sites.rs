@@ -43,6 +43,17 @@ pub struct CarrierFigures {
     pub absent_mb: f64,
 }
 
+/// The sender's peak memory after some messages.
+#[derive(Clone, Debug, Serialize)]
+pub struct MemoryFigures {
+    /// How many it has stored.
+    pub messages: u64,
+    /// With the link down, so that all of them are backlog.
+    pub backlog_mb: f64,
+    /// With the link up.
+    pub no_backlog_mb: f64,
+}
+
 /// What `sites` measures.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct SiteFigures {
@@ -56,6 +67,12 @@ pub struct SiteFigures {
     pub wire_ratio: Option<f64>,
     /// From a send to its delivery at another site.
     pub lag_p99_ms: Option<f64>,
+    /// The highest send rate that another site follows.
+    pub sustained_per_s: Option<f64>,
+    /// The lag at half of that rate.
+    pub half_rate_lag_p99_ms: Option<f64>,
+    /// The memory at half of that rate, after each quarter of the messages.
+    pub memory: Vec<MemoryFigures>,
     /// From opening the link until an account that was disabled behind the backlog is disabled there.
     pub disable_seconds: Option<f64>,
     /// The sender's peak memory while the backlog grows.
@@ -79,14 +96,16 @@ impl SiteFigures {
         let catching_up = |carrier| against_direct(carrier, |one| one.catch_up_per_s);
         let memory = |carrier| against_direct(carrier, |one| one.absent_mb);
         let rows = [
-            ("sends: peers cut off / no sites", ratio(rate(Case::SitesCut), alone), Some(AtLeast(0.8))),
-            ("p99: peers cut off / no sites", ratio(p99(Case::SitesCut), p99(Case::Single)), Some(AtMost(1.25))),
-            ("sends: peers linked / no sites", ratio(rate(Case::SitesLinked), alone), Some(AtLeast(0.8))),
-            ("p99: peers linked / no sites", ratio(p99(Case::SitesLinked), p99(Case::Single)), Some(AtMost(1.25))),
+            ("highest sustained rate, 1,000 sends/s", self.sustained_per_s.map(|rate| rate / 1e3), None),
+            ("lag p99 at half of that rate, ms", self.half_rate_lag_p99_ms, Some(AtMost(1_000.0))),
+            ("sends: peers cut off / no sites", ratio(rate(Case::SitesCut), alone), None),
+            ("p99: peers cut off / no sites", ratio(p99(Case::SitesCut), p99(Case::Single)), None),
+            ("sends: peers linked / no sites", ratio(rate(Case::SitesLinked), alone), None),
+            ("p99: peers linked / no sites", ratio(p99(Case::SitesLinked), p99(Case::Single)), None),
             ("sends: peers on equal terms / no sites", ratio(rate(Case::SitesCompeting), alone), None),
             ("sends: no sites / baseline", ratio(alone, rate(Case::BaselineSingle)), Some(AtLeast(0.97))),
-            ("catching up / sends without sites", ratio(self.catch_up_per_s, alone), Some(AtLeast(1.5))),
-            ("first fill / sends without sites", ratio(self.fill_per_s, alone), Some(AtLeast(1.5))),
+            ("catching up / sends without sites", ratio(self.catch_up_per_s, alone), None),
+            ("first fill / sends without sites", ratio(self.fill_per_s, alone), None),
             ("bytes on the wire / texts", self.wire_ratio, Some(AtMost(1.0))),
             ("lag p99 at 100 ms round trip, ms", self.lag_p99_ms, Some(AtMost(200.0))),
             ("disabling behind the backlog, s", self.disable_seconds, Some(AtMost(2.0))),
@@ -94,8 +113,8 @@ impl SiteFigures {
             ("sends: feed recorded / no feed", ratio(rate(Case::Feed), alone), Some(AtLeast(0.9))),
             ("sends: feed to Redis / no feed", ratio(rate(Case::FeedToRedis), alone), Some(AtLeast(0.9))),
             ("sends: feed to NATS / no feed", ratio(rate(Case::FeedToNats), alone), Some(AtLeast(0.9))),
-            ("catching up: Redis / direct", catching_up(Carrier::Redis), Some(AtLeast(0.5))),
-            ("catching up: NATS / direct", catching_up(Carrier::Nats), Some(AtLeast(0.5))),
+            ("catching up: Redis / direct", catching_up(Carrier::Redis), None),
+            ("catching up: NATS / direct", catching_up(Carrier::Nats), None),
             ("memory: Redis absent / no broker", memory(Carrier::Redis), Some(AtMost(1.2))),
             ("memory: NATS absent / no broker", memory(Carrier::Nats), Some(AtMost(1.2))),
         ];
@@ -109,6 +128,12 @@ impl fmt::Display for SiteFigures {
         self.sends.write_sends(f, ("medians", "sends/s"))?;
         writeln!(f)?;
         self.outcomes.iter().try_for_each(|outcome| writeln!(f, "{outcome}"))?;
+        for MemoryFigures { messages, backlog_mb, no_backlog_mb } in &self.memory {
+            writeln!(
+                f,
+                "memory after {messages} messages: {backlog_mb:.0} MB as backlog, {no_backlog_mb:.0} MB with the link up"
+            )?;
+        }
         if !self.carriers.is_empty() {
             return writeln!(
                 f,

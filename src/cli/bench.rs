@@ -40,7 +40,7 @@ pub enum Scenario {
     Company,
     /// Sends and fan-out beside NATS and mosquitto (Debian packages nats-server and mosquitto), as ratios
     Peers,
-    /// Several sites: their cost for local sends, catching up, a first fill, and the lag on a long line
+    /// Several sites: the highest sustained send rate, the lag on a long line, memory, catching up and a first fill
     Sites,
     /// Assistants with a scripted model: finding sources, the first token, stopping, and sends while the model hangs
     Assistants,

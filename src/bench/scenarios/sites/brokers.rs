@@ -118,7 +118,7 @@ pub(super) async fn backlog(
         }
         set_feed(run, broker.as_ref()).await
     };
-    let mut stored = Box::pin(Stored::new(options, link, cut)).await?;
+    let mut stored = Box::pin(Stored::new(options, link, None, cut)).await?;
     stored.until_indexed().await?;
     set_feed(&stored.run, None).await?;
     stored.peer.cut(&stored.run).await?;
@@ -130,7 +130,7 @@ pub(super) async fn backlog(
     let started = Instant::now();
     stored.peer.catch_up(&mut stored.run, &stored.peer.address).await?;
     let catch_up_per_s = stored.crew.stats.acknowledged.get() as f64 / started.elapsed().as_secs_f64();
-    figures.carriers.push(CarrierFigures { carrier, catch_up_per_s, absent_mb: stored.peak_mb });
+    figures.carriers.push(CarrierFigures { carrier, catch_up_per_s, absent_mb: stored.quarters_mb[3] });
     stored.verify_at_peer().await?;
     Ok(stored.run.report)
 }

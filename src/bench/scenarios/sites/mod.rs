@@ -1,6 +1,7 @@
-//! `sites`: what peers cost local sends, how fast a backlog and a first fill arrive, and the lag on a long line.
+//! `sites`: what peers cost local sends, how fast a backlog and a first fill arrive, and the sustained rate and the lag on a long line.
 
 mod brokers;
+mod lag;
 mod line;
 mod peer;
 
@@ -22,7 +23,7 @@ use crate::machine::{self, Machine};
 use crate::nodes::Nodes;
 use crate::progress::Progress;
 use crate::server::Person;
-use crate::sites::{Carrier, SiteFigures};
+use crate::sites::{Carrier, MemoryFigures, SiteFigures};
 use crate::stats::Latency;
 use crate::{BenchError, BenchOptions, BenchReport};
 use peer::Peer;
@@ -34,7 +35,9 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
     let mut cases = if options.carriers.is_empty() {
         // First, while the disk is not busy with the data of other parts.
         progress.tell("the lag on a long line");
-        report.add_part("lag", Box::pin(lag(options, &mut figures)).await?);
+        let part = Box::pin(lag::measure(options, BENCH_SITE_LAG_RATE)).await?;
+        figures.lag_p99_ms = part.p99_ms;
+        report.add_part("lag", part);
         vec![Case::SitesCompeting, Case::SitesLinked, Case::SitesCut, Case::Single]
     } else {
         options.carriers.iter().map(|carrier| carrier.feed_case()).chain([Case::Feed, Case::Single]).collect()
@@ -62,10 +65,8 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         figures.catch_up_per_s = median_of(&backlogs, |round| round.catch_up_per_s);
         figures.fill_per_s = median_of(&backlogs, |round| round.fill_per_s);
         figures.wire_ratio = median_of(&backlogs, |round| round.wire_ratio);
-        figures.backlog_mb = median_of(&backlogs, |round| round.backlog_mb);
         figures.disable_seconds = backlogs.iter().filter_map(|round| round.disable_seconds).reduce(f64::max);
-        progress.tell("the same messages without a backlog");
-        report.add_part("no backlog", Box::pin(no_backlog(options, &mut figures)).await?);
+        Box::pin(sustained(options, &mut figures, &mut report)).await?;
     } else {
         for carrier in [None].into_iter().chain(options.carriers.iter().copied().map(Some)) {
             let name = format!("backlog, {}", carrier.map_or("direct", Carrier::name));
@@ -133,19 +134,24 @@ struct Stored<'a> {
     watched: Vec<Watched>,
     /// A user who has sent nothing.
     bystanders: Vec<Person>,
-    peak_mb: f64,
+    /// The peak memory until the end of each quarter of the messages.
+    quarters_mb: [f64; 4],
 }
 
 impl<'a> Stored<'a> {
     async fn new(
         options: &'a BenchOptions,
         by_broker: Option<serde_json::Value>,
+        rate: Option<u64>,
         before_sending: impl AsyncFnOnce(&Run<'_>, &Peer) -> Result<(), BenchError>,
     ) -> Result<Self, BenchError> {
         let (mut run, messages) = (Run::start(options).await?, options.messages.unwrap_or(BENCH_SITE_BACKLOG));
         peer::init(&mut run).await?;
-        let (peer, manner, quota) =
-            (Peer::start(&run, "second", false, by_broker).await?, manner(&run), Rc::new(Cell::new(messages)));
+        let (peer, manner, quota) = (
+            Peer::start(&run, "second", false, by_broker).await?,
+            Manner { rate, ..manner(&run) },
+            Rc::new(Cell::new(messages)),
+        );
         let (watched, mut plans) = people_in_twos(&mut run, &manner).await?;
         let bystanders = run.target.people(1, &mut run.progress).await?;
         plans.iter_mut().for_each(|(plan, _)| plan.quota = Some(quota.clone()));
@@ -153,14 +159,17 @@ impl<'a> Stored<'a> {
         before_sending(&run, &peer).await?;
         let mut crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
         let (mut peak_mb, pids, stats) = ([0.0], run.target.pids(), crew.stats.clone());
+        let (mut quarters_mb, mut quarter) = ([0.0; 4], 0);
         let sampling = peer::until("the messages are stored", async || {
             machine::raise_peaks(&mut peak_mb, &pids, machine::rss_bytes);
+            quarters_mb[quarter..].fill(peak_mb[0]);
+            quarter = (stats.acknowledged.get() * 4 / messages.max(1)).min(3) as usize;
             Ok(stats.acknowledged.get() >= messages)
         });
         tokio::try_join!(crew.fill(messages, &mut run.progress), sampling)?;
         crew.drain(1, &mut run.progress).await;
         crew.leave().await;
-        Ok(Self { run, peer, crew, watched, bystanders, peak_mb: peak_mb[0] })
+        Ok(Self { run, peer, crew, watched, bystanders, quarters_mb })
     }
 
     /// As after a real outage, the sender has indexed its own messages.
@@ -193,11 +202,10 @@ async fn disable(run: &Run<'_>, person: &Person) -> Result<(), BenchError> {
 }
 
 async fn backlog(options: &BenchOptions, figures: &mut SiteFigures) -> Result<BenchReport, BenchError> {
-    let mut stored = Box::pin(Stored::new(options, None, async |run, peer| peer.cut(run).await)).await?;
+    let mut stored = Box::pin(Stored::new(options, None, None, async |run, peer| peer.cut(run).await)).await?;
     stored.until_indexed().await?;
-    let Stored { run, peer, crew, bystanders, peak_mb, .. } = &mut stored;
+    let Stored { run, peer, crew, bystanders, .. } = &mut stored;
     let (messages, bystander) = (crew.stats.acknowledged.get() as f64, &bystanders[0]);
-    figures.backlog_mb = Some(*peak_mb);
     // A new server takes its first daily snapshot a minute after its start, which would fall into the transfer.
     peer::restart_first(run).await?;
     peer.restart().await?;
@@ -221,41 +229,43 @@ async fn backlog(options: &BenchOptions, figures: &mut SiteFigures) -> Result<Be
     Ok(stored.run.report)
 }
 
-async fn no_backlog(options: &BenchOptions, figures: &mut SiteFigures) -> Result<BenchReport, BenchError> {
-    let mut stored = Box::pin(Stored::new(options, None, async |_, _| Ok(()))).await?;
-    figures.no_backlog_mb = Some(stored.peak_mb);
+/// The sender's memory while it stores messages at a rate that the peer can follow, with the link down or up.
+async fn memory(options: &BenchOptions, rate: u64, is_cut: bool) -> Result<([f64; 4], BenchReport), BenchError> {
+    let cut = async |run: &Run<'_>, peer: &Peer| if is_cut { peer.cut(run).await } else { Ok(()) };
+    let mut stored = Box::pin(Stored::new(options, None, Some(rate), cut)).await?;
     stored.peer.catch_up(&mut stored.run, &stored.peer.address).await?;
     stored.verify_at_peer().await?;
-    Ok(stored.run.report)
+    Ok((stored.quarters_mb, stored.run.report))
 }
 
-/// Of each two users, one sends at the first site and the other listens at the second.
-async fn lag(options: &BenchOptions, figures: &mut SiteFigures) -> Result<BenchReport, BenchError> {
-    let mut run = Run::start(options).await?;
-    peer::init(&mut run).await?;
-    let (peer, mut manner) = (Peer::start(&run, "second", false, None).await?, manner(&run));
-    (manner.rate, manner.body.timestamp) = (Some(BENCH_SITE_LAG_RATE), true);
-    let (watched, plans) = people_in_twos(&mut run, &manner).await?;
-    let (address, _line) = line::start(peer.address.clone()).await.map_err(|error| BenchError::io("listen", &error))?;
-    peer.catch_up(&mut run, &address).await?;
-    let (mut listeners, mut senders): (Vec<_>, Vec<_>) = plans.into_iter().partition(|(plan, _)| plan.index % 2 == 0);
-    let mut http = peer.http().await?;
-    for (((listener, _), (sender, _)), mut watched) in listeners.iter_mut().zip(&mut senders).zip(watched) {
-        run.target.sign_in(&mut http, &mut watched.reader).await?;
-        (listener.channels, listener.token) = ([].into(), watched.reader.token);
-        sender.rate = sender.rate.map(|(rate, index, clients)| (rate, index / 2, clients / 2));
+/// Finds the highest sustained rate, and measures the lag and the memory at half of it.
+async fn sustained(
+    options: &BenchOptions,
+    figures: &mut SiteFigures,
+    report: &mut BenchReport,
+) -> Result<(), BenchError> {
+    let peak = figures.sends.median(Case::Single).map_or(0, |median| median.rate_per_s as u64);
+    let Some(rate) = Box::pin(lag::find_sustained_rate(options, peak, report)).await? else {
+        report.add_error("no send rate was sustained between the sites".to_owned());
+        return Ok(());
+    };
+    let (half, mut progress, mut peaks) = (rate.div_ceil(2), Progress::stderr(), Vec::new());
+    progress.tell(&format!("the lag at {half} sends/s"));
+    let part = Box::pin(lag::measure(options, half)).await?;
+    (figures.sustained_per_s, figures.half_rate_lag_p99_ms) = (Some(rate as f64), part.p99_ms);
+    report.add_part("lag at half the sustained rate", part);
+    for (name, is_cut) in [("memory with a backlog", true), ("memory without a backlog", false)] {
+        progress.tell(name);
+        let (quarters_mb, part) = Box::pin(memory(options, half, is_cut)).await?;
+        report.add_part(name, part);
+        peaks.push(quarters_mb);
     }
-    let mut crew = Crew::open(&run.target, Latency::Delivery, senders, &mut run.progress).await?;
-    run.target.nodes = Nodes::new(&peer.url, Trust::AnyCertificate)?;
-    crew.add(&run.target, listeners, &mut run.progress).await?;
-    crew.measure(2 * options.seconds(), &run.target, &mut run.progress).await;
-    crew.drain(1, &mut run.progress).await;
-    crew.leave().await;
-    figures.lag_p99_ms = crew.stats.latencies_ms().map(|[_, _, p99, _]| p99);
-    run.report.count(&crew.stats);
-    let (sent, delivered) = (crew.stats.acknowledged.get(), crew.stats.delivered.get());
-    if sent != delivered {
-        run.report.add_error(format!("{delivered} of {sent} messages were delivered at the other site"));
-    }
-    Ok(run.report)
+    let messages = options.messages.unwrap_or(BENCH_SITE_BACKLOG);
+    figures.memory = Vec::from_iter((0..4).map(|quarter| MemoryFigures {
+        messages: messages * (quarter as u64 + 1) / 4,
+        backlog_mb: peaks[0][quarter],
+        no_backlog_mb: peaks[1][quarter],
+    }));
+    (figures.backlog_mb, figures.no_backlog_mb) = (Some(peaks[0][3]), Some(peaks[1][3]));
+    Ok(())
 }
