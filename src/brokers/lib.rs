@@ -4,12 +4,13 @@
 mod nats;
 mod redis;
 pub mod settings;
+mod tls;
 
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures_util::FutureExt as _;
 use holdfast_core::broker::Broker;
-use tokio::time::timeout;
 
 /// The time for connecting and signing in.
 const CONNECT_MAX: Duration = Duration::from_secs(5);
@@ -24,6 +25,13 @@ pub struct Problem {
     pub code: &'static str,
     /// The cause, and what to do.
     pub detail: String,
+}
+
+impl Problem {
+    /// Names the server, if the detail does not.
+    fn at(self, url: &str) -> Self {
+        if self.detail.contains(url) { self } else { problem(self.code, format!("{self} ({url})")) }
+    }
 }
 
 type Result<T> = std::result::Result<T, Problem>;
@@ -42,9 +50,20 @@ fn wrong_password() -> Problem {
     problem("broker_password", "the broker has refused the sign-in: check the username and the password")
 }
 
-fn tls_config(broker: &Broker) -> Result<rustls::ClientConfig> {
-    holdfast_base::tls::trust::exclusive_tls_config(&broker.ca_pem)
-        .map_err(|error| problem("broker_certificate", error))
+/// Why none of several servers can be used. A refusal says more than a server that is down.
+fn main_cause(errors: Vec<Problem>) -> Problem {
+    let refusal = errors.iter().find(|error| error.code != "broker_address").cloned();
+    refusal.unwrap_or_else(|| problem("broker_address", joined(&errors)))
+}
+
+/// The warning for those of several servers that cannot be used.
+fn servers_down(errors: &[Problem]) -> Option<Problem> {
+    (!errors.is_empty())
+        .then(|| problem("broker_server_down", format!("not every server can be used: {}", joined(errors))))
+}
+
+fn joined(errors: &[Problem]) -> String {
+    Vec::from_iter(errors.iter().map(|error| error.detail.as_str())).join("; ")
 }
 
 /// What a stream is used for.
@@ -77,22 +96,21 @@ enum Opened<'a> {
 impl Client {
     /// Connects and signs in.
     pub async fn connect(broker: &Broker) -> Result<Self> {
-        let connect = async {
-            Ok(Self(if broker.is_redis() {
-                Connection::Redis(redis::Client::connect(broker).await?)
-            } else {
-                Connection::Nats(Box::new(nats::Client::connect(broker).await?))
-            }))
-        };
-        let silent =
-            |_| problem("broker_address", format!("{} does not answer: check the scheme, host and port", broker.url));
-        timeout(CONNECT_MAX, Box::pin(connect)).await.map_err(silent)?
+        Ok(Self(if broker.is_redis() {
+            Connection::Redis(redis::Client::connect(broker).boxed().await?)
+        } else {
+            Connection::Nats(Box::new(nats::Client::connect(broker).boxed().await?))
+        }))
     }
 
-    /// Opens a stream, and creates it if it is missing.
+    /// Opens a stream, and creates it if it is missing. A NATS stream is raised to the replicas and the size limit that are set.
     pub async fn open(&self, name: &str, purpose: Purpose) -> Result<Stream<'_>> {
         Ok(Stream(match &self.0 {
-            Connection::Nats(client) => Opened::Nats(Box::new(Box::pin(client.open(name, purpose)).await?)),
+            Connection::Nats(client) => {
+                let stream = client.open(name, purpose).boxed().await?;
+                stream.grow().boxed().await?;
+                Opened::Nats(Box::new(stream))
+            }
             Connection::Redis(client) => Opened::Redis(client.open(name, purpose)),
         }))
     }
@@ -131,17 +149,25 @@ pub async fn test(broker: &Broker, streams: &[(String, Purpose)], message_bytes:
         let detail = "the connection is not encrypted: turn on TLS at the broker, and use rediss:// or tls://";
         warnings.push(problem("broker_no_tls", detail));
     }
-    if broker.password.bytes.is_empty() {
+    let options = broker.options();
+    if broker.password.bytes.is_empty() && options.credentials.is_none() && options.client_key_pem.is_none() {
         let detail = "the broker asks for no password, so anyone who can reach it can read and delete the streams";
         warnings.push(problem("broker_no_password", detail));
     }
     for (name, purpose) in streams {
-        let mut found = match client.open(name, *purpose).await?.0 {
-            Opened::Nats(stream) => Box::pin(stream.inspect(message_bytes)).await?,
-            Opened::Redis(stream) => stream.inspect().await?,
+        let mut found = match &client.0 {
+            Connection::Nats(client) => {
+                client.open(name, *purpose).boxed().await?.inspect(message_bytes).boxed().await?
+            }
+            Connection::Redis(client) => client.open(name, *purpose).inspect().await?,
         };
         found.retain(|new| warnings.iter().all(|old| old.code != new.code));
         warnings.append(&mut found);
     }
+    warnings.extend(match (&client.0, streams.first()) {
+        (Connection::Nats(client), Some((name, _))) => client.inspect_servers(broker, name).boxed().await?,
+        (Connection::Nats(_), None) => Vec::new(),
+        (Connection::Redis(client), _) => client.sentinel_warnings.clone(),
+    });
     Ok(warnings)
 }

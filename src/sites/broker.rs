@@ -18,6 +18,7 @@ use crate::{Result, Sites, failed};
 
 const PACKETS: &str = "packets";
 const FILES: &str = "files";
+const _: () = assert!(((BROKER_MESSAGES_MAX * SEALED_BYTES_MAX) as u64) < holdfast_brokers::settings::STREAM_BYTES_MIN);
 
 impl Sites {
     /// The outgoing and the incoming stream.

@@ -68,7 +68,7 @@ async fn sites_agree_although_nats_is_killed_and_emptied() {
     sites_agree_although_the_broker_is_killed_and_emptied("nats").await;
 }
 
-fn codes(checks: &Value) -> String {
+pub(super) fn codes(checks: &Value) -> String {
     println!("{checks}");
     Vec::from_iter(checks["items"].as_array().unwrap().iter().map(|check| &check["code"].as_str().unwrap()[7..]))
         .join(" ")

@@ -1,6 +1,8 @@
 //! Several sites as real processes.
 
 mod apps;
+mod broker_clusters;
+mod broker_servers;
 mod brokers;
 mod carriers;
 mod clients;

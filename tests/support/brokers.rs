@@ -107,7 +107,13 @@ impl Broker {
     pub(crate) async fn client(&self) -> holdfast_brokers::Client {
         let (password, ca_pem) =
             (holdfast::core::rows::Secret::text(SECRET), std::fs::read_to_string(self.ca()).unwrap());
-        let settings = holdfast::core::broker::Broker { url: self.url(), username: "beijing".into(), password, ca_pem };
+        let settings = holdfast::core::broker::Broker {
+            url: self.url(),
+            username: "beijing".into(),
+            password,
+            ca_pem,
+            options: None,
+        };
         until("the broker signs in", async || holdfast_brokers::Client::connect(&settings).await.ok()).await
     }
 }

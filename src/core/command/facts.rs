@@ -279,7 +279,7 @@ impl Command {
             Self::App(c) => c.facts(),
             Self::Assistant(c) => c.facts(),
             Self::OpenBot(super::OpenBot { user, open: _ }) => facts("open_bot", 5, moot(Kind::Other, *user, RefusalCode::UserNotFound)),
-            Self::Feed(_) => facts("feed", 5, Late::Overruled("the change feed of the active node stands")),
+            Self::Feed(c) => facts("feed", c.level(), Late::Overruled("the change feed of the active node stands")),
             Self::RaiseRules(super::RaiseRules { rules: _ }) => facts("raise_rules", 5, Late::Overruled("the rules in force are those of the active")),
         }
     }

@@ -98,8 +98,11 @@ fn update(ctx: &mut Context<'_>, feed: &mut Feed, new: &FeedSettings) -> Ruled<(
         feed.private_since = ctx.index;
         settings::announce(ctx)?;
     }
-    let target = |settings: &FeedSettings| Some((settings.broker.as_ref()?.url.clone(), settings.stream.clone()));
-    let continues = target(&old) == target(&new) && feed.push.cursor.index > 0;
+    let is_same_target = match (&old.broker, &new.broker) {
+        (Some(before), Some(after)) => before.is_same_as(after) && old.stream == new.stream,
+        (before, after) => before == after,
+    };
+    let continues = is_same_target && feed.push.cursor.index > 0;
     let cursor = if continues { feed.push.cursor } else { Cursor::start(feed) };
     feed.push = Push { version: new.version, cursor, error: String::new() };
     let (before, after) = (Some(audited(&old)), Some(audited(&new)));

@@ -134,6 +134,15 @@ pub struct FeedCommand {
     pub action: Option<Action>,
 }
 
+impl FeedCommand {
+    pub(crate) fn level(&self) -> u32 {
+        match &self.action {
+            Some(Action::Update(settings)) => Broker::level(settings.broker.as_ref()),
+            _ => 5,
+        }
+    }
+}
+
 /// The actions of [`FeedCommand`].
 #[derive(Clone, PartialEq, prost::Oneof)]
 pub enum Action {

@@ -8,7 +8,13 @@ use crate::rows::Secret;
 use crate::samples::Sample;
 
 pub(crate) fn broker() -> Broker {
-    Broker { url: "tls://mq:4222".into(), username: "bj".into(), password: Secret::text("pw"), ca_pem: "PEM".into() }
+    Broker {
+        url: "tls://mq:4222".into(),
+        username: "bj".into(),
+        password: Secret::text("pw"),
+        ca_pem: "PEM".into(),
+        options: None,
+    }
 }
 
 /// A feed with every field set.

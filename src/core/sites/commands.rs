@@ -361,6 +361,12 @@ impl SiteCommand {
             ) => crate::command::facts::makes(crate::rows::ConflictKind::Other),
             _ => Late::Overruled("other sites send again what the active node lacks"),
         };
-        facts("site", 5, late)
+        let level = match &self.action {
+            Some(Action::SetLink(SetLink { link: Some(link), .. })) => {
+                crate::broker::Broker::level(link.broker.as_ref())
+            }
+            _ => 5,
+        };
+        facts("site", level, late)
     }
 }

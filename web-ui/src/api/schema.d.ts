@@ -5849,9 +5849,41 @@ export interface components {
         BrokerSettings: {
             /** @description The CA certificates to trust, in PEM; empty for those of the machine. */
             ca_pem?: string;
-            /** @description Its password, or a NATS token. Never returned. If absent, the stored one is kept while `url` and `username` stay the same. */
+            /** @description The client certificate and its chain, in PEM. */
+            client_cert_pem?: string | null;
+            /** @description Its private key, in PEM. Never returned. If absent, the stored one is kept while `url` stays the same. */
+            client_key_pem?: string | null;
+            /** @description The text of a NATS credentials file. Never returned. */
+            credentials?: string | null;
+            /** @description Credentials are stored. Send it back to keep them, which needs the same `url`. */
+            has_credentials?: boolean | null;
+            /** @description A Sentinel password is stored. Send it back to keep it, which needs the same `url`. */
+            has_sentinel_password?: boolean | null;
+            /**
+             * Format: int64
+             * @description The size limit of each NATS stream: at least 40 MiB. Existing limits are raised to it, never lowered.
+             */
+            max_bytes?: number | null;
+            /**
+             * @description Its password, or a NATS token. Never returned. If absent, the stored one is kept while `url`, `username` and
+             *     `sentinel_master` stay the same.
+             */
             password?: string | null;
-            /** @description `redis://host[:port][/db]` or `nats://host[:port]`; with TLS, `rediss://` or `tls://`. */
+            /**
+             * Format: int32
+             * @description The replicas of NATS streams: 1 to 5. By default 3 in a cluster. Existing streams are raised to it, never lowered.
+             */
+            replicas?: number | null;
+            /** @description The name under which Redis Sentinel monitors the primary. `url` then names the Sentinels. */
+            sentinel_master?: string | null;
+            /** @description Its password. Never returned. */
+            sentinel_password?: string | null;
+            /** @description The account at the Sentinels. */
+            sentinel_username?: string | null;
+            /**
+             * @description `redis://host[:port][/db]` or `nats://host[:port]`; with TLS, `rediss://` or `tls://`. Commas separate the servers of a NATS
+             *     cluster, or the Sentinels.
+             */
             url: string;
             /** @description The account. */
             username?: string;

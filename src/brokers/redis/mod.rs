@@ -1,5 +1,7 @@
 //! Redis and Valkey streams. An entry has one field.
 
+mod sentinel;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -13,8 +15,9 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsConnector;
+use url::Url;
 
-use crate::{OPERATION_MAX, Problem, Purpose, Result, handshake_failed, problem, settings, tls_config, wrong_password};
+use crate::{OPERATION_MAX, Problem, Purpose, Result, handshake_failed, problem, settings, tls, wrong_password};
 
 trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
@@ -24,7 +27,24 @@ type Entry = (String, Vec<(Vec<u8>, Vec<u8>)>);
 
 pub(crate) struct Client {
     connection: MultiplexedConnection,
-    _driver: JoinSet<()>,
+    /// The connection closes when these end.
+    tasks: JoinSet<()>,
+    /// With Sentinel: how many replicas the primary had when the connection was opened.
+    replicas: Option<usize>,
+    /// What would keep the Sentinels from a failover.
+    pub(crate) sentinel_warnings: Vec<Problem>,
+}
+
+/// The user at a server, and the database to select.
+fn account(username: &str, password: Option<&Secret>, database: i64) -> RedisConnectionInfo {
+    let mut info = RedisConnectionInfo::default().set_skip_set_lib_name().set_db(database);
+    if !username.is_empty() {
+        info = info.set_username(username);
+    }
+    if Secret::is_set(password) {
+        info = info.set_password(Secret::as_text(password));
+    }
+    info
 }
 
 pub(crate) struct Stream<'a> {
@@ -39,11 +59,16 @@ impl From<RedisError> for Problem {
             _ if error.kind() == ErrorKind::AuthenticationFailed => wrong_password(),
             Some("NOAUTH" | "WRONGPASS") => wrong_password(),
             Some("NOPERM") => problem("broker_permission", format!("the account lacks a permission: {error}")),
-            Some("MOVED" | "CLUSTERDOWN") => {
-                problem("broker_unsupported", "Redis Cluster is not supported: use a single primary")
-            }
+            Some("MOVED" | "CLUSTERDOWN") => problem(
+                "broker_unsupported",
+                "Redis Cluster is not supported: use one primary, with or without Sentinel",
+            ),
             Some("READONLY") => problem("broker_address", "this server is a read-only replica: use the primary"),
-            None if error.is_unrecoverable_error() || error.is_timeout() => problem(
+            _ if error.to_string().contains("unknown command") => problem(
+                "broker_sentinel",
+                "this server has no streams: if it is a Sentinel, give the master name; otherwise use Redis 5 or later",
+            ),
+            None if error.is_unrecoverable_error() || error.is_io_error() || error.is_timeout() => problem(
                 "broker_address",
                 format!(
                     "the connection has failed: check that this port is Redis, and whether it needs rediss:// ({error})"
@@ -56,31 +81,38 @@ impl From<RedisError> for Problem {
 
 impl Client {
     pub(crate) async fn connect(broker: &Broker) -> Result<Self> {
-        let unreachable = |error: &dyn std::fmt::Display| {
-            problem("broker_address", format!("cannot connect to {}: {error}", broker.url))
-        };
-        let url = url::Url::parse(&broker.url).map_err(|error| unreachable(&error))?;
+        let database = broker.urls().next().and_then(|url| url.split('/').nth(3)?.parse().ok());
+        let account = account(&broker.username, Some(&broker.password), database.unwrap_or(0));
+        if broker.options().sentinel_master.is_empty() {
+            Self::connect_to(broker, &broker.url, &account).await
+        } else {
+            sentinel::connect(broker, &account).await
+        }
+    }
+
+    async fn connect_to(broker: &Broker, url: &str, account: &RedisConnectionInfo) -> Result<Self> {
+        let sign_in = |tls| Self::sign_in(url, account, settings::uses_tls(broker).then_some(tls));
+        tls::attempt(broker, url, sign_in).await.map_err(|error| error.at(url))
+    }
+
+    async fn sign_in(url: &str, account: &RedisConnectionInfo, tls: Option<rustls::ClientConfig>) -> Result<Self> {
+        let unreachable =
+            |error: &dyn std::fmt::Display| problem("broker_address", format!("cannot connect to {url}: {error}"));
+        let url = Url::parse(url).map_err(|error| unreachable(&error))?;
         let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
         let tcp = TcpStream::connect((host, url.port().unwrap_or_default())).await;
         let tcp = tcp.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp)).map_err(|error| unreachable(&error))?;
-        let socket: Box<dyn Socket> = if settings::uses_tls(broker) {
+        let socket: Box<dyn Socket> = if let Some(tls) = tls {
             let name = ServerName::try_from(host.to_owned()).map_err(|error| unreachable(&error))?;
-            let connector = TlsConnector::from(Arc::new(tls_config(broker)?));
+            let connector = TlsConnector::from(Arc::new(tls));
             Box::new(connector.connect(name, tcp).await.map_err(|error| handshake_failed(&error))?)
         } else {
             Box::new(tcp)
         };
-        let database = url.path().trim_start_matches('/').parse().unwrap_or(0);
-        let mut info = RedisConnectionInfo::default().set_skip_set_lib_name().set_db(database);
-        if !broker.username.is_empty() {
-            info = info.set_username(&broker.username);
-        }
-        if !broker.password.bytes.is_empty() {
-            info = info.set_password(Secret::as_text(Some(&broker.password)));
-        }
         let config = AsyncConnectionConfig::new().set_response_timeout(Some(OPERATION_MAX));
-        let (connection, driver) = MultiplexedConnection::new_with_config(&info, socket, config).await?;
-        let client = Self { connection, _driver: JoinSet::from_iter([driver]) };
+        let (connection, driver) = MultiplexedConnection::new_with_config(account, socket, config).await?;
+        let client =
+            Self { connection, tasks: JoinSet::from_iter([driver]), replicas: None, sentinel_warnings: Vec::new() };
         // Without a password nothing has been sent yet.
         match client.query::<()>(&cmd("PING")).await {
             Err(error) if error.code != "broker_permission" => Err(error),
@@ -112,7 +144,9 @@ impl Stream<'_> {
         for message in messages {
             pipeline.cmd("XADD").arg(&self.name).arg("*").arg(field).arg(&message[..]);
         }
-        Ok(pipeline.query_async::<Vec<String>>(&mut self.client.connection.clone()).await.map(drop)?)
+        let replicas = self.replicas_needed().await?;
+        pipeline.query_async::<Vec<String>>(&mut self.client.connection.clone()).await?;
+        self.client.wait_for(replicas).await
     }
 
     pub(crate) async fn count(&self) -> Result<usize> {
@@ -133,6 +167,7 @@ impl Stream<'_> {
 
     pub(crate) async fn inspect(&self) -> Result<Vec<Problem>> {
         self.count().await?;
+        self.client.wait_for(self.replicas_needed().await?).await?;
         if self.purpose == Purpose::Receive {
             self.oldest(1).await?;
             self.client.query::<()>(cmd("XDEL").arg(&self.name).arg("0-1")).await?;
