@@ -287,8 +287,58 @@ step("a resend code brings back what a one-way gateway lost", async () => {
   await arrives(lhasa, "lost in the gateway");
 });
 
-step("a link through Redis is tested, and keeps its password when edited", async () => {
+step("certificates, credentials and Sentinel are entered, and their secrets are kept but never shown", async () => {
+  const [certificate, key, credentials] = ["client.pem", "client.key", "user.creds"].map((name) => `${SCRATCH}/${name}`);
+  execFileSync("openssl", [..."req -x509 -newkey ed25519 -nodes -subj /CN=site -out".split(" "), certificate, "-keyout", key], { stdio: "ignore" });
+  // The example in the documentation of NATS's client.
+  const seed = "SUAIO3FHUX5PNV2LQIIP7TZ3N4L7TX3W53MQGEIVYFIGA635OZCKEYHFLM";
+  const block = (title, text) => `-----BEGIN ${title}-----\r\n${text}\r\n------END ${title}------\r\n`;
+  writeFileSync(credentials, block("NATS USER JWT", "a.b.c") + block("USER NKEY SEED", seed));
   await south.tab("status");
+  for (const [site, name] of [
+    [north, "Guangzhou"],
+    [south, "Beijing"],
+  ]) {
+    const { t, dialog, field, link, press, sees } = site;
+    const words = t.sites.broker;
+    const expand = (title) => dialog.getByText(title, { exact: true }).click();
+    const group = (title) => dialog.getByRole("group", { name: title, exact: true });
+    const choose = async (title, file) => {
+      await group(title).locator("input").setInputFiles(file);
+      await group(title).getByText(words.file_chosen).waitFor();
+    };
+    await link(name, "nats", async () => {
+      await field(words.url).fill(`tls://127.0.0.1:${redis.port}`);
+      await expand(words.mutual_tls);
+      await field(words.client_cert).fill(readFileSync(certificate, "utf8"));
+      await press(t.common.save, dialog);
+      await sees(t.sites.invalid.client_key_pem);
+      await choose(words.client_key, key);
+      await expand(words.nats_options);
+      await choose(words.credentials, credentials);
+      await field(words.replicas).fill("3");
+      assert.doesNotMatch(await dialog.innerHTML(), new RegExp(`PRIVATE KEY|${seed}`));
+    });
+    await link(name, "nats", async () => {
+      for (const title of [words.client_key, words.credentials]) await group(title).getByText(words.file_saved).waitFor();
+      await look(site, `nats-to-${name}`);
+    });
+    await link(name, "redis", async () => {
+      await field(words.url).fill(`redis://127.0.0.1:${redis.port}`);
+      await expand(words.sentinel);
+      await field(words.sentinel_master).fill("mymaster");
+      await field(words.sentinel_password).fill("secret");
+    });
+    await link(name, "redis", async () => {
+      await press(t.sites.action.test);
+      await sees(t.sites.check.broker_sentinel);
+      await look(site, `sentinel-to-${name}`);
+      await field(words.sentinel_master).fill("");
+    });
+  }
+});
+
+step("a link through Redis is tested, and keeps its password when edited", async () => {
   for (const [{ t, field, press, sees, link }, name] of [
     [north, "Guangzhou"],
     [south, "Beijing"],

@@ -25,10 +25,11 @@ export function FeedSettings(props: { feed: calls.FeedStatus; onClose: () => voi
   const [broker, setBroker] = useState(() => brokerDraft(feed.broker));
   const [stream, setStream] = useState(feed.stream);
   const save = useAct((change: calls.FeedChange) => calls.update(feed, change), calls.CHANGES);
-  const tried = { broker, stream: stream.trim() };
-  const test = useAct((input: typeof tried) => calls.test(toBroker(input.broker), input.stream), []);
-  const isCurrent = test.variables?.broker === broker && test.variables.stream === tried.stream;
-  const push = () => (kind === "none" ? { broker: null } : { broker: toBroker(broker), stream: tried.stream });
+  const tried = { broker, kind: kind === "redis" ? kind : "nats", stream: stream.trim() } as const;
+  const test = useAct((input: typeof tried) => calls.test(toBroker(input.broker, input.kind), input.stream), []);
+  const isCurrent =
+    test.variables?.broker === broker && test.variables.kind === kind && test.variables.stream === tried.stream;
+  const push = () => (kind === "none" ? { broker: null } : { broker: toBroker(broker, kind), stream: tried.stream });
   return (
     <ActionDialog
       title={t("feed.delivery")}

@@ -1,11 +1,10 @@
 // The address and credentials of a Redis or NATS server.
 
-import { Textarea } from "@mantine/core";
 import { useTranslation } from "react-i18next";
-import { TextFile } from "../../../../ui/TextFile";
 import type { Broker } from "../calls";
 import { Field, Toggle } from "../fields";
-import { type BrokerDraft, usesTls } from "./draft";
+import { type BrokerPart, NatsFields, SentinelFields, TlsFields } from "./BrokerOptions";
+import { type BrokerDraft, type BrokerKind, usesCredentials, usesTls } from "./draft";
 
 export function BrokerFields({
   kind,
@@ -13,14 +12,14 @@ export function BrokerFields({
   draft,
   onChange,
 }: {
-  kind: "redis" | "nats";
+  kind: BrokerKind;
   stored: Broker | null;
   draft: BrokerDraft;
   onChange: (draft: BrokerDraft) => void;
 }) {
   const { t } = useTranslation();
   const set = (change: Partial<BrokerDraft>) => onChange({ ...draft, ...change });
-  const keepsPassword = stored?.url === draft.url.trim() && (stored.username ?? "") === draft.username.trim();
+  const part = { stored, draft, set };
   return (
     <>
       <Field
@@ -30,6 +29,22 @@ export function BrokerFields({
         value={draft.url}
         onChange={(url) => set({ url, removePassword: false })}
       />
+      {usesCredentials(draft, kind) ? null : <Account kind={kind} {...part} />}
+      {usesTls(draft.url) ? <TlsFields {...part} /> : null}
+      {kind === "nats" ? <NatsFields {...part} /> : <SentinelFields {...part} />}
+    </>
+  );
+}
+
+function Account({ kind, stored, draft, set }: BrokerPart & { kind: BrokerKind }) {
+  const { t } = useTranslation();
+  const keepsPassword =
+    stored?.url === draft.url.trim() &&
+    !stored.has_credentials &&
+    (stored.username ?? "") === draft.username.trim() &&
+    (stored.sentinel_master ?? "") === draft.sentinelMaster.trim();
+  return (
+    <>
       <Field
         label={t("sites.broker.username")}
         description={t(`sites.broker.username_${kind}`)}
@@ -51,19 +66,6 @@ export function BrokerFields({
           checked={draft.removePassword}
           onChange={(removePassword) => set({ removePassword })}
         />
-      ) : null}
-      {usesTls(draft.url) ? (
-        <div>
-          <Textarea
-            label={t("sites.broker.ca")}
-            description={t("sites.broker.ca_hint")}
-            rows={3}
-            spellCheck={false}
-            value={draft.ca}
-            onChange={(event) => set({ ca: event.currentTarget.value })}
-          />
-          <TextFile onText={(ca) => set({ ca })} />
-        </div>
       ) : null}
     </>
   );

@@ -10,18 +10,58 @@ export const brokerDraft = (broker?: Broker | null) => ({
   password: "",
   removePassword: false,
   ca: broker?.ca_pem ?? "",
+  clientCert: broker?.client_cert_pem ?? "",
+  clientKey: "",
+  credentials: "",
+  keepCredentials: broker?.has_credentials ?? false,
+  replicas: String(broker?.replicas ?? ""),
+  streamMib: broker?.max_bytes ? String(broker.max_bytes / MIB) : "",
+  sentinelMaster: broker?.sentinel_master ?? "",
+  sentinelUsername: broker?.sentinel_username ?? "",
+  sentinelPassword: "",
+  keepSentinelPassword: broker?.has_sentinel_password ?? false,
 });
 export type BrokerDraft = ReturnType<typeof brokerDraft>;
 
-export const usesTls = (url: string) => /^\s*(rediss|tls):/i.test(url);
+export const usesTls = (url: string) => /^\s*(rediss|valkeys|tls):/i.test(url.normalize("NFKC"));
 
-/** An absent password keeps the stored one. */
-export const toBroker = (draft: BrokerDraft): Broker => ({
-  url: draft.url.trim(),
-  username: draft.username.trim() || undefined,
-  password: draft.removePassword ? "" : draft.password || undefined,
-  ca_pem: (usesTls(draft.url) && draft.ca.trim()) || undefined,
-});
+export type BrokerKind = "redis" | "nats";
+
+export const usesCredentials = (draft: BrokerDraft, kind: BrokerKind) =>
+  kind === "nats" && (draft.keepCredentials || draft.credentials !== "");
+
+/** Leaves out the fields that the form hides. An absent password or key keeps the stored one. */
+export function toBroker(draft: BrokerDraft, kind: BrokerKind): Broker {
+  const certificate = (usesTls(draft.url) && draft.clientCert.trim()) || undefined;
+  const account = usesCredentials(draft, kind)
+    ? { credentials: draft.credentials || undefined, has_credentials: true }
+    : {
+        username: draft.username.trim() || undefined,
+        password: draft.removePassword ? "" : draft.password || undefined,
+      };
+  const common = {
+    url: draft.url.trim(),
+    ...account,
+    ca_pem: (usesTls(draft.url) && draft.ca.trim()) || undefined,
+    client_cert_pem: certificate,
+    client_key_pem: (certificate && draft.clientKey) || undefined,
+  };
+  if (kind === "nats") {
+    return {
+      ...common,
+      replicas: draft.replicas.trim() ? amount(draft.replicas, "replicas") : undefined,
+      max_bytes: draft.streamMib.trim() ? amount(draft.streamMib, "max_bytes", MIB) : undefined,
+    };
+  }
+  if (!draft.sentinelMaster.trim()) return common;
+  return {
+    ...common,
+    sentinel_master: draft.sentinelMaster.trim(),
+    sentinel_username: draft.sentinelUsername.trim() || undefined,
+    sentinel_password: draft.sentinelPassword || undefined,
+    has_sentinel_password: draft.keepSentinelPassword || undefined,
+  };
+}
 
 export const linkDraft = (link: Link) => ({
   carrier: (link.carrier === "none" ? "direct" : link.carrier) as Link["carrier"],
@@ -60,7 +100,7 @@ export function toLink(draft: LinkDraft): Link {
   };
   if (carrier === "direct") return { ...common, addresses: entries(draft.addresses) };
   if (carrier === "manual") return { ...common, unencrypted };
-  if (carrier !== "folder") return { ...common, broker: toBroker(draft.broker) };
+  if (carrier !== "folder") return { ...common, broker: toBroker(draft.broker, carrier) };
   const folder = { ...common, unencrypted, folder: draft.folder.trim() };
   if (direction === "both") return { ...folder, incoming_folder: draft.incomingFolder.trim() || undefined };
   const repeats = direction === "send" ? entries(draft.repeatSeconds) : [];
