@@ -364,6 +364,13 @@ impl SiteCommand {
             ) => crate::command::facts::makes(crate::rows::ConflictKind::Other),
             _ => Late::Overruled("other sites send again what the active node lacks"),
         };
-        facts("site", if matches!(self.action, Some(Action::Upgrade(()))) { 6 } else { 5 }, late)
+        let level = match &self.action {
+            Some(Action::SetLink(SetLink { link: Some(link), .. })) => {
+                crate::broker::Broker::level(link.broker.as_ref())
+            }
+            Some(Action::Upgrade(())) => 6,
+            _ => 5,
+        };
+        facts("site", level, late)
     }
 }
