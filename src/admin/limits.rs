@@ -157,6 +157,10 @@ pub const SITE_DRILL_WAIT: Duration = Duration::from_secs(15);
 pub const SITE_DRILL_STEP: Duration = Duration::from_secs(8);
 /// A drill warns of a certificate with fewer days left.
 pub const SITE_DRILL_CERTIFICATE_DAYS: i64 = 30;
+/// The clock difference at which a drill fails: one step of a two-factor code.
+pub const SITE_DRILL_CLOCK_MS_MAX: u64 = 30_000;
+/// Files of a lost site that the status names.
+pub const SITE_LOST_FILES_LISTED_MAX: usize = 100;
 /// Names that a check lists.
 pub const CHECK_ITEMS_MAX: usize = 20;
 /// Bytes of a broker's username or password.

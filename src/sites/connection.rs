@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use holdfast_base::clock::now_ms;
 use holdfast_core::sites::packet::FileRequest;
 use holdfast_peer::net::BoxStream;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, ReadHalf, WriteHalf};
@@ -13,7 +12,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use crate::envelope::{Frame, Rejection};
 use crate::files::Claim;
 use crate::health::FaultKind;
-use crate::limits::{CLOCK_MS_MAX, FILE_RETRY, KEEPALIVE, SEALED_BYTES_MAX, SILENCE_MAX, TICK};
+use crate::limits::{FILE_RETRY, KEEPALIVE, SEALED_BYTES_MAX, SILENCE_MAX, TICK};
 use crate::outbox::{DIRECT, Outbox};
 use crate::pipeline::Pipeline;
 use crate::presence::{Announcer, Listener};
@@ -164,10 +163,6 @@ impl Connection<'_> {
         while let Some(mut frame) = frames.recv().await {
             for activity in std::mem::take(&mut frame.activity) {
                 listener.hear(activity).await?;
-            }
-            // A clock that is behind looks like a slow line, so the other site reports that.
-            if frame.sent_ms > now_ms() + CLOCK_MS_MAX {
-                health.raise(self.peer, FaultKind::Clock, "Its clock is more than a minute ahead of this site's.");
             }
             let is_linked = holdfast_core::sites::peer(self.sites.view(), self.peer)?.link.is_some();
             if is_linked

@@ -1,14 +1,24 @@
 //! What the carriers notice about each peer: faults, and two live copies of one site. The worst fault is logged, so every node shows it.
 
 use std::collections::BTreeMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use holdfast_core::sites::row::Fault;
+use holdfast_core::sites::row::{Fault, Link, OneWay};
 use holdfast_services::actions::ApiError;
 use parking_lot::Mutex;
 
 use crate::envelope::Frame;
-use crate::limits::{CLONE_CHANGES, FAULT_SHOWN, REFUSAL_SHOWN, RUNS_MAX};
+use crate::limits::{CLOCK_MS_MAX, CLONE_CHANGES, FAULT_SHOWN, REFUSAL_SHOWN, RUNS_MAX};
+
+/// The shortest silence that is a fault: three heartbeats of a folder.
+const SILENCE_MIN: Duration = Duration::from_secs(30);
+/// The same on a one-way link, which may lose one of its heartbeats.
+const ONE_WAY_SILENCE_MIN: Duration = Duration::from_secs(75);
+
+/// How long a link may carry nothing.
+pub(crate) fn silence_max(link: &Link) -> Duration {
+    Duration::from_secs(link.behind_seconds).max(if link.one_way.is_some() { ONE_WAY_SILENCE_MIN } else { SILENCE_MIN })
+}
 
 /// The kinds of faults, the worst first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,6 +28,8 @@ pub(crate) enum FaultKind {
     Cloned,
     TooNew,
     Unreachable,
+    /// The carrier works, but delivers nothing.
+    Silent,
     Gap,
     Refused,
     Clock,
@@ -31,6 +43,8 @@ struct Peer {
     runs: Vec<(u64, u64)>,
     /// How often an earlier run has sent something new since the last run began.
     changes: u32,
+    /// When its last authentic frame arrived, or else when the link started.
+    heard: Option<Instant>,
 }
 
 #[derive(Default)]
@@ -80,12 +94,42 @@ impl Health {
             FaultKind::Removed => "site_removed",
             FaultKind::Cloned => "site_cloned",
             FaultKind::TooNew => "site_too_new",
-            FaultKind::Unreachable => "site_unreachable",
+            FaultKind::Unreachable | FaultKind::Silent => "site_unreachable",
             FaultKind::Gap => "site_gap",
             FaultKind::Refused => "site_refused",
             FaultKind::Clock => "site_clock",
         };
         Some(Fault { code: code.to_owned(), text: text.clone() })
+    }
+
+    /// Notes an authentic frame on any carrier.
+    pub(crate) fn note_arrival(&self, frame: &Frame, now_ms: u64) {
+        self.0.lock().entry(frame.sender).or_default().heard = Some(Instant::now());
+        self.clear(frame.sender, FaultKind::Silent);
+        // A clock that is behind looks like a slow line, so the other site reports that.
+        if frame.sent_ms > now_ms + CLOCK_MS_MAX {
+            self.raise(frame.sender, FaultKind::Clock, "Its clock is more than a minute ahead of this site's.");
+        }
+    }
+
+    /// No heartbeat follows an import, so a wrong clock is shown for as long as a refusal.
+    pub(crate) fn note_import(&self, frame: &Frame, now_ms: u64) {
+        if let Some((_, until)) = self.0.lock().entry(frame.sender).or_default().faults.get_mut(&FaultKind::Clock) {
+            *until =
+                Instant::now() + if frame.sent_ms > now_ms + CLOCK_MS_MAX { REFUSAL_SHOWN } else { Duration::ZERO };
+        }
+    }
+
+    /// Raises a fault if a link that should bring heartbeats has brought nothing for too long.
+    pub(crate) fn check_silence(&self, site: u32, link: &Link, now: Instant) {
+        let is_live = link.direct || link.broker.is_some() || !link.folder.is_empty();
+        let heard = *self.0.lock().entry(site).or_default().heard.get_or_insert(now);
+        if is_live && link.direction() != Some(OneWay::Send) && now.duration_since(heard) > silence_max(link) {
+            let refusal = self.0.lock().entry(site).or_default().faults.get(&FaultKind::Refused).cloned();
+            let cause =
+                refusal.filter(|(_, until)| *until > now).map(|(text, _)| format!(", and one was refused with {text}"));
+            self.raise(site, FaultKind::Silent, format!("no packets arrive{}", cause.unwrap_or_default()));
+        }
     }
 
     /// Notes a frame. Returns false while two copies of its site are sending.
@@ -118,6 +162,32 @@ impl Peer {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn silence_and_a_wrong_clock_are_faults_on_every_live_carrier() {
+        let manual = Link { behind_seconds: 5, ..Link::default() };
+        let folder = Link { folder: "/gateway".into(), ..manual.clone() };
+        let one_way = |end: OneWay| Link { one_way: Some(end.into()), ..folder.clone() };
+        for (link, seconds) in [
+            (Link { direct: true, ..manual.clone() }, Some(31)),
+            (Link { broker: Some(Default::default()), ..manual.clone() }, Some(31)),
+            (Link { behind_seconds: 100, ..folder.clone() }, Some(101)),
+            (one_way(OneWay::Receive), Some(76)),
+            (one_way(OneWay::Send), None),
+            (manual, None),
+        ] {
+            let (health, start) = (Health::default(), Instant::now());
+            let is_silent = |second: &u64| {
+                health.check_silence(0, &link, start + Duration::from_secs(*second));
+                health.worst(0).is_some_and(|fault| fault.code == "site_unreachable")
+            };
+            assert_eq!((0..200).find(is_silent), seconds);
+            health.note_arrival(&Frame::default(), 0);
+            assert_eq!(health.worst(0), None);
+            health.note_arrival(&Frame { sent_ms: CLOCK_MS_MAX + 1, ..Frame::default() }, 0);
+            assert_eq!(health.worst(0).unwrap().code, "site_clock");
+        }
+    }
 
     #[test]
     fn only_two_runs_that_both_go_on_are_a_clone() {

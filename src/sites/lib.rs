@@ -5,6 +5,7 @@ mod broker;
 mod connection;
 mod direct;
 pub mod envelope;
+mod file_report;
 mod files;
 mod folder;
 mod health;
@@ -169,6 +170,7 @@ impl Sites {
         let opened = envelope::open(&*self.keyring()?, sealed);
         let frame = opened.inspect_err(|_| metrics::counter!(SITE_REFUSED_PACKETS_TOTAL).increment(1))?;
         metrics::counter!(SITE_RECEIVED_BYTES_TOTAL, "site" => frame.sender.to_string()).increment(sealed.len() as u64);
+        self.shared.health.note_arrival(&frame, now_ms());
         Ok(frame)
     }
 

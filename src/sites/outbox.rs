@@ -107,6 +107,7 @@ pub(crate) struct Outbox {
     sites: Sites,
     pace: Pace,
     encrypt: bool,
+    reporter: crate::file_report::Reporter,
     sender: Sender,
     in_flight: VecDeque<Position>,
     /// What the last receipt said: the newest position, and the round that is stuck.
@@ -120,7 +121,18 @@ impl Outbox {
     pub(crate) fn new(sites: &Sites, peer: u32, pace: Pace, encrypt: bool) -> Result<Self> {
         let (sender, next_heartbeat) = (Sender::new(sites.view(), peer, random()?)?, Instant::now());
         let (in_flight, receipt, requests, throttle) = Default::default();
-        Ok(Self { sites: sites.clone(), pace, encrypt, sender, in_flight, receipt, requests, next_heartbeat, throttle })
+        Ok(Self {
+            sites: sites.clone(),
+            pace,
+            encrypt,
+            reporter: Default::default(),
+            sender,
+            in_flight,
+            receipt,
+            requests,
+            next_heartbeat,
+            throttle,
+        })
     }
 
     /// Whether the last packet was full, so that the next one need not wait.
@@ -144,7 +156,8 @@ impl Outbox {
     }
 
     /// The next packet, if one is due.
-    pub(crate) async fn poll(&mut self, requests: Vec<FileRequest>, may_beat: bool) -> Result<Option<Vec<u8>>> {
+    pub(crate) async fn poll(&mut self, mut requests: Vec<FileRequest>, may_beat: bool) -> Result<Option<Vec<u8>>> {
+        requests.push(self.reporter.current(&self.sites, self.sender.peer).await?);
         let (view, peer) = (self.sites.view(), self.sender.peer);
         let (site, state) = (self.sites.open_to(peer)?, sites::peer(view, peer)?);
         let has_rewound = self.sender.rewind_if_stuck(view)?;

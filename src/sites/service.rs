@@ -58,6 +58,7 @@ impl Sites {
             self.shared.run.store(random()?, Ordering::Relaxed);
         }
         for (peer, link) in wanted {
+            self.shared.health.check_silence(peer, &link, Instant::now());
             running.links.entry(peer).or_insert_with(|| {
                 let mut task = JoinSet::new();
                 if link.direct {

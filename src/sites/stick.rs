@@ -36,6 +36,9 @@ struct Progress {
     file: u32,
     #[prost(uint64, tag = "8")]
     offset: u64,
+    /// Which of the peer's files were here when it began.
+    #[prost(message, optional, tag = "50")]
+    report: Option<FileRequest>,
 }
 
 /// One packet of an export.
@@ -70,6 +73,7 @@ impl Sites {
                 sender: Sender::new(self.view(), peer, random()?)?,
                 head: site.head.index,
                 started_ms: now_ms(),
+                report: Some(self.blocking(move |this| this.file_report(peer)).await?.into()),
                 ..Progress::default()
             }
         } else {
@@ -104,6 +108,7 @@ impl Sites {
             contents.requests = self.requests(at.sender.peer, Bytes::new(), STICK_REQUESTS_MAX).await?;
             at.requests_done = true;
         }
+        contents.requests.extend(at.report.clone());
         let (sealed, _) = self.next_packet(&mut at.sender, &contents, encrypt).await?;
         at.digests_done |= contents.digests && at.sender.next_digest <= first_digest;
         Ok(sealed)
@@ -123,7 +128,9 @@ impl Sites {
 
     /// Applies one packet. One that is refused changes nothing.
     pub async fn import(&self, sealed: Vec<u8>) -> Result<Imported> {
-        self.apply_frame(self.blocking(move |this| this.unseal(&sealed)).await?).await
+        let frame = self.blocking(move |this| this.unseal(&sealed)).await?;
+        self.shared.health.note_import(&frame, now_ms());
+        self.apply_frame(frame).await
     }
 
     pub(crate) async fn apply_frame(&self, frame: Frame) -> Result<Imported> {

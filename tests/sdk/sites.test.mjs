@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../web/machines.mjs";
 import { callCases } from "./cases/calls.mjs";
 import { eventCases, outboxCases } from "./cases/delivery.mjs";
 import { uploadCase } from "./cases/failover.mjs";
 import { Sites } from "./installation.mjs";
-import { expectMessages, numbered, suite } from "./suite.mjs";
+import { numbered, suite } from "./suite.mjs";
 
 const each = suite(new Sites());
 for (const define of [callCases, outboxCases, eventCases]) define(each);
@@ -26,6 +27,12 @@ each.everywhere("a lost site", async ({ installation, adapter, user, open, toget
   });
   const stranded = await client.call("send", user.channel, "stranded");
   await until("its event", () => client.bodies(user.channel).includes("stranded"));
+  await client.call("edit", await client.call("send", thread, "rough"), "polished");
+  await client.call("delete", await client.call("send", thread, "withdrawn"));
+  // The cut outlasts the minute that is resent in any case.
+  await together(() => sleep(62_000));
+  await client.call("send", thread, "recent");
+  await until("its event", () => client.bodies(thread).includes("recent"));
   const headers = { "holdfast-site": (await other.info()).site };
   const sayThere = (body, id) =>
     other.api(colleague.token, "POST", `/channels/${id}/messages`, { client_id: randomUUID(), body }, headers);
@@ -34,7 +41,8 @@ each.everywhere("a lost site", async ({ installation, adapter, user, open, toget
   await together(() => lost.stop());
 
   await Promise.all([client.call("sendMany", user.channel, numbered(100)), app?.call("createTicket", user.name)]);
-  await expectMessages(client, user, ["far reply"], thread);
+  await until("the far reply", () => client.bodies(thread).includes("far reply"));
+  assert.deepEqual(await user.history(thread), ["far reply", "polished", "recent"]);
   await until("the last send", () => client.bodies(user.channel).includes("m99"));
   const expected = (...middle) => ["root", ...numbered(1_050, "copied"), ...middle, ...numbered(100)];
   assert.deepEqual(await user.history(), expected("far", "stranded"));

@@ -7,6 +7,7 @@ mod clients;
 mod faults;
 mod gateways;
 mod large;
+mod risk;
 mod shapes;
 mod takeover;
 mod tools;

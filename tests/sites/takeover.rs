@@ -60,7 +60,7 @@ async fn a_lost_site_is_taken_over_and_rebuilt_and_its_users_return() {
 }
 
 /// The checks that did not pass, with what they name.
-fn findings(report: &Value) -> Value {
+pub(super) fn findings(report: &Value) -> Value {
     let checks = report["checks"].as_array().unwrap().iter().filter(|check| check["result"] != "pass");
     checks.map(|check| (check["code"].as_str().unwrap(), check["items"].clone())).collect()
 }
@@ -71,7 +71,10 @@ async fn a_drill_names_what_is_missing_and_its_report_is_signed() {
     let (mut second, folder) = (first.linked("Guangzhou").await, tempfile::tempdir().unwrap());
     let path = folder.path().join("report.json");
     let good = first.ok(&["drill", second.name, "--out", text(&path)]).await;
-    assert_eq!((findings(&good), good["checks"].as_array().unwrap().len()), (json!({"certificates": ["no_tls"]}), 7));
+    assert_eq!(
+        (findings(&good), good["checks"].as_array().unwrap().len()),
+        (json!({"certificates": ["no_tls"], "alarms": ["no_backups"]}), 10)
+    );
     assert_eq!(second.ok(&["drill", "--check", text(&path)]).await, good);
     std::fs::write(&path, good.to_string().replace("warn", "pass")).unwrap();
     assert!(
@@ -89,7 +92,7 @@ async fn a_drill_names_what_is_missing_and_its_report_is_signed() {
     let bad = drill().await;
     assert_eq!(
         findings(&bad),
-        json!({"people": [anna.username], "channels": [secret], "files": [], "certificates": ["no_tls"]})
+        json!({"people": [anna.username], "channels": [secret], "files": [], "certificates": ["no_tls"], "alarms": ["no_backups"]})
     );
     assert!(bad["good"] == false && page.drain().await.iter().all(|event| event["event"] == "presence"));
     second.server.kill9();

@@ -163,8 +163,21 @@ step("a site acknowledges messages that do not leave it", async () => {
   await page.getByRole("dialog").getByRole("button", { name: en.forward.send, exact: true }).click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await say(south, ids.news, "unseen");
-  // What was sent before a reload counts too.
+  // What was sent an hour ago and before a reload counts too. A file above the link's limit is kept only for a minute.
+  await page.evaluate(() => {
+    for (const key of Object.keys(localStorage).filter((one) => one.startsWith("holdfast.recent."))) {
+      const record = JSON.parse(localStorage[key]);
+      if (record.message.body !== "arrived") localStorage[key] = JSON.stringify({ ...record, at_ms: record.at_ms - 3_600_000 });
+    }
+  });
   await page.reload();
+  for (const [locale, words] of Object.entries({ "zh-CN": zh, en })) {
+    const { user } = await lost.ask(anna, "GET", "/me");
+    await lost.ask(anna, "PATCH", "/me", { locale }, { "if-match": `"${user.version}"` });
+    await page.locator(".site-unreachable", { hasText: south.name }).getByText(words.link.site_unreachable.split("}}").at(-1)).waitFor();
+    await checkPage(page, `site-unreachable.${locale}`, until);
+  }
+  await page.setViewportSize({ width: 1440, height: 1100 });
   await act(page, "root", en.chat.reply);
   await write(page, "reply", ".th-page");
 

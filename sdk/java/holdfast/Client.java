@@ -150,11 +150,11 @@ public final class Client implements AutoCloseable {
   }
 
   public Message edit(Message message, String body) {
-    return change("PATCH", message, Json.of("body", body), current -> current.body.equals(body));
+    return outbox.noteChange(change("PATCH", message, Json.of("body", body), current -> current.body.equals(body)));
   }
 
   public Message delete(Message message) {
-    return change("DELETE", message, null, current -> current.deleted);
+    return outbox.noteChange(change("DELETE", message, null, current -> current.deleted));
   }
 
   public void react(Message message, String emoji) {

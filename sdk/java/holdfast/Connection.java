@@ -25,6 +25,8 @@ final class Connection {
   /** Why the client was closed. */
   volatile RuntimeException failure;
   volatile Handler<Exception> onError = error -> LOG.log(Level.WARNING, error.getMessage(), error);
+  /** The last known safe position: what {@code site} acknowledged before {@code before_ms} is at another one. */
+  volatile JSONObject safe;
   private final Transport transport;
   private final Callable<String> tokenSource;
   private final boolean renews;
@@ -143,7 +145,9 @@ final class Connection {
     if (nodes.site == null || Threads.nowMs() < sitesDueMs) return;
     sitesDueMs = Threads.nowMs() + SITES_REFRESH_MS;
     try {
-      nodes.learnSites(Json.objects(json(new ApiCall("GET", sitesPath)), "items"));
+      JSONObject list = json(new ApiCall("GET", sitesPath));
+      safe = list.optJSONObject("safe");
+      nodes.learnSites(Json.objects(list, "items"));
     } catch (ApiException error) {
       sitesDueMs = Threads.nowMs() + RETRY_FOR_MS;
       // The caller's own request reports any other error, but it must not renew the token a second time.

@@ -16,23 +16,34 @@ final class Outbox {
   private static final int QUEUE_MAX = 10_000;
   private static final int BATCH_ITEMS_MAX = 64;
   private static final int BATCH_BYTES_MAX = 120_000;
+  /** The last minute is resent even if it is safe, because the client may have moved to a third site. */
   private static final long RESEND_MS = 60_000;
+  private static final long RESEND_MS_MAX = 7 * 86_400_000L;
   /** With one batch, these are the 256 sends that the server deduplicates. */
   private static final int RESEND_MAX = 192;
 
   private static final class Entry {
-    final JSONObject item;
-    final int bytes;
+    JSONObject item;
+    int bytes;
     /** The number in its storage key; null once it has been sent. */
     Long index;
     CompletableFuture<Message> future;
     long sentMs;
+    /** The message as {@code sentSite} has acknowledged it. */
+    Message original;
+    Long sentSite;
+    /** A resend that the server may no longer deduplicate, so the original is looked for first. */
+    boolean isUnsure;
 
     Entry(JSONObject source, long index) {
+      this.index = index;
+      setItem(source);
+    }
+
+    void setItem(JSONObject source) {
       String text = source.toString();
       item = Json.parse(text);
       bytes = text.getBytes(UTF_8).length;
-      this.index = index;
     }
   }
 
@@ -71,6 +82,17 @@ final class Outbox {
     return entry.future;
   }
 
+  /** A resend must not bring back a text that this client has since edited or deleted. */
+  synchronized Message noteChange(Message message) {
+    sent.removeIf(entry -> message.deleted && entry.original.id.equals(message.id));
+    for (Entry entry : sent) {
+      if (!entry.original.id.equals(message.id)) continue;
+      JSONObject edited = Json.with(entry.item.optJSONObject("message"), "body", message.body);
+      entry.setItem(Json.with(entry.item, "message", edited));
+    }
+    return message;
+  }
+
   synchronized void wake() {
     if (!running) Threads.POOL.execute(this::drain);
     running = true;
@@ -99,7 +121,9 @@ final class Outbox {
         batch = new ArrayList<>(queue.subList(0, Math.min(queue.size(), suspects > 0 ? 1 : BATCH_ITEMS_MAX)));
       }
       try {
-        sendBatch(batch, target);
+        Entry unsure = batch.stream().filter(entry -> entry.isUnsure).findFirst().orElse(null);
+        if (unsure != null) dropIfPresent(unsure, target);
+        else sendBatch(batch, target);
       } catch (RuntimeException error) {
         connection.recover(error);
       }
@@ -111,10 +135,32 @@ final class Outbox {
 
   private void queueResends() {
     if (lostMs == null) return;
-    sent.removeIf(entry -> entry.sentMs <= lostMs - RESEND_MS);
+    for (Entry entry : sent) entry.isUnsure = entry.sentMs <= lostMs - RESEND_MS;
+    sent.removeIf(entry -> entry.isUnsure && (isSafe(entry) || entry.sentMs < lostMs - RESEND_MS_MAX));
     queue.addAll(0, sent);
     sent.clear();
     lostMs = null;
+  }
+
+  private boolean isSafe(Entry entry) {
+    JSONObject safe = connection.safe;
+    return safe != null
+        && Json.number(safe, "site").equals(entry.sentSite)
+        && entry.original.createdMs < safe.optLong("before_ms");
+  }
+
+  private void dropIfPresent(Entry entry, Long target) {
+    String id = entry.original.id;
+    ApiCall call = new ApiCall("GET", "/channels/" + entry.original.channelId + "/messages").site(target);
+    try {
+      List<Message> found = Message.listOf(connection.json(call.query(Json.of("around_id", id, "limit", 1))));
+      synchronized (this) {
+        if (found.stream().anyMatch(message -> message.id.equals(id))) queue.remove(entry);
+      }
+    } catch (ApiException error) {
+      if (error.status != 403 && error.status != 404) throw error;
+    }
+    entry.isUnsure = false;
   }
 
   private void sendBatch(List<Entry> batch, Long target) {
@@ -138,7 +184,7 @@ final class Outbox {
     }
     try {
       ApiCall call = new ApiCall("POST", "/messages").body(Json.of("items", items)).site(target);
-      settle(Json.objects(connection.json(call), "items"));
+      settle(Json.objects(connection.json(call), "items"), target);
     } catch (ApiException error) {
       if (!Arrays.asList(400, 413, 422).contains(error.status)) throw error;
       if (items.size() == 1) reject(dequeue(1).get(0), error);
@@ -146,7 +192,7 @@ final class Outbox {
     }
   }
 
-  private void settle(List<JSONObject> results) {
+  private void settle(List<JSONObject> results, Long target) {
     List<Entry> entries = dequeue(results.size());
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
@@ -155,12 +201,16 @@ final class Outbox {
         reject(entry, new ApiException(problem.optInt("status"), problem));
         continue;
       }
-      if (entry.future != null) entry.future.complete(new Message(results.get(i).optJSONObject("message")));
-      entry.future = null;
+      entry.original = new Message(results.get(i).optJSONObject("message"));
       entry.index = null;
       entry.sentMs = Threads.nowMs();
-      sent.add(entry);
-      if (sent.size() > RESEND_MAX) sent.remove();
+      entry.sentSite = target;
+      synchronized (this) {
+        sent.add(entry);
+        if (sent.size() > RESEND_MAX) sent.remove();
+      }
+      if (entry.future != null) entry.future.complete(entry.original);
+      entry.future = null;
     }
   }
 

@@ -96,6 +96,8 @@ class Connection:
         self.closed = threading.Event()
         self.failure: Exception | None = None
         self.on_error: Callable[[Exception], object] = lambda error: log.error("%s", error, exc_info=error)
+        # The last known safe position: what `site` acknowledged before `before_ms` is at another one.
+        self.safe: Mapping[str, int] | None = None
         self._token_source = token
         self._token: str | None = None
         self._token_lock = threading.Lock()
@@ -190,7 +192,9 @@ class Connection:
             return
         self._sites_due = time.monotonic() + SITES_REFRESH_SECONDS
         try:
-            self.nodes.learn_sites(self.json(Call("GET", self._sites_path))["items"])
+            listed = self.json(Call("GET", self._sites_path))
+            self.safe = listed.get("safe")
+            self.nodes.learn_sites(listed["items"])
         except ApiError as error:
             self._sites_due = time.monotonic() + RETRY_FOR_SECONDS
             # The caller's own request reports any other error, but it must not renew the token a second time.

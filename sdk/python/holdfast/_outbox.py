@@ -18,7 +18,9 @@ from .records import Json, Message, encode
 QUEUE_MAX = 10_000
 BATCH_ITEMS_MAX = 64
 BATCH_BYTES_MAX = 120_000
+# The last minute is resent even if it is safe, because the client may have moved to a third site.
 RESEND_SECONDS = 60
+RESEND_SECONDS_MAX = 7 * 86_400
 # With one batch, these are the 256 sends that the server deduplicates.
 RESEND_MAX = 192
 
@@ -29,6 +31,19 @@ class Entry:
     # The number in its storage key; None in a resend.
     index: int | None = None
     future: Future[Message] | None = None
+    # In a resend that the server may no longer deduplicate: the original's id, to look for first.
+    original_id: str | None = None
+
+
+@dataclass
+class Sent:
+    """A message that `site` has acknowledged."""
+
+    item: Json
+    site: int | None
+    id: str
+    created_ms: int
+    at: float
 
 
 class Outbox:
@@ -36,7 +51,7 @@ class Outbox:
         self._connection = connection
         self._lock = threading.RLock()
         self._queue: list[Entry] = []
-        self._sent: deque[tuple[Json, float]] = deque(maxlen=RESEND_MAX)
+        self._sent: deque[Sent] = deque(maxlen=RESEND_MAX)
         self._site = connection.nodes.site
         self._lost_at: float | None = None
         self._running = False
@@ -66,6 +81,15 @@ class Outbox:
             self.wake()
         return future
 
+    def note_change(self, message: Message) -> Message:
+        """A resend must not bring back a text that this client has since edited or deleted."""
+        with self._lock:
+            for sent in [sent for sent in self._sent if sent.id == message["id"]]:
+                sent.item["message"]["body"] = message["body"]
+                if message.get("deleted_ms"):
+                    self._sent.remove(sent)
+        return message
+
     def wake(self) -> None:
         with self._lock:
             if not self._running:
@@ -81,8 +105,7 @@ class Outbox:
         while True:
             with self._lock:
                 if self._lost_at is not None:
-                    self._queue[:0] = [Entry(item) for item, at in self._sent if at > self._lost_at - RESEND_SECONDS]
-                    self._sent.clear()
+                    self._queue_resends(self._lost_at)
                     self._lost_at = None
                 if self._connection.failure or not self._queue:
                     unsent, self._queue, self._running = self._queue, [], False
@@ -90,13 +113,39 @@ class Outbox:
                 if self._site is None:
                     self._site = self._connection.nodes.site
                 batch, site = self._queue[: 1 if self._suspects else BATCH_ITEMS_MAX], self._site
+                unsure = next((entry for entry in batch if entry.original_id), None)
             try:
-                self._settle(batch, self._send_batch(batch, site))
+                if unsure:
+                    self._drop_if_present(unsure, site)
+                else:
+                    self._settle(batch, self._send_batch(batch, site), site)
             except Exception as error:
                 self._connection.recover(error)
         for entry in unsent:
             if entry.future:
                 entry.future.set_exception(self._connection.failure)
+
+    def _queue_resends(self, lost_at: float) -> None:
+        safe = self._connection.safe
+        while self._sent:
+            sent = self._sent.pop()
+            is_safe = safe and safe["site"] == sent.site and sent.created_ms < safe["before_ms"]
+            if sent.at > lost_at - RESEND_SECONDS:
+                self._queue.insert(0, Entry(sent.item))
+            elif not is_safe and sent.at >= lost_at - RESEND_SECONDS_MAX:
+                self._queue.insert(0, Entry(sent.item, original_id=sent.id))
+
+    def _drop_if_present(self, entry: Entry, site: int | None) -> None:
+        path, query = f"/channels/{entry.item['channel_id']}/messages", {"around_id": entry.original_id, "limit": 1}
+        try:
+            found = self._connection.json(Call("GET", path, query=query, site=site))["items"]
+            if any(message["id"] == entry.original_id for message in found):
+                with self._lock:
+                    self._queue.remove(entry)
+        except ApiError as error:
+            if error.status not in (403, 404):
+                raise
+        entry.original_id = None
 
     def _send_batch(self, batch: list[Entry], site: int | None) -> list[Message | ApiError]:
         items, size = [], 0
@@ -124,7 +173,7 @@ class Outbox:
             return []
         return [one.get("message") or from_problem(one["error"]["status"], one["error"]) for one in results]
 
-    def _settle(self, batch: list[Entry], results: list[Message | ApiError]) -> None:
+    def _settle(self, batch: list[Entry], results: list[Message | ApiError], site: int | None) -> None:
         indexes = [entry.index for entry in batch[: len(results)] if entry.index is not None]
         with self._lock:
             if indexes:
@@ -135,7 +184,8 @@ class Outbox:
         self._suspects = max(0, self._suspects - len(results))
         for entry, result in zip(batch, results):
             if not isinstance(result, ApiError):
-                self._sent.append((entry.item, time.monotonic()))
+                with self._lock:
+                    self._sent.append(Sent(entry.item, site, result["id"], result["created_ms"], time.monotonic()))
                 if entry.future:
                     entry.future.set_result(result)
             elif entry.future:

@@ -155,10 +155,12 @@ class Client:
         return str(self._call_on(message, "POST", "/thread")["root"]["thread"]["id"])
 
     def edit(self, message: Message, body: str) -> Message:
-        return self._change("PATCH", message, {"body": body}, lambda current: current["body"] == body)
+        changed = self._change("PATCH", message, {"body": body}, lambda current: current["body"] == body)
+        return self._outbox.note_change(changed)
 
     def delete(self, message: Message) -> Message:
-        return self._change("DELETE", message, None, lambda current: current.get("deleted_ms"))
+        changed = self._change("DELETE", message, None, lambda current: current.get("deleted_ms"))
+        return self._outbox.note_change(changed)
 
     def react(self, message: Message, emoji: str) -> None:
         self._call_on(message, "PUT", f"/reactions/{quote(emoji, safe='')}")

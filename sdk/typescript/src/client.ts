@@ -130,12 +130,14 @@ export class Client {
     return (await this.connection.json<{ root: Required<Message> }>("POST", path, call)).root.thread.id;
   }
 
-  edit(message: Message, body: string): Promise<Message> {
-    return this.change("PATCH", message, { body }, (current) => current.body === body);
+  async edit(message: Message, body: string): Promise<Message> {
+    return this.outbox.noteChange(await this.change("PATCH", message, { body }, (current) => current.body === body));
   }
 
-  delete(message: Message): Promise<Message> {
-    return this.change("DELETE", message, undefined, (current) => current.deleted_ms != null);
+  async delete(message: Message): Promise<Message> {
+    return this.outbox.noteChange(
+      await this.change("DELETE", message, undefined, (current) => current.deleted_ms != null),
+    );
   }
 
   async react(message: Message, emoji: string): Promise<void> {

@@ -63,6 +63,8 @@ export class Connection {
   /** Why the client was closed. */
   failure: unknown;
   onError: (error: unknown) => void = (error) => console.error("holdfast:", error);
+  /** The last known safe position: what that site acknowledged before this time is at another one. */
+  safe: { site: number; before_ms: number } | undefined;
   private session: Promise<string> | undefined;
   private sitesDueMs = 0;
 
@@ -161,7 +163,9 @@ export class Connection {
     if (this.nodes.site === null || Date.now() < this.sitesDueMs) return;
     this.sitesDueMs = Date.now() + SITES_REFRESH_MS;
     try {
-      this.nodes.learnSites((await this.json<{ items: Site[] }>("GET", this.sitesPath, { site: null })).items);
+      const list = await this.json<{ items: Site[]; safe: Connection["safe"] }>("GET", this.sitesPath, { site: null });
+      this.safe = list.safe;
+      this.nodes.learnSites(list.items);
     } catch (error) {
       this.sitesDueMs = Date.now() + RETRY_FOR_MS;
       // The caller's own request reports any other error, but it must not renew the token a second time.

@@ -3,12 +3,14 @@ import { newClientId } from "./client-id.js";
 import type { Connection } from "./connection.js";
 import { ApiError, problemToError } from "./errors.js";
 import { isOtherSite } from "./nodes.js";
-import type { Message, SendFields } from "./types.js";
+import type { Message, MessagePage, SendFields } from "./types.js";
 
 const QUEUE_MAX = 10_000;
 const BATCH_ITEMS_MAX = 64;
 const BATCH_BYTES_MAX = 120_000;
+/** The last minute is resent even if it is safe, because the client may have moved to a third site. */
 const RESEND_MS = 60_000;
+const RESEND_MS_MAX = 7 * 86_400_000;
 /** With one batch, these are the 256 sends that the server deduplicates. */
 const RESEND_MAX = 192;
 const INVALID_STATUSES = [400, 413, 422];
@@ -23,8 +25,19 @@ interface Entry {
   item: Item;
   /** The number in its storage key; absent in a resend. */
   index?: number;
+  /** In a resend that the server may no longer deduplicate: the original's id, to look for first. */
+  originalId?: string | undefined;
   resolve?: (message: Message) => void;
   reject?: (error: unknown) => void;
+}
+
+/** A message that `site` has acknowledged. */
+interface Sent {
+  item: Item;
+  site: number | null;
+  id: string;
+  createdMs: number;
+  sentMs: number;
 }
 
 type Result = { message?: Message; error?: { status: number } };
@@ -33,7 +46,7 @@ const bytesOf = (item: Item) => new TextEncoder().encode(JSON.stringify(item)).l
 
 export class Outbox {
   private readonly queue: Entry[] = [];
-  private sent: { item: Item; sentMs: number }[] = [];
+  private sent: Sent[] = [];
   private lostMs: number | undefined;
   private tail: number;
   private running = false;
@@ -66,13 +79,21 @@ export class Outbox {
     });
   }
 
+  /** A resend must not bring back a text that this client has since edited or deleted. */
+  noteChange(message: Message): Message {
+    if (message.deleted_ms != null) this.sent = this.sent.filter(({ id }) => id !== message.id);
+    for (const { id, item } of this.sent) if (id === message.id) item.message.body = message.body;
+    return message;
+  }
+
   async drain(): Promise<void> {
     if (this.running) return;
     this.running = true;
     while (!this.connection.failure) {
       this.queueResends();
       if (this.queue.length === 0) break;
-      await this.sendBatch().catch((error) => this.connection.recover(error));
+      const unsure = this.queue.find(({ originalId }) => originalId);
+      await (unsure ? this.dropIfPresent(unsure) : this.sendBatch()).catch((error) => this.connection.recover(error));
     }
     for (const entry of this.queue.splice(0)) entry.reject?.(this.connection.failure);
     this.running = false;
@@ -82,7 +103,26 @@ export class Outbox {
     const { lostMs } = this;
     if (lostMs === undefined) return;
     this.lostMs = undefined;
-    this.queue.unshift(...this.sent.splice(0).filter(({ sentMs }) => sentMs > lostMs - RESEND_MS));
+    const { safe } = this.connection;
+    const resends = this.sent.splice(0).flatMap(({ item, site, id, createdMs, sentMs }): Entry[] => {
+      if (sentMs > lostMs - RESEND_MS) return [{ item }];
+      const isSafe = safe?.site === site && createdMs < safe.before_ms;
+      return isSafe || sentMs < lostMs - RESEND_MS_MAX ? [] : [{ item, originalId: id }];
+    });
+    this.queue.unshift(...resends);
+  }
+
+  private async dropIfPresent(entry: Entry): Promise<void> {
+    const query = { around_id: entry.originalId, limit: 1 };
+    try {
+      const page = await this.connection.json<MessagePage>("GET", `/channels/${entry.item.channel_id}/messages`, {
+        query,
+      });
+      if (page.items.some(({ id }) => id === entry.originalId)) this.queue.splice(this.queue.indexOf(entry), 1);
+    } catch (error) {
+      if (!(error instanceof ApiError && [403, 404].includes(error.status))) throw error;
+    }
+    entry.originalId = undefined;
   }
 
   private async sendBatch(): Promise<void> {
@@ -111,7 +151,7 @@ export class Outbox {
   }
 
   private settle(results: (Message | ApiError)[]): void {
-    const { store, onError } = this.connection;
+    const { store, nodes, onError } = this.connection;
     const indexes = this.queue.slice(0, results.length).flatMap(({ index }) => index ?? []);
     if (indexes.length > 0) store.save("outbox", Math.max(...indexes) + 1);
     for (const index of indexes) store.remove(`outbox-${index}`);
@@ -119,7 +159,7 @@ export class Outbox {
       const { item, resolve, reject = onError } = this.queue.shift() as Entry;
       if (result instanceof ApiError) reject(result);
       else {
-        this.sent.push({ item, sentMs: Date.now() });
+        this.sent.push({ item, site: nodes.site, id: result.id, createdMs: result.created_ms, sentMs: Date.now() });
         resolve?.(result);
       }
     }

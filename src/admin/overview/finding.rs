@@ -31,7 +31,8 @@ pub(crate) enum FindingLevel {
 /// `cluster_node_down`, `cluster_node_disk`, `cluster_node_damaged`, `cluster_node_rolled_back`, `cluster_node_behind` \[the nodes, each\],
 /// `cluster_too_small`, `cluster_zone_majority` \[the zone\],
 /// `cluster_link_down` \[pairs of nodes\], `policy_differs`, `policy_left_behind` \[settings with their values and nodes, each\],
-/// `site_lost`, `site_unreachable`, `site_behind`, `site_gap`, `site_too_new`, `site_refused`, `site_clock` \[each the site\], `site_conflicts`,
+/// `site_lost`, `site_unreachable`, `site_unlinked`,
+/// `site_behind`, `site_gap`, `site_too_new`, `site_refused`, `site_clock` \[each the site\], `site_conflicts`,
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
 /// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
 /// `certificate_ends`, `ca_certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
@@ -44,7 +45,7 @@ pub(crate) enum FindingLevel {
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
 /// `cluster_syncing` \[nodes\], `cluster_changing`, `cluster_node_drained` \[the nodes\], `site_catching_up`, `site_restored`,
-/// `records_set_aside`, `state_rebuilt`, `write_cut_off`.
+/// `site_files_lost` \[the site\], `records_set_aside`, `state_rebuilt`, `write_cut_off`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FindingCode {
@@ -124,6 +125,8 @@ pub enum FindingCode {
     SiteLost,
     /// The link to a site is down.
     SiteUnreachable,
+    /// No link leads to a site any more.
+    SiteUnlinked,
     /// A site has not confirmed recent changes.
     SiteBehind,
     /// A packet from a site is missing.
@@ -238,6 +241,8 @@ pub enum FindingCode {
     SiteCatchingUp,
     /// Another site has shown that this one was set back.
     SiteRestored,
+    /// Files of a removed site never arrived.
+    SiteFilesLost,
     /// Something is restored from a backup.
     Restoring,
     /// What only a returned node had is proposed again.

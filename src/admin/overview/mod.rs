@@ -62,7 +62,7 @@ pub(crate) struct Overview {
     #[schema(inline)]
     state: OverviewState,
     /// What somebody should know, the most urgent first.
-    findings: Vec<Finding>,
+    pub(crate) findings: Vec<Finding>,
     /// What makes a new server a safe one.
     steps: Vec<FirstStep>,
     /// Whether every acknowledged message and every file is on both nodes of a pair, or on all voters of a cluster.

@@ -1,6 +1,7 @@
 //! A disaster drill: whether another site could take over from this one now. The request travels behind all earlier changes, on any
 //! carrier and through any relay, so an answer proves that they have arrived.
 
+use std::ops::RangeInclusive;
 use std::time::Instant;
 
 use data_encoding::HEXLOWER;
@@ -10,18 +11,20 @@ use holdfast_core::chat;
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::sites::commands::SiteInfo;
+use holdfast_core::sites::local::Inventory;
 use holdfast_core::sites::name::Kind;
-use holdfast_core::sites::{self, bit, profile, takeover, verify, zones};
-use holdfast_core::view::View as _;
+use holdfast_core::sites::paths::LinkGraph;
+use holdfast_core::sites::{self, bit, profile, safe, takeover, verify, zones};
+use holdfast_core::view::View;
 use holdfast_sites::limits::TICK;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::Answer;
+use super::{Answer, functions};
 use crate::AdminState;
 use crate::check::Check;
-use crate::check::CheckResult::{Fail, Pass, Warn};
-use crate::limits::SITE_DRILL_WAIT;
+use crate::check::CheckResult::{Fail, Pass};
+use crate::limits::{SITE_DRILL_CLOCK_MS_MAX, SITE_DRILL_WAIT};
 
 /// The format of reports.
 const FORMAT: u32 = 1;
@@ -44,7 +47,8 @@ pub(crate) struct SiteDrillReport {
     took_ms: u64,
     /// No check has failed.
     pub(crate) good: bool,
-    /// `sync`, `people` and `channels`; if the target has answered, also `files`, `certificates`, `directory` and `email`.
+    /// `sync`, `people`, `channels` and `links`. If the target has answered, also `files`, `certificates`, `directory`, `alarms`, `clock`,
+    /// `email`, and one for each other local function that this site uses.
     checks: Vec<Check>,
     /// The Ed25519 public key of the site that ran it, in hex.
     signer: String,
@@ -67,6 +71,7 @@ impl SiteDrillReport {
 pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillReport, ApiError> {
     let (view, number, started_ms) = (app.node.projection(), target.number, now_ms());
     let (own, answer) = (takeover::info(view, app.sites.own()?.number)?, ask(app, number).await?);
+    let asked_ms = started_ms..=now_ms();
     let failure = |code, detail| Check::new("sync", Fail, detail).about([code]);
     let mut checks = vec![match &answer {
         None => {
@@ -79,13 +84,9 @@ pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillR
         _ => Check::new("sync", Pass, "It has every change up to the start of this drill"),
     }];
     checks.extend(app.look(move |app| coverage(app, number)).await?);
+    checks.push(links(view, &target.name, cut_off(view, &app.sites.own()?, number)?)?);
     if let Some(answer) = answer {
-        checks.extend(answer.checks);
-        checks.push(match (chat::notices::mail_rules(view)?.settings.on, answer.sends_email) {
-            (true, false) => Check::new("email", Warn, "Email is not set up there").about(["not_configured"]),
-            (_, true) => Check::new("email", Pass, "Email is set up there"),
-            _ => Check::new("email", Pass, "Email is not used"),
-        });
+        checks.extend(judge(answer, &functions::inventory(app)?, &target.name, asked_ms));
     }
     let mut report = SiteDrillReport {
         format: FORMAT,
@@ -101,6 +102,56 @@ pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillR
     };
     report.signature = HEXLOWER.encode(&app.sites.sign_report(&report.unsigned_bytes())?);
     Ok(report)
+}
+
+/// The checks that need the target's answer, which it gave at some time within `asked_ms`.
+fn judge(answer: Answer, needed: &Inventory, target: &str, asked_ms: RangeInclusive<u64>) -> Vec<Check> {
+    let (mut checks, is_old) = (answer.checks, answer.functions.is_none());
+    let offset_ms = asked_ms.start().saturating_sub(answer.now_ms).max(answer.now_ms.saturating_sub(*asked_ms.end()));
+    checks.push(if offset_ms > SITE_DRILL_CLOCK_MS_MAX {
+        let seconds = offset_ms / 1_000;
+        Check::new(
+            "clock",
+            Fail,
+            &format!("The clocks differ by {seconds} s, so sessions and two-factor codes may fail there"),
+        )
+    } else {
+        Check::new("clock", Pass, "Its clock agrees with this site's")
+    });
+    let mut present = answer.functions.unwrap_or_default();
+    present.extend(answer.sends_email.then(|| ("email".to_owned(), Default::default())));
+    checks.extend((!needed.contains_key("email")).then(|| Check::new("email", Pass, "Email is not used here")));
+    checks.extend(functions::compare(needed, &present, target));
+    if is_old {
+        let unknown =
+            |code: &str| Check::new(code, Fail, "Its version cannot answer this check: update it").about(["too_old"]);
+        for check in &mut checks {
+            // It knows of files that have not arrived, but does not report those that it has lost.
+            if !matches!(
+                (check.code.as_str(), check.result),
+                ("certificates" | "directory" | "email", _) | ("files", Fail)
+            ) {
+                *check = unknown(&check.code);
+            }
+        }
+        checks.push(unknown("alarms"));
+    }
+    checks
+}
+
+/// The sites that the target reaches only through this one.
+fn cut_off(view: &dyn View, own: &sites::row::Site, target: u32) -> Result<u64, ApiError> {
+    let (graph, without) = (LinkGraph::read(view, own)?, safe::gone(view, own)? | bit(own.number));
+    Ok(graph.reached(own.number, without) & !graph.reached(target, without) & !without)
+}
+
+/// The check of the links, given the mask of the sites that `target` cannot reach.
+pub(crate) fn links(view: &dyn View, target: &str, cut_off: u64) -> Result<Check, ApiError> {
+    if cut_off == 0 {
+        return Ok(Check::new("links", Pass, "No site is linked to it only through this one"));
+    }
+    let names = sites::all(view)?.into_iter().filter(|site| cut_off & bit(site.number) != 0).map(|site| site.name);
+    Ok(Check::new("links", Fail, &format!("Link these sites to {target}, at both ends")).about(names))
 }
 
 async fn ask(app: &AdminState, target: u32) -> Result<Option<Answer>, ApiError> {
@@ -149,4 +200,40 @@ fn coverage(app: &AdminState, target: u32) -> Result<[Check; 2], ApiError> {
             "It lacks some channels, because it is not in their zone",
         ),
     ])
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn failures(answer: Value) -> Value {
+        let needed = serde_json::from_value(json!({"email": [], "feed": ["private"], "slash_commands": ["/a", "/b"]}));
+        let checks = judge(serde_json::from_value(answer).unwrap(), &needed.unwrap(), "B", 100_000..=105_000);
+        checks.into_iter().filter(|check| check.result != Pass).map(|check| (check.code, check.items)).collect()
+    }
+
+    #[test]
+    fn a_drill_compares_parts_and_clocks() {
+        let all = json!({"email": [], "feed": ["broker", "private"], "slash_commands": ["/a", "/b"], "syslog": []});
+        for (now_ms, failed) in [(69_000, json!({"clock": []})), (134_000, json!({})), (136_000, json!({"clock": []}))]
+        {
+            assert_eq!(failures(json!({"now_ms": now_ms, "functions": all})), failed);
+        }
+        assert_eq!(
+            failures(json!({"now_ms": 100_000, "functions": {"feed": [], "slash_commands": ["/a"]}})),
+            json!({"email": ["not_configured"], "feed": ["private"], "slash_commands": ["/b"]})
+        );
+    }
+
+    #[test]
+    fn a_drill_passes_nothing_that_version_0_2_cannot_answer() {
+        let (checks, old) =
+            (["files", "certificates", "directory"].map(|code| Check::new(code, Pass, "")), ["too_old"]);
+        assert_eq!(
+            failures(json!({"request": 1, "ready": true, "sends_email": true, "checks": checks})),
+            json!({"files": old, "clock": old, "alarms": old, "feed": old, "slash_commands": old})
+        );
+    }
 }

@@ -1,10 +1,12 @@
 //! What a site tells the others so that they can take over from it, and it from them: its profile, and its answers to drills.
 
 pub(crate) mod drill;
+pub(crate) mod functions;
 mod readiness;
 
 use holdfast_api::ApiError;
 use holdfast_base::address::WebAddress;
+use holdfast_core::sites::local::Inventory;
 use holdfast_core::sites::name::Kind;
 use holdfast_core::sites::profile::{self, Profile};
 use holdfast_core::sites::row::Site;
@@ -27,6 +29,10 @@ struct Answer {
     sends_email: bool,
     /// What only it can check.
     checks: Vec<Check>,
+    /// The local functions that it uses. Version 0.2 sends neither these nor its clock and alarms.
+    functions: Option<Inventory>,
+    /// Its clock, in Unix milliseconds.
+    now_ms: u64,
 }
 
 /// Runs until it is dropped.
@@ -59,7 +65,8 @@ async fn publish_profile(app: &AdminState, site: &Site) -> Result<(), ApiError> 
             .extend(sites::peer(view, peer)?.link.as_ref().map(|link| (peer, SiteLink::of(Some(link)).carrier.name())));
     }
     let addresses = addresses(app).iter().map(WebAddress::to_string).collect();
-    let current = Profile { addresses, links, archives_private: feed::state(view)?.settings.private };
+    let functions = Some(functions::inventory(app)?);
+    let current = Profile { addresses, links, functions, archives_private: feed::state(view)?.settings.private };
     if profile::of(view, site.number)? != current {
         app.sites.propose(profile::action(Kind::SiteProfile, 0, &current)).await?;
     }

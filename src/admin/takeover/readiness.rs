@@ -1,52 +1,76 @@
 //! The checks of a drill that run at the site that would take over.
 
+use std::collections::BTreeSet;
+
 use holdfast_api::ApiError;
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::{directories, notices};
-use holdfast_core::keys::Key;
-use holdfast_core::sites::row::AwaitedFile;
-use holdfast_core::sites::{profile, takeover};
-use holdfast_core::view::{Direction, ViewExt as _};
+use holdfast_core::sites::files::is_only_from;
+use holdfast_core::sites::{profile, safe, takeover};
 
 use super::Answer;
 use crate::AdminState;
 use crate::check::Check;
 use crate::check::CheckResult::{Fail, Pass, Warn};
 use crate::limits::{SITE_DRILL_CERTIFICATE_DAYS, SITE_DRILL_STEP, SITE_ITEMS_MAX};
+use crate::overview::{Finding, FindingCode, FindingLevel, Overview};
 
 pub(super) async fn answer(app: &AdminState, peer: u32, request: u64) -> Result<Answer, ApiError> {
     let (site, view) = (app.sites.own()?, app.node.projection());
-    let (files, directory) = tokio::try_join!(files(app), directory(app))?;
+    let findings = Overview::of(app, None).await?.findings;
+    let (files, directory) = tokio::try_join!(files(app, &findings), directory(app))?;
     Ok(Answer {
         request,
         ready: !site.catching_up && takeover::successor(view, site.number)?.is_none(),
         sends_email: notices::mail_rules(view)?.settings.on,
-        checks: vec![files, certificates(app, &profile::of(view, peer)?.addresses), directory],
+        checks: vec![files, certificates(app, &profile::of(view, peer)?.addresses), directory, alarms(&findings)],
+        functions: Some(super::functions::inventory(app)?),
+        now_ms: now_ms(),
     })
 }
 
+/// Every site can read the answer, so it has only the codes.
+fn alarms(findings: &[Finding]) -> Check {
+    let check = match findings.iter().map(|finding| finding.level).max() {
+        Some(FindingLevel::Critical) => Check::new("alarms", Fail, "It has critical alarms: see its overview"),
+        Some(FindingLevel::Warning) => Check::new("alarms", Warn, "It has warnings: see its overview"),
+        Some(FindingLevel::Info) | None => Check::new("alarms", Pass, "It has no alarm"),
+    };
+    let alarms = findings.iter().filter(|finding| finding.level > FindingLevel::Info);
+    let mut codes = Vec::from_iter(alarms.map(|finding| serde_json::json!(finding.code)));
+    codes.dedup();
+    check.about(codes.iter().filter_map(serde_json::Value::as_str))
+}
+
 /// Files travel behind their messages, so those that are on their way get a moment.
-async fn files(app: &AdminState) -> Result<Check, ApiError> {
+async fn files(app: &AdminState, findings: &[Finding]) -> Result<Check, ApiError> {
+    if findings.iter().any(|finding| matches!(finding.code, FindingCode::FilesMissing | FindingCode::ClusterFilesLost))
+    {
+        return Ok(Check::new(
+            "files",
+            Fail,
+            "Some files are missing or damaged on its disks: run `holdfast files check` there",
+        ));
+    }
     let awaited = |app: &AdminState| {
-        let all = Key::AwaitedFile([0; 16])..=Key::AwaitedFile([0xff; 16]);
-        let rows = app.node.projection().rows::<AwaitedFile>(all, Direction::Up, SITE_ITEMS_MAX)?;
-        Ok(rows
-            .into_iter()
-            .filter(|(_, file)| !file.rejected)
-            .map(|(key, _)| key)
-            .collect::<std::collections::BTreeSet<_>>())
+        let (own, all) = (app.sites.own()?, safe::awaited_files(app.node.projection(), SITE_ITEMS_MAX)?);
+        let wanted = all.iter().filter(|file| !file.rejected);
+        Ok(wanted.map(|file| (file.hash.clone(), is_only_from(&own, file, own.removed))).collect::<BTreeSet<_>>())
     };
     let before = app.look(awaited).await?;
     if !before.is_empty() {
         tokio::time::sleep(SITE_DRILL_STEP / 2).await;
     }
-    Ok(match app.look(awaited).await?.intersection(&before).count() {
-        0 => Check::new("files", Pass, "All files have arrived there"),
-        count => Check {
-            count,
-            ..Check::new("files", Fail, "Some files have not arrived there; check the link's size limit for files")
-        },
-    })
+    let after = app.look(awaited).await?;
+    let count = |lost: bool| after.intersection(&before).filter(|(_, is_lost)| *is_lost == lost).count();
+    let (count, result, detail) = match (count(false), count(true)) {
+        (0, 0) => (0, Pass, "All files have arrived there"),
+        (0, lost) => (lost, Warn, "Some files of a removed site never arrived there"),
+        (late, _) => {
+            (late, Fail, "Some files have not arrived there; check the link's speed and its size limit for files")
+        }
+    };
+    Ok(Check { count, ..Check::new("files", result, detail) })
 }
 
 fn certificates(app: &AdminState, peer_addresses: &[String]) -> Check {

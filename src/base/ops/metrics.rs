@@ -75,6 +75,8 @@ pub const SEARCH_INDEX_SECONDS: &str = "holdfast_search_index_seconds";
 pub const DISK_FREE_BYTES: &str = "holdfast_disk_free_bytes";
 /// Age of the oldest change that a site has not confirmed (gauge).
 pub const SITE_LAG_SECONDS: &str = "holdfast_site_lag_seconds";
+/// Age of the oldest change or file that is not safe at another site (gauge).
+pub const SITE_AT_RISK_SECONDS: &str = "holdfast_site_at_risk_seconds";
 /// Age of the oldest event of the change feed that its broker has not acknowledged (gauge).
 pub const FEED_LAG_SECONDS: &str = "holdfast_feed_lag_seconds";
 /// Alarms about sites, by code (gauge).
@@ -136,7 +138,7 @@ const fn metric(name: &'static str, kind: Kind, unit: Unit, help: &'static str) 
 }
 
 /// The table. A metric that is not here does not exist.
-const METRICS: [Metric; 50] = [
+const METRICS: [Metric; 51] = [
     metric(LOG_FSYNC_SECONDS, Kind::Histogram(&LATENCY_BUCKETS_SECONDS), Unit::Seconds, "Time of one log fsync."),
     metric(COMMIT_BATCH_ENTRIES, Kind::Histogram(&BATCH_BUCKETS_ENTRIES), Unit::Count, "Entries in one commit batch."),
     metric(
@@ -199,6 +201,7 @@ const METRICS: [Metric; 50] = [
     ),
     metric(SEARCH_BEHIND_RECORDS, Kind::Gauge, Unit::Count, "Log records that the search index is behind the state."),
     metric(SITE_LAG_SECONDS, Kind::Gauge, Unit::Seconds, "Age of the oldest change that a site has not confirmed."),
+    metric(SITE_AT_RISK_SECONDS, Kind::Gauge, Unit::Seconds, "Age of the oldest change that no other site has."),
     metric(FEED_LAG_SECONDS, Kind::Gauge, Unit::Seconds, "Age of the oldest event that the feed has not pushed."),
     metric(SITE_ALARMS, Kind::Gauge, Unit::Count, "Alarms about sites, by code."),
     metric(SITE_CONFLICTS, Kind::Gauge, Unit::Count, "Open conflicts between sites."),

@@ -1,6 +1,7 @@
 //! `holdfast site`: create, invite, link and remove sites, set zones, resolve conflicts.
 
 mod link;
+mod risk;
 pub(super) mod show;
 mod takeover;
 mod transfer;

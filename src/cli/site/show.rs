@@ -92,7 +92,14 @@ fn peer(peer: &Value) -> String {
     let rows = match link["one_way"].as_str() {
         Some("send") => vec![link_row, sent],
         Some(_) => vec![link_row, received, ("resend code", text(&peer["resend_code"]))],
-        None => vec![link_row, sent, received, compared, ("browsers", joined(&peer["addresses"]))],
+        None => vec![
+            link_row,
+            sent,
+            ("files", super::risk::files(peer)),
+            received,
+            compared,
+            ("browsers", joined(&peer["addresses"])),
+        ],
     };
     format!(
         "{}\n{}",
@@ -115,8 +122,8 @@ pub(super) fn status(status: &Value) -> String {
             .filter(|count| *count > 0)
             .map(|count| format!("Not here yet: {}.", counted(count, "file"))),
     );
-    lines.push(String::new());
-    lines.extend(items(&status["peers"]).map(peer));
+    lines.extend([super::risk::position(status), String::new()]);
+    lines.extend(items(&status["peers"]).map(|one| peer(one) + &super::risk::loss(one)));
     lines.extend(
         items(&status["alarms"])
             .map(|alarm| format!("{} [{}]: {}", text(&alarm["level"]), text(&alarm["code"]), text(&alarm["detail"]))),

@@ -58,11 +58,13 @@ pub(super) fn lost(
 ) -> Result<(), CliError> {
     let status = post(client, "/lost", &json!({ "site": site, "to": to, "undo": undo }))?;
     let word = holdfast_admin::overview::shell_word(site);
+    let lost = items(&status["peers"]).filter(|peer| peer["removed"] == false);
+    let loss: String = lost.map(super::risk::loss).collect();
     let done = if *undo {
         format!("{site} is in service again, and its users return.")
     } else {
         format!(
-            "{} now does the scheduled messages, email and directory sync of {site}.\n\
+            "{} has taken over from {site}.\n{loss}\
              If {site} comes back: holdfast site lost {word} --undo\n\
              To rebuild it on an empty server: holdfast site invite {word} --replace",
             to.as_deref().unwrap_or("This site")

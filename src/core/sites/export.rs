@@ -21,7 +21,7 @@ use crate::view::{Direction, View, ViewExt, Write};
 pub(crate) fn export(ctx: &mut Context<'_>, before: &dyn View) -> Ruled<()> {
     let is_shared = |write: &&Write| match write.key {
         Key::Reactions(..) => true,
-        key => !matches!(fields::sharing(&key), Sharing::Local | Sharing::Derived),
+        key => !matches!(fields::sharing(&key), Sharing::Local(_) | Sharing::Derived),
     };
     let mut writes: Vec<Write> = ctx.changes.writes().iter().filter(is_shared).cloned().collect();
     let Some(site) = own(&ctx.changes)?.filter(|_| !writes.is_empty()) else { return Ok(()) };

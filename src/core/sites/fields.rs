@@ -6,6 +6,7 @@ use holdfast_cells::Cell;
 
 use super::ids::DERIVED;
 use super::index::{self, Place, id_at, name_in};
+use super::local::{Drill, Function};
 use super::name::{Kind, Name, hash, hash_numbers};
 use super::values::{PasswordValue, PlanValue, SessionValue, UnreadValue, encode, json};
 use super::{Read, cells, settings};
@@ -20,7 +21,7 @@ pub(super) type Fields = Vec<(Name, Bytes)>;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Sharing {
     /// Stays at this site.
-    Local,
+    Local(Drill),
     /// Each site computes it from shared records.
     Derived,
     /// Part of the cell of a message. It changes only together with the message's row.
@@ -82,15 +83,24 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::MessageAnchor(..) | K::StrayMessage(..) | K::SiteConflict(..) | K::NameClash(_) | K::AwaitedFile(_)
         | K::SiteCell(..) | K::QueuedCase(..) => Sharing::Derived,
 
-        K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::Pair | K::TailMark(_) | K::Conflict(_) | K::OpenConflict(_)
-        | K::ChannelAlias(_) | K::Backups | K::Rules | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::AddressRules
-        | K::Outgoing(_) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::SlashName(_) | K::PhoneRules | K::MailRules
-        | K::Mailed(_) | K::RestoreChecklist | K::LastRestore | K::FilePurge | K::Syslog | K::SyslogDelivered | K::Cluster
-        | K::ClusterLayout | K::Rollout | K::Site | K::SiteKeys | K::SiteIndexing | K::SitePeer(_)
-        | K::Journal(..) | K::SiteDrill(_) | K::Feed | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..)
-        | K::AiSettings | K::LastReply(..) | K::Question(..) | K::NewestQuestion | K::AiUsage(_) => Sharing::Local,
+        K::MailRules => Sharing::Local(Drill::Compares(Function::Email)),
+        K::PhoneRules => Sharing::Local(Drill::Compares(Function::Phones)),
+        K::Backups => Sharing::Local(Drill::Compares(Function::Backups)),
+        K::Feed => Sharing::Local(Drill::Compares(Function::Feed)),
+        K::Syslog => Sharing::Local(Drill::Compares(Function::Syslog)),
+        K::Outgoing(_) | K::AddressRules => Sharing::Local(Drill::Compares(Function::OutgoingWebhooks)),
+        K::SlashName(_) => Sharing::Local(Drill::Compares(Function::SlashCommands)),
+        K::AiSettings => Sharing::Local(Drill::Compares(Function::Ai)),
+        K::SitePeer(_) => Sharing::Local(Drill::Links),
+        K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Sharing::Local(Drill::Alarms),
+
+        K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules
+        | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
+        | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..)
+        | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
+        | K::NewestQuestion | K::AiUsage(_) => Sharing::Local(Drill::NotNeeded),
         #[cfg(any(test, feature = "test-support"))]
-        K::Probe(_) => Sharing::Local,
+        K::Probe(_) => Sharing::Local(Drill::NotNeeded),
     }
 }
 

@@ -127,3 +127,26 @@ pub fn request(view: &dyn View, site: &Site, peer: u32, file: &AwaitedFile) -> R
     }
     Ok(None)
 }
+
+/// The sites at which an awaited file was attached to a message, each with the time on its clock in Unix milliseconds.
+pub fn origins(site: &Site, file: &AwaitedFile) -> impl Iterator<Item = (u32, u64)> {
+    let messages = file.cells.iter().filter(|cell| cell.kind() == Kind::Message);
+    messages.map(|cell| (site.origin_of(cell.id), super::ids::unix_ms(cell.id)))
+}
+
+/// Whether only the sites of a mask are known to have had an awaited file.
+#[must_use]
+pub fn is_only_from(site: &Site, file: &AwaitedFile, among: u64) -> bool {
+    let sources = origins(site, file).map(|(origin, _)| super::bit(origin)).reduce(|all, one| all | one);
+    sources.unwrap_or(super::bit(file.site)) & !among == 0
+}
+
+/// The channel or thread and the `seq` of the latest message that has an awaited file.
+pub fn message_with(view: &dyn View, file: &AwaitedFile) -> Read<Option<(crate::ids::ChannelId, u64)>> {
+    for cell in file.cells.iter().filter(|cell| cell.kind() == Kind::Message) {
+        if refers_to(view, cell, &file.hash)? {
+            return Ok(index::message_of(view, cell)?.map(|(place, _)| place));
+        }
+    }
+    Ok(None)
+}

@@ -110,3 +110,11 @@ pub(super) fn trim(ledger: &mut Ledger<'_, '_>, last: u64) -> Read<()> {
     }
     Ok(())
 }
+
+/// The time of the newest message from a site in the first `scopes_max` scopes, in Unix milliseconds.
+pub fn newest_message_ms(view: &dyn View, site: u32, scopes_max: usize) -> Read<Option<u64>> {
+    let scopes =
+        view.rows::<super::row::SiteScope>(Key::SiteScope(0)..=Key::SiteScope(u64::MAX), Direction::Up, scopes_max)?;
+    let origins = scopes.iter().flat_map(|(_, scope)| &scope.origins).filter(|origin| origin.site == site);
+    Ok(origins.map(|origin| super::ids::unix_ms(origin.id)).max())
+}

@@ -15,15 +15,18 @@ mod ids;
 mod index;
 pub mod journal;
 mod ledger;
+pub mod local;
 mod messages;
 pub mod mutation;
 pub mod name;
 pub mod one_way;
 pub mod pack;
 pub mod packet;
+pub mod paths;
 pub mod profile;
 pub mod receive;
 pub mod row;
+pub mod safe;
 #[cfg(any(test, feature = "test-support"))]
 pub mod samples;
 pub mod sender;

@@ -144,7 +144,7 @@ pub struct Receipt {
     /// The sender has lost data, so nothing may be left out.
     #[prost(bool, tag = "4")]
     pub wants_echoes: bool,
-    /// Files to send.
+    /// Files to send, and a [`super::safe::FileReport`].
     #[prost(message, repeated, tag = "5")]
     pub files: Vec<FileRequest>,
     /// To a branch: asks for all that it holds. From a branch: the packet answers that request. 0: neither.

@@ -24,6 +24,9 @@ pub struct Profile {
     pub links: Vec<(u32, String)>,
     /// Its change feed includes private conversations.
     pub archives_private: bool,
+    /// The local functions that it uses. Version 0.2 does not publish them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub functions: Option<super::local::Inventory>,
 }
 
 fn name(kind: Kind, author: u32, receiver: u32) -> Name {

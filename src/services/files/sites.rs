@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use axum::http::StatusCode;
 use holdfast_base::blobs::BlobHash;
 use holdfast_core::command::{Actor, Envelope};
 use holdfast_core::refusal::{Refusal, RefusalCode};
@@ -18,7 +19,7 @@ impl Files {
     /// Brings a content to this node for a reader. One that is still at another site is requested from there.
     ///
     /// # Errors
-    /// `file_not_here`.
+    /// `file_not_here`, or `file_lost_with_site`.
     pub async fn fetch_for_reader(&self, hash: BlobHash, bytes: u64) -> Result<(), ApiError> {
         let Some(row) = awaited(self.node.projection(), &hash.0)? else {
             self.fetch_if_missing(hash, bytes).await;
@@ -38,8 +39,19 @@ impl Files {
                 return Ok(());
             }
         }
+        let site = sites::own(self.node.projection())?;
+        if !row.rejected && site.is_some_and(|site| sites::files::is_only_from(&site, &row, site.removed)) {
+            let title = "This file had not arrived when its site was removed. Ask its sender for it.";
+            return Err(ApiError::new(StatusCode::GONE, "file_lost_with_site", title));
+        }
         let error = ApiError::from(Refusal::from(RefusalCode::FileNotHere));
         Err(if row.rejected { error.with_detail("this site's virus scanner has rejected it") } else { error })
+    }
+
+    /// Whether this node scans files for viruses.
+    #[must_use]
+    pub fn has_scanner(&self) -> bool {
+        self.scanner.is_some()
     }
 
     fn has_live_link(&self) -> Result<bool, ApiError> {

@@ -43,15 +43,14 @@ pub(super) struct Inbox {
     waiting: HashMap<String, (Span, Instant)>,
     /// Damaged packets that may still be being copied: their length, and since when they have it.
     growing: HashMap<String, (usize, Instant)>,
-    /// When the last authentic packet was read, and the last part of a file.
-    pub(super) heard: Instant,
+    /// When the last part of a file was read.
     pub(super) heard_part: Instant,
 }
 
 impl Inbox {
     pub(super) fn new(folder: Folder, one_way: bool) -> Self {
         let now = Instant::now();
-        Self { folder, one_way, waiting: HashMap::new(), growing: HashMap::new(), heard: now, heard_part: now }
+        Self { folder, one_way, waiting: HashMap::new(), growing: HashMap::new(), heard_part: now }
     }
 
     /// For how long a packet has been missing.
@@ -112,7 +111,6 @@ impl Inbox {
             return sites.apply_frame(frame).await.map(|_| true);
         };
         let span = Span { round: packet.round, after: packet.after, upto: packet.upto };
-        self.heard = Instant::now();
         if span.is_repeat(&state) {
             let newest = frontier(&state).map_or(0, |last| last.round);
             if span.round < newest && frame.sent_ms > (newest & !ROUND_FLAG) + CLOCK_MS_MAX {

@@ -16,7 +16,7 @@ use tokio::time::sleep;
 use super::inbox::Inbox;
 use super::spool::Spool;
 use super::{Folder, PACKET, PART};
-use crate::health::FaultKind;
+use crate::health::{FaultKind, silence_max};
 use crate::limits::{FOLDER_FILES_MAX, ONE_WAY_DELAY, ONE_WAY_HEARTBEAT, TICK};
 use crate::outbox::{Contents, FULL};
 use crate::{Result, failed};
@@ -42,11 +42,7 @@ pub(super) async fn receive(folder: Folder, link: &Link) -> Result<()> {
         } else {
             health.clear(peer, FaultKind::Gap);
         }
-        if inbox.heard.elapsed() > patience.max(4 * ONE_WAY_HEARTBEAT) {
-            health.raise(peer, FaultKind::Unreachable, "no packets arrive through the gateway");
-        } else {
-            health.clear(peer, FaultKind::Unreachable);
-        }
+        health.clear(peer, FaultKind::Unreachable);
         sleep(TICK.max(started.elapsed() * 20)).await;
     }
 }
@@ -71,7 +67,17 @@ pub(super) async fn send(folder: Folder, link: &Link) -> Result<()> {
     let (packets, files) = spools.await?;
     let mut gateway =
         Gateway { folder, link, sender: Sender::default(), packets, files, current: None, last_packet: None };
+    let (mut waiting, mut taken) = (Vec::new(), Instant::now());
     loop {
+        let names = gateway.folder.names().await?;
+        // Heartbeats pile up behind a gateway that has stopped. A single file may just have been skipped.
+        if waiting.len() < 2 || waiting.iter().any(|name| !names.contains(name)) {
+            taken = Instant::now();
+            sites.shared.health.clear(peer, FaultKind::Silent);
+        } else if taken.elapsed() > silence_max(link) {
+            sites.shared.health.raise(peer, FaultKind::Silent, "the gateway takes no packets");
+        }
+        waiting = names;
         let [packets, parts] = gateway.folder.unread().await?;
         gateway.send_packets(packets).await?;
         let has_more = gateway.send_files(parts).await?;

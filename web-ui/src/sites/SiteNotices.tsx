@@ -1,5 +1,5 @@
-// Above the conversation: which site the page has moved to, and the messages that could not be sent again there. Their authors think
-// that they were sent, and their conversations may not exist here, so they are shown wherever the user is.
+// Above the conversation: which site the page has moved to, which sites are unreachable, and the messages that could not be sent again.
+// Their authors think that they were sent, and their conversations may not exist here, so they are shown wherever the user is.
 import { CloseButton } from "@mantine/core";
 import { useParams } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
@@ -8,9 +8,11 @@ import { isThisSite } from "../api/site";
 import { useTitles } from "../chat/names";
 import { OutboxRow } from "../chat/OutboxRow";
 import { isEmbedded } from "../embed/mode";
+import { dayNumber, fullDate, timeOfDay } from "../i18n/format";
 import { useLive } from "../store/live";
 import { Icon } from "../ui/icons";
 import { lastMove } from "./move";
+import { safety } from "./safety";
 
 const SHOWN_MS = 8_000;
 
@@ -18,6 +20,7 @@ export function SiteNotices() {
   return (
     <>
       <Moved />
+      <Unreachable />
       <Unsent />
     </>
   );
@@ -47,6 +50,27 @@ function Moved() {
             {address ? ` ${t("link.other_address", { address })}` : null}
           </span>
           {address ? <CloseButton aria-label={t("common.close")} onClick={() => lastMove.put(null)} /> : null}
+        </div>
+      ) : null}
+    </div>
+  );
+}
+
+function Unreachable() {
+  const { t } = useTranslation();
+  const latest = safety.use();
+  const [closed, setClosed] = useState("");
+  const sites = latest && isThisSite(latest.site) ? latest.unreachable : [];
+  const outage = JSON.stringify(sites);
+  const sinceMs = Math.max(0, ...sites.map((site) => site.sinceMs));
+  const format = dayNumber(sinceMs) === dayNumber(Date.now()) ? timeOfDay : fullDate;
+  const name = sites.map((site) => site.name).join(t("common.list_separator"));
+  return (
+    <div aria-live="polite">
+      {sites.length > 0 && outage !== closed ? (
+        <div className="site-unreachable">
+          <span>{t("link.site_unreachable", { name, time: format(sinceMs) })}</span>
+          <CloseButton aria-label={t("common.close")} onClick={() => setClosed(outage)} />
         </div>
       ) : null}
     </div>

@@ -1,5 +1,5 @@
-// What this browser sent, edited or deleted in the last minute. A site acknowledges it before any other site has it, so it is kept in
-// localStorage, one key for each message, where every tab and the next page find it.
+// What this browser sent, edited or deleted and is not yet safe at another site. A site acknowledges it before any other site has it,
+// so it is kept in localStorage, one key for each message, where every tab and the next page find it.
 import { currentSite } from "../api/site";
 import type { Message } from "../api/types";
 import { isEmbedded } from "../embed/mode";
@@ -10,17 +10,24 @@ import type { LiveStore } from "../store/live";
 import { samePlace } from "../store/place";
 import type { OutboxItem } from "../store/state";
 import { type Change, originOf, refOf } from "./refs";
+import { type Safety, safety } from "./safety";
 
 /** Signing out of the ordinary client removes all of its records. */
 const PREFIX = isEmbedded ? "holdfast.embed.recent." : "holdfast.recent.";
-/** A minute, and the time that it takes to notice a silent site. */
-const KEPT_MS = 75_000;
-/** What a closed page has left at another site is not sent again after this time. */
-const ABANDONED_MS = 86_400_000;
+/** Even what is safe stays for a minute, and the time that it takes to notice a silent site: the page may move to a third one. */
+const KEPT_MS_MIN = 75_000;
+/** As long as the browser keeps files. */
+const KEPT_MS_MAX = 7 * 86_400_000;
+/** With what waits in the outbox, these are within the 256 sends that the server deduplicates. */
+const KEPT_RECORDS_MAX = 192;
+/** Each text is stored twice, and the outbox needs room in the same storage. */
+const KEPT_CHARACTERS_MAX = 500_000;
 
 export interface Recent {
   site: number | null;
   at_ms: number;
+  /** The time of the last change by the site's clock; absent in the records of version 0.2. */
+  changed_ms?: number;
   /** As it is now. */
   message: Change;
   /** How it was sent; absent if only the change is recent. */
@@ -43,6 +50,7 @@ function write(message: Message, item: OutboxItem | undefined): void {
   latest = {
     site: currentSite(),
     at_ms: Date.now(),
+    changed_ms: Math.max(message.created_ms, edited_ms ?? 0, deleted_ms ?? 0),
     message: { ...refOf(message), body, mentions, edited_ms, deleted_ms },
     item,
   };
@@ -62,7 +70,7 @@ export function listRecent(userId?: string): Recent[] {
     .flatMap((key) => read(key) ?? []);
 }
 
-/** What another site must have before the page moves there voluntarily: the last minute, and the last message however old. */
+/** What another site must have before the page moves there voluntarily: all that is kept, and the last message however old. */
 export function writtenHere(userId: string): Change[] {
   const records = listRecent(userId);
   const all = records.length === 0 && latest?.message.sender_id === userId ? [latest] : records;
@@ -79,11 +87,23 @@ export function forgetRecent({ message, item, at_ms }: Recent): void {
   for (const file of item.files) void shelf.forget(file.key);
 }
 
+/** The records that are safe at another site, or beyond the bounds. Those of other sites wait to be sent again. */
+export function expired(records: readonly Recent[], site: number | null, safe: Safety | null, nowMs: number): Recent[] {
+  let [count, characters] = [0, 0];
+  const newestFirst = [...records].sort((one, other) => other.at_ms - one.at_ms);
+  return newestFirst.filter((record) => {
+    const ageMs = nowMs - record.at_ms;
+    if (record.site !== site || ageMs > KEPT_MS_MAX) return ageMs > KEPT_MS_MAX;
+    count += 1;
+    characters += record.message.body.length;
+    const isSafe = safe?.site === site && safe.askedMs > record.at_ms && (record.changed_ms ?? 0) < safe.beforeMs;
+    return ageMs > KEPT_MS_MIN && (isSafe || count > KEPT_RECORDS_MAX || characters > KEPT_CHARACTERS_MAX);
+  });
+}
+
 /** Call it only while the site answers: the last minute before an outage has to outlast the outage. */
 export function expireRecent(): void {
-  for (const record of listRecent()) {
-    if (Date.now() - record.at_ms > (record.site === currentSite() ? KEPT_MS : ABANDONED_MS)) forgetRecent(record);
-  }
+  for (const record of expired(listRecent(), currentSite(), safety.get(), Date.now())) forgetRecent(record);
 }
 
 export const keepsFile = (key: string): boolean =>

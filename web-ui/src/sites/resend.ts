@@ -16,7 +16,7 @@ import { reuploadFiles } from "./reupload";
 
 /** For this long after a move, a missing message may still be sent again by its author's page. */
 const GRACE_MS = 10_000;
-/** A minute of messages at once may meet the rate limit. Waiting for it keeps their order. */
+/** Many messages at once may meet the rate limit. Waiting for it keeps their order. */
 const RATE_PAUSE_MS = 1_000;
 const RATE_TRIES = 3;
 
@@ -47,7 +47,7 @@ export function itemsFor({ site, at_ms, message, item }: Recent, found: Message 
   return items;
 }
 
-/** Moves what this site lacks of the last minute at other sites into the stored outbox, and returns it. */
+/** Moves what this site lacks of the records from other sites into the stored outbox, and returns it. */
 export async function requeueRecent(userId: string): Promise<OutboxItem[]> {
   arrivedMs = Date.now();
   expireRecent();

@@ -17,7 +17,7 @@ export async function reuploadFiles(message: Message, attachments: readonly Atta
     if (!kept) continue;
     signal.throwIfAborted();
     await look(message, file).catch((cause) => {
-      if (toApiError(cause).code !== "file_not_here") throw cause;
+      if (!["file_not_here", "file_lost_with_site"].includes(toApiError(cause).code)) throw cause;
       return transfer({ file: kept.file, id: null, signal, onBegun: ignore, onProgress: ignore });
     });
   }

@@ -18,11 +18,16 @@ import type { Target } from "./probe";
 import { isComposing, isQuiet } from "./quiet";
 import { expireRecent, forgetRecent, listRecent } from "./recent";
 import { chooseTakeover, hasStayed } from "./rules";
+import { noteSafety, safety } from "./safety";
 
 const TICK_MS = 250;
 const EXPIRE_EVERY_MS = 5_000;
 const LIST_EVERY_MS = 300_000;
 const LIST_RETRY_MS = 10_000;
+/** How often a visible page asks for the safe position and unreachable sites. */
+const SAFETY_EVERY_MS = 60_000;
+/** The same while its user is writing. */
+const SAFETY_WRITING_MS = 15_000;
 /** The pause between two looks at the home site grows by this much each time. */
 const HOME_STEP_MS = 2_000;
 const HOME_PAUSE_MAX_MS = 60_000;
@@ -38,6 +43,7 @@ class SiteWatch {
   private readonly movesMs: number[] = [];
   private readonly dueMs = { list: 0, home: 0, expiry: 0 };
   private homePauseMs = 0;
+  private askedMs = 0;
   private composedMs = 0;
   private isMisrouted = false;
   /** The addresses at the time when the page was loaded: its CSP allows no others. */
@@ -59,6 +65,7 @@ class SiteWatch {
     this.endOutage();
     this.dueMs.list = 0;
     setSites([]);
+    safety.put(null);
     setAwaitingSession(false);
     // A frame renews its session, and other frames may have other users.
     if (!isEmbedded) for (const record of listRecent()) forgetRecent(record);
@@ -77,13 +84,23 @@ class SiteWatch {
     if (Date.now() >= this.dueMs.expiry) {
       this.dueMs.expiry = Date.now() + EXPIRE_EVERY_MS;
       expireRecent();
+      const pauseMs = listRecent().length > 0 ? SAFETY_WRITING_MS : SAFETY_EVERY_MS;
+      if (!document.hidden && knownSites().length > 1 && Date.now() - this.askedMs >= pauseMs) void this.fetchList();
     }
     if (Date.now() >= this.dueMs.home) void this.lookForHome(store);
   }
 
+  private async fetchList() {
+    const [site, askedMs] = [currentSite(), Date.now()];
+    this.askedMs = askedMs;
+    const list = await calls.mySites().catch(() => undefined);
+    if (list && site === currentSite()) noteSafety(site, askedMs, list);
+    return list;
+  }
+
   private async refreshList(): Promise<void> {
     this.dueMs.list = Date.now() + LIST_EVERY_MS;
-    const list = await calls.mySites().catch(() => undefined);
+    const list = await this.fetchList();
     if (list) {
       setAwaitingSession(false);
       setSites(list.items);

@@ -1,13 +1,16 @@
 //! The findings about sites.
 
 mod link;
+mod loss;
 mod status;
 
 use holdfast_base::clock::now_ms;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
+use holdfast_core::sites::paths::LinkGraph;
 use holdfast_core::sites::row::{Site, SitePeer};
+use holdfast_core::sites::{bit, safe};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
 use super::finding::{Finding, FindingCode as Code, sentence};
@@ -17,13 +20,15 @@ use status::PeerSite;
 pub(crate) use status::SitesStatus;
 
 /// The codes, with their names in faults and metrics.
-const CODES: [(&str, Code); 14] = [
+const CODES: [(&str, Code); 16] = [
     ("site_cloned", Code::SiteCloned),
     ("sites_differ", Code::SitesDiffer),
     ("no_owner", Code::NoOwner),
     ("site_paused", Code::SitePaused),
     ("site_lost", Code::SiteLost),
     ("site_unreachable", Code::SiteUnreachable),
+    ("site_unlinked", Code::SiteUnlinked),
+    ("site_files_lost", Code::SiteFilesLost),
     ("site_behind", Code::SiteBehind),
     ("site_gap", Code::SiteGap),
     ("site_too_new", Code::SiteTooNew),
@@ -64,9 +69,12 @@ fn findings(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Fin
         this.map(|site| (&site.name, &site.lost_to)).chain(peers.clone().map(|peer| (&peer.name, &peer.lost_to)))
     {
         let word = shell_word(name);
+        let losses = peers.clone().filter(|peer| peer.name == *name).filter_map(|peer| peer.loss.as_ref());
+        let open = Vec::from_iter(losses.flat_map(|loss| &loss.checklist).map(|check| check.code.as_str())).join(", ");
+        let open = if open.is_empty() { open } else { format!(" Still on the checklist: {open}.") };
         let text = |to| {
             format!(
-                "{name} is marked as lost, and {to} has taken over. Once it works again, run `holdfast site lost {word} --undo`."
+                "{name} is marked as lost, and {to} has taken over.{open} Once it works again, run `holdfast site lost {word} --undo`."
             )
         };
         found.extend(to.as_ref().map(|to| Finding::new(Code::SiteLost, text(to)).about([name])));
@@ -75,7 +83,37 @@ fn findings(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Fin
     for peer in peers.filter(|peer| peer.lost_to.is_none() && !own.paused) {
         found.extend(of_peer(own, &own_name, peer, &*holdfast_core::sites::peer(view, peer.number)?));
     }
+    found.extend(of_absent_sites(view, own, status)?);
     found.sort_by_key(|finding| finding.code);
+    Ok(found)
+}
+
+/// The findings that no carrier can raise.
+fn of_absent_sites(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Finding>, ViewError> {
+    let (graph, mut found) = (LinkGraph::read(view, own)?, Vec::new());
+    let reached = graph.reached(own.number, safe::gone(view, own)?);
+    for peer in status.peers.iter().filter(|_| !own.paused) {
+        let name = &peer.name;
+        let silent_seconds = peer.heard_ms.map_or(0, |ms| now_ms().saturating_sub(ms) / 1_000);
+        let (code, text) = match (&peer.loss, peer.link.carrier) {
+            (Some(loss), _) if peer.removed && loss.file_count > 0 => (
+                Code::SiteFilesLost,
+                format!("Files that were lost with {name}: {}. `holdfast site status` lists them.", loss.file_count),
+            ),
+            (None, SiteCarrier::None) if graph.has_reported(peer.number) && reached & bit(peer.number) == 0 => (
+                Code::SiteUnlinked,
+                format!(
+                    "No link leads to {name}, so nothing is exchanged with it. Set one at both ends, or remove the site."
+                ),
+            ),
+            (None, SiteCarrier::Manual) if peer.link.behind_seconds.is_some_and(|max| silent_seconds > max) => (
+                Code::SiteUnreachable,
+                format!("Nothing has been imported from {name} for {silent_seconds} s. Carry an export from there."),
+            ),
+            _ => continue,
+        };
+        found.push(Finding::new(code, text).about([name]).since(peer.heard_ms));
+    }
     Ok(found)
 }
 
@@ -103,9 +141,10 @@ fn of_peer(own: &Site, own_name: &str, peer: &PeerSite, state: &SitePeer) -> Vec
             .link
             .one_way
             .map_or(format!("{name} has not confirmed"), |_| format!("The gateway to {name} has not taken"));
+        let what = if peer.pending_files > Some(0) { "changes and files" } else { "changes" };
         add(
             Code::SiteBehind,
-            format!("{receiver} the changes of the last {} s. They are kept until it does.", peer.lag_seconds),
+            format!("{receiver} the {what} of the last {} s. They are kept until it does.", peer.lag_seconds),
         );
     }
     if state.stuck != 0 && peer.link.one_way.is_none() {

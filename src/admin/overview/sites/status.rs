@@ -6,11 +6,13 @@ use holdfast_base::ops::metrics as names;
 use holdfast_core::keys::Key;
 use holdfast_core::sites::commands::SiteInfo;
 use holdfast_core::sites::row::{OneWay, Site, SiteIndexing};
+use holdfast_core::sites::safe::{self, FileReport};
 use holdfast_core::sites::{self, bit, conflicts, journal, profile, takeover};
 use holdfast_core::view::{Direction, View, ViewExt as _};
 use serde::Serialize;
 use utoipa::ToSchema;
 
+use super::loss::SiteLoss;
 use super::{SiteCarrier, SiteLink};
 use crate::AdminState;
 use crate::limits::{SITE_BACKLOG_COUNTED_MAX, SITE_ITEMS_MAX};
@@ -46,6 +48,13 @@ pub(crate) struct OwnSite {
     pub(crate) conflicts: usize,
     /// Files whose content has not arrived, counted up to 10,000.
     awaited_files: usize,
+    /// Changes and files from before this time are at another trusted site of their zone, in Unix milliseconds. 0: none are known to
+    /// be; null: there is no such site.
+    safe_before_ms: Option<u64>,
+    /// The time of the oldest change that is not; null if there is none, or no such site.
+    at_risk_since_ms: Option<u64>,
+    /// Its zones that have no other trusted site. The two times leave them out.
+    sole_zones: Vec<String>,
     /// How the file names of packets for this site begin.
     file_prefix: String,
     /// The origins at which browsers reach it.
@@ -67,12 +76,18 @@ pub(crate) struct PeerSite {
     pub(crate) removed: bool,
     /// How packets reach it.
     pub(crate) link: SiteLink,
-    /// It has confirmed everything that this site has for it.
+    /// It has confirmed everything that this site has for it, including files other than `skipped_files`.
     in_sync: bool,
-    /// The age of the oldest change that it has not confirmed.
+    /// The age of the oldest change or file that it has not confirmed.
     pub(crate) lag_seconds: u64,
+    /// Files whose messages it has, and which are on their way. Null if it does not report files: version 0.2, or a one-way link.
+    pub(crate) pending_files: Option<u64>,
+    /// Files that it does not fetch, because of its link's size limit or its virus scanner.
+    skipped_files: Option<u64>,
+    /// If it is lost or removed: what went with it.
+    pub(crate) loss: Option<SiteLoss>,
     /// When it was last heard from, to within a minute, in Unix milliseconds.
-    heard_ms: Option<u64>,
+    pub(crate) heard_ms: Option<u64>,
     /// When digests were last compared, to within a minute.
     compared_ms: Option<u64>,
     /// Channels and users whose digests differed then.
@@ -111,16 +126,23 @@ fn peer(app: &AdminState, own: &Site, site: SiteInfo) -> Result<PeerSite, ApiErr
     let only_receives = link.one_way == Some(OneWay::Receive);
     let (oldest_ms, backlog) = match state.acked.unwrap_or(sites::packet::Position::at(state.filled)) {
         _ if removed || only_receives || link.carrier == SiteCarrier::None && state.heard_ms == 0 => (None, 0),
-        from => (journal::oldest_ms(view, own, &from)?, journal::backlog(view, own, &from, SITE_BACKLOG_COUNTED_MAX)?),
+        from => (
+            safe::unconfirmed_since_ms(view, own, &state)?,
+            journal::backlog(view, own, &from, SITE_BACKLOG_COUNTED_MAX)?,
+        ),
     };
     let time = |ms: u64| (ms > 0).then_some(ms);
+    let files = FileReport::last_of(&state);
     Ok(PeerSite {
+        loss: SiteLoss::of(app, own, &site)?,
+        pending_files: files.map(|files| files.pending),
+        skipped_files: files.map(|files| files.skipped),
         number: site.number,
         name: site.name,
         branch: site.branch,
         removed,
         link,
-        in_sync: state.acked.is_some_and(|acked| acked.covers(own.head.index)),
+        in_sync: oldest_ms.is_none() && state.acked.is_some_and(|acked| acked.covers(own.head.index)),
         lag_seconds: oldest_ms.map_or(0, |ms| now_ms().saturating_sub(ms) / 1_000),
         heard_ms: time(state.heard_ms),
         compared_ms: time(state.compared_ms),
@@ -143,7 +165,13 @@ impl SitesStatus {
                 status.peers.push(peer(app, &own, site)?);
                 continue;
             }
+            let safe = safe::position(view, &own, !own.branches)?;
+            let is_sole = |mask: u64| mask & (bit(own.number) | own.peers() & !own.branches) == bit(own.number);
+            let sole_zones = sites::zones::all(view)?.into_iter().filter(|zone| is_sole(zone.sites));
             status.site = Some(OwnSite {
+                sole_zones: sole_zones.map(|zone| zone.name).collect(),
+                safe_before_ms: safe.map(|safe| safe.before_ms),
+                at_risk_since_ms: safe.and_then(|safe| safe.at_risk_since_ms),
                 number: site.number,
                 name: site.name,
                 branch: site.branch,
@@ -168,6 +196,8 @@ impl SitesStatus {
         let Some(own) = &self.site else { return };
         metrics::gauge!(names::SITE_CONFLICTS).set(own.conflicts as f64);
         metrics::gauge!(names::SITE_AWAITED_FILES).set(own.awaited_files as f64);
+        let at_risk_seconds = own.at_risk_since_ms.map_or(0, |ms| now_ms().saturating_sub(ms) / 1_000);
+        metrics::gauge!(names::SITE_AT_RISK_SECONDS).set(own.safe_before_ms.map_or(-1.0, |_| at_risk_seconds as f64));
         for (label, code) in super::CODES {
             metrics::gauge!(names::SITE_ALARMS, "code" => label)
                 .set(self.alarms.iter().filter(|alarm| alarm.code == code).count() as f64);

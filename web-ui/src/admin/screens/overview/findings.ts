@@ -70,6 +70,8 @@ export const FINDINGS: Record<string, ActName> = {
   policy_left_behind: "pair",
   site_unreachable: "sites",
   site_behind: "sites",
+  site_unlinked: "sites",
+  site_files_lost: "sites",
   site_gap: "sites",
   site_too_new: "sites",
   site_refused: "sites",

@@ -23,12 +23,22 @@ export function Checks({ checks }: { checks: readonly Check[] }) {
 function Result({ check: { code, result, count, items, detail } }: { check: Check }) {
   const { t } = useTranslation();
   const words = useWords();
+  const isUnanswered = items[0] === "too_old";
+  const outcome = isUnanswered ? "unanswered" : result === "pass" ? "passed" : "failed";
+  const subject = words(`sites.drill.subject.${code}`);
+  // Files that a site has lost from its disks are not counted.
+  const key = code === "files" && outcome === "failed" && count === 0 ? "files_damaged" : code;
   const text =
     words(`sites.check.${code}`) ??
-    words(`sites.drill.${result === "pass" ? "passed" : "failed"}.${code}`, { number: number(count) });
-  const list = WITH_CAUSES.has(code)
-    ? items.map((item) => words(`sites.drill.cause.${item}`) ?? item).join(" ")
-    : items.join(t("common.list_separator")) + (count > items.length ? "…" : "");
+    words(`sites.drill.${result}.${code}`) ??
+    words(`sites.drill.${outcome}.${key}`, { number: number(count) }) ??
+    (subject && words(`sites.drill.function.${outcome}`, { name: subject }));
+  const nameOf = (item: string) =>
+    words(code === "alarms" ? `overview.finding.${item}.title` : `sites.drill.part.${code}_${item}`) ?? item;
+  const list =
+    WITH_CAUSES.has(code) || isUnanswered
+      ? items.map((item) => words(`sites.drill.cause.${item}`) ?? item).join(" ")
+      : items.map(nameOf).join(t("common.list_separator")) + (count > items.length ? "…" : "");
   return (
     <li className="si-check" data-result={result}>
       <span role="img" aria-label={t(`sites.result.${result}`)}>

@@ -10,6 +10,7 @@ import { ActionDialog } from "./ActionDialog";
 import { Alarms } from "./Alarms";
 import * as calls from "./calls";
 import { UndoLost } from "./PeerDialogs";
+import { SafePosition } from "./Risk";
 import { Verify } from "./Verify";
 
 function ownState({ site, peers }: calls.Network) {
@@ -42,6 +43,7 @@ export function OwnSite({ network }: { network: calls.Network }) {
   return (
     <Card title={site.name} actions={isOwner ? actions : null}>
       <span>{t(`sites.own.${ownState(network)}`, { number: number(site.indexed_rows ?? 0), to: site.lost_to })}</span>
+      <SafePosition network={network} />
       {site.awaited_files > 0 ? (
         <p className="ad-note hf-dim">{t("sites.own.awaited", { number: number(site.awaited_files) })}</p>
       ) : null}

@@ -26,7 +26,12 @@ export default function Sites() {
   const { isOwner } = useAccess();
   const { params, change } = useAddress();
   const { data, error, refetch } = useRead(["sites", "status"], calls.status, { everyMs: LIVE_MS });
-  const network = data?.site && { ...data, site: data.site, peers: data.peers.filter((peer) => !peer.removed) };
+  const network = data?.site && {
+    ...data,
+    site: data.site,
+    peers: data.peers.filter((peer) => !peer.removed),
+    removed: data.peers.filter((peer) => peer.removed),
+  };
   const invites = isOwner && network && !network.site.branch && network.site.indexed_rows === null;
   return (
     <Page

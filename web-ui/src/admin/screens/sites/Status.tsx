@@ -17,10 +17,11 @@ import { peerState, TONES } from "./network";
 import { OwnSite } from "./OwnSite";
 import { DIALOGS, type PeerAction } from "./PeerDialogs";
 import { ResendCode } from "./ResendCode";
+import { Loss } from "./Risk";
 import { ZoneWarnings } from "./Zones";
 
 /** The state and sentence of a peer already say these. */
-const IN_SENTENCE = new Set(["site_behind", "site_lost"]);
+const IN_SENTENCE = new Set(["site_behind", "site_lost", "site_unlinked", "site_files_lost"]);
 
 export function Status({ network }: { network: Network }) {
   const { t } = useTranslation();
@@ -49,6 +50,13 @@ export function Status({ network }: { network: Network }) {
           }
         />
       ))}
+      {network.removed
+        ?.filter(({ loss }) => loss?.file_count || loss?.checklist.length)
+        .map((peer) => (
+          <Card key={peer.number} title={t("sites.loss.removed", { name: peer.name })}>
+            <Loss peer={peer} />
+          </Card>
+        ))}
       {isOwner ? null : <p className="si-text hf-dim">{t("sites.owners_only")}</p>}
       {request && PeerDialog ? (
         <PeerDialog network={network} peer={request.peer} onClose={() => setRequest(null)} />
@@ -65,12 +73,14 @@ function PeerCard({ network, peer, actions }: { network: Network; peer: Peer; ac
     name,
     to: peer.lost_to,
     lag: span(Math.max(1, peer.lag_seconds) * 1_000),
-    number: number(peer.backlog),
+    number: number(peer.backlog + (peer.pending_files ?? 0)),
   };
   const details = [
     link.carrier !== "none" &&
       `${t(`sites.carrier.${link.carrier}`)} ${link.broker?.url ?? (link.folder || link.addresses.join(", "))}`,
     link.unencrypted && t("sites.not_encrypted"),
+    peer.pending_files && t("sites.risk.pending", { number: number(peer.pending_files) }),
+    peer.skipped_files && t("sites.risk.skipped", { number: number(peer.skipped_files) }),
     peer.heard_ms && t("sites.heard", { time: ago(peer.heard_ms) }),
     peer.compared_ms &&
       t(peer.differing > 0 ? "sites.compared_differs" : "sites.compared", {
@@ -86,6 +96,7 @@ function PeerCard({ network, peer, actions }: { network: Network; peer: Peer; ac
       </div>
       {details.length > 0 ? <p className="ad-note hf-dim si-wrap">{details.join(" · ")}</p> : null}
       <Alarms alarms={network.alarms.filter(({ code, names }) => names.includes(name) && !IN_SENTENCE.has(code))} />
+      <Loss peer={peer} />
       <ResendCode peer={peer} alarms={network.alarms} />
     </Card>
   );

@@ -6,8 +6,8 @@ import type { Whole } from "../../../api/types";
 type Schemas = components["schemas"];
 export type SitesStatus = Whole<Schemas["SitesStatus"]>;
 export type Peer = SitesStatus["peers"][number];
-/** The status of an installation that has sites, without the removed ones. */
-export type Network = SitesStatus & { site: NonNullable<SitesStatus["site"]> };
+/** The status of an installation that has sites, with the removed ones apart. */
+export type Network = SitesStatus & { site: NonNullable<SitesStatus["site"]>; removed?: Peer[] };
 export type Link = Schemas["SiteLink"];
 export type Broker = Schemas["BrokerSettings"];
 export type Zone = Schemas["SiteZone"];
