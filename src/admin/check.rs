@@ -38,7 +38,7 @@ pub(crate) struct Checks {
 
 impl Check {
     pub(crate) fn new(code: &str, result: CheckResult, detail: &str) -> Self {
-        Self { code: code.to_owned(), result, detail: crate::overview::sentence(detail), count: 0, items: Vec::new() }
+        Self { code: code.to_owned(), result, detail: sentence(detail), count: 0, items: Vec::new() }
     }
 
     pub(crate) fn about(self, items: impl IntoIterator<Item = impl Into<String>>) -> Self {
@@ -58,4 +58,12 @@ impl Checks {
         let warnings = warnings.iter().map(|warning| Check::new(warning.code, CheckResult::Warn, &warning.detail));
         Self { items: [verdict].into_iter().chain(warnings).collect() }
     }
+}
+
+/// Words that were written as a part of a line, as a sentence of their own.
+pub(crate) fn sentence(text: &str) -> String {
+    let text = text.trim().trim_end_matches('.');
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).chain(std::iter::once('.')).collect()
 }

@@ -17,7 +17,7 @@ async fn first_sign_ins_at_two_separated_sites_give_one_account() {
     let finding = until("its servers are missed", async || there.finding("directory_failing").await).await;
     assert!(finding.to_string().contains("not been entered at this site"), "{finding}");
     let drill = async || owner.api.post("/admin/sites/drills", json!({"site": second.name})).await.expect(200);
-    let check = drill().await["checks"][5].take();
+    let check = drill().await["checks"][6].take();
     assert_eq!([&check["code"], &check["result"]], ["directory", "fail"]);
     let listed = there.api.get("/admin/directories").await.expect(200)["items"][0].take();
     let change = Call::new("PUT", &format!("/api/v1/admin/directories/{}", listed["id"].as_str().unwrap()));

@@ -46,7 +46,7 @@ async fn a_message_is_safe_only_with_its_file_and_a_lost_file_is_listed() {
         "{said}"
     );
     assert_eq!(second.status().await.unwrap()["peers"][0]["loss"]["missing_since_ms"], last["created_ms"]);
-    second.ok(&["remove", first.name]).await;
+    second.ok(&["remove", first.name, "--yes"]).await;
     second.alarm("site_files_lost").await;
     let there = second.sign_in(&owner).await;
     files::read(&there.api, &channel, &plan).await.refused(410, "file_lost_with_site");

@@ -3,6 +3,7 @@
 use serde::Serialize;
 use utoipa::ToSchema;
 
+pub(crate) use crate::check::sentence;
 use crate::limits::FINDING_NAMES_MAX;
 
 /// How urgent a finding is.
@@ -338,14 +339,6 @@ impl Finding {
         self.since_ms = since_ms;
         self
     }
-}
-
-/// Words that were written as a part of a line, as a sentence of their own.
-pub(crate) fn sentence(text: &str) -> String {
-    let text = text.trim().trim_end_matches('.');
-    let mut letters = text.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(letters).chain(std::iter::once('.')).collect()
 }
 
 /// What the start of this server has found, told as long as it runs.

@@ -20,11 +20,12 @@ use holdfast_sites::limits::TICK;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{Answer, functions};
+use super::Answer;
 use crate::AdminState;
 use crate::check::Check;
 use crate::check::CheckResult::{Fail, Pass};
 use crate::limits::{SITE_DRILL_CLOCK_MS_MAX, SITE_DRILL_WAIT};
+use crate::overview::sites::functions;
 
 /// The format of reports.
 const FORMAT: u32 = 1;
@@ -84,7 +85,7 @@ pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillR
         _ => Check::new("sync", Pass, "It has every change up to the start of this drill"),
     }];
     checks.extend(app.look(move |app| coverage(app, number)).await?);
-    checks.push(links(view, &target.name, cut_off(view, &app.sites.own()?, number)?)?);
+    checks.push(functions::links(view, &target.name, cut_off(view, &app.sites.own()?, number)?)?);
     if let Some(answer) = answer {
         checks.extend(judge(answer, &functions::inventory(app)?, &target.name, asked_ms));
     }
@@ -143,15 +144,6 @@ fn judge(answer: Answer, needed: &Inventory, target: &str, asked_ms: RangeInclus
 fn cut_off(view: &dyn View, own: &sites::row::Site, target: u32) -> Result<u64, ApiError> {
     let (graph, without) = (LinkGraph::read(view, own)?, safe::gone(view, own)? | bit(own.number));
     Ok(graph.reached(own.number, without) & !graph.reached(target, without) & !without)
-}
-
-/// The check of the links, given the mask of the sites that `target` cannot reach.
-pub(crate) fn links(view: &dyn View, target: &str, cut_off: u64) -> Result<Check, ApiError> {
-    if cut_off == 0 {
-        return Ok(Check::new("links", Pass, "No site is linked to it only through this one"));
-    }
-    let names = sites::all(view)?.into_iter().filter(|site| cut_off & bit(site.number) != 0).map(|site| site.name);
-    Ok(Check::new("links", Fail, &format!("Link these sites to {target}, at both ends")).about(names))
 }
 
 async fn ask(app: &AdminState, target: u32) -> Result<Option<Answer>, ApiError> {

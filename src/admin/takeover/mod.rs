@@ -1,7 +1,6 @@
 //! What a site tells the others so that they can take over from it, and it from them: its profile, and its answers to drills.
 
 pub(crate) mod drill;
-pub(crate) mod functions;
 mod readiness;
 
 use holdfast_api::ApiError;
@@ -16,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::AdminState;
 use crate::check::Check;
-use crate::overview::sites::SiteLink;
+use crate::overview::sites::{SiteLink, functions};
 
 /// A site's answer to a drill.
 #[derive(Default, PartialEq, Serialize, Deserialize)]

@@ -32,7 +32,7 @@ pub(super) enum Sharing {
 
 #[rustfmt::skip]
 pub(super) const fn sharing(key: &Key) -> Sharing {
-    use {Key as K, Kind as C, Sharing::Shared};
+    use {Key as K, Kind as C, Sharing::{Local, Shared}, Drill::Compares};
     match key {
         K::Message(..) | K::Files(..) | K::Extras(..) | K::Transcript(..) | K::Addition(..) => Sharing::Message,
         K::Settings | K::Welcome | K::FileRules | K::ChatRules | K::CardRules | K::FactorRules => Shared(&[C::Setting]),
@@ -83,24 +83,20 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::MessageAnchor(..) | K::StrayMessage(..) | K::SiteConflict(..) | K::NameClash(_) | K::AwaitedFile(_)
         | K::SiteCell(..) | K::QueuedCase(..) => Sharing::Derived,
 
-        K::MailRules => Sharing::Local(Drill::Compares(Function::Email)),
-        K::PhoneRules => Sharing::Local(Drill::Compares(Function::Phones)),
-        K::Backups => Sharing::Local(Drill::Compares(Function::Backups)),
-        K::Feed => Sharing::Local(Drill::Compares(Function::Feed)),
-        K::Syslog => Sharing::Local(Drill::Compares(Function::Syslog)),
-        K::Outgoing(_) | K::AddressRules => Sharing::Local(Drill::Compares(Function::OutgoingWebhooks)),
-        K::SlashName(_) => Sharing::Local(Drill::Compares(Function::SlashCommands)),
-        K::AiSettings => Sharing::Local(Drill::Compares(Function::Ai)),
-        K::SitePeer(_) => Sharing::Local(Drill::Links),
-        K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Sharing::Local(Drill::Alarms),
-
+        K::MailRules => Local(Compares(Function::Email)), K::PhoneRules => Local(Compares(Function::Phones)),
+        K::Backups => Local(Compares(Function::Backups)), K::Feed => Local(Compares(Function::Feed)),
+        K::Syslog => Local(Compares(Function::Syslog)),
+        K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
+        K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
+        K::SitePeer(_) => Local(Drill::Links),
+        K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Local(Drill::Alarms),
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules
         | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
         | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..)
         | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
-        | K::NewestQuestion | K::AiUsage(_) => Sharing::Local(Drill::NotNeeded),
+        | K::NewestQuestion | K::AiUsage(_) => Local(Drill::NotNeeded),
         #[cfg(any(test, feature = "test-support"))]
-        K::Probe(_) => Sharing::Local(Drill::NotNeeded),
+        K::Probe(_) => Local(Drill::NotNeeded),
     }
 }
 

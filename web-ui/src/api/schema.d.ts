@@ -10360,6 +10360,11 @@ export interface components {
         OwnSite: {
             /** @description The origins at which browsers reach it. */
             addresses: string[];
+            /**
+             * Format: int64
+             * @description The time of the oldest change that is not; null if there is none, or no such site.
+             */
+            at_risk_since_ms?: number | null;
             /** @description Files whose content has not arrived, counted up to 10,000. */
             awaited_files: number;
             /** @description It may send only what its own users do. */
@@ -10386,6 +10391,14 @@ export interface components {
             number: number;
             /** @description It was restored from a backup, and its links are closed. */
             paused: boolean;
+            /**
+             * Format: int64
+             * @description Changes and files from before this time are at another trusted site of their zone, in Unix milliseconds. 0: none are known to
+             *     be; null: there is no such site.
+             */
+            safe_before_ms?: number | null;
+            /** @description Its zones that have no other trusted site. The two times leave them out. */
+            sole_zones: string[];
         };
         /** @description A channel that one is kept out of for a time. */
         OwnSuspension: {
@@ -11212,17 +11225,18 @@ export interface components {
              * @description When it was last heard from, to within a minute, in Unix milliseconds.
              */
             heard_ms?: number | null;
-            /** @description It has confirmed everything that this site has for it. */
+            /** @description It has confirmed everything that this site has for it, including files other than `skipped_files`. */
             in_sync: boolean;
             /**
              * Format: int64
-             * @description The age of the oldest change that it has not confirmed.
+             * @description The age of the oldest change or file that it has not confirmed.
              */
             lag_seconds: number;
             /** @description How packets reach it. */
             link: components["schemas"]["SiteLink"];
             /** @description Its own links. */
             links: components["schemas"]["PeerLink"][];
+            loss?: null | components["schemas"]["SiteLoss"];
             /** @description If it is marked as lost: the site that has taken over. */
             lost_to?: string | null;
             /** @description Its name. */
@@ -11234,6 +11248,11 @@ export interface components {
             number: number;
             /**
              * Format: int64
+             * @description Files whose messages it has, and which are on their way. Null if it does not report files: version 0.2, or a one-way link.
+             */
+            pending_files?: number | null;
+            /**
+             * Format: int64
              * @description Facts received from it so far.
              */
             received_facts: number;
@@ -11241,6 +11260,11 @@ export interface components {
             removed: boolean;
             /** @description On a receive-only link: the code that has it send what this site lacks. */
             resend_code?: string | null;
+            /**
+             * Format: int64
+             * @description Files that it does not fetch, because of its link's size limit or its virus scanner.
+             */
+            skipped_files?: number | null;
         };
         /** @description A list of people and what it does not say. */
         PeopleImport: {
@@ -12811,7 +12835,10 @@ export interface components {
         };
         /** @description What a disaster drill found. */
         SiteDrillReport: {
-            /** @description `sync`, `people` and `channels`; if the target has answered, also `files`, `certificates`, `directory` and `email`. */
+            /**
+             * @description `sync`, `people`, `channels` and `links`. If the target has answered, also `files`, `certificates`, `directory`, `alarms`, `clock`,
+             *     `email`, and one for each other local function that this site uses.
+             */
             checks: components["schemas"]["CheckOutcome"][];
             /**
              * Format: int32
@@ -12962,6 +12989,39 @@ export interface components {
             /** @description Its name. */
             site: string;
         };
+        /** @description What this site lacks of a lost or removed one. */
+        SiteLoss: {
+            /** @description What is still to be set up at the site that has taken over or, after a rebuild, at the new site. The codes are those of a drill. */
+            checklist: components["schemas"]["CheckOutcome"][];
+            /** @description Its files whose content has not arrived, counted up to 10,000. */
+            file_count: number;
+            /** @description The newest 100 of those that belong to messages. */
+            files: components["schemas"]["SiteLostFile"][];
+            /**
+             * Format: int64
+             * @description Changes made there from this time on may be missing, in Unix milliseconds; null: changes of any age.
+             */
+            missing_since_ms?: number | null;
+        };
+        /** @description A file whose content was only at a lost site. */
+        SiteLostFile: {
+            /**
+             * Format: int64
+             * @description Its size.
+             */
+            bytes: number;
+            /** @description The channel's name; null for a private conversation. */
+            channel?: string | null;
+            /** @description Its name; null in a private conversation. */
+            name?: string | null;
+            /** @description The username of its sender. */
+            sender: string;
+            /**
+             * Format: int64
+             * @description When it was sent, in Unix milliseconds.
+             */
+            sent_ms: number;
+        };
         /** @description A site that is lost, or works again. */
         SiteLostRequest: {
             /** @description Its name. */
@@ -13005,6 +13065,19 @@ export interface components {
             admit_all?: boolean;
             /** @description Branches to take everything from once, including changes that a branch may not make. */
             recover_from?: string[];
+        };
+        /** @description Up to when the answering site's changes and files would survive its loss. */
+        SiteSafePosition: {
+            /**
+             * Format: int64
+             * @description What it had acknowledged before this request is at another site if its `created_ms`, `edited_ms` or `deleted_ms` is less.
+             */
+            before_ms: number;
+            /**
+             * Format: int32
+             * @description The number of the answering site.
+             */
+            site: number;
         };
         /** @description A link to try. */
         SiteTestRequest: {
@@ -13842,11 +13915,17 @@ export interface components {
              * @description For the `holdfast-site` header.
              */
             number: number;
+            /**
+             * Format: int64
+             * @description While the answering site cannot reach it: when it was last heard from, to within a minute, in Unix milliseconds.
+             */
+            unreachable_since_ms?: number | null;
         };
         /** @description The caller's sites. */
         UserSites: {
             /** @description The home site first. Empty if the installation has no sites. */
             items: components["schemas"]["UserSite"][];
+            safe?: null | components["schemas"]["SiteSafePosition"];
         };
         /** @description What an admin may change of a user. */
         UserUpdate: {

@@ -13,12 +13,11 @@ use holdfast_sites::limits::SILENCE_MAX;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-use super::name_of;
+use super::{functions, name_of};
 use crate::AdminState;
 use crate::check::Check;
 use crate::check::CheckResult::{Fail, Pass, Warn};
 use crate::limits::{SITE_ITEMS_MAX, SITE_LOST_FILES_LISTED_MAX};
-use crate::takeover::{drill, functions};
 
 /// What this site lacks of a lost or removed one.
 #[derive(Serialize, ToSchema)]
@@ -128,7 +127,7 @@ fn checklist(app: &AdminState, own: &Site, lost: u32, heir: u32) -> Result<Vec<C
         )],
     };
     let gone = safe::gone(view, own)?;
-    checks.push(drill::links(view, &name, own.known & !gone & !LinkGraph::read(view, own)?.reached(heir, gone))?);
+    checks.push(functions::links(view, &name, own.known & !gone & !LinkGraph::read(view, own)?.reached(heir, gone))?);
     let all = directories::all(view)?;
     let unset = all.iter().filter(|one| is_here && one.settings.urls.is_empty()).map(|one| &one.settings.name);
     let directory = Check::new("directory", Fail, &format!("Enter the directory's servers at {name}")).about(unset);

@@ -1,5 +1,6 @@
 //! The findings about sites.
 
+pub(crate) mod functions;
 mod link;
 mod loss;
 mod status;

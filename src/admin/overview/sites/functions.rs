@@ -1,4 +1,4 @@
-//! The functions that each site sets up for itself: which of them this site uses, and which another site lacks.
+//! The functions and links that each site sets up for itself: which of them this site uses, and which another site lacks.
 
 use std::collections::BTreeSet;
 
@@ -6,6 +6,7 @@ use holdfast_api::ApiError;
 use holdfast_core::chat::{notices, outgoing, slash};
 use holdfast_core::keys::Key;
 use holdfast_core::sites::local::{Function, Inventory};
+use holdfast_core::sites::{self, bit};
 use holdfast_core::view::{View, ViewExt as _};
 use holdfast_core::{assistants, feed, rows};
 
@@ -97,4 +98,13 @@ pub(crate) fn compare(needed: &Inventory, present: &Inventory, site: &str) -> Ve
         }
     };
     needed.iter().map(check).collect()
+}
+
+/// The check of the links, given the mask of the sites that `target` cannot reach.
+pub(crate) fn links(view: &dyn View, target: &str, cut_off: u64) -> Result<Check, ApiError> {
+    if cut_off == 0 {
+        return Ok(Check::new("links", Pass, "No site is linked to it only through this one"));
+    }
+    let names = sites::all(view)?.into_iter().filter(|site| cut_off & bit(site.number) != 0).map(|site| site.name);
+    Ok(Check::new("links", Fail, &format!("Link these sites to {target}, at both ends")).about(names))
 }
