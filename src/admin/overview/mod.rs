@@ -21,7 +21,6 @@ use utoipa::ToSchema;
 
 pub(crate) use data::restore_tasks;
 pub(crate) use facts::unnamed_hosts;
-pub(crate) use finding::sentence;
 pub(crate) use finding::{Finding, FindingLevel};
 pub use finding::{FindingCode, StartNotice};
 pub use sites::shell_word;
@@ -62,7 +61,7 @@ pub(crate) struct Overview {
     #[schema(inline)]
     state: OverviewState,
     /// What somebody should know, the most urgent first.
-    findings: Vec<Finding>,
+    pub(crate) findings: Vec<Finding>,
     /// What makes a new server a safe one.
     steps: Vec<FirstStep>,
     /// Whether every acknowledged message and every file is on both nodes of a pair, or on all voters of a cluster.

@@ -5,6 +5,7 @@ mod readiness;
 
 use holdfast_api::ApiError;
 use holdfast_base::address::WebAddress;
+use holdfast_core::sites::local::Inventory;
 use holdfast_core::sites::name::Kind;
 use holdfast_core::sites::profile::{self, Profile};
 use holdfast_core::sites::row::Site;
@@ -14,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::AdminState;
 use crate::check::Check;
-use crate::overview::sites::SiteLink;
+use crate::overview::sites::{SiteLink, functions};
 
 /// A site's answer to a drill.
 #[derive(Default, PartialEq, Serialize, Deserialize)]
@@ -27,6 +28,10 @@ struct Answer {
     sends_email: bool,
     /// What only it can check.
     checks: Vec<Check>,
+    /// The local functions that it uses. Version 0.2 sends neither these nor its clock and alarms.
+    functions: Option<Inventory>,
+    /// Its clock, in Unix milliseconds.
+    now_ms: u64,
 }
 
 /// Runs until it is dropped.
@@ -59,9 +64,10 @@ async fn publish_profile(app: &AdminState, site: &Site) -> Result<(), ApiError> 
             .extend(sites::peer(view, peer)?.link.as_ref().map(|link| (peer, SiteLink::of(Some(link)).carrier.name())));
     }
     let addresses = addresses(app).iter().map(WebAddress::to_string).collect();
+    let functions = Some(functions::inventory(app)?);
     let (feed, annexes) = (feed::state(view)?, holdfast_core::machine::has_fourth_rules(view)?);
     let (archives, archives_private) = (annexes && feed.settings.on, feed.settings.private);
-    let current = Profile { addresses, links, archives_private, archives, annexes };
+    let current = Profile { addresses, links, archives_private, archives, annexes, functions };
     if profile::of(view, site.number)? != current {
         app.sites.propose(profile::action(Kind::SiteProfile, 0, &current)).await?;
     }

@@ -124,3 +124,11 @@ fn confirming(view: &dyn View, site: &Site, index: u64) -> Read<u64> {
         Ok(if peer(view, number)?.acked.is_some_and(|at| at.covers(index)) { mask | bit(number) } else { mask })
     })
 }
+
+/// The time of the newest message from a site in the first `scopes_max` scopes, in Unix milliseconds.
+pub fn newest_message_ms(view: &dyn View, site: u32, scopes_max: usize) -> Read<Option<u64>> {
+    let scopes =
+        view.rows::<super::row::SiteScope>(Key::SiteScope(0)..=Key::SiteScope(u64::MAX), Direction::Up, scopes_max)?;
+    let origins = scopes.iter().flat_map(|(_, scope)| &scope.origins).filter(|origin| origin.site == site);
+    Ok(origins.map(|origin| super::ids::unix_ms(origin.id)).max())
+}

@@ -28,6 +28,9 @@ pub struct Profile {
     pub archives: bool,
     /// It accepts audit records and superseded texts from a branch.
     pub annexes: bool,
+    /// The local functions that it uses. Version 0.2 does not publish them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub functions: Option<super::local::Inventory>,
 }
 
 fn name(kind: Kind, author: u32, receiver: u32) -> Name {
