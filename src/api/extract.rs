@@ -18,6 +18,7 @@ use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, Visitor}
 
 use super::consistency::check_current;
 use super::{ApiError, App};
+use crate::any_site::is_site_independent;
 use crate::limits;
 
 /// A JSON body. Unknown fields are refused by the shapes themselves.
@@ -198,6 +199,8 @@ pub struct AnyUser {
     /// The user and the session.
     pub identity: Identity,
     pub(crate) address: IpAddr,
+    /// A bot of another site that has not named this one, so a `seq` in its request may mean another message.
+    pub(crate) is_visiting: bool,
 }
 
 impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for AnyUser {
@@ -209,12 +212,16 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for AnyUser {
         let (node, meant) = (&state.as_ref().node, meant_site(&parts.headers)?);
         sites::require_meant(node.projection(), meant)?;
         let identity = check_current(node, || authenticate(node.projection(), token, now_ms())).await?;
-        sites::admit(node.projection(), &identity.user, identity.session.id, meant)?;
+        let is_plain_bot = meant.is_none() && identity.session.expires_ms == NEVER_MS;
+        let visited = if is_plain_bot { sites::own(node.projection())? } else { None }
+            .filter(|site| site.origin_of(identity.session.id) != site.number && is_site_independent(parts))
+            .map(|site| site.number);
+        sites::admit(node.projection(), &identity.user, identity.session.id, meant.or(visited))?;
         if apps::owner_of(node.projection(), identity.user.id)?.is_some() {
             let origin = super::cors::foreign_origin(state.as_ref(), &parts.headers);
             apps::check_origin(node.projection(), identity.user.id, origin.as_deref())?;
         }
-        let user = Self { identity, address };
+        let user = Self { identity, address, is_visiting: visited.is_some() };
         if user.identity.session.expires_ms == NEVER_MS {
             state.as_ref().note_bot(user.caller());
         }

@@ -1,5 +1,6 @@
 //! The chat and account API, and the extractors and layers that the admin API shares. Thin: the rules are in `holdfast-core`.
 
+mod any_site;
 pub mod audit_notes;
 mod consistency;
 pub mod cors;

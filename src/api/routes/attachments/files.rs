@@ -47,7 +47,7 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Reader {
         holdfast_core::sites::admit_user(node.projection(), &identity.user)?;
         ApiError::unless_ready(&identity)?;
         let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
-        Ok(Self(Authed(AnyUser { identity, address })))
+        Ok(Self(Authed(AnyUser { identity, address, is_visiting: false })))
     }
 }
 

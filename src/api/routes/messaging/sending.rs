@@ -8,6 +8,7 @@ use holdfast_core::chat::{self, Reply};
 use holdfast_core::command::Command;
 use holdfast_core::event::Message;
 use holdfast_core::ids::{ChannelId, MessageId, UserId};
+use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows;
 use holdfast_services::actions::mentions::{ChosenMention, Text};
 use holdfast_services::actions::messages;
@@ -17,7 +18,7 @@ use utoipa::ToSchema;
 use super::messages::stored;
 use crate::extract::{Authed, Json, Place};
 use crate::page::List;
-use crate::routes::conversations::channels::readable;
+use crate::routes::conversations::channels::{readable, refused};
 use crate::{ApiError, App, Problem, expect_reply, limits};
 
 /// A message to be sent.
@@ -96,6 +97,9 @@ impl MessageCreate {
     }
 
     async fn prepare(mut self, app: &App, user: &Authed, channel: ChannelId) -> Result<Prepared, ApiError> {
+        if user.is_visiting && (self.quote_seq.is_some() || self.forward.is_some()) {
+            return Err(refused(RefusalCode::WrongSite));
+        }
         let (client_id, data) = (messages::client_id(&self.client_id)?, messages::data(self.data.take())?);
         let quote = ((channel, self.quote_seq.unwrap_or(0)), self.quote_id);
         let sources = self.forward.map(ForwardedPlace::with_id).into_iter().chain([quote]);
