@@ -14,12 +14,15 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
-use tokio_rustls::{TlsAcceptor, TlsConnector};
+use tokio_rustls::{LazyConfigAcceptor, TlsConnector};
 
 use crate::connection::{DirectLink, Purpose, read_message, write_message};
 use crate::health::FaultKind;
 use crate::limits::{CONNECT_MAX, CONNECTIONS_MAX, FILE_CONNECTIONS, HANDSHAKES_MAX, REDIAL, SILENCE_MAX, TICK};
 use crate::{Result, Sites, failed, refused, tls};
+
+const OTHER_KEY: &str = "another site answers at this address";
+const KEY_REFUSED: &str = "it has refused this site's key; it may not know this site yet";
 
 /// Passes accepted connections to the links.
 #[derive(Default)]
@@ -55,9 +58,15 @@ impl Listener {
 
     async fn greet(self: Arc<Self>, sites: Sites, stream: BoxStream) -> Result<()> {
         let keyring = sites.keyring()?;
-        let mut stream =
-            TlsAcceptor::from(tls::server(&keyring).map_err(failed)?).accept(stream).await.map_err(failed)?;
+        let hello = LazyConfigAcceptor::new(rustls::server::Acceptor::default(), stream).await.map_err(failed)?;
+        let is_for_notices =
+            hello.client_hello().alpn().is_some_and(|mut names| names.any(|name| name == tls::NOTICES));
+        let config = tls::server(&keyring, is_for_notices).map_err(failed)?;
+        let mut stream = hello.into_stream(config).await.map_err(failed)?;
         let peer = stream.get_ref().1.peer_certificates().and_then(|keys| tls::site_of(&keyring, keys.first()?));
+        if is_for_notices {
+            return sites.exchange_notices(stream, peer).await;
+        }
         let peer = peer.ok_or_else(|| failed("unknown key"))?;
         let purpose = if stream.read_u8().await.map_err(failed)? == Purpose::Files as u8 {
             Purpose::Files
@@ -114,6 +123,10 @@ async fn keep_dialling(link: Arc<DirectLink>, addresses: Vec<String>, purpose: P
                 let dialled = timeout(CONNECT_MAX, dial(&link.sites, link.peer, &address, purpose))
                     .await
                     .unwrap_or_else(|_| Err(failed("no answer")));
+                if dialled.as_ref().is_err_and(|error| [OTHER_KEY, KEY_REFUSED].contains(&error.detail())) {
+                    // One of the two sites may have been rebuilt.
+                    drop(timeout(CONNECT_MAX, Box::pin(dial_for_notices(&link.sites, &address))).await);
+                }
                 dialled.map_err(|error| format!("{address}: {}", error.detail()))
             });
         }
@@ -139,14 +152,12 @@ async fn dial(sites: &Sites, peer: u32, address: &str, purpose: Purpose) -> Resu
     let connector = TlsConnector::from(tls::client(&*sites.keyring()?, peer).map_err(failed)?);
     let stream = TcpNet.connect(address).await.map_err(failed)?;
     let explain = |error: io::Error| match error.get_ref().and_then(|inner| inner.downcast_ref()) {
-        Some(rustls::Error::InvalidCertificate(_)) => failed("another site answers at this address"),
+        Some(rustls::Error::InvalidCertificate(_)) => failed(OTHER_KEY),
         _ => failed(format!("the TLS handshake failed; check that this is the port of sites.listen ({error})")),
     };
     let mut stream = connector.connect(ServerName::try_from("site").map_err(failed)?, stream).await.map_err(explain)?;
     stream.write_u8(purpose as u8).await.and(stream.flush().await).map_err(failed)?;
-    let refusal = read_message(&mut stream)
-        .await
-        .map_err(|_| failed("it has refused this site's key; it may not know this site yet"))?;
+    let refusal = read_message(&mut stream).await.map_err(|_| failed(KEY_REFUSED))?;
     if refusal == refused(RefusalCode::SiteRemoved).detail().as_bytes() && !sites.own()?.is_branch(peer) {
         sites.shared.health.raise(
             peer,
@@ -159,6 +170,18 @@ async fn dial(sites: &Sites, peer: u32, address: &str, purpose: Purpose) -> Resu
     } else {
         Err(failed(format!("{:.200}", String::from_utf8_lossy(&refusal))))
     }
+}
+
+async fn dial_for_notices(sites: &Sites, address: &str) -> Result<()> {
+    let keyring = sites.keyring()?;
+    let connector = TlsConnector::from(tls::notice_client(&keyring).map_err(failed)?);
+    let stream = TcpNet.connect(address).await.map_err(failed)?;
+    let stream = connector.connect(ServerName::try_from("site").map_err(failed)?, stream).await.map_err(failed)?;
+    if stream.get_ref().1.alpn_protocol() != Some(tls::NOTICES) {
+        return Ok(());
+    }
+    let peer = stream.get_ref().1.peer_certificates().and_then(|keys| tls::site_of(&keyring, keys.first()?));
+    sites.exchange_notices(stream, peer).await
 }
 
 impl Sites {

@@ -5,6 +5,7 @@ use age::scrypt::{Identity, Recipient};
 use age::secrecy::SecretString;
 use data_encoding::{BASE64, HEXUPPER};
 use holdfast_base::input::half_width;
+use holdfast_core::rows::Secret;
 use holdfast_core::sites::commands::Join;
 use holdfast_core::text::is_ignorable;
 use holdfast_services::actions::ApiError;
@@ -25,23 +26,41 @@ pub struct Invitation {
     pub passphrase: String,
 }
 
+/// Fields that follow those of [`Join`] in the file, and stay out of the log. Version 0.2.0 skips them.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+struct Extension {
+    #[prost(message, optional, tag = "40")]
+    ca: Option<Secret>,
+}
+
 fn secret(passphrase: &str) -> SecretString {
     half_width(passphrase).to_uppercase().chars().filter(char::is_ascii_alphanumeric).collect::<String>().into()
 }
 
 /// Encrypts an invitation with a new passphrase.
 pub fn seal(join: &Join) -> Result<Invitation> {
+    seal_with_ca(join, None)
+}
+
+/// Like [`seal`], and includes the built-in CA with its key.
+pub fn seal_with_ca(join: &Join, ca: Option<Secret>) -> Result<Invitation> {
+    let plain = [join.encode_to_vec(), Extension { ca }.encode_to_vec()].concat();
     let mut random = [0; 12];
     getrandom::fill(&mut random).map_err(ApiError::internal)?;
     let passphrase = random.chunks(2).map(|group| HEXUPPER.encode(group)).collect::<Vec<_>>().join("-");
     let mut recipient = Recipient::new(secret(&passphrase));
     recipient.set_work_factor(WORK_FACTOR);
-    let encrypted = age::encrypt(&recipient, &join.encode_to_vec()).map_err(ApiError::internal)?;
+    let encrypted = age::encrypt(&recipient, &plain).map_err(ApiError::internal)?;
     Ok(Invitation { text: format!("{PREFIX}{}\n", BASE64.encode(&encrypted)), passphrase })
 }
 
 /// Decrypts an invitation. White space, and the case and width of the passphrase, do not matter.
 pub fn open(text: &str, passphrase: &str) -> Result<Join> {
+    open_with_ca(text, passphrase).map(|(join, _)| join)
+}
+
+/// Like [`open`], and also returns the CA, if the invitation has one.
+pub fn open_with_ca(text: &str, passphrase: &str) -> Result<(Join, Option<Secret>)> {
     let invalid = |code, title| ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, title);
     let damaged = || invalid("site_invitation_invalid", "This is not a complete site invitation.");
     let text: String = text.chars().filter(|c| !c.is_whitespace() && !is_ignorable(*c)).collect();
@@ -50,7 +69,9 @@ pub fn open(text: &str, passphrase: &str) -> Result<Join> {
     let mut identity = Identity::new(secret(passphrase));
     identity.set_max_work_factor(WORK_FACTOR);
     match age::decrypt(&identity, &encrypted) {
-        Ok(plain) => Join::decode(&plain[..]).map_err(|_| damaged()),
+        Ok(plain) => Join::decode(&plain[..])
+            .and_then(|join| Ok((join, Extension::decode(&plain[..])?.ca)))
+            .map_err(|_| damaged()),
         Err(DecryptError::DecryptionFailed) => {
             Err(invalid("site_passphrase_wrong", "The passphrase does not fit this invitation."))
         }

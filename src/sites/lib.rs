@@ -15,6 +15,7 @@ mod outbox;
 mod partial;
 mod pipeline;
 mod presence;
+mod replacement;
 mod resend_code;
 mod service;
 pub mod stick;
@@ -65,6 +66,8 @@ struct Shared {
     presence: presence::Reports,
     /// The hash of the ticket of the page on which this site has joined.
     join_ticket: Mutex<Option<blake3::Hash>>,
+    /// Replacement notices that have arrived through a folder or broker, by the new site's number.
+    notices: Mutex<std::collections::BTreeMap<u32, Vec<u8>>>,
     /// Random for each time that this node leads.
     run: AtomicU64,
     serial: AtomicU64,
@@ -166,7 +169,11 @@ impl Sites {
     }
 
     fn unseal(&self, sealed: &[u8]) -> Result<Frame> {
-        let opened = envelope::open(&*self.keyring()?, sealed);
+        let keyring = self.keyring()?;
+        if self.hold_notice(&keyring, sealed) {
+            return Err(envelope::Rejection::RemovedSite.into());
+        }
+        let opened = envelope::open(&keyring, sealed);
         let frame = opened.inspect_err(|_| metrics::counter!(SITE_REFUSED_PACKETS_TOTAL).increment(1))?;
         metrics::counter!(SITE_RECEIVED_BYTES_TOTAL, "site" => frame.sender.to_string()).increment(sealed.len() as u64);
         Ok(frame)

@@ -39,7 +39,8 @@ impl Sites {
                 sleep(TICK).await;
             }
         };
-        tokio::join!(links, Box::pin(self.keep_journal()), Box::pin(self.keep_files()));
+        let replacements = Box::pin(self.follow_replacements());
+        tokio::join!(links, replacements, Box::pin(self.keep_journal()), Box::pin(self.keep_files()));
     }
 
     fn follow_links(&self, running: &mut Running, listen: &str) -> Result<()> {
@@ -60,6 +61,7 @@ impl Sites {
         for (peer, link) in wanted {
             running.links.entry(peer).or_insert_with(|| {
                 let mut task = JoinSet::new();
+                task.spawn(self.clone().announce_replacement(peer, link.clone()));
                 if link.direct {
                     task.spawn(direct::run(self.clone(), peer, link.addresses.clone(), Arc::clone(&running.listener)));
                 } else if let Some(settings) = &link.broker {

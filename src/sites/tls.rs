@@ -20,6 +20,9 @@ use crate::keys::Keyring;
 /// What precedes an Ed25519 key in its `SubjectPublicKeyInfo` (RFC 8410, section 4).
 const KEY_PREFIX: &[u8] = &[0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00];
 
+/// The ALPN name of a connection that only exchanges replacement notices. They are signed, so it accepts any key.
+pub(crate) const NOTICES: &[u8] = b"holdfast-notices";
+
 fn public_key(site: &SiteInfo) -> CertificateDer<'static> {
     [KEY_PREFIX, &site.verifying_key].concat().into()
 }
@@ -36,31 +39,54 @@ fn own_key(keyring: &Keyring) -> Result<Arc<CertifiedKey>, Error> {
 
 /// Accepts only `peer`.
 pub(crate) fn client(keyring: &Keyring, peer: u32) -> Result<Arc<ClientConfig>, Error> {
+    client_with(keyring, Pinned::To(Vec::from_iter(keyring.sites.get(&peer).map(public_key))))
+}
+
+/// For [`NOTICES`].
+pub(crate) fn notice_client(keyring: &Keyring) -> Result<Arc<ClientConfig>, Error> {
+    client_with(keyring, Pinned::Nothing)
+}
+
+fn client_with(keyring: &Keyring, pinned: Pinned) -> Result<Arc<ClientConfig>, Error> {
+    let protocols = pinned.protocols();
     let mut config = ClientConfig::builder_with_provider(default_provider().into())
         .with_protocol_versions(&[&TLS13])?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(Pinned(Vec::from_iter(keyring.sites.get(&peer).map(public_key)))))
+        .with_custom_certificate_verifier(Arc::new(pinned))
         .with_client_cert_resolver(Arc::new(AlwaysResolvesClientRawPublicKeys::new(own_key(keyring)?)));
+    config.alpn_protocols = protocols;
     (config.resumption, config.enable_sni) = (Resumption::disabled(), false);
     Ok(Arc::new(config))
 }
 
 /// Accepts every known site. A removed one completes the handshake only to be told so.
-pub(crate) fn server(keyring: &Keyring) -> Result<Arc<ServerConfig>, Error> {
+pub(crate) fn server(keyring: &Keyring, is_for_notices: bool) -> Result<Arc<ServerConfig>, Error> {
+    let pinned =
+        if is_for_notices { Pinned::Nothing } else { Pinned::To(keyring.sites.values().map(public_key).collect()) };
+    let protocols = pinned.protocols();
     let mut config = ServerConfig::builder_with_provider(default_provider().into())
         .with_protocol_versions(&[&TLS13])?
-        .with_client_cert_verifier(Arc::new(Pinned(keyring.sites.values().map(public_key).collect())))
+        .with_client_cert_verifier(Arc::new(pinned))
         .with_cert_resolver(Arc::new(AlwaysResolvesServerRawPublicKeys::new(own_key(keyring)?)));
+    config.alpn_protocols = protocols;
     config.send_tls13_tickets = 0;
     Ok(Arc::new(config))
 }
 
 #[derive(Debug)]
-struct Pinned(Vec<CertificateDer<'static>>);
+enum Pinned {
+    To(Vec<CertificateDer<'static>>),
+    Nothing,
+}
 
 impl Pinned {
+    fn protocols(&self) -> Vec<Vec<u8>> {
+        Vec::from_iter(matches!(self, Self::Nothing).then(|| NOTICES.to_vec()))
+    }
+
     fn check(&self, key: &CertificateDer<'_>) -> Result<(), Error> {
-        if self.0.iter().any(|pinned| pinned == key) { Ok(()) } else { Err(CertificateError::UnknownIssuer.into()) }
+        let Self::To(keys) = self else { return Ok(()) };
+        if keys.iter().any(|pinned| pinned == key) { Ok(()) } else { Err(CertificateError::UnknownIssuer.into()) }
     }
 }
 

@@ -7,6 +7,7 @@ mod clients;
 mod faults;
 mod gateways;
 mod large;
+mod rebuild;
 mod shapes;
 mod takeover;
 mod tools;

@@ -56,7 +56,14 @@ impl Site {
     }
 
     pub(crate) async fn invite(&self, name: &'static str, flags: &[&str]) -> Self {
-        let (site, folder) = (Self::start(name).await, tempfile::tempdir().unwrap());
+        let site = Self::start(name).await;
+        self.admit(&site, flags).await;
+        site
+    }
+
+    /// Invites a running, empty server, and lets it join.
+    pub(crate) async fn admit(&self, site: &Self, flags: &[&str]) {
+        let (name, folder) = (site.name, tempfile::tempdir().unwrap());
         let file = folder.path().join("invitation");
         let invited = self.ok(&[&["invite", name, "--out", text(&file)], flags].concat()).await;
         site.server
@@ -65,7 +72,6 @@ impl Site {
             .run()
             .await
             .expect(0);
-        site
     }
 
     /// Sets both ends of a direct link.

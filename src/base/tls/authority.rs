@@ -17,10 +17,12 @@ use super::TlsError;
 use super::info::{CertificateInfo, issuer_key_identifier, key_identifier, parse};
 use crate::input::text_of;
 use crate::limits::{TLS_BACKDATE_HOURS, TLS_CA_DAYS, TLS_NODE_DAYS};
-use crate::ops::durable_file::{create_private_dir, write_private};
+use crate::ops::durable_file::{create_private_dir, remove_durably, write_private};
 
 const CA_FILE: &str = "ca.pem";
 const CA_KEY_FILE: &str = "ca-key.pem";
+/// An imported CA with its key, until it has replaced both files above.
+const IMPORT_FILE: &str = "ca-import.pem";
 
 /// The own CA, loaded.
 pub(super) struct Authority {
@@ -49,6 +51,7 @@ impl Authority {
 
     /// Loads the CA of `dir`, or creates it.
     pub(super) fn load_or_create(dir: &Path, now_unix_seconds: i64) -> Result<Authority, TlsError> {
+        Authority::finish_import(dir)?;
         if let Some(authority) = Authority::load(dir)? {
             return Ok(authority);
         }
@@ -58,6 +61,37 @@ impl Authority {
         write_private(&key_path, key_pem.as_bytes()).map_err(TlsError::io("write", &key_path))?;
         write_private(&ca_path, pem.as_bytes()).map_err(TlsError::io("write", &ca_path))?;
         Authority::from_pem(dir, pem, &key_pem)
+    }
+
+    /// The certificate and then the key, as one PEM text.
+    pub(super) fn export(&self) -> String {
+        format!("{}\n{}", self.pem.trim_end(), self.issuer.key().serialize_pem())
+    }
+
+    fn from_export(dir: &Path, exported: &[u8]) -> Result<Authority, TlsError> {
+        let text = String::from_utf8_lossy(exported);
+        let (pem, key_pem) = text.split_at(text.rfind("-----BEGIN ").unwrap_or(0));
+        Authority::from_pem(dir, pem.to_owned(), key_pem)
+    }
+
+    /// Replaces the CA of `dir` with an exported one. After a crash, the next start completes it.
+    pub(super) fn import(dir: &Path, exported: &[u8]) -> Result<(), TlsError> {
+        Authority::from_export(dir, exported)?;
+        create_private_dir(dir).map_err(TlsError::io("create", dir))?;
+        let path = dir.join(IMPORT_FILE);
+        write_private(&path, exported).map_err(TlsError::io("write", &path))?;
+        Authority::finish_import(dir)
+    }
+
+    fn finish_import(dir: &Path) -> Result<(), TlsError> {
+        let import = dir.join(IMPORT_FILE);
+        let Some(exported) = read_optional(&import)? else { return Ok(()) };
+        let authority = Authority::from_export(dir, &exported)?;
+        for (file, text) in [(CA_KEY_FILE, authority.issuer.key().serialize_pem()), (CA_FILE, authority.pem)] {
+            let path = dir.join(file);
+            write_private(&path, text.as_bytes()).map_err(TlsError::io("write", &path))?;
+        }
+        remove_durably(&import).map_err(TlsError::io("remove", &import))
     }
 
     /// Replaces the CA certificate with one that is valid from now. Name, key and key identifier stay, so every node certificate

@@ -26,3 +26,19 @@ pub use server::{ServerTls, TlsOptions, Upload, read_ca, read_served};
 pub fn ensure_ca(dir: &std::path::Path, now_unix_seconds: i64) -> Result<(), TlsError> {
     authority::Authority::load_or_create(dir, now_unix_seconds).map(|_| ())
 }
+
+/// The built-in CA of `dir` with its private key, as PEM. It is created if there is none.
+///
+/// # Errors
+/// [`TlsError`] when it cannot be made or is damaged.
+pub fn export_ca(dir: &std::path::Path, now_unix_seconds: i64) -> Result<String, TlsError> {
+    authority::Authority::load_or_create(dir, now_unix_seconds).map(|authority| authority.export())
+}
+
+/// Replaces the built-in CA of `dir` with one from [`export_ca`]. It is used from the next [`ServerTls::reload`].
+///
+/// # Errors
+/// [`TlsError`] when it is damaged or cannot be written.
+pub fn import_ca(dir: &std::path::Path, exported: &[u8]) -> Result<(), TlsError> {
+    authority::Authority::import(dir, exported)
+}

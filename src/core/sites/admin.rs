@@ -59,6 +59,7 @@ fn by_node(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, action: &Action) 
             receive::apply(ledger, rings, received.site, &received.packet)
         }
         Action::Publish(command) => profile::publish(ledger, command),
+        Action::Replace(command) => takeover::replace(ledger, command),
         Action::NoteSent(note) => Ok(one_way::note_sent(ledger, *note)?),
         Action::Fill(peer) => Ok(ledger.fill(*peer, journal::EVERYTHING)?),
         Action::Trim(last) => Ok(journal::trim(ledger, *last)?),

@@ -69,6 +69,23 @@ pub struct Join {
     pub sites: Vec<Fact>,
 }
 
+/// Accepts a rebuilt site that another site has invited.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Replace {
+    /// The lost site.
+    #[prost(uint32, tag = "1")]
+    pub old: u32,
+    /// The site that takes its place.
+    #[prost(uint32, tag = "2")]
+    pub new: u32,
+    /// The cell that removes the lost site.
+    #[prost(message, required, tag = "3")]
+    pub removal: super::Cell,
+    /// The cell with the new site's name and keys.
+    #[prost(message, required, tag = "4")]
+    pub site: super::Cell,
+}
+
 /// Sets or removes the link to a site.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SetLink {
@@ -230,7 +247,7 @@ pub struct SiteCommand {
     /// What to do.
     #[prost(
         oneof = "Action",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 40"
     )]
     pub action: Option<Action>,
 }
@@ -316,6 +333,9 @@ pub enum Action {
     /// Sets a send-only link back.
     #[prost(message, tag = "26")]
     Resend(Resend),
+    /// Accepts a rebuilt site, and gives it the link of the lost one.
+    #[prost(message, tag = "40")]
+    Replace(Replace),
 }
 
 impl Join {
@@ -361,6 +381,6 @@ impl SiteCommand {
             ) => crate::command::facts::makes(crate::rows::ConflictKind::Other),
             _ => Late::Overruled("other sites send again what the active node lacks"),
         };
-        facts("site", 5, late)
+        facts("site", if matches!(self.action, Some(Action::Replace(_))) { 6 } else { 5 }, late)
     }
 }

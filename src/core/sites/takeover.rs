@@ -2,12 +2,13 @@
 
 use serde_json::{Value as Json, json};
 
-use super::commands::{SetHome, SetLost, SiteInfo};
+use super::commands::{Replace, SetHome, SetLost, SiteInfo};
 use super::ledger::Ledger;
 use super::name::{Kind, Name, ORGANISATION, hash_numbers};
 use super::row::Site;
-use super::{Read, bit, cells, numbers, own, show, values, zones};
+use super::{Read, bit, cells, numbers, own, peer, show, values, zones};
 use crate::assistants::row::Question;
+use crate::audit::Act;
 use crate::chat::Ruled;
 use crate::ids::UserId;
 use crate::keys::Key;
@@ -32,6 +33,30 @@ fn rebuilt(view: &dyn View, site: &Site, number: u32) -> Read<u32> {
         }
     }
     Ok(number)
+}
+
+/// What another site needs to accept `new` in the place of `old`.
+pub fn replacement(view: &dyn View, old: u32, new: u32) -> Read<Replace> {
+    let cell = |kind, site: u32| cells::get(view, &Name::global(kind, site.into()));
+    Ok(Replace { old, new, removal: cell(Kind::SiteRemoved, old)?, site: cell(Kind::Site, new)? })
+}
+
+/// The link moves, so that a repeated command does not bring back one that an owner has removed since.
+pub(super) fn replace(ledger: &mut Ledger<'_, '_>, command: &Replace) -> Ruled<()> {
+    let Replace { old, new, .. } = *command;
+    if ledger.site.paused {
+        return Err(RefusalCode::SitePaused.into());
+    }
+    let removal = Name::global(Kind::SiteRemoved, old.into());
+    ledger.merge(&removal, &command.removal, false)?;
+    ledger.merge(&Name::global(Kind::Site, new.into()), &command.site, false)?;
+    show::cell(ledger, &removal)?;
+    let link = peer(ledger.view(), old)?.link.clone();
+    ledger.change_peer(old, |row| (row.link, row.fault) = (None, None))?;
+    ledger.change_peer(new, |row| row.link = row.link.take().or(link))?;
+    let after = Some(json!({ "site": new, "replaces": old }));
+    ledger.ctx.audit(Act { action: "site.link", kind: "site", target: 0, before: None, after });
+    Ok(())
 }
 
 fn available(view: &dyn View, site: &Site) -> Read<u64> {

@@ -4,8 +4,8 @@ use holdfast::core::command::Command;
 use holdfast::core::feed;
 use holdfast::core::rows::Secret;
 use holdfast::core::sites::commands::{
-    Action, Init, Invite, Join, NoteFault, NoteSent, Place, Publish, Rename, Repair, Resend, Resolve, SetHome, SetLink,
-    SetLost, SetZone, SiteInfo,
+    Action, Init, Invite, Join, NoteFault, NoteSent, Place, Publish, Rename, Repair, Replace, Resend, Resolve, SetHome,
+    SetLink, SetLost, SetZone, SiteInfo,
 };
 use holdfast::core::sites::row::{Fault, Link, SiteDrill, SiteKeys};
 use holdfast::core::sites::samples::packet;
@@ -22,6 +22,7 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
     // The sample of the row `site_peer` has all fields of a link.
     let link = Some(Link { direct: true, ..Link::default() });
     let fault = Some(Fault { code: "site_clock".into(), text: "ahead".into() });
+    let cell = packet().facts.remove(0).cell;
     let of_sites = [
         ("site_init", Action::Init(Init { site: site.clone(), keys: keys.clone() })),
         ("site_index", Action::Index(300)),
@@ -47,6 +48,7 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
         ("site_publish", Action::Publish(Publish { kind: 94, receiver: 2, value: "300".into() })),
         ("site_drill", Action::NoteDrill(SiteDrill { site: 2, good: true, report: "{}".into() })),
         ("site_sent", Action::NoteSent(NoteSent { site: 2, round: 3, position: packet().upto })),
+        ("site_replace", Action::Replace(Replace { old: 1, new: 2, removal: cell.clone(), site: cell })),
         ("site_resend", Action::Resend(Resend { site: 2, row: 300 })),
     ];
     let mut all = Vec::from(of_sites.map(|(name, action)| (name, Command::from(action))));

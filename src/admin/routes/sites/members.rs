@@ -16,7 +16,7 @@ use holdfast_sites::{invitation, keys};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{Owner, SitesStatus, change, checked_name, find_site, invalid};
+use super::{Owner, SitesStatus, change, checked_name, find_site, invalid, shared_ca};
 use crate::AdminState;
 use crate::limits::{SITE_INVITE_ATTEMPTS_MAX, SITE_INVITE_RETRY};
 
@@ -127,9 +127,17 @@ async fn invite_as_next(
     if zones.iter().any(String::is_empty) {
         return Err(invalid("zones", super::zones::DEFAULT_IS_FIXED));
     }
+    let ca = shared_ca::export(app, &site).await?;
     app.act(caller, Action::Invite(Invite { site, zones, replaces }).into()).await?;
-    let sealed =
-        app.look(move |app| invitation::seal(&sites::invitation(app.node.projection(), &own, number, keys)?)).await?;
+    // The invitation cannot be made again, so it is returned in any case.
+    if let Some(old) = replaces
+        && let Err(error) = app.sites.publish_replacement(old, number).await
+    {
+        tracing::warn!(code = error.code(), "the other sites were not told to keep their links to the rebuilt site");
+    }
+    let sealed = app
+        .look(move |app| invitation::seal_with_ca(&sites::invitation(app.node.projection(), &own, number, keys)?, ca))
+        .await?;
     Ok(SiteInvitation { invitation: sealed.text, passphrase: sealed.passphrase })
 }
 
@@ -170,16 +178,19 @@ pub(crate) async fn join(
         app.setup.check_from(&request.token, client)?;
     }
     let checked = app.look(move |_| {
-        let join = invitation::open(&request.invitation, &request.passphrase)?;
+        let (join, ca) = invitation::open_with_ca(&request.invitation, &request.passphrase)?;
         let link = request.link.map(|link| {
             let site = join.others().rfind(|site| super::is_named(&site.name, &link.site));
             link.action(site.ok_or_else(|| invalid("link", "the invitation names no such site"))?.number, None)
         });
-        Ok((link.transpose()?, join))
+        Ok((link.transpose()?, join, ca))
     });
-    let (link, join) = checked.await?;
+    let (link, join, ca) = checked.await?;
     let joined = change(&app, Caller::OPERATOR, Action::Join(join)).await?;
     app.setup.consume()?;
+    if let Some(ca) = ca {
+        shared_ca::adopt(&app, ca, at_machine.is_none()).await?;
+    }
     let axum::Json(status) = if let Some(link) = link { change(&app, Caller::OPERATOR, link).await? } else { joined };
     Ok(axum::Json(SiteJoined { status, ticket: app.sites.new_join_ticket()? }))
 }

@@ -5,6 +5,7 @@ mod diagnosis;
 mod exchange;
 mod links;
 mod members;
+mod shared_ca;
 mod takeover;
 mod zones;
 
