@@ -2,6 +2,7 @@ import react from "@vitejs/plugin-react";
 import { defineConfig } from "vitest/config";
 import { oldBrowsers } from "./scripts/browsers/plugin.ts";
 import { emoji } from "./scripts/emoji.ts";
+import { serviceWorker } from "./scripts/service-worker.ts";
 
 /** For `npm run dev`: the server that answers while the pages come from here. */
 const server = process.env.HOLDFAST_URL ?? "https://127.0.0.1:8443";
@@ -19,7 +20,7 @@ const CONSOLE_UI =
 
 // The server embeds `dist`, adds the CSP nonce to the pages and compresses; nothing here may need the network.
 export default defineConfig({
-  plugins: [react(), emoji, oldBrowsers],
+  plugins: [react(), emoji, oldBrowsers, serviceWorker],
   // markdown-it asks for it.
   resolve: { alias: { entities: new URL("src/chat/entities.ts", import.meta.url).pathname } },
   server: { proxy: { "/api": { target: server, secure: false, ws: true } } },

@@ -27,6 +27,17 @@ const FactorGate = lazy(async () => {
   return { default: part.FactorGate };
 });
 
+/** The service worker marks a page that it has served in place of the server. */
+const isFromCache = "cached" in document.documentElement.dataset;
+let needsServer = isFromCache;
+
+async function fetchServer(mayChangeSite: boolean): Promise<ServerInfo> {
+  if (needsServer) await (await import("./offline/find-server")).findServer(mayChangeSite);
+  const info = await calls.server();
+  needsServer = false;
+  return info;
+}
+
 type Place = "setup" | "invite" | "provider" | "app";
 
 const PLACES: Record<string, Place> = { "/setup": "setup", "/invite": "invite", "/login/oidc": "provider" };
@@ -53,8 +64,7 @@ export function Gate({ inside, home = "/", onSites, signIn }: Props) {
 
   const loadServer = useCallback(() => {
     setFailure(null);
-    calls
-      .server()
+    fetchServer(onSites !== undefined)
       .then(async (info) => {
         if ((info.site ?? null) !== currentSite()) {
           serverInfo.put(null);
@@ -68,7 +78,7 @@ export function Gate({ inside, home = "/", onSites, signIn }: Props) {
         document.title = info.organisation || "Holdfast";
       })
       .catch(setFailure);
-  }, []);
+  }, [onSites]);
   useEffect(loadServer, [loadServer]);
 
   const enter = useCallback(
@@ -86,7 +96,7 @@ export function Gate({ inside, home = "/", onSites, signIn }: Props) {
     setPlace("app");
   }, [home]);
 
-  if (failure) return <FailurePage error={failure} onRetry={loadServer} />;
+  if (failure) return <FailurePage error={failure} onRetry={loadServer} isFromCache={isFromCache} />;
   if (!server) return <Loading />;
   // An empty server where a site is being rebuilt would refuse the session, and so sign out the tabs that work at another site.
   const isRebuilding = !server.set_up && hasStoredSites();

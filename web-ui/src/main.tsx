@@ -8,6 +8,7 @@ import { createRoot } from "react-dom/client";
 import { isEmbedded } from "./embed/mode";
 import { Gate } from "./gate";
 import { needTexts, startI18n } from "./i18n";
+import { keepAppCached } from "./offline/register";
 import { ErrorBoundary } from "./ui/failure";
 import { resolveVariables, theme } from "./ui/theme";
 
@@ -30,6 +31,7 @@ const polyfills = () => ("canParse" in URL ? undefined : import("./polyfills"));
 // In a browser that is too old, public/browser-check.js has replaced the root with a notice.
 const root = document.getElementById("root");
 if (root) {
+  keepAppCached();
   Promise.all([polyfills(), startI18n(), isEmbedded ? import("./embed") : undefined]).then(async ([, , embed]) => {
     await embed?.ready();
     createRoot(root).render(

@@ -5,7 +5,7 @@ import { PARTS } from "./preload";
 
 const ROOT = join(import.meta.dirname, "..");
 /** The console, the pages before sign-in, and what is loaded before the chat starts. */
-const NOT_NEEDED = /^(admin|embed|login|sites|main|polyfills)|\.setup\.json$|\.test\./;
+const NOT_NEEDED = /^(admin|embed|login|offline|sites|main|polyfills)|\.setup\.json$|\.test\./;
 const bare = (path: string) => path.replace(/(\/index)?(\.tsx?)?$/, "");
 
 test("every part that the chat loads lazily is loaded in advance", () => {

@@ -5,8 +5,15 @@ import { useTranslation } from "react-i18next";
 import { CLIENT_ERROR, toApiError } from "../api/errors";
 import { ErrorNote } from "./feedback";
 
+interface Props {
+  error: unknown;
+  onRetry?: () => void;
+  /** A cached page hides the browser's own error, such as a certificate warning, so it links to it. */
+  isFromCache?: boolean;
+}
+
 /** Without `onRetry` it offers to reload the page: browsers and React remember a failed import until then. */
-export function Failure({ error, onRetry }: { error: unknown; onRetry?: () => void }) {
+export function Failure({ error, onRetry, isFromCache }: Props) {
   const { t } = useTranslation();
   const problem = toApiError(error);
   const crashed = problem.code === CLIENT_ERROR;
@@ -18,6 +25,11 @@ export function Failure({ error, onRetry }: { error: unknown; onRetry?: () => vo
       <Button onClick={onRetry ?? (() => window.location.reload())}>
         {t(onRetry ? "common.retry" : "boot.reload")}
       </Button>
+      {isFromCache ? (
+        <Button component="a" variant="default" href="/?no-cache">
+          {t("boot.no_cache")}
+        </Button>
+      ) : null}
     </div>
   );
 }

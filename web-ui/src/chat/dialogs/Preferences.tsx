@@ -1,4 +1,5 @@
 // What a user decides for themself: name, language, appearance, password, second factor, signed-in devices.
+
 import { Button, SegmentedControl, Tabs, TextInput, useMantineColorScheme } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useId, useState } from "react";
@@ -10,6 +11,7 @@ import { followAccount, forgetChoice, LOCALES } from "../../i18n";
 import { shortDate } from "../../i18n/format";
 import { ChangePassword } from "../../login/ChangePassword";
 import { errorField, useSubmit } from "../../login/fields";
+import { CacheStatus } from "../../offline/CacheStatus";
 import { usePeople } from "../../people/load";
 import { WayToPhones } from "../../phones/Way";
 import { usePictures } from "../../pictures/load";
@@ -223,6 +225,7 @@ function Sessions() {
   if (found.isPending) return <Loading />;
   return (
     <div className="hf-stack">
+      <CacheStatus />
       <span className="hf-dim">{t("prefs.sessions_hint")}</span>
       <ErrorNote error={failure ?? found.error} />
       <ul className="hf-pick">

@@ -5,6 +5,7 @@ import { offerErrorTexts } from "../../../ui/error-text";
 import { useAccess } from "../../access";
 import { useRead } from "../../reading";
 import { Cards, Page } from "../../ui/Page";
+import { BrowserPolicy } from "./BrowserPolicy";
 import { Certificate } from "./Certificate";
 import { FactorRules } from "./FactorRules";
 import "./security.css";
@@ -28,6 +29,7 @@ export default function Security() {
           <SignIn />
         </div>
       </Cards>
+      <BrowserPolicy />
     </Page>
   );
 }
