@@ -10,7 +10,7 @@ const require = createRequire(new URL("package.json", WEB));
 export const { chromium, request } = require("playwright-core");
 export const AXE = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 
-const FLAGS = [
+export const FLAGS = [
   "--headless",
   "--no-sandbox",
   "--disable-gpu",

@@ -29,6 +29,21 @@ export class SiteMachine extends Machine {
     await this.json(["site", "join", file], passphrase);
   }
 
+  async addStandby(standby) {
+    await standby.json(["pair", "join", "--yes", (await this.json(["pair", "invite"])).invitation]);
+    await standby.serve();
+    await until("the pair", async () => (await this.json(["status"])).pair?.protected);
+  }
+
+  async formCluster(others) {
+    await this.json(["cluster", "create"]);
+    for (const node of others) {
+      await node.json(["cluster", "join", "--yes", "--name", `node${node.port}`, (await this.json(["cluster", "invite"])).invitation]);
+      await node.serve();
+    }
+    await until("the cluster", async () => (await this.json(["status"])).cluster?.condition === "protected");
+  }
+
   async dial(other, ...flags) {
     await other.site("link", this.name, "--direct");
     await this.site("link", other.name, "--direct", other.siteAddress, ...flags);

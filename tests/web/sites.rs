@@ -27,3 +27,13 @@ fn pages_go_on_at_another_site_and_return() {
 fn an_admin_manages_sites_and_the_feed_in_the_console() {
     super::with_own_servers("sites-console.mjs", 10);
 }
+
+#[test]
+fn pages_go_on_through_the_loss_and_rebuild_of_a_data_centre() {
+    super::with_own_servers("disaster.mjs", 16);
+}
+
+#[test]
+fn a_bookmark_opens_while_its_server_is_down() {
+    super::with_own_servers("bookmark.mjs", 6);
+}
