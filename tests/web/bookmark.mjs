@@ -25,6 +25,7 @@ const tls = `${first.folder}/data/tls`;
 
 let browser;
 let olivia;
+let anna;
 let bookmark;
 let files;
 
@@ -50,6 +51,11 @@ const version = (name, more = {}) => ({
   ...more,
 });
 
+async function setLocale({ token }, locale) {
+  const { user } = await ask(token, "GET", "/me");
+  await ask(token, "PATCH", "/me", { locale }, { "if-match": `"${user.version}"` });
+}
+
 before(async () => {
   [browser] = await Promise.all([launch(), first.serve()]);
   useServer(first.url, first.setupLink());
@@ -57,8 +63,8 @@ before(async () => {
     ["olivia", "Olivia Park"],
     ["anna", "Anna Li"],
   ]);
-  olivia = people.olivia;
-  const { channel } = await ask(olivia.token, "POST", "/channels", { kind: "public", name: "team", member_ids: [people.anna.user.id] });
+  ({ olivia, anna } = people);
+  const { channel } = await ask(olivia.token, "POST", "/channels", { kind: "public", name: "team", member_ids: [anna.user.id] });
   bookmark = `${first.url}/c/${channel.id}`;
   ({ files } = await (await http.get(`${first.url}/app-files.json`)).json());
   await first.addStandby(second);
@@ -71,8 +77,7 @@ after(async () => {
 step("the console creates a policy", async () => {
   const page = await (await signedIn(browser, olivia.token, { patienceMs: 60_000 })).newPage();
   for (const locale of ["zh-CN", "en"]) {
-    const { user } = await ask(olivia.token, "GET", "/me");
-    await ask(olivia.token, "PATCH", "/me", { locale }, { "if-match": `"${user.version}"` });
+    await setLocale(olivia, locale);
     const words = texts(locale, "security").security.policy;
     await page.goto(`${first.url}/admin/security`);
     await page.getByRole("button", { name: words.create }).click();
@@ -111,6 +116,17 @@ step("the cache has the whole client, and no message or file", async () => {
   assert.deepEqual((await device.cachedPaths()).sort(), ["/", ...files]);
 });
 
+step("the preferences say that the app is cached", async () => {
+  for (const locale of ["en", "zh-CN"]) {
+    await setLocale(anna, locale);
+    const { prefs } = texts(locale, "chat");
+    await device.page.goto(`${first.url}/?dialog=preferences`);
+    await device.page.getByRole("tab", { name: prefs.sessions }).click();
+    await device.page.getByText(prefs.app_cached).waitFor();
+    await checkPage(device.page, `app-cached.${locale}`, until);
+  }
+});
+
 step("the bookmark opens at the other node", async (t) => {
   await device.close();
   first.signal("SIGSTOP");
@@ -135,9 +151,10 @@ step("a user who has signed out signs in at the other node", async () => {
 
 step("without any node the page says so, and its link removes the worker", async () => {
   const { page } = device;
+  await page.evaluate(() => localStorage.setItem("holdfast.locale", "zh-CN"));
   second.signal("SIGSTOP");
   await page.goto(bookmark);
-  const link = page.getByRole("link", { name: texts("en").boot.no_cache });
+  const link = page.getByRole("link", { name: texts("zh-CN").boot.no_cache });
   await link.waitFor();
   await checkPage(page, "bookmark-no-server", until);
   second.signal("SIGCONT");
