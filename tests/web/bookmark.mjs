@@ -9,7 +9,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { after, before } from "node:test";
-import { attach, launch, steps, texts } from "./browser.mjs";
+import { attach, launch, screen, steps, texts } from "./browser.mjs";
 import { checkPage } from "./cluster-page.mjs";
 import { Device, write } from "./device.mjs";
 import { stopAll, until } from "./machines.mjs";
@@ -117,13 +117,14 @@ step("the cache has the whole client, and no message or file", async () => {
 });
 
 step("the preferences say that the app is cached", async () => {
-  for (const locale of ["en", "zh-CN"]) {
+  for (const [locale, width] of Object.entries({ en: 390, "zh-CN": 1440 })) {
+    await device.page.setViewportSize({ width, height: 900 });
     await setLocale(anna, locale);
     const { prefs } = texts(locale, "chat");
     await device.page.goto(`${first.url}/?dialog=preferences`);
     await device.page.getByRole("tab", { name: prefs.sessions }).click();
     await device.page.getByText(prefs.app_cached).waitFor();
-    await checkPage(device.page, `app-cached.${locale}`, until);
+    await screen(device.page, `app-cached.${locale}`);
   }
 });
 
