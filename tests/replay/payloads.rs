@@ -437,7 +437,7 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     let edited = EditMessage { channel: ID, seq: 300, version: 2, body: "hello".to_owned(), calls: Some(calls) };
     assert_eq!(Command::EditMessage(edited.clone()).facts().level, 4);
     lines.push(("with_calls", sealed(Command::EditMessage(edited))));
-    lines.extend(with_departments());
+    lines.extend(with_departments().into_iter().chain(of_level_6()));
     lines.extend(actions::samples().into_iter().map(|(name, command)| (name, sealed(command))));
     let actions = "app_user app_channel app_member app_session app_ticket app_sign_out app_disable app_update app_key";
     lines.extend(actions.split(' ').zip(super::apps::samples(ID).map(sealed).into_iter().skip(1)));
@@ -470,6 +470,30 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     lines.push(("state_hash_record", record.encode_to_vec()));
     lines.push(("epoch_record", EpochRecord { rules: Some(1) }.encode_to_vec()));
     lines
+}
+
+fn of_level_6() -> [(&'static str, Vec<u8>); 2] {
+    use holdfast::core::{broker::BrokerOptions, feed, rows::Secret};
+    use sites::commands::Action;
+    let mut settings = feed::samples::feed().settings;
+    settings.broker.as_mut().unwrap().options = Some(Box::new(BrokerOptions {
+        client_cert_pem: "certificate".into(),
+        client_key_pem: Some(Secret::text("key")),
+        credentials: Some(Secret::text("credentials")),
+        replicas: Some(3),
+        max_bytes: Some(1 << 30),
+        sentinel_master: "chat".into(),
+        sentinel_username: "watcher".into(),
+        sentinel_password: Some(Secret::text("password")),
+    }));
+    let commands: [(_, Command); 2] = [
+        ("site_upgrade", Action::Upgrade(()).into()),
+        ("with_broker_options", feed::row::Action::Update(settings).into()),
+    ];
+    commands.map(|(name, command)| {
+        assert_eq!(command.facts().level, 6, "{name}");
+        (name, Envelope { actor: None, command: Some(command) }.encode_to_vec())
+    })
 }
 
 /// A mention of a department, and a department from a directory.

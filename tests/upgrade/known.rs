@@ -228,7 +228,8 @@ fn acts_in(dir: &Path, found: &mut BTreeSet<String>) {
         let code = source.split("#[cfg(test)]\nmod ").next().unwrap();
         let word = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
         // Events have names of the same form: serde is told them.
-        let lines = code.lines().filter(|line| !line.trim_start().starts_with("//") && !line.contains("rename"));
+        let is_event = |line: &str| line.contains("rename") || line.contains(r#""event":"#);
+        let lines = code.lines().filter(|line| !line.trim_start().starts_with("//") && !is_event(line));
         let quoted = lines.flat_map(|line| line.split('"'));
         let acts = quoted.filter(|text| text.split_once('.').is_some_and(|(kind, what)| word(kind) && word(what)));
         found.extend(acts.map(str::to_owned));

@@ -27,19 +27,8 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
     Some(match (key, value) {
         (_, Value::User(row)) => {
             let role = if site.own().branches == 0 { row.role } else { row.role.min(2) };
-            (
-                0,
-                format!(
-                    "{:?}",
-                    rows::User {
-                        version: 0,
-                        role,
-                        password_hash: String::new(),
-                        must_change_password: false,
-                        ..(**row).clone()
-                    }
-                ),
-            )
+            let user = rows::User { version: 0, role, ..(**row).clone() };
+            (0, format!("{:?}", rows::User { password_hash: String::new(), must_change_password: false, ..user }))
         }
         (Key::Username(_), Value::Reference(row)) => {
             (row.id, format!("{key:?} {}", site.user(row.id).unwrap().password_hash))

@@ -18317,6 +18317,8 @@ export interface operations {
                 from_ms?: number;
                 /** @description Only acts before this time, in Unix milliseconds. */
                 to_ms?: number;
+                /** @description The copies of the records of the site with this name, instead of this site's own log. */
+                site?: string;
                 /** @description How many, 1 to 200; 50 if absent. */
                 limit?: number;
                 /** @description Where the page before ended. */
@@ -18360,6 +18362,8 @@ export interface operations {
                 from_ms?: number;
                 /** @description Only acts before this time, in Unix milliseconds. */
                 to_ms?: number;
+                /** @description The copies of the records of the site with this name, instead of this site's own log. */
+                site?: string;
             };
             header?: never;
             path?: never;
