@@ -133,6 +133,7 @@ fn check_files(app: &AdminState) -> std::io::Result<()> {
         node,
         group,
         backups,
+        sites: app.sites.clone(),
         blobs: app.files.blobs().clone(),
         stop: app.stopping.clone(),
     })

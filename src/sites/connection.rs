@@ -89,9 +89,7 @@ impl DirectLink {
             let Some(request) = self.sites.requests(self.peer, last.clone(), 1).await?.pop() else {
                 // A pass over many files that are fetched only on demand must not keep a core busy.
                 sleep(TICK.max(started.elapsed() * 20)).await;
-                if !last.is_empty()
-                    && holdfast_core::sites::files::awaited(self.sites.view(), &std::mem::take(&mut *last))?.is_some()
-                {
+                if !last.is_empty() && self.sites.wanted_file(&std::mem::take(&mut *last))?.is_some() {
                     sleep(FILE_RETRY).await;
                 }
                 continue;

@@ -12,7 +12,7 @@ use crate::{Result, Sites, failed};
 #[derive(Default)]
 pub(crate) struct Reporter {
     report: FileReport,
-    /// The log index that it reflects.
+    /// The log index plus the version of the missing files that it reflects.
     applied: u64,
     /// A scan of many awaited files must not keep a core busy, so the next one waits until then.
     due: Option<Instant>,
@@ -22,16 +22,19 @@ pub(crate) struct Reporter {
 
 impl Sites {
     pub(crate) fn file_report(&self, peer: u32) -> Result<FileReport> {
-        Ok(FileReport::for_peer(self.view(), &self.own()?, peer)?)
+        let site = self.own()?;
+        Ok(FileReport::for_peer(self.view(), &site, peer)?.without(&site, peer, &self.missing().files))
     }
 }
 
 impl Reporter {
     /// The newest finished report, as it goes into a receipt.
     pub(crate) async fn current(&mut self, sites: &Sites, peer: u32) -> Result<FileRequest> {
-        let (applied, started, is_first) = (sites.node.applied_index(), Instant::now(), self.applied == 0);
+        let missing = sites.missing();
+        let (applied, started, is_first) =
+            (sites.node.applied_index() + missing.version, Instant::now(), self.applied == 0);
         if applied != self.applied && self.scan.is_empty() {
-            if safe::awaited_files(sites.view(), 1)?.is_empty() {
+            if missing.files.is_empty() && safe::awaited_files(sites.view(), 1)?.is_empty() {
                 (self.report, self.applied) = (sites.file_report(peer)?, applied);
             } else if self.due.is_none_or(|due| started >= due) {
                 let sites = sites.clone();

@@ -76,17 +76,25 @@ impl Sites {
             first = if first.is_empty() { Bytes::from_static(&[0; 32]) } else { first };
             while this.node.accepting() {
                 let page = files::page(view, &first)?;
-                for file in page
-                    .iter()
-                    .filter(|file| file.hash != first && !file.rejected && (file.demanded || file.bytes <= bytes_max))
-                {
+                let last = page.last().filter(|_| page.len() == PAGE_CHUNK_ROWS);
+                let missing = this.missing().files;
+                let later = missing.iter().skip(missing.partition_point(|file| file.hash <= first));
+                let in_page = later.take_while(|file| last.is_none_or(|last| file.hash < last.hash));
+                let mut wanted = Vec::from_iter(page.iter().chain(in_page));
+                wanted
+                    .retain(|file| file.hash != first && !file.rejected && (file.demanded || file.bytes <= bytes_max));
+                wanted.sort_by_key(|file| &file.hash);
+                for file in wanted {
+                    if this.wanted_file(&file.hash)?.is_none() {
+                        continue;
+                    }
                     let Some(request) = files::request(view, &site, peer, file)? else { continue };
                     found.push(this.partial_file(peer, blob_hash(&file.hash)?, file.bytes).narrow(request));
                     if found.len() == count {
                         return Ok(found);
                     }
                 }
-                let Some(last) = page.last().filter(|_| page.len() == PAGE_CHUNK_ROWS) else { break };
+                let Some(last) = last else { break };
                 first = last.hash.clone();
             }
             Ok(found)
@@ -127,7 +135,7 @@ impl Sites {
     pub(crate) async fn write_part(&self, peer: u32, part: Part) -> Result<bool> {
         let hash = blob_hash(&part.hash)?;
         self.open_to(peer)?;
-        let Some(file) = files::awaited(self.view(), &hash.0)?.filter(|file| !file.rejected) else { return Ok(false) };
+        let Some(file) = self.wanted_file(&hash.0)?.filter(|file| !file.rejected) else { return Ok(false) };
         if !self.node.accepting() {
             return Err(ProposeError::DiskFull.into());
         }
@@ -161,9 +169,7 @@ impl Sites {
                     .last()
                     .filter(|_| page.len() == PAGE_CHUNK_ROWS)
                     .map_or(Ok(BlobHash([0; 32])), |last| blob_hash(&last.hash))?;
-                page.retain(|file| {
-                    !file.rejected && blob_hash(&file.hash).is_ok_and(|hash| this.files.blobs().has(&hash, file.bytes))
-                });
+                page.retain(|file| !file.rejected && this.is_on_disk(file));
                 Ok((page, next))
             })
             .await?;
@@ -186,7 +192,7 @@ impl Sites {
             let Some(hash) = path.file_stem().and_then(|stem| stem.to_str()?.parse::<BlobHash>().ok()) else {
                 continue;
             };
-            if files::awaited(self.view(), &hash.0)?.is_none() {
+            if self.wanted_file(&hash.0)?.is_none() {
                 fs::remove_file(path).map_err(failed)?;
             }
         }

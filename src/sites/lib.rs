@@ -12,6 +12,7 @@ mod health;
 pub mod invitation;
 pub mod keys;
 pub mod limits;
+mod missing;
 mod outbox;
 mod partial;
 mod pipeline;
@@ -64,6 +65,7 @@ struct Shared {
     keyring: Mutex<Option<Arc<Keyring>>>,
     health: health::Health,
     transfers: files::Transfers,
+    missing: Mutex<missing::MissingFiles>,
     presence: presence::Reports,
     /// The hash of the ticket of the page on which this site has joined.
     join_ticket: Mutex<Option<blake3::Hash>>,

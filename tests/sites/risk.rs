@@ -11,6 +11,12 @@ async fn is_safe(sender: &Person, message: &Value) -> bool {
     message["created_ms"].as_u64().unwrap() < position
 }
 
+fn delete_file(site: &Site, message: &Value) {
+    let mut find = std::process::Command::new("find");
+    find.arg(site.server.data().join("blobs")).args(["-name", message["files"][0]["id"].as_str().unwrap(), "-delete"]);
+    assert!(find.status().unwrap().success());
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_message_is_safe_only_with_its_file_and_a_lost_file_is_listed() {
     let (mut first, owner, channel) = Site::first().await;
@@ -61,12 +67,15 @@ async fn what_a_drill_misses_at_the_target_becomes_the_checklist() {
     let (there, folder) = (second.sign_in(&owner).await, tempfile::tempdir().unwrap());
     let message = files::send_file(&owner, &channel, "plan.txt", b"plan").await;
     file(&there, &channel, &message).await;
-    let name = message["files"][0]["id"].as_str().unwrap();
-    let mut remove = std::process::Command::new("find");
-    assert!(
-        remove.arg(second.server.data().join("blobs")).args(["-name", name, "-delete"]).status().unwrap().success()
-    );
+    file(&third.sign_in(&owner).await, &channel, &message).await;
+    delete_file(&second, &message);
     second.server.command(&["files", "check"]).run().await;
+    assert_eq!(file(&there, &channel, &message).await, b"plan", "it is fetched again");
+    for site in [&third, &first, &second] {
+        delete_file(site, &message);
+    }
+    second.server.command(&["files", "check"]).run().await;
+    until("the file is at risk", async || (!is_safe(&owner, &message).await).then_some(())).await;
     until("the file is missed", async || there.finding("files_missing").await).await;
     first.server.command(&["feed", "on"]).run().await.expect(0);
     first.server.command(&["backup", "target", "add", "usb", "--directory", text(folder.path())]).run().await.expect(0);
@@ -77,11 +86,20 @@ async fn what_a_drill_misses_at_the_target_becomes_the_checklist() {
     });
     assert_eq!((findings(&report), &report["good"]), (expected, &json!(false)));
 
+    files::send_file(&owner, &channel, "again.txt", b"plan").await;
+    until("the file is back", async || is_safe(&owner, &message).await.then_some(())).await;
+
+    // The hub relays a drill, but nothing of a zone that leaves it out.
+    second.ok(&["zone", "south", "--sites", second.name, third.name]).await;
+    assert!(second.alarm("site_unlinked").await.contains("zone south"));
+    let report = there.api.post("/admin/sites/drills", json!({"site": third.name})).await.expect(200);
+    assert_eq!(findings(&report)["sync"], json!(["zone_path"]));
+
     // A zone is only as safe as its own sites are.
     first.ok(&["zone", "west", "--sites", first.name, third.name]).await;
     first.cut(&third).await;
     let late = owner.say(&channel, "late").await;
-    texts(&there, &channel, 3).await;
+    texts(&there, &channel, 4).await;
     first.sync(&second).await;
     assert!(!is_safe(&owner, &late).await);
 

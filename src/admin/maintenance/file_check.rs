@@ -1,5 +1,5 @@
 //! The file check: compares the files that the state refers to with those on the disk, and repairs what is missing or damaged from the other
-//! node or from a backup. What cannot be repaired is an alarm.
+//! node, a backup or another site. What cannot be repaired is an alarm.
 //!
 //! Every hour it looks whether each file is there and reads one slice of them, so that each is read once a week. A file that a download or a
 //! backup fails to open is looked at within a second.
@@ -61,6 +61,8 @@ pub struct FileCheckParts {
     pub group: Group,
     /// The second source of repairs.
     pub backups: BackupService,
+    /// The third source of repairs.
+    pub sites: holdfast_sites::Sites,
     /// The stored files.
     pub blobs: BlobStore,
     /// Ends the check.
@@ -202,7 +204,7 @@ impl Checker {
 
     /// Fetches what is lacking, and raises or ends the alarm. With `keys` the backups are asked even if they were just now.
     fn repair(&mut self, keys: Option<Vec<Identity>>) -> Result<(), ViewError> {
-        let FileCheckParts { node, group, backups, blobs, stop } = &self.parts;
+        let FileCheckParts { node, group, backups, sites, blobs, stop } = &self.parts;
         let state = node.projection();
         for hash in blobs.take_suspects() {
             self.lacking.extend(contents::referenced(state, &hash.0)?);
@@ -227,7 +229,12 @@ impl Checker {
             self.tried = Some(Instant::now());
         }
         ::metrics::gauge!(metrics::FILES_MISSING).set(missing.len() as f64);
-        let names = if missing == before.contents { before.names } else { contents::names(state, &missing)? };
+        let names = if missing == before.contents {
+            before.names
+        } else {
+            sites.set_missing_files(&missing)?;
+            contents::names(state, &missing)?
+        };
         if missing.len() > before.contents.len() {
             tracing::error!(
                 alarm = "files_missing",

@@ -1,5 +1,5 @@
 //! A disaster drill: whether another site could take over from this one now. The request travels behind all earlier changes, on any
-//! carrier and through any relay, so an answer proves that they have arrived.
+//! carrier and through any relay, so an answer proves that they have arrived, if their zone includes every relay.
 
 use std::ops::RangeInclusive;
 use std::time::Instant;
@@ -24,7 +24,7 @@ use super::Answer;
 use crate::AdminState;
 use crate::check::Check;
 use crate::check::CheckResult::{Fail, Pass};
-use crate::limits::{SITE_DRILL_CLOCK_MS_MAX, SITE_DRILL_WAIT};
+use crate::limits::{SITE_DRILL_CLOCK_MS_MAX, SITE_DRILL_STEP, SITE_DRILL_WAIT};
 use crate::overview::sites::functions;
 
 /// The format of reports.
@@ -71,6 +71,7 @@ impl SiteDrillReport {
 
 pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillReport, ApiError> {
     let (view, number, started_ms) = (app.node.projection(), target.number, now_ms());
+    let head = app.sites.own()?.head.index;
     let (own, answer) = (takeover::info(view, app.sites.own()?.number)?, ask(app, number).await?);
     let asked_ms = started_ms..=now_ms();
     let failure = |code, detail| Check::new("sync", Fail, detail).about([code]);
@@ -82,6 +83,10 @@ pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillR
         _ if !sites::peer(view, number)?.differing.is_empty() => {
             failure("differs", "Its data differed at the last comparison")
         }
+        _ if !has_all_zones(app, number, head).await? => failure(
+            "zone_path",
+            "A zone's changes may not have arrived, because a site outside that zone relays to it: link the two sites directly",
+        ),
         _ => Check::new("sync", Pass, "It has every change up to the start of this drill"),
     }];
     checks.extend(app.look(move |app| coverage(app, number)).await?);
@@ -140,10 +145,28 @@ fn judge(answer: Answer, needed: &Inventory, target: &str, asked_ms: RangeInclus
     checks
 }
 
-/// The sites that the target reaches only through this one.
+/// Whether an answer proves that the changes of all common zones up to `head` have arrived, or else the target's own receipt does.
+async fn has_all_zones(app: &AdminState, target: u32, head: u64) -> Result<bool, ApiError> {
+    let (view, own, started) = (app.node.projection(), app.sites.own()?, Instant::now());
+    let relays = LinkGraph::read(view, &own)?.relays(own.number, target);
+    if zones::common(view, own.number, target)?.iter().all(|zone| zone.sites & relays == relays) {
+        return Ok(true);
+    }
+    while started.elapsed() < SITE_DRILL_STEP && sites::peer(view, target)?.link.is_some() {
+        if sites::peer(view, target)?.acked.is_some_and(|acked| acked.covers(head)) {
+            return Ok(true);
+        }
+        tokio::time::sleep(TICK).await;
+    }
+    Ok(false)
+}
+
+/// The sites that the target reaches only through this one, at all or within a zone.
 fn cut_off(view: &dyn View, own: &sites::row::Site, target: u32) -> Result<u64, ApiError> {
-    let (graph, without) = (LinkGraph::read(view, own)?, safe::gone(view, own)? | bit(own.number));
-    Ok(graph.reached(own.number, without) & !graph.reached(target, without) & !without)
+    let (graph, gone) = (LinkGraph::read(view, own)?, safe::gone(view, own)? | bit(own.number));
+    let zones = zones::common(view, own.number, target)?.into_iter().map(|zone| gone | !zone.sites);
+    let lost = |without: u64| graph.reached(own.number, without) & !graph.reached(target, without) & !without;
+    Ok(zones.chain([gone]).fold(0, |mask, without| mask | lost(without)))
 }
 
 async fn ask(app: &AdminState, target: u32) -> Result<Option<Answer>, ApiError> {

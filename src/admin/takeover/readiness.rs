@@ -108,7 +108,7 @@ fn certificates(app: &AdminState, peer_addresses: &[String]) -> Check {
             served.is_some_and(|info| info.own_ca),
             "own_ca",
             Warn,
-            "It uses its own CA: make sure that all users' devices trust it.",
+            "It uses the built-in CA: make sure that all users' devices trust it.",
         ),
         (served.is_none(), "no_tls", Warn, "It does not serve TLS itself: check the certificate of its proxy."),
     ];

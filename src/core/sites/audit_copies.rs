@@ -7,7 +7,7 @@ use bytes::Bytes;
 use super::ledger::Ledger;
 use super::name::{ANNEX, Name, hash};
 use super::row::{Site, SiteCell};
-use super::{Cell, Read, Stamp, Version, cells, index, profile, values};
+use super::{Cell, Read, Stamp, Version, cells, index, profile, values, zones};
 use crate::keys::Key;
 use crate::limits::SITE_VALUE_BYTES_MAX;
 use crate::rows::{Audit, Reference};
@@ -46,6 +46,8 @@ fn is_confined(view: &dyn View, site: &Site, id: u64) -> Read<bool> {
 fn shareable(view: &dyn View, site: &Site, row: &Audit) -> Read<Audit> {
     let named = [&row.before, &row.after].into_iter().flat_map(|json| json.split('"')).filter_map(|id| id.parse().ok());
     let mut is_withheld = row.before.len() + row.after.len() > SITE_VALUE_BYTES_MAX / 2;
+    // It names contents, but not their channels.
+    is_withheld |= row.action == "files.remove" && !zones::all(view)?.is_empty();
     for id in named.chain([row.target]) {
         is_withheld = is_withheld || is_confined(view, site, id)?;
     }

@@ -61,6 +61,13 @@ pub(super) fn redacted(view: &dyn View, name: &Name, value: &[u8]) -> Read<Json>
     {
         return Ok(field);
     }
+    if name.kind() == Kind::Webhook
+        && let Some(row) = values::decode::<rows::Webhook>(value)
+        && has_fourth_rules(view)?
+    {
+        let fingerprint = split::fingerprint(&row.token_hash).into();
+        return Ok(crate::audit::grown(crate::audit::webhook(&row), "url_fingerprint", Some(fingerprint)));
+    }
     let channel = view.row::<rows::Channel>(Key::Channel(crate::ids::ChannelId(name.scope)))?;
     let is_private = matches!(name.kind(), Kind::ChannelName | Kind::Topic)
         && channel.is_none_or(|row| !crate::access::is_open(row.kind()));

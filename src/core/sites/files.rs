@@ -8,9 +8,11 @@ use super::name::{Kind, Name};
 use super::packet::{Fact, FileRequest};
 use super::row::{AwaitedFile, Site};
 use super::values::{self, MessageValue, PlanValue};
-use super::{Read, cells, index, zones};
+use super::{Read, cells, fields, index, zones};
+use crate::chat::contents::{self, Content};
 use crate::chat::files::{ALL, content_key, use_more};
 use crate::chat::{Context, Ruled};
+use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits::{PAGE_CHUNK_ROWS, SITE_FILE_CELLS_MAX};
 use crate::rows;
@@ -32,6 +34,27 @@ pub fn page(view: &dyn View, first: &[u8]) -> Read<Vec<Arc<AwaitedFile>>> {
         .into_iter()
         .map(|(_, row)| row)
         .collect())
+}
+
+/// Contents that this site has lost, as if they had not arrived. Reads the file list of every message.
+pub fn as_awaited(view: &dyn View, lost: &[Content]) -> Read<Vec<AwaitedFile>> {
+    let (mut places, mut found) = (contents::places(view, lost)?, Vec::new());
+    for content in lost {
+        let mut cells = Vec::new();
+        for place in places.remove(&content.hash).into_iter().flatten().take(SITE_FILE_CELLS_MAX) {
+            let stream = ChannelId(place.of);
+            if let Some(message) = view.row::<rows::Message>(Key::Message(stream, place.seq))? {
+                cells.push(Name { id: message.id, ..index::name_in(view, Kind::Message, stream)? });
+            } else {
+                let key =
+                    if place.seq == 0 { Key::Picture(place.of) } else { Key::Planned(UserId(place.of), place.seq) };
+                cells.extend(fields::of(view, key)?.into_iter().map(|(name, _)| name));
+            }
+        }
+        let hash = content.hash.to_vec().into();
+        found.push(AwaitedFile { hash, bytes: content.bytes, cells, demanded: true, ..AwaitedFile::default() });
+    }
+    Ok(found)
 }
 
 pub(super) fn of_picture(row: &rows::Picture) -> Option<rows::File> {
@@ -143,7 +166,7 @@ pub fn is_only_from(site: &Site, file: &AwaitedFile, among: u64) -> bool {
 }
 
 /// The channel or thread and the `seq` of the latest message that has an awaited file.
-pub fn message_with(view: &dyn View, file: &AwaitedFile) -> Read<Option<(crate::ids::ChannelId, u64)>> {
+pub fn message_with(view: &dyn View, file: &AwaitedFile) -> Read<Option<(ChannelId, u64)>> {
     for cell in file.cells.iter().filter(|cell| cell.kind() == Kind::Message) {
         if refers_to(view, cell, &file.hash)? {
             return Ok(index::message_of(view, cell)?.map(|(place, _)| place));

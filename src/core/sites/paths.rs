@@ -52,4 +52,15 @@ impl LinkGraph {
         }
         found
     }
+
+    /// The mask of the sites that may relay a change from one site to another: those on any path between the two.
+    #[must_use]
+    pub fn relays(&self, from: u32, to: u32) -> u64 {
+        let (ends, present) = (bit(from) | bit(to), self.site.known & !self.site.removed);
+        // A site is on such a path unless one other site separates it from both ends.
+        let is_between = |site: &u32| {
+            numbers(present & !bit(*site)).all(|other| self.reached(*site, !present | bit(other)) & ends != 0)
+        };
+        numbers(present & !ends & !self.site.branches).filter(is_between).fold(0, |mask, site| mask | bit(site))
+    }
 }

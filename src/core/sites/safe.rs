@@ -20,7 +20,7 @@ pub struct FileReport {
     /// The files that came with the peer's journal before this row have arrived.
     #[prost(uint64, tag = "1")]
     pub before_row: u64,
-    /// The time of the peer's oldest message that came through a relay and lacks a file.
+    /// The time of the peer's oldest message whose file is awaited through a relay, or was lost here.
     #[prost(uint64, optional, tag = "2")]
     pub relayed_ms: Option<u64>,
     /// Files that are on their way, counted up to 10,000.
@@ -48,7 +48,7 @@ impl FileReport {
             if page.is_empty() {
                 page.extend(files::page(view, &file.hash)?.into_iter().filter(|next| next.hash != file.hash));
             }
-            let sent_ms = files::origins(site, file).filter(|(origin, _)| *origin == sender).map(|(_, ms)| ms).min();
+            let sent_ms = first_sent_ms(site, file, sender);
             if file.site != sender && sent_ms.is_none() || files::is_only_from(site, file, gone) {
                 continue;
             }
@@ -66,12 +66,26 @@ impl FileReport {
         Ok(report)
     }
 
+    /// The report of a site that has lost these files since they arrived.
+    #[must_use]
+    pub fn without(mut self, site: &Site, sender: u32, missing: &[std::sync::Arc<AwaitedFile>]) -> Self {
+        for sent_ms in missing.iter().filter_map(|file| first_sent_ms(site, file, sender)) {
+            self.pending += 1;
+            self.relayed_ms = self.relayed_ms.into_iter().chain([sent_ms]).min();
+        }
+        self
+    }
+
     /// The last report of a peer. Version 0.2 sends none, and none crosses a one-way link.
     #[must_use]
     pub fn last_of(state: &SitePeer) -> Option<Self> {
         let request = state.files.iter().rfind(|request| request.hash.is_empty() && !is_one_way(state))?;
         Self::decode(request.have.clone()).ok()
     }
+}
+
+fn first_sent_ms(site: &Site, file: &AwaitedFile, sender: u32) -> Option<u64> {
+    files::origins(site, file).filter(|(origin, _)| *origin == sender).map(|(_, ms)| ms).min()
 }
 
 impl From<FileReport> for FileRequest {

@@ -178,3 +178,8 @@ pub(super) fn describe(name: &Name, value: &[u8]) -> Option<Json> {
     }
     for_kind!(whole_of(name)?.kind(), of(field_name(name), value))
 }
+
+/// Tells two secrets apart by their hashes.
+pub(super) fn fingerprint(hash: &[u8]) -> String {
+    data_encoding::HEXLOWER.encode(hash.get(..3).unwrap_or_default())
+}

@@ -45,6 +45,12 @@ pub fn all(view: &dyn View) -> Read<Vec<Zone>> {
     Ok(zones)
 }
 
+/// The zones that include both sites.
+pub fn common(view: &dyn View, one: u32, other: u32) -> Read<Vec<Zone>> {
+    let both = bit(one) | bit(other);
+    Ok(all(view)?.into_iter().filter(|zone| zone.sites & both == both).collect())
+}
+
 /// The channels and users that have been moved, with the name of their zone.
 pub fn placements(view: &dyn View) -> Read<Vec<(u64, String)>> {
     let rows = cells::of_kind(view, ORGANISATION, Kind::Placement)?;

@@ -45,6 +45,11 @@ impl Files {
             return Err(ApiError::new(StatusCode::GONE, "file_lost_with_site", title));
         }
         let error = ApiError::from(Refusal::from(RefusalCode::FileNotHere));
+        if let Some(site) = site.filter(|_| !row.rejected)
+            && sites::files::is_only_from(&site, &row, sites::safe::gone(self.node.projection(), &site)?)
+        {
+            return Err(error.with_detail("its site is marked as lost, so it arrives only if that site returns"));
+        }
         Err(if row.rejected { error.with_detail("this site's virus scanner has rejected it") } else { error })
     }
 

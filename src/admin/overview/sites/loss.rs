@@ -132,6 +132,11 @@ fn checklist(app: &AdminState, own: &Site, lost: u32, heir: u32) -> Result<Vec<C
     let unset = all.iter().filter(|one| is_here && one.settings.urls.is_empty()).map(|one| &one.settings.name);
     let directory = Check::new("directory", Fail, &format!("Enter the directory's servers at {name}")).about(unset);
     checks.extend((directory.count > 0).then_some(directory));
+    let orphans =
+        sites::zones::all(view)?.into_iter().filter(|zone| zone.sites & bit(lost) != 0 && zone.sites & !gone == 0);
+    let zones = Check::new("zones", Warn, "No other site holds these zones, so only a backup brings them back")
+        .about(orphans.map(|zone| zone.name));
+    checks.extend((zones.count > 0).then_some(zones));
     // Nothing ends a warning, so it goes with the site's removal.
     checks.retain(|check| check.result == Fail || check.result != Pass && own.removed & bit(lost) == 0);
     Ok(checks)

@@ -11,7 +11,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::sites::paths::LinkGraph;
 use holdfast_core::sites::row::{Site, SitePeer};
-use holdfast_core::sites::{bit, safe};
+use holdfast_core::sites::{bit, safe, zones};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
 use super::finding::{Finding, FindingCode as Code, sentence};
@@ -50,7 +50,7 @@ fn findings(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Fin
         (
             own.paused,
             Code::SitePaused,
-            "This site was restored from a backup, so its links are closed. Make sure that the original is shut down, then run `holdfast site resume`.",
+            "This site was restored from a backup, so its links are closed. Make sure that the original is shut down, revoke again any invitation or feed token that was revoked after the backup, then run `holdfast site resume`.",
         ),
         (
             own.catching_up && !own.paused,
@@ -92,7 +92,8 @@ fn findings(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Fin
 /// The findings that no carrier can raise.
 fn of_absent_sites(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Finding>, ViewError> {
     let (graph, mut found) = (LinkGraph::read(view, own)?, Vec::new());
-    let reached = graph.reached(own.number, safe::gone(view, own)?);
+    let gone = safe::gone(view, own)?;
+    let reached = graph.reached(own.number, gone);
     for peer in status.peers.iter().filter(|_| !own.paused) {
         let name = &peer.name;
         let silent_seconds = peer.heard_ms.map_or(0, |ms| now_ms().saturating_sub(ms) / 1_000);
@@ -107,6 +108,18 @@ fn of_absent_sites(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<
                     "No link leads to {name}, so nothing is exchanged with it. Set one at both ends, or remove the site."
                 ),
             ),
+            (None, SiteCarrier::None) if graph.has_reported(peer.number) => {
+                let is_split =
+                    |zone: &zones::Zone| graph.reached(own.number, gone | !zone.sites) & bit(peer.number) == 0;
+                let Some(zone) = zones::common(view, own.number, peer.number)?.into_iter().find(is_split) else {
+                    continue;
+                };
+                let text = format!(
+                    "Nothing of the zone {} is exchanged with {name}, because only sites outside that zone lead there. Link the two sites.",
+                    zone.name
+                );
+                (Code::SiteUnlinked, text)
+            }
             (None, SiteCarrier::Manual) if peer.link.behind_seconds.is_some_and(|max| silent_seconds > max) => (
                 Code::SiteUnreachable,
                 format!("Nothing has been imported from {name} for {silent_seconds} s. Carry an export from there."),

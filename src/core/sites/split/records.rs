@@ -42,7 +42,7 @@ impl Record for Webhook {
 
     fn describe(&self) -> Json {
         let Self { id: _, channel: _, name, token_hash, creator: _, created_ms: _, changed_ms: _ } = self;
-        json!({ "url": { "enabled": !token_hash.is_empty() }, "name": name })
+        json!({ "url": { "enabled": !token_hash.is_empty(), "fingerprint": super::fingerprint(token_hash) }, "name": name })
     }
 }
 
