@@ -38,6 +38,10 @@ pub const TLS_HANDSHAKES_MAX: usize = 512;
 /// Connections that the kernel queues until they are accepted. After a failover all clients connect at once, and a dropped
 /// attempt is retried only after a second or more.
 pub const LISTEN_BACKLOG: u32 = 65_535;
+/// How long after a start scheduled messages wait for the other sites' changes.
+pub const PLANNED_SITES_WAIT: std::time::Duration = std::time::Duration::from_secs(30);
+/// The share of `limits.connections_max`, or of the open-file limit, that raises an alarm.
+pub const CONNECTIONS_HIGH_PERCENT: usize = 80;
 /// The least time between two warnings that `limits.connections_max` is reached, in seconds.
 pub const CONNECTIONS_WARNING_SECONDS: u64 = 60;
 /// How long the standby may take at a shutdown to confirm what was written last, in milliseconds.

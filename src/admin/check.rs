@@ -63,6 +63,9 @@ impl Checks {
 /// Words that were written as a part of a line, as a sentence of their own.
 pub(crate) fn sentence(text: &str) -> String {
     let text = text.trim().trim_end_matches('.');
+    if text.split(' ').next().is_some_and(|word| word.contains("://")) {
+        return format!("{text}.");
+    }
     let mut letters = text.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
     first.chain(letters).chain(std::iter::once('.')).collect()

@@ -559,6 +559,7 @@ records! {
     /// The slot of a copy of a site's audit record, by time.
     235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
     /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.
+    /// Under a trusted site's own number: the mask of the sites that it knew when it lost the scope.
     236 ZoneExit(branch: u64, scope: u64) => Reference, Small, "zone_exits", since 5;
     /// How far a step of a site's upgrade has come.
     237 SiteUpgrade(step: u64) => Reference, Small, "site_upgrade", since 5;

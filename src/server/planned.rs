@@ -11,6 +11,7 @@ use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::Refusal;
 use holdfast_core::rows;
+use holdfast_core::sites::restored;
 use holdfast_core::view::ViewExt as _;
 use holdfast_services::actions::mentions::Text;
 use holdfast_services::actions::messages::{SCHEDULING_LEVEL, calling, calls, send};
@@ -22,19 +23,28 @@ use crate::limits;
 pub(super) async fn keep(app: App) {
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    let (started, started_ms) = (tokio::time::Instant::now(), now_ms());
     loop {
         second.tick().await;
-        if app.node.leads() {
+        let may_be_stale = started.elapsed() < limits::PLANNED_SITES_WAIT && has_unheard_sites(&app, started_ms);
+        if app.node.leads() && !may_be_stale {
             do_due(&app).await;
         }
     }
+}
+
+/// While this site was down, a plan may have been cancelled at another.
+fn has_unheard_sites(app: &App, since_ms: u64) -> bool {
+    let view = app.node.projection();
+    let site = holdfast_core::sites::own(view).ok().flatten();
+    site.is_some_and(|site| restored::unheard_sites(view, &site, since_ms).is_ok_and(|sites| !sites.is_empty()))
 }
 
 /// Does what is due; what a failover interrupts the other node does.
 async fn do_due(app: &App) {
     // A state that cannot be read stops the node by itself.
     // A plan may have been cancelled or sent at another site.
-    if holdfast_core::sites::restored::is_catching_up(app.node.projection()).unwrap_or(true) {
+    if restored::is_catching_up(app.node.projection()).unwrap_or(true) {
         return;
     }
     let Ok(found) = due(app.node.projection(), now_ms(), limits::PLANNED_DONE_AT_ONCE) else { return };

@@ -109,6 +109,8 @@ async fn the_operator_changes_https_certificates_on_the_standby_too() {
     let standby = &mut pair.nodes[1];
     let ca = |node: &Server| std::fs::read_to_string(node.data().join("tls/ca.pem")).unwrap();
     let before = ca(standby);
+    // Validity is counted in seconds.
+    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     standby.command(&["certificate", "renew-ca"]).run().await.expect(0);
     let renewed = ca(standby);
     standby.kill9();
@@ -116,6 +118,9 @@ async fn the_operator_changes_https_certificates_on_the_standby_too() {
     assert!(renewed != before && ca(standby) == renewed, "the CA that came with joining must not return");
     assert_eq!(examined(standby, "ca_certificate").await["verdict"], "ok");
 
+    until("the active node has it too", async || (ca(&pair.nodes[0]) == renewed).then_some(())).await;
+
+    let standby = &pair.nodes[1];
     let own = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
     let body = serde_json::json!({"chain_pem": own.cert.pem(), "key_pem": own.signing_key.serialize_pem()}).to_string();
     let head = "PUT /api/v1/admin/certificate HTTP/1.0\r\nhost: localhost\r\ncontent-type: application/json";
@@ -153,6 +158,6 @@ async fn a_renewal_in_a_diverged_tail_locks_nobody_out() {
     until("it shows the new one", async || (shown(&pair.nodes[0]) != before).then_some(())).await;
     assert_eq!(pair.protected().await, 1);
     pair.nodes[1].command(&["switchover"]).run().await.expect(0);
-    pair.nodes[0].command(&["pair", "set", "--auto-promote", "false"]).run().await.expect(0);
     assert_eq!(pair.protected().await, 0);
+    pair.nodes[0].command(&["pair", "set", "--auto-promote", "false"]).run().await.expect(0);
 }

@@ -94,9 +94,13 @@ impl Node {
 
     /// The rules of now are in force from here on.
     pub(crate) fn begin_epoch(&mut self) {
-        let rules = EpochRecord { rules: Some(RULES) }.encode_to_vec();
-        let entry = self.entry(EntryKind::EpochStarted, rules.into());
+        self.begin_epoch_with(RULES);
+    }
+
+    pub(crate) fn begin_epoch_with(&mut self, rules: u32) -> Entry {
+        let entry = self.entry(EntryKind::EpochStarted, EpochRecord { rules: Some(rules) }.encode_to_vec().into());
         self.apply(&entry);
+        entry
     }
 
     /// Fills in the founder, who makes everything an organisation begins with.

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../web/machines.mjs";
@@ -10,6 +11,26 @@ import { numbered, suite } from "./suite.mjs";
 
 const each = suite(new Sites());
 for (const define of [callCases, outboxCases, eventCases]) define(each);
+
+each.everywhere("a site that is set back to a snapshot", async ({ installation, user, open, together }) => {
+  const [site, other] = installation.nodes;
+  const restart = async (script) => {
+    await site.stop();
+    execFileSync("sh", ["-c", script], { cwd: site.folder });
+    await site.serve();
+  };
+  await together(async () => {
+    await other.stop();
+    await restart("cp -a data snapshot");
+  });
+  const client = await open();
+  await client.call("start");
+  await client.call("send", user.channel, "at risk");
+  await until("its event", () => client.bodies(user.channel).includes("at risk"));
+  await together(() => restart("rm -r data && mv snapshot data"));
+  await until("the resend", async () => String(await user.history()) === "at risk");
+  await together(() => other.serve());
+});
 
 each.everywhere("a lost site", async ({ installation, adapter, user, open, together }) => {
   const [lost, other] = installation.nodes;

@@ -4,6 +4,7 @@
 // HOLDFAST_SCRATCH   an empty folder for the machines
 // HOLDFAST_PORTS     nine free ports of 127.0.0.1, with spaces between them
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
@@ -337,6 +338,23 @@ step("a page from a site that lacks its session goes to one that has it", async 
   await page.goto(rebuilt.url);
   await isAt(page, south, en.link.moved_home);
   await context.close();
+});
+
+step("a page resends what its site has lost with a snapshot, and names the other site while it cannot move", async () => {
+  const shell = (script) => execFileSync("sh", ["-c", script], { cwd: rebuilt.folder });
+  for (const site of [south, rebuilt]) site.kill();
+  shell("cp -a data snapshot");
+  await rebuilt.serve();
+  page = await open(rebuilt.url, ids.direct);
+  await write(page, "after the snapshot");
+  rebuilt.kill();
+  await page.getByRole("link", { name: south.url }).waitFor({ timeout: 2 * WAIT_MS });
+  await screen(page, "site-stranded");
+  shell("rm -r data && mv snapshot data");
+  await rebuilt.serve();
+  await until("the resend", async () => (await bodies(rebuilt, ids.direct)).at(-1) === "after the snapshot");
+  await south.serve();
+  await page.context().close();
 });
 
 step("a pair's failover moves no page to another site", async () => {

@@ -48,6 +48,11 @@ final class Events {
     JSONObject query = Json.of("pos", cursor.pos, "history", cursor.history, "wait", POLL_SECONDS);
     JSONObject page = connection.json(new ApiCall("GET", "/events").query(query).pace(ApiCall.Pace.POLL).site(site));
     if (page.optBoolean("replaced")) cursor.dropNumbers();
+    if (page.optBoolean("replaced") && site != null) {
+      // A site that was set back has lost what was at risk, and its safe position no longer shows that.
+      connection.safe = null;
+      connection.nodes.onSiteChange.accept(Threads.nowMs());
+    }
     if (!page.optBoolean("resumed")) catchUp();
     // Before the events, whose positions are saved with it.
     cursor.history = Json.text(page, "history");

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from typing import Callable
 
 from ._catch_up import CatchUp
@@ -52,6 +53,10 @@ class Events:
         page = self._connection.json(Call("GET", "/events", query=query, pace=POLL, site=site))
         if page.get("replaced"):
             cursor.drop_numbers()
+            if site is not None:
+                # A site that was set back has lost what was at risk, and its safe position no longer shows that.
+                self._connection.safe = None
+                self._connection.nodes.on_site_change(time.monotonic())
         if not page["resumed"]:
             self._catch_up()
         # Before the events, whose positions are saved with it.

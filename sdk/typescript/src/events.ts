@@ -80,6 +80,11 @@ export class Events {
       pace: wait > 0 ? "poll" : "quick",
     });
     if (page.replaced) cursor.dropNumbers();
+    if (page.replaced && this.connection.nodes.site !== null) {
+      // A site that was set back has lost what was at risk, and its safe position no longer shows that.
+      this.connection.safe = undefined;
+      this.connection.nodes.onSiteChange(Date.now());
+    }
     if (!page.resumed) await this.catchUp();
     // Before the events, whose positions are saved with it.
     cursor.history = page.history;

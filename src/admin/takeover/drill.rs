@@ -90,7 +90,8 @@ pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillR
         _ => Check::new("sync", Pass, "It has every change up to the start of this drill"),
     }];
     checks.extend(app.look(move |app| coverage(app, number)).await?);
-    checks.push(functions::links(view, &target.name, cut_off(view, &app.sites.own()?, number)?)?);
+    let links_down = answer.as_ref().map_or(0, |answer| answer.links_down);
+    checks.push(functions::links(view, &target.name, cut_off(view, &app.sites.own()?, number, links_down)?)?);
     if let Some(answer) = answer {
         checks.extend(judge(answer, &functions::inventory(app)?, &target.name, asked_ms));
     }
@@ -162,8 +163,9 @@ async fn has_all_zones(app: &AdminState, target: u32, head: u64) -> Result<bool,
 }
 
 /// The sites that the target reaches only through this one, at all or within a zone.
-fn cut_off(view: &dyn View, own: &sites::row::Site, target: u32) -> Result<u64, ApiError> {
-    let (graph, gone) = (LinkGraph::read(view, own)?, safe::gone(view, own)? | bit(own.number));
+fn cut_off(view: &dyn View, own: &sites::row::Site, target: u32, links_down: u64) -> Result<u64, ApiError> {
+    let (graph, gone) =
+        (LinkGraph::read(view, own)?.without_links(target, links_down), safe::gone(view, own)? | bit(own.number));
     let zones = zones::common(view, own.number, target)?.into_iter().map(|zone| gone | !zone.sites);
     let lost = |without: u64| graph.reached(own.number, without) & !graph.reached(target, without) & !without;
     Ok(zones.chain([gone]).fold(0, |mask, without| mask | lost(without)))

@@ -32,6 +32,8 @@ struct Answer {
     functions: Option<Inventory>,
     /// Its clock, in Unix milliseconds.
     now_ms: u64,
+    /// The mask of the sites to which its link is down.
+    links_down: u64,
 }
 
 /// Runs until it is dropped.

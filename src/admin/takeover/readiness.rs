@@ -6,7 +6,7 @@ use holdfast_api::ApiError;
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::{directories, notices};
 use holdfast_core::sites::files::is_only_from;
-use holdfast_core::sites::{profile, safe, takeover};
+use holdfast_core::sites::{self, profile, safe, takeover};
 
 use super::Answer;
 use crate::AdminState;
@@ -19,11 +19,22 @@ pub(super) async fn answer(app: &AdminState, peer: u32, request: u64) -> Result<
     let (site, view) = (app.sites.own()?, app.node.projection());
     let findings = Overview::of(app, None).await?.findings;
     let (files, directory) = tokio::try_join!(files(app, &findings), directory(app))?;
+    let mut links_down = 0;
+    for number in sites::numbers(site.peers()) {
+        let is_down = sites::peer(view, number)?.fault.as_ref().is_some_and(|fault| fault.code == "site_unreachable");
+        links_down |= if is_down { sites::bit(number) } else { 0 };
+    }
     Ok(Answer {
+        links_down,
         request,
         ready: !site.catching_up && takeover::successor(view, site.number)?.is_none(),
         sends_email: notices::mail_rules(view)?.settings.on,
-        checks: vec![files, certificates(app, &profile::of(view, peer)?.addresses), directory, alarms(&findings)],
+        checks: vec![
+            files,
+            certificates(app, &profile::of(view, peer)?.addresses, &findings),
+            directory,
+            alarms(&findings),
+        ],
         functions: Some(super::functions::inventory(app)?),
         now_ms: now_ms(),
     })
@@ -73,7 +84,7 @@ async fn files(app: &AdminState, findings: &[Finding]) -> Result<Check, ApiError
     Ok(Check { count, ..Check::new("files", result, detail) })
 }
 
-fn certificates(app: &AdminState, peer_addresses: &[String]) -> Check {
+fn certificates(app: &AdminState, peer_addresses: &[String], findings: &[Finding]) -> Check {
     let is_https = |address: &str| address.starts_with("https:");
     let (addresses, served) = (super::addresses(app), app.tls.as_ref().map(|tls| tls.info()));
     let has_https = addresses.iter().any(|address| is_https(&address.to_string()));
@@ -85,6 +96,12 @@ fn certificates(app: &AdminState, peer_addresses: &[String]) -> Check {
     let is_expired = served.is_some_and(|info| info.not_after_unix_seconds < now);
     let conditions = [
         (is_unreachable, "no_address", Fail, "It has no address that browsers can reach: set its public URL."),
+        (
+            findings.iter().any(|finding| finding.code == FindingCode::RestoreCertificate),
+            "new_ca",
+            Fail,
+            "A restore has given it a new CA that no device trusts yet: see its overview.",
+        ),
         (is_expired, "expired", Fail, "Its certificate has expired."),
         (
             served.is_some_and(|info| !addresses.iter().any(|address| info.names(address.host()))),

@@ -179,7 +179,7 @@ impl<'a> Reader<'a> {
         let is_own = !site.is_branch(site.number)
             || self.state.recovery != 0
             || branch::sends(self.view, site, site.number, scope)?;
-        let needed = bit(self.peer);
+        let needed = if zones::is_stale_for(self.view, site, self.peer, scope)? { 0 } else { bit(self.peer) };
         let is_sent =
             row.holders.is_some_and(|holders| is_own && holders.mask(site) & needed != 0 || Mutation::NoZone.is_on());
         // Other scopes depend on the organisation's rows, so those keep their place.

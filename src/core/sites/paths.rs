@@ -28,6 +28,13 @@ impl LinkGraph {
         Ok(Self { ends, site: *site })
     }
 
+    /// The same without the links from one site to those of a mask.
+    #[must_use]
+    pub fn without_links(mut self, from: u32, to: u64) -> Self {
+        self.ends.entry(from).and_modify(|mask| *mask &= !to);
+        self
+    }
+
     /// Whether anything from a site has ever arrived.
     #[must_use]
     pub fn has_reported(&self, site: u32) -> bool {

@@ -119,6 +119,9 @@ pub(super) fn apply(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, sender: 
         }
     }
     ledger.set(Key::SitePeer(sender.into()), Some(exchange.state))?;
+    if site.catching_up && !ledger.site.catching_up {
+        ledger.site.catching_up = !super::restored::awaited_sites(ledger.view(), &ledger.site)?.is_empty();
+    }
     exchange.fills.into_iter().try_for_each(|scope| Ok(ledger.fill(sender, scope)?))
 }
 

@@ -35,6 +35,11 @@ fn rebuilt(view: &dyn View, site: &Site, number: u32) -> Read<u32> {
     Ok(number)
 }
 
+/// Whether a site has the name of a removed one.
+pub(super) fn is_rebuilt(view: &dyn View, site: &Site, number: u32) -> Read<bool> {
+    numbers(site.removed).try_fold(false, |found, old| Ok(found || rebuilt(view, site, old)? == number))
+}
+
 /// What another site needs to accept `new` in the place of `old`.
 pub fn replacement(view: &dyn View, old: u32, new: u32) -> Read<Replace> {
     let cell = |kind, site: u32| cells::get(view, &Name::global(kind, site.into()));
@@ -74,6 +79,12 @@ fn follow(view: &dyn View, site: &Site, mut preferred: Option<u32>, among: u64) 
         }
     }
     Ok(None)
+}
+
+/// The site that does a lost one's work, also if its successor was lost too.
+pub fn heir(view: &dyn View, site: &Site, lost: u32) -> Read<Option<u32>> {
+    let usable = available(view, site)?;
+    Ok(follow(view, site, Some(lost), usable)?.or(site.oldest_trusted(usable)))
 }
 
 /// Whether the work of `preferred` falls to this site: to that site, its successor, or the oldest trusted one of `among`.

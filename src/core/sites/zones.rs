@@ -104,6 +104,17 @@ pub(super) fn is_leaving(view: &dyn View, branch: u32, scope: u64) -> Read<bool>
         .try_fold(false, |found, id| Ok(found || view.get(&Key::ZoneExit(branch.into(), id))?.is_some()))
 }
 
+/// Whether a trusted site lost a scope before a peer was rebuilt. Its hidden copy lacks all later revocations, and must not fill that peer.
+pub(super) fn is_stale_for(view: &dyn View, site: &Site, peer: u32, scope: u64) -> Read<bool> {
+    if site.removed == 0 || site.is_branch(site.number) || may_hold(view, site, site.number, scope)? {
+        return Ok(false);
+    }
+    let known = view.row::<Reference>(Key::ZoneExit(site.number.into(), scope))?.map_or(0, |exit| exit.id);
+    Ok(known & bit(peer) == 0
+        && crate::machine::has_fourth_rules(view)?
+        && super::takeover::is_rebuilt(view, site, peer)?)
+}
+
 /// A branch has sent everything, and knew the zones as of this position.
 pub(super) fn confirm_exits(ledger: &mut Ledger<'_, '_>, branch: u32, known: &Position) -> Read<()> {
     let range = Key::ZoneExit(branch.into(), 0)..=Key::ZoneExit(branch.into(), u64::MAX);
@@ -131,6 +142,10 @@ pub(super) fn settle(ledger: &mut Ledger<'_, '_>) -> Ruled<()> {
                 for branch in numbers((old ^ new) & site.branches) {
                     let exit = (old & bit(branch) != 0).then_some(Reference { id: ledger.ctx.index });
                     ledger.set(Key::ZoneExit(branch.into(), scope), exit)?;
+                }
+                if (old ^ new) & bit(site.number) & !site.branches != 0 {
+                    let exit = (old & bit(site.number) != 0).then_some(Reference { id: site.known });
+                    ledger.set(Key::ZoneExit(site.number.into(), scope), exit)?;
                 }
             }
             numbers(new & !old & site.peers()).for_each(|peer| gained.entry(peer).or_default().push(scope));

@@ -182,3 +182,47 @@ fn a_rollback_marks_no_unseen_message_as_read() {
         );
     }
 }
+
+#[test]
+fn a_restored_site_waits_for_every_linked_site_and_ends_what_only_it_knows() {
+    use holdfast::core::sites::commands::{SetLink, SetLost};
+    use holdfast::core::sites::takeover;
+    let (mut sites, mia, channel) = three(false);
+    for site in [1, 2] {
+        sites[0].admin(Action::SetLink(SetLink { site, link: Some(Default::default()) }));
+    }
+    sites[0].zone("here", 0b1, &[mia, channel]);
+    let (session, at_ms) = (sign_in(&mut sites[0], mia, 1), sites[0].node.now_ms + 60_000);
+    sites[0].ok(by(mia), Command::Plan(c::Plan { channel, seq: 0, body: "later".into(), at_ms }));
+    converge(&mut sites);
+    pass(&mut sites, 120_000);
+    sites[0].ok(Actor::system(), Command::NoteRestore(c::NoteRestore::default()));
+    assert!(!has_session(&sites[0], session));
+    assert!(holdfast::core::chat::planned::due(&sites[0].node.view, u64::MAX, 9).unwrap().is_empty());
+    sites[0].admin(Action::Resume(false));
+    for (peer, is_waiting) in [(2, true), (1, false)] {
+        let packet = sites[peer].pack(0, 1 << 20);
+        sites[0].receive(peer as u32, &packet);
+        assert_eq!(sites[0].own().catching_up, is_waiting);
+    }
+    for (site, successor) in [(0, Some(1)), (1, Some(2))] {
+        sites[2].admin(Action::SetLost(SetLost { site, successor }));
+    }
+    assert_eq!(takeover::heir(&sites[2].node.view, &sites[2].own(), 0).unwrap(), Some(2));
+}
+
+#[test]
+fn a_rebuilt_site_gets_no_copy_that_was_hidden_before() {
+    let (mut sites, mia, general) = three(false);
+    let secret = sites[0].channel_id("secret");
+    for (client, channel) in [(1, secret), (2, general)] {
+        sites[0].ok(by(mia), message(channel, client, "text"));
+    }
+    sites[0].zone("there", 0b10, &[mia, secret]);
+    converge(&mut sites);
+    sites[1] = sites[0].invite_as("site 1", false, Some(1));
+    sites[0].zone("later", 0b1000, &[general]);
+    settle(&mut sites, &[(0, 1)]);
+    assert!(sites[1].holds(secret) && sites[1].texts(secret).is_empty());
+    assert_eq!((&*sites[1].user(mia).unwrap().password_hash, sites[1].texts(general)), ("", vec!["text".to_owned()]));
+}

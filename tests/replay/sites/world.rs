@@ -6,7 +6,7 @@ use bytes::Bytes;
 use holdfast::core::command::{
     Actor, Command, CreateChannel, Envelope, PutMember, SendMessage, UpdateChannel, UpdateUser,
 };
-use holdfast::core::entry::{Entry, EntryKind};
+use holdfast::core::entry::Entry;
 use holdfast::core::ids::{ChannelId, UserId};
 use holdfast::core::keys::Key;
 use holdfast::core::machine::Applied;
@@ -57,7 +57,12 @@ impl Site {
 
     /// An organisation without sites. Mia and Adam are in `general` and `secret`.
     pub(super) fn founded() -> Self {
-        let mut site = Self::empty();
+        Self::founded_under(holdfast::core::command::RULES)
+    }
+
+    pub(super) fn founded_under(rules: u32) -> Self {
+        let mut site = Self::default();
+        site.node.begin_epoch_with(rules);
         for envelope in site.node.founding() {
             site.ok(site.node.crowd.founder(), envelope.command.unwrap());
         }
@@ -111,10 +116,7 @@ impl Site {
     }
 
     pub(super) fn set_rules(&mut self, rules: u32) {
-        let record = holdfast::core::command::EpochRecord { rules: Some(rules) };
-        let entry = self.node.entry(EntryKind::EpochStarted, prost::Message::encode_to_vec(&record).into());
-        self.log.push(entry.clone());
-        self.node.apply(&entry);
+        self.log.push(self.node.begin_epoch_with(rules));
     }
 
     pub(super) fn upgrade(&mut self) {
@@ -128,8 +130,12 @@ impl Site {
     }
 
     pub(super) fn invite_in_place_of(&mut self, branch: bool, replaces: Option<u32>) -> Self {
+        self.invite_as(&format!("site {}", sites::next_number(&self.own())), branch, replaces)
+    }
+
+    pub(super) fn invite_as(&mut self, name: &str, branch: bool, replaces: Option<u32>) -> Self {
         let number = sites::next_number(&self.own());
-        let site = SiteInfo { number, name: format!("site {number}"), branch, ..SiteInfo::default() };
+        let site = SiteInfo { number, name: name.into(), branch, ..SiteInfo::default() };
         self.admin(Action::Invite(Invite { site, replaces, ..Invite::default() }));
         let mut new = Self::empty();
         new.node.now_ms = self.node.now_ms;

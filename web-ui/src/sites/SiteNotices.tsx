@@ -11,16 +11,20 @@ import { isEmbedded } from "../embed/mode";
 import { dayNumber, fullDate, timeOfDay } from "../i18n/format";
 import { useLive } from "../store/live";
 import { Icon } from "../ui/icons";
+import { addressesOf, knownSites } from "./list";
 import { lastMove } from "./move";
 import { safety } from "./safety";
 
 const SHOWN_MS = 8_000;
+/** A page that can move has done so by then. */
+const STRANDED_MS = 25_000;
 
 export function SiteNotices() {
   return (
     <>
       <Moved />
       <Unreachable />
+      <Stranded />
       <Unsent />
     </>
   );
@@ -73,6 +77,29 @@ function Unreachable() {
           <CloseButton aria-label={t("common.close")} onClick={() => setClosed(outage)} />
         </div>
       ) : null}
+    </div>
+  );
+}
+
+/** No other site knows a session that was opened during a cut. */
+function Stranded() {
+  const { t } = useTranslation();
+  const isOnline = useLive(({ link }) => link.status === "online");
+  const [isLong, setLong] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setLong(!isOnline), isOnline ? 0 : STRANDED_MS);
+    return () => clearTimeout(timer);
+  }, [isOnline]);
+  const [address] = addressesOf(knownSites().filter(({ number }) => !isThisSite(number)));
+  if (!isLong || !address || isEmbedded || !navigator.onLine) return null;
+  return (
+    <div className="site-unreachable" role="status">
+      <span>
+        {t("link.stranded")}{" "}
+        <a href={address} target="_blank" rel="noreferrer">
+          {address}
+        </a>
+      </span>
     </div>
   );
 }

@@ -26,11 +26,11 @@ export function carry(store: LiveStore): void {
 }
 
 /** Restores the read marks, and returns what has to be sent. */
-export async function restoreState(store: LiveStore): Promise<OutboxItem[]> {
+export async function restoreState(store: LiveStore, history: string | undefined): Promise<OutboxItem[]> {
   const userId = store.get().me.id;
   if (carried?.userId !== userId) carried = undefined;
   const marking = Promise.allSettled((carried?.marks ?? []).map((mark) => restoreReadMark(store, mark)));
-  const [requeued] = await Promise.all([requeueRecent(userId), marking]);
+  const [requeued] = await Promise.all([requeueRecent(userId, history), marking]);
   return [...(carried?.outbox ?? []), ...requeued];
 }
 

@@ -28,6 +28,8 @@ export interface Recent {
   at_ms: number;
   /** The time of the last change by the site's clock; absent in the records of version 0.2. */
   changed_ms?: number;
+  /** The server's history when the page started. In another one, the site may have been set back. */
+  history?: string | undefined;
   /** As it is now. */
   message: Change;
   /** How it was sent; absent if only the change is recent. */
@@ -37,6 +39,11 @@ export interface Recent {
 /** Records that the storage has refused. */
 const unstored = new Map<string, Recent>();
 let latest: Recent | undefined;
+let history: string | undefined;
+
+export function setHistory(current: string | undefined): void {
+  history = current;
+}
 
 const keyOf = ({ sender_id, client_id }: Change) => `${PREFIX}${sender_id}.${client_id}`;
 
@@ -50,6 +57,7 @@ function write(message: Message, item: OutboxItem | undefined): void {
   latest = {
     site: currentSite(),
     at_ms: Date.now(),
+    history,
     changed_ms: Math.max(message.created_ms, edited_ms ?? 0, deleted_ms ?? 0),
     message: { ...refOf(message), body, mentions, edited_ms, deleted_ms },
     item,

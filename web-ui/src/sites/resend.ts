@@ -10,7 +10,7 @@ import type { LiveStore } from "../store/live";
 import { entryOf, firstUnread, type OutboxItem } from "../store/state";
 import { findMessage, NOT_AT_SITE, openStream, requireMessage } from "./locate";
 import { keepUnread } from "./read-marks";
-import { expireRecent, forgetRecent, listRecent, type Recent } from "./recent";
+import { expireRecent, forgetRecent, listRecent, type Recent, setHistory } from "./recent";
 import { type Change, type ItemOrigin, lacksChange } from "./refs";
 import { reuploadFiles } from "./reupload";
 
@@ -19,6 +19,9 @@ const GRACE_MS = 10_000;
 /** Many messages at once may meet the rate limit. Waiting for it keeps their order. */
 const RATE_PAUSE_MS = 1_000;
 const RATE_TRIES = 3;
+
+/** Stands for this site before a restore or a rollback, whose numbers mean nothing any more. */
+const EARLIER_SITE = -1;
 
 let arrivedMs = 0;
 
@@ -47,16 +50,21 @@ export function itemsFor({ site, at_ms, message, item }: Recent, found: Message 
   return items;
 }
 
-/** Moves what this site lacks of the records from other sites into the stored outbox, and returns it. */
-export async function requeueRecent(userId: string): Promise<OutboxItem[]> {
+/** Moves what this site lacks of the records from other sites or histories into the stored outbox, and returns it. */
+export async function requeueRecent(userId: string, history: string | undefined): Promise<OutboxItem[]> {
   arrivedMs = Date.now();
-  expireRecent();
+  setHistory(history);
+  // A site that was set back calls everything safe, so its records must not expire first.
+  const earlier = listRecent(userId).filter((record) => isThisSite(record.site) && record.history !== history);
+  if (earlier.length === 0) expireRecent();
   const requeue = async (record: Recent) => {
     const found = await findMessage(record.message).then(
       (message) => message ?? null,
       () => undefined,
     );
-    const items = itemsFor(record, found);
+    const isOwn = isThisSite(record.site);
+    const items = itemsFor(isOwn ? { ...record, site: EARLIER_SITE } : record, found);
+    if (isOwn && items.length === 0) return items;
     for (const item of items) saveOutboxItem(userId, item);
     const forget = () => forgetRecent(record);
     // After a failure the record stays, and the next page tries again.
@@ -64,13 +72,8 @@ export async function requeueRecent(userId: string): Promise<OutboxItem[]> {
     else forget();
     return items;
   };
-  return (
-    await Promise.all(
-      listRecent(userId)
-        .filter(({ site }) => !isThisSite(site))
-        .map(requeue),
-    )
-  ).flat();
+  const foreign = listRecent(userId).filter(({ site }) => !isThisSite(site));
+  return (await Promise.all([...foreign, ...earlier].map(requeue))).flat();
 }
 
 async function repeatChange(store: LiveStore, change: Change): Promise<void> {

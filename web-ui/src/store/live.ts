@@ -101,7 +101,7 @@ export class LiveStore {
   /** Fetches the first state and joins the stream. */
   async start(): Promise<void> {
     const { pos, history } = await this.fetchAll();
-    const carried = (await heldSites()?.restoreState(this)) ?? [];
+    const carried = (await heldSites()?.restoreState(this, history)) ?? [];
     if (this.stopped) return;
     const unsent = new Map([...carried, ...loadOutbox(this.me.user.id)].map((item) => [item.client_id, item]));
     for (const item of [...unsent.values()].sort((a, b) => a.created_ms - b.created_ms)) {

@@ -106,5 +106,6 @@ pub(crate) fn links(view: &dyn View, target: &str, cut_off: u64) -> Result<Check
         return Ok(Check::new("links", Pass, "No site is linked to it only through this one"));
     }
     let names = sites::all(view)?.into_iter().filter(|site| cut_off & bit(site.number) != 0).map(|site| site.name);
-    Ok(Check::new("links", Fail, &format!("Link these sites to {target}, at both ends")).about(names))
+    Ok(Check::new("links", Fail, &format!("Link these sites to {target}, at both ends, or repair that link"))
+        .about(names))
 }

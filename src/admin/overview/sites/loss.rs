@@ -9,7 +9,6 @@ use holdfast_core::sites::paths::LinkGraph;
 use holdfast_core::sites::row::{AwaitedFile, Site};
 use holdfast_core::sites::{self, bit, files, journal, profile, safe, takeover};
 use holdfast_core::view::{View, ViewExt as _};
-use holdfast_sites::limits::SILENCE_MAX;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -17,7 +16,7 @@ use super::{functions, name_of};
 use crate::AdminState;
 use crate::check::Check;
 use crate::check::CheckResult::{Fail, Pass, Warn};
-use crate::limits::{SITE_ITEMS_MAX, SITE_LOST_FILES_LISTED_MAX};
+use crate::limits::{SITE_DRILL_CLOCK_MS_MAX, SITE_ITEMS_MAX, SITE_LOST_FILES_LISTED_MAX};
 
 /// What this site lacks of a lost or removed one.
 #[derive(Serialize, ToSchema)]
@@ -68,7 +67,7 @@ impl SiteLoss {
             listed.extend(describe_file(view, file)?);
         }
         let heir = if own.removed & bit(number) == 0 {
-            takeover::successor(view, number)?
+            takeover::heir(view, own, number)?
         } else {
             let rebuilt = sites::all(view)?.into_iter().find(|new| new.number > number && new.name == site.name);
             rebuilt.map(|new| new.number).filter(|new| *new == own.number)
@@ -82,8 +81,8 @@ impl SiteLoss {
     }
 }
 
-/// Changes arrive in order, so everything before a site's newest message is here. A direct link without a backlog proves more; on other
-/// carriers, the last packet may have been on its way for any time.
+/// Changes arrive in order, so everything before a site's newest message is here. When a packet arrived proves no more,
+/// because it may have been on its way for any time.
 fn missing_since_ms(view: &dyn View, site: u32) -> Result<Option<u64>, ApiError> {
     let state = sites::peer(view, site)?;
     let last = state.reached.last();
@@ -91,11 +90,9 @@ fn missing_since_ms(view: &dyn View, site: u32) -> Result<Option<u64>, ApiError>
     if last.is_some_and(|last| last.position.chat.scope != 0) {
         return Ok(None);
     }
-    let was_current = state.stuck == 0
-        && state.link.as_ref().is_some_and(|link| link.direct)
-        && last.is_some_and(|last| last.position.covers(last.position.head.index));
-    let heard_ms = was_current.then(|| state.heard_ms.saturating_sub(SILENCE_MAX.as_millis() as u64));
-    Ok(journal::newest_message_ms(view, site, SITE_ITEMS_MAX)?.max(heard_ms))
+    // A message from the future shows a wrong clock there, so its time says nothing.
+    let newest = journal::newest_message_ms(view, site, SITE_ITEMS_MAX)?;
+    Ok(newest.filter(|ms| *ms <= holdfast_base::clock::now_ms() + SITE_DRILL_CLOCK_MS_MAX))
 }
 
 fn describe_file(view: &impl View, file: &AwaitedFile) -> Result<Option<SiteLostFile>, ApiError> {

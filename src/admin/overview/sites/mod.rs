@@ -41,6 +41,12 @@ const CODES: [(&str, Code); 16] = [
 ];
 
 fn findings(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Finding>, ViewError> {
+    let awaited = holdfast_core::sites::restored::awaited_sites(view, own)?;
+    let awaited = status.peers.iter().filter(|peer| awaited.contains(&peer.number));
+    let catching_up = awaited.fold(
+        "This site has not caught up with the others yet. Until then, only owners can sign in.".to_owned(),
+        |text, peer| format!("{text} It waits for {}, unless that is marked as lost.", peer.name),
+    );
     let conditions = [
         (
             own.no_owner,
@@ -52,11 +58,7 @@ fn findings(view: &dyn View, own: &Site, status: &SitesStatus) -> Result<Vec<Fin
             Code::SitePaused,
             "This site was restored from a backup, so its links are closed. Make sure that the original is shut down, revoke again any invitation or feed token that was revoked after the backup, then run `holdfast site resume`.",
         ),
-        (
-            own.catching_up && !own.paused,
-            Code::SiteCatchingUp,
-            "This site has not caught up with the others yet. Until then, only owners can sign in.",
-        ),
+        (own.catching_up && !own.paused, Code::SiteCatchingUp, &catching_up),
         (
             status.site.as_ref().is_some_and(|site| site.conflicts > 0 && !own.is_branch(own.number)),
             Code::SiteConflicts,

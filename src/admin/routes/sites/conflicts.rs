@@ -1,16 +1,21 @@
 //! Concurrent administrative changes at different sites.
 
+use std::collections::BTreeMap;
+
 use axum::extract::State;
 use holdfast_api::extract::{Admin, Auditor, Json};
 use holdfast_api::{ApiError, Problem};
+use holdfast_core::chat::directories;
 use holdfast_core::chat::forms;
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{UserId, WebhookId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
+use holdfast_core::rows;
 use holdfast_core::sites::commands::{Action, Rename, Resolve};
 use holdfast_core::sites::conflicts::{self, Conflict};
 use holdfast_core::sites::name::Kind;
-use holdfast_core::view::View as _;
+use holdfast_core::view::{View as _, ViewExt as _};
+use holdfast_store::projection::Projection;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -29,6 +34,8 @@ pub(crate) struct SiteConflictChoice {
     at_ms: u64,
     /// The value, without secrets and without the texts of private channels.
     value: serde_json::Value,
+    /// The names for the IDs in `value`.
+    names: BTreeMap<String, String>,
     /// It applies until the conflict is resolved.
     in_effect: bool,
 }
@@ -58,13 +65,21 @@ fn id_of(conflict: &Conflict) -> String {
     format!("{:016x}", conflict.digest)
 }
 
+/// The name of a user, public channel, app, webhook or directory.
+fn record_name(view: &Projection, id: u64) -> Result<Option<String>, ApiError> {
+    Ok(name_of(view, id)?
+        .or(view.row::<rows::App>(Key::App(id))?.map(|row| row.settings.name.clone()))
+        .or(view.row::<rows::Webhook>(Key::Webhook(WebhookId(id)))?.map(|row| row.name.clone()))
+        .or(directories::all(view)?.iter().find(|row| row.id == id).map(|row| row.settings.name.clone())))
+}
+
 fn all(app: &AdminState) -> Result<axum::Json<SiteConflicts>, ApiError> {
     let (own, view, mut items) = (app.sites.own()?, app.node.projection(), Vec::new());
     let sites = holdfast_core::sites::all(view)?;
     for conflict in conflicts::list(view, &own, SITE_ITEMS_MAX)? {
         let (id, name, mut about, mut choices) = (id_of(&conflict), conflict.name, Vec::new(), Vec::new());
         for id in [name.scope, name.user, name.id].into_iter().filter(|id| *id != 0) {
-            about.push(name_of(view, id)?.unwrap_or_else(|| id.to_string()));
+            about.push(record_name(view, id)?.unwrap_or_else(|| id.to_string()));
         }
         about.extend(Some(name.text.clone()).filter(|text| !text.is_empty()));
         about.dedup();
@@ -73,7 +88,11 @@ fn all(app: &AdminState) -> Result<axum::Json<SiteConflicts>, ApiError> {
                 .iter()
                 .find(|info| info.number == site)
                 .map_or_else(|| site.to_string(), |info| info.name.clone());
-            choices.push(SiteConflictChoice { site, user: name_of(view, user)?, at_ms, value, in_effect });
+            let mut names = BTreeMap::new();
+            for id in value.to_string().split('"').filter_map(|part| part.parse::<u64>().ok()) {
+                names.extend(name_of(view, id)?.map(|name| (id.to_string(), name)));
+            }
+            choices.push(SiteConflictChoice { site, user: name_of(view, user)?, at_ms, value, names, in_effect });
         }
         items.push(SiteConflict { id, field: name.kind(), about, choices });
     }

@@ -7,11 +7,11 @@ use std::collections::BTreeSet;
 use super::{Context, Reply, Ruled, bots, sessions};
 use crate::audit::Act;
 use crate::command::{DismissRestoreTask, RestoreTask};
-use crate::ids::{SessionId, UserId};
+use crate::ids::UserId;
 use crate::keys::Key;
 use crate::refusal::RefusalCode;
 use crate::rows::{self, PairMemberKind, RestoreChecklist};
-use crate::view::{Direction, View, ViewError, ViewExt};
+use crate::view::{View, ViewError, ViewExt};
 
 /// A task that is still open.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, utoipa::ToSchema)]
@@ -27,13 +27,9 @@ pub struct OpenRestoreTask {
 
 /// Writes the checklist. Called before the restore ends the sessions and the pair.
 pub(super) fn begin(ctx: &mut Context<'_>, new_ca: bool, apps: Vec<u64>) -> Ruled<()> {
-    let all = Key::Session(SessionId(0))..=Key::Session(SessionId(u64::MAX));
-    let mut all = ctx.changes.rows::<rows::Session>(all, Direction::Up, usize::MAX)?;
-    if crate::sites::restored::relies_on_peers(&ctx.changes)? {
-        all.retain(|(_, row)| row.is_phone());
-    }
+    let all = sessions::unverifiable(&ctx.changes)?;
     let owners = |wanted: fn(&rows::Session) -> bool| {
-        let users: BTreeSet<u64> = all.iter().filter(|(_, row)| wanted(row)).map(|(_, row)| row.user).collect();
+        let users: BTreeSet<u64> = all.iter().filter(|row| wanted(row)).map(|row| row.user).collect();
         users.into_iter().collect()
     };
     let row = RestoreChecklist {

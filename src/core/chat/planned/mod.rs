@@ -145,9 +145,13 @@ fn make_due(ctx: &mut Context<'_>, (user, plan): (UserId, u64), row: &rows::Plan
 }
 
 /// After a restore, holds the scheduled messages that are overdue: they may have been sent or cancelled after the backup.
-pub(crate) fn hold_overdue(ctx: &mut Context<'_>) -> Ruled<()> {
+/// `is_exempt` is asked for each conversation.
+pub(crate) fn hold_overdue(
+    ctx: &mut Context<'_>,
+    is_exempt: fn(&dyn View, u64) -> Result<bool, ViewError>,
+) -> Ruled<()> {
     for (user, plan, row) in due(&ctx.changes, ctx.now_ms, usize::MAX)? {
-        if row.seq == 0 {
+        if row.seq == 0 && !is_exempt(&ctx.changes, row.channel)? {
             make_due(ctx, (user, plan), &row, "overdue_at_restore")?;
         }
     }

@@ -67,9 +67,7 @@ pub(crate) fn note(ctx: &mut Context<'_>, command: &NoteRestore) -> Ruled<Reply>
     let apps = super::apps::revoke_restored(ctx)?;
     if ctx.has_third_rules()? {
         checklist::begin(ctx, command.new_ca, apps)?;
-        if !restored::relies_on_peers(&ctx.changes)? {
-            super::planned::hold_overdue(ctx)?;
-        }
+        super::planned::hold_overdue(ctx, restored::is_known_elsewhere)?;
         ctx.changes.put(Key::LastRestore, rows::Reference { id: ctx.id })?;
     }
     restored::pause(ctx)?;

@@ -114,18 +114,25 @@ pub(crate) fn end_all(ctx: &mut Context<'_>, user: UserId, keep: SessionId) -> R
 
 /// Ends all sessions of everybody. Returns how many there were.
 pub(crate) fn end_everybodys(ctx: &mut Context<'_>) -> Ruled<u64> {
-    let range = Key::Session(SessionId(0))..=Key::Session(SessionId(u64::MAX));
-    let mut all = ctx.changes.rows::<rows::Session>(range, Direction::Up, usize::MAX)?;
+    let mut all = unverifiable(&ctx.changes)?;
     // The sessions of other sites go on there.
     let site = crate::sites::own(&ctx.changes)?;
-    all.retain(|(_, row)| site.is_none_or(|site| site.origin_of(row.id) == site.number));
-    if crate::sites::restored::relies_on_peers(&ctx.changes)? {
-        all.retain(|(_, row)| row.is_phone());
-    }
-    for (_, row) in &all {
+    all.retain(|row| site.is_none_or(|site| site.origin_of(row.id) == site.number));
+    for row in &all {
         end(ctx, UserId(row.user), SessionId(row.id))?;
     }
     Ok(all.len() as u64)
+}
+
+/// The sessions of a backup of which no other site can tell whether they were ended since.
+pub(crate) fn unverifiable(view: &dyn View) -> Result<Vec<Arc<rows::Session>>, ViewError> {
+    let (range, mut found) = (Key::Session(SessionId(0))..=Key::Session(SessionId(u64::MAX)), Vec::new());
+    for (_, row) in view.rows::<rows::Session>(range, Direction::Up, usize::MAX)? {
+        if row.is_phone() || !crate::sites::restored::is_known_elsewhere(view, row.user)? {
+            found.push(row);
+        }
+    }
+    Ok(found)
 }
 
 /// A user's sessions, the oldest first.

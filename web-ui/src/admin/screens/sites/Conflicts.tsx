@@ -60,10 +60,12 @@ function ConflictCard({
   const resolve = useAct(calls.resolve, calls.CHANGES);
   const [rename, setRename] = useState("");
   const subjects = about.map((name) => (field === "setting" && words(`security.field.${name.split("/")[1]}`)) || name);
+  const record = field === "setting" && words(`sites.conflicts.field.${about.at(-1)?.split("/")[0]}`);
+  const combined = choices.some(({ in_effect }) => in_effect) ? undefined : t("sites.conflicts.combined");
   return (
     <Card
-      title={[words(`sites.conflicts.field.${field}`) ?? field, ...subjects].join(" · ")}
-      note={[t("sites.conflicts.same_name"), t("sites.conflicts.disputed")][choices.length]}
+      title={[record || words(`sites.conflicts.field.${field}`) || field, ...subjects].join(" · ")}
+      note={[t("sites.conflicts.same_name"), t("sites.conflicts.disputed")][choices.length] ?? combined}
     >
       {choices.length > 0 ? (
         <ul className="si-versions">
@@ -74,7 +76,7 @@ function ConflictCard({
                 {choice.in_effect ? <State tone="good">{t("sites.conflicts.in_effect")}</State> : null}
               </div>
               <div className="si-value">
-                <Value network={network} field={field} value={choice.value} />
+                <Value network={network} field={field} choice={choice} />
               </div>
               <small className="hf-dim">
                 {choice.user ?? t("sites.conflicts.operator")} · {exactly(choice.at_ms)}
@@ -110,7 +112,15 @@ function ConflictCard({
   );
 }
 
-function Value({ network, field, value }: { network: calls.Network; field: string; value: unknown }) {
+function Value({
+  network,
+  field,
+  choice: { value, names },
+}: {
+  network: calls.Network;
+  field: string;
+  choice: calls.Conflict["choices"][number];
+}) {
   const { t } = useTranslation();
   const words = useWords();
   const text = (part: unknown, key = ""): string => {
@@ -127,7 +137,11 @@ function Value({ network, field, value }: { network: calls.Network; field: strin
     if (field === "zone")
       return allSites(network).find((site) => site.number === part)?.name ?? t("sites.conflicts.removed_site");
     if (part === "(private)") return t("sites.conflicts.private");
-    return (CODED.has(field) && words(`sites.conflicts.value.${part}`)) || String(part);
+    return (
+      (CODED.has(field) && words(`sites.conflicts.value.${part}`)) ||
+      (/^\d+$/.test(String(part)) && names[String(part)]) ||
+      String(part)
+    );
   };
   return text(value);
 }
