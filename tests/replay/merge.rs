@@ -20,6 +20,7 @@ use holdfast::core::view::{StateHash, View, ViewExt as _};
 use proptest::prelude::*;
 
 use crate::replay::crowd::{FROM_A_BACKUP, Step};
+use crate::replay::levels::{RELEASES, is_given_at};
 use crate::replay::node::Node;
 use crate::replay::properties::State;
 
@@ -31,11 +32,13 @@ struct Side {
     name: u8,
     /// It writes behind the fork.
     tail: bool,
+    /// The command level that it is held at.
+    held: Option<u32>,
 }
 
 impl Side {
     fn founded() -> Self {
-        let mut side = Self { node: Node::default(), log: Vec::new(), texts: 0, name: b'p', tail: false };
+        let mut side = Self { node: Node::default(), log: Vec::new(), texts: 0, name: b'p', tail: false, held: None };
         let start = side.node.entry(EntryKind::EpochStarted, bytes::Bytes::new());
         side.take(start);
         for envelope in side.node.founding() {
@@ -46,7 +49,14 @@ impl Side {
     }
 
     fn fork(&self, number: u16) -> Self {
-        let mut side = Self { node: self.node.fork(number), log: self.log.clone(), texts: 0, name: b'o', tail: true };
+        let mut side = Self {
+            node: self.node.fork(number),
+            log: self.log.clone(),
+            texts: 0,
+            name: b'o',
+            tail: true,
+            held: self.held,
+        };
         let start = side.node.entry(EntryKind::EpochStarted, bytes::Bytes::new());
         side.take(start);
         side
@@ -122,7 +132,9 @@ impl Side {
         for step in steps {
             for mut envelope in self.node.step(*step) {
                 self.told_apart(&mut envelope);
-                self.order(&envelope);
+                if self.held.is_none_or(|level| is_given_at(envelope.command.as_ref().unwrap(), level)) {
+                    self.order(&envelope);
+                }
             }
         }
     }
@@ -317,8 +329,11 @@ struct Forked {
     plan: Merge,
 }
 
-fn forked((common, here, there): (&[Step], &[Step], &[Step])) -> Forked {
-    let mut old = Side::founded();
+fn forked(steps: (&[Step], &[Step], &[Step])) -> Forked {
+    forked_from(Side::founded(), steps)
+}
+
+fn forked_from(mut old: Side, (common, here, there): (&[Step], &[Step], &[Step])) -> Forked {
     old.live(common);
     let (base, fork, fork_view) = (old.log.len(), State::of(&old.node), old.node.view.clone());
     let mut active = old.fork(2);
@@ -487,4 +502,25 @@ fn random_forks_meet_what_matters() {
     assert!(decided > 10, "{decided} conflicts were decided");
     let met: BTreeSet<rows::ConflictKind> = kinds.iter().map(|(kind, _)| *kind).collect();
     assert!(met.len() >= 4 && kinds.len() >= 8, "the conflicts met: {kinds:?}");
+}
+
+#[test]
+fn a_merge_at_a_held_level_keeps_the_format() {
+    let mut random = crate::replay::Random(1);
+    let mut steps = |count: usize| (0..count).map(|_| random.step()).collect::<Vec<_>>();
+    for (level, format) in RELEASES.repeat(8) {
+        let mut side = Side { held: Some(level), ..Side::founded() };
+        side.log.push(side.node.begin_epoch_with(holdfast::core::command::rules_at(level)));
+        let Forked { mut active, plan, .. } = forked_from(side, (&steps(80), &steps(80), &steps(80)));
+        propose(&mut active, &plan);
+        active.live(&steps(120));
+        let newer = active.log.iter().filter(|entry| entry.kind == EntryKind::Command).find_map(|entry| {
+            Envelope::read(&entry.payload).unwrap().command.filter(|command| !is_given_at(command, level))
+        });
+        assert_eq!(
+            (newer, active.node.view.iter().find(|(key, _)| key.since() > format)),
+            (None, None),
+            "level {level}"
+        );
+    }
 }

@@ -9,6 +9,7 @@ mod cards;
 mod crowd;
 mod decency;
 mod forwarding;
+mod levels;
 mod marks;
 mod merge;
 mod naive;

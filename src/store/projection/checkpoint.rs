@@ -76,6 +76,14 @@ impl Projection {
         self.shared.checkpoint()
     }
 
+    /// The format that a binary must know to open the last checkpoint.
+    ///
+    /// # Errors
+    /// [`ProjectionError`] when the store fails.
+    pub fn stored_format(&self) -> Result<u32, ProjectionError> {
+        self.shared.stored_format()
+    }
+
     /// Waits for the checkpoint that may be running, and lets none start while the returned guard lives.
     #[must_use]
     pub fn hold_checkpoints(&self) -> CheckpointHold {

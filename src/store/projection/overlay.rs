@@ -156,10 +156,11 @@ impl Changed {
         self.range(Key::FIRST..=Key::LAST)
     }
 
-    /// The newest format that a kind among them came with.
+    /// The newest format that a stored row among them needs. A rule may remove a row of a newer kind that was never there.
     pub(crate) fn format(&self) -> u32 {
-        let firsts = self.kinds.iter().filter_map(|kind| kind.values().next());
-        firsts.map(|place| self.at(*place).key.since()).max().unwrap_or_default()
+        let is_stored = |slot: &&Slot| !matches!(slot.content, Content::Removed);
+        let stored = self.kinds.iter().filter_map(|kind| kind.values().map(|place| self.at(*place)).find(is_stored));
+        stored.map(|slot| slot.key.since()).max().unwrap_or_default()
     }
 
     /// How many they are.

@@ -3,6 +3,7 @@
 mod agreement;
 mod disasters;
 mod feed;
+mod levels;
 mod model;
 mod oracle;
 mod parts;

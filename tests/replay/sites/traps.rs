@@ -19,7 +19,12 @@ const DAY_MS: u64 = 86_400_000;
 
 /// Three sites that agree, Mia, and a channel of hers.
 pub(super) fn three(last_is_branch: bool) -> ([Site; 3], u64, u64) {
-    let mut first = Site::founded();
+    three_under(c::RULES, last_is_branch)
+}
+
+/// The same, where the first has these rules.
+pub(super) fn three_under(rules: u32, last_is_branch: bool) -> ([Site; 3], u64, u64) {
+    let mut first = Site::founded_under(rules);
     first.init();
     while first.own().indexing {
         first.ok(Actor::system(), Action::Index(100));
