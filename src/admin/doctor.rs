@@ -106,7 +106,7 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         tls: config.tls.enabled,
         people_host: patient.people_host,
         now_ms: now_ms(),
-        drill_key: config.backup.drill_key.clone().map(PathBuf::from),
+        drill_key: config.backup.drill_key.clone().filter(|path| !path.is_empty()).map(PathBuf::from),
         virus_scanner: config.files.virus_scanner.clone().map(PathBuf::from),
         config_warnings: patient.loaded.warnings.clone(),
         log_time_ms: patient.log_time_ms.or_else(|| read_log_time_ms(patient.data)),

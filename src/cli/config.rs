@@ -35,6 +35,8 @@ Examples:
   holdfast config show --data /srv/holdfast
   holdfast config show --json | jq '.entries[] | select(.source != \"default\")'")]
     Show(ShowArgs),
+    /// Check that the server would start with its configuration, before a restart or an update
+    Check(super::config_check::CheckArgs),
     /// Copy another node's policy settings and installed certificate to this node, for its next start
     Adopt {
         /// The number of that node, which may have been removed
@@ -62,6 +64,7 @@ pub(crate) fn run(global: &Global, args: &ConfigArgs, output: &Output) -> Result
     match &args.command {
         ConfigCommand::Example => output.raw(&holdfast_base::config::example_file()),
         ConfigCommand::Show(args) => show(global, args, output),
+        ConfigCommand::Check(args) => super::config_check::run(global, args, output),
         ConfigCommand::Adopt { node } => adopt(global, *node, output),
         ConfigCommand::Discard { node } => {
             let path = format!("/api/v1/admin/policies/{node}");
@@ -97,7 +100,7 @@ fn show(global: &Global, args: &ShowArgs, output: &Output) -> Result<(), CliErro
         Some(answer) => (true, answer),
         None => {
             let loaded = load_config(&global.data, args.config.as_deref(), no_flags())?;
-            (false, json!({ "file": loaded.file, "entries": loaded.settings }))
+            (false, json!({ "file": loaded.file, "entries": loaded.settings, "warnings": loaded.warnings }))
         }
     };
     output.show(&configuration, &text(&configuration, runs))

@@ -12,6 +12,7 @@ pub(crate) mod certificate;
 pub(crate) mod cluster;
 mod cluster_status;
 pub(crate) mod config;
+mod config_check;
 pub(crate) mod directory;
 pub(crate) mod doctor;
 pub(crate) mod drill;

@@ -3,12 +3,12 @@
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
 
+use super::Config;
 use super::error::{ConfigError, ConfigSource};
 use super::explain::SettingSource;
-use super::{Config, ServerConfig};
 use crate::address::{Reach, ReachOptions, WebAddress, is_host_name};
 use crate::limits::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
-use crate::ops::logging::{has_general_level, parse_filter};
+use crate::ops::logging::parse_filter;
 
 /// Where each setting came from, for the error and for whoever asks.
 #[derive(Debug, Default)]
@@ -104,7 +104,7 @@ pub(super) fn key_at_line(text: &str, line: usize) -> String {
     section
 }
 
-/// Judges the whole configuration.
+/// Judges the whole configuration. A value that any release has started with is never refused here, but gets a warning.
 pub(super) fn check(config: &Config, origins: &Origins) -> Result<(), ConfigError> {
     let listen = config.server.listen.parse::<SocketAddr>().map_err(|_| {
         origins.error("server.listen", LISTEN_PROBLEM.replace("{}", &config.server.listen), LISTEN_HINT)
@@ -117,14 +117,8 @@ pub(super) fn check(config: &Config, origins: &Origins) -> Result<(), ConfigErro
         ));
     }
     check_public_url(config, origins)?;
-    for proxy in &config.server.trusted_proxies {
-        let problem = match proxy.parse::<IpAddr>() {
-            Err(_) => format!("{proxy:?} is not an IP address"),
-            Ok(address) if address.is_unspecified() || address.to_canonical() != address => {
-                format!("{proxy:?} matches no proxy")
-            }
-            Ok(_) => continue,
-        };
+    if let Some(proxy) = config.server.trusted_proxies.iter().find(|proxy| proxy.parse::<IpAddr>().is_err()) {
+        let problem = format!("{proxy:?} is not an IP address");
         return Err(origins.error("server.trusted_proxies", problem, "write one such as 10.0.0.2"));
     }
     for name in &config.tls.names {
@@ -141,7 +135,6 @@ pub(super) fn check(config: &Config, origins: &Origins) -> Result<(), ConfigErro
             "write it as 0.0.0.0:8445",
         ));
     }
-    check_locations(config, origins)?;
     parse_filter(&config.logging.level).map_err(|error| origins.error("logging.level", error.to_string(), ""))?;
     check_ranges(config, origins)
 }
@@ -161,63 +154,8 @@ fn check_pair(config: &Config, origins: &Origins) -> Result<(), ConfigError> {
             let problem = format!("{address:?} is not a host and a port");
             return Err(origins.error("pair.addresses", problem, "write each as 10.0.0.5:8444 or chat-a.lan:8444"));
         }
-        if address.parse::<SocketAddr>().is_ok_and(|address| address.ip().is_unspecified()) {
-            let problem = format!("the other members cannot connect to {address:?}");
-            return Err(origins.error(
-                "pair.addresses",
-                problem,
-                "write this machine's address, such as 10.0.0.5:8444",
-            ));
-        }
-    }
-    if pair.hook_timeout_seconds == 0 {
-        let problem = "0 would kill every hook at once".to_owned();
-        return Err(origins.error("pair.hook_timeout_seconds", problem, "allow at least 1 second"));
     }
     Ok(())
-}
-
-/// Settings that name a file, a socket or a URL.
-fn check_locations(config: &Config, origins: &Origins) -> Result<(), ConfigError> {
-    let has_port = |text: &str| text.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-    let paths = [("files.virus_scanner", &config.files.virus_scanner), ("backup.drill_key", &config.backup.drill_key)];
-    for (key, path) in paths {
-        let Some(path) = path.as_deref().filter(|path| !path.starts_with('/')) else { continue };
-        if path.trim().is_empty() || path.starts_with('~') || path.contains(":/") || has_port(path) {
-            let problem = format!("{path:?} is not a path on this machine");
-            return Err(origins.error(key, problem, "write the full path, or remove the setting"));
-        }
-    }
-    let mirror = &config.update.mirror;
-    let is_url = url::Url::parse(mirror).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
-    if !mirror.is_empty() && !mirror.starts_with('/') && !is_url {
-        let problem = format!("{mirror:?} is neither a full path nor an HTTP URL");
-        return Err(origins.error(
-            "update.mirror",
-            problem,
-            "write /srv/holdfast or https://files.example.lan/holdfast",
-        ));
-    }
-    Ok(())
-}
-
-/// Warnings about valid settings that another setting, or its absence, makes ineffective.
-pub(super) fn warnings(config: &Config) -> impl Iterator<Item = String> {
-    let (server, proxies) = (&config.server, &config.server.trusted_proxies);
-    let names_proxies = !proxies.is_empty() && *proxies != ServerConfig::default().trusted_proxies;
-    let all = [
-        (names_proxies && !server.behind_proxy, "server.trusted_proxies has no effect without server.behind_proxy"),
-        (
-            server.behind_proxy && proxies.is_empty(),
-            "server.trusted_proxies is empty, so all clients share the proxy's address and its sign-in limit",
-        ),
-        (!config.tls.enabled && !config.tls.names.is_empty(), "tls.names has no effect while TLS is turned off"),
-        (
-            !has_general_level(&config.logging.level),
-            "logging.level names only modules, so even errors of all others are not logged: start it with \"info,\"",
-        ),
-    ];
-    all.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned())
 }
 
 fn check_public_url(config: &Config, origins: &Origins) -> Result<(), ConfigError> {
@@ -360,44 +298,5 @@ mod tests {
         assert_eq!(config.reach().unwrap().for_people(None).to_string(), "http://10.0.0.7");
         config.server.public_url = Some("https://[FD00::1]:8443/".to_owned());
         assert_eq!(config.reach().unwrap().for_people(None).to_string(), "https://[fd00::1]:8443");
-    }
-
-    #[test]
-    fn values_that_can_never_work_are_refused_by_name() {
-        for (section, key, value) in [
-            ("logging", "level", "'verbose'"),
-            ("server", "trusted_proxies", "['0.0.0.0']"),
-            ("server", "trusted_proxies", "['::ffff:10.0.0.2']"),
-            ("pair", "addresses", "['0.0.0.0:8444']"),
-            ("pair", "hook_timeout_seconds", "0"),
-            ("files", "virus_scanner", "''"),
-            ("files", "virus_scanner", "'localhost:3310'"),
-            ("files", "virus_scanner", "'unix:/run/clamd.ctl'"),
-            ("backup", "drill_key", "'~/key.txt'"),
-            ("update", "mirror", "'files.lan/holdfast'"),
-            ("update", "mirror", "'smb://nas/holdfast'"),
-        ] {
-            let config = toml::from_str(&format!("{section}.{key} = {value}")).unwrap();
-            assert_eq!(check(&config, &Origins::default()).unwrap_err().key, format!("{section}.{key}"), "{value}");
-        }
-        let valid = "files.virus_scanner = 'run/clamd.ctl'\nupdate.mirror = 'https://files.lan/holdfast'";
-        check(&toml::from_str(valid).unwrap(), &Origins::default()).unwrap();
-    }
-
-    #[test]
-    fn ineffective_settings_are_warned_of_by_name() {
-        let named = |text: &str| -> Vec<String> {
-            let config = toml::from_str(text).unwrap();
-            warnings(&config).map(|warning| warning.split(' ').next().unwrap().to_owned()).collect()
-        };
-        assert_eq!(named("server.trusted_proxies = ['10.0.0.2']"), ["server.trusted_proxies"]);
-        assert_eq!(named("server = { behind_proxy = true, trusted_proxies = [] }"), ["server.trusted_proxies"]);
-        assert_eq!(named("tls = { enabled = false, names = ['chat.lan'] }"), ["tls.names"]);
-        assert_eq!(named("logging.level = 'holdfast::api=debug'"), ["logging.level"]);
-        for text in
-            ["", "logging.level = 'holdfast=info'", "server = { behind_proxy = true, trusted_proxies = ['10.0.0.2'] }"]
-        {
-            assert_eq!(named(text), [""; 0], "{text}");
-        }
     }
 }

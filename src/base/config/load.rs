@@ -80,7 +80,7 @@ pub fn load(sources: &Sources<'_>) -> Result<Loaded, ConfigError> {
     })?;
     apply_flags(&mut config, &sources.flags, &mut origins);
     check::check(&config, &origins)?;
-    warnings.extend(check::warnings(&config));
+    warnings.extend(super::warnings::warnings(&config));
     let settings = explain(&config, &origins);
     Ok(Loaded { config, warnings, file: origins.file().map(str::to_owned), settings })
 }

@@ -11,6 +11,7 @@ mod explain;
 mod load;
 mod macros;
 mod sections;
+mod warnings;
 
 pub use example::example_file;
 pub use explain::Setting;

@@ -101,21 +101,23 @@ pub(crate) fn parse_filter(filter: &str) -> Result<EnvFilter, LoggingError> {
     if filter.len() > LOG_FILTER_BYTES_MAX {
         return Err(error(format!("longer than {LOG_FILTER_BYTES_MAX} bytes")));
     }
-    let directives: Vec<&str> = filter.split(',').map(str::trim).filter(|directive| !directive.is_empty()).collect();
-    if directives.is_empty() {
+    if filter.trim().is_empty() {
         return Err(error("it is empty".to_owned()));
     }
     // The parser takes any word for a module, which would turn the rest of the log off.
-    if let Some(unknown) = directives.iter().filter_map(|directive| target_of(directive)).find(|one| !is_module(one)) {
-        let unknown: String = unknown.chars().take(80).collect();
-        return Err(error(format!("{unknown:?} is neither a level nor a module")));
-    }
+    let general = (!has_general_level(filter)).then_some("warn");
+    let directives = general.into_iter().chain(filter.split(',').map(str::trim).filter(|one| !one.is_empty()));
     // The Raft engine logs every step and every missed heartbeat; what matters of it is logged by `holdfast::cluster`.
     // The NATS client logs every attempt to connect, and its failures are alarms.
     let silenced =
         ["openraft", "async_nats"].into_iter().filter(|name| !filter.contains(name)).map(|name| format!("{name}=off"));
-    let directives: Vec<String> = directives.into_iter().flat_map(with_current_targets).chain(silenced).collect();
+    let directives: Vec<String> = directives.flat_map(with_current_targets).chain(silenced).collect();
     EnvFilter::try_new(directives.join(",")).map_err(|reason| error(reason.to_string()))
+}
+
+/// The words of a filter that are neither a level nor a known module.
+pub(crate) fn unknown_modules(filter: &str) -> impl Iterator<Item = &str> {
+    filter.split(',').filter_map(|directive| target_of(directive.trim())).filter(|target| !is_module(target))
 }
 
 /// Whether a valid filter sets a level for the whole server, not only for single modules.
@@ -152,12 +154,11 @@ fn is_module(target: &str) -> bool {
 /// Modules below `holdfast::` that are not in [`TARGETS`].
 const ROOT_MODULES: &str = "cli core limits server version web";
 /// The workspace's crates, without `holdfast_`.
-const CRATES: &str =
-    "admin api backup base bench cluster core limits media peer replication search services store targets";
+const CRATES: &str = "admin api assistants backup base bench brokers cells cluster core limits media peer replication search services sites store targets";
 /// Libraries that a filter may name.
 const LIBRARIES: &str = "axum calamine globset h2 hyper hyper_util jiff ldap3 lettre mio opendal opendal_core opendal_layer_retry \
     opendal_service_fs opendal_service_s3 reqsign reqsign_aws_core reqsign_aws_v4 reqsign_core russh russh_sftp rustls self_update sled \
-    async_nats openraft tantivy tokio tokio_rustls tokio_tungstenite tokio_util tower tungstenite ureq ureq_proto";
+    async_nats openraft redis tantivy tokio tokio_rustls tokio_tungstenite tokio_util tower tungstenite ureq ureq_proto";
 
 /// Where the log targets below `holdfast::` are in the workspace. Filters name them without their crate.
 const TARGETS: &[(&str, &str)] = &[
@@ -378,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn unknown_levels_and_modules_are_refused_by_name() {
+    fn unknown_levels_and_modules_are_named() {
         for (filter, named) in [
             ("warning", "warning"),
             ("info,verbose", "verbose"),
@@ -388,17 +389,25 @@ mod tests {
             ("info;debug", "info;debug"),
             ("info=debug", "info"),
         ] {
-            let error = parse_filter(filter).unwrap_err().to_string();
-            assert!(error.contains(&format!("{named:?} is neither a level nor a module")), "{error}");
+            assert_eq!(Vec::from_iter(unknown_modules(filter)), [named]);
         }
-        parse_filter(",").unwrap_err();
+        for member in include_str!("../../../Cargo.toml").lines().filter_map(|line| line.strip_prefix("    \"src/")) {
+            assert!(is_module(&format!("holdfast_{}", member.trim_end_matches("\","))), "{member}");
+        }
+        tracing::subscriber::with_default(
+            tracing_subscriber::registry().with(parse_filter("warning").unwrap()),
+            || {
+                assert!(tracing::enabled!(target: "holdfast_backup", tracing::Level::WARN));
+            },
+        );
         for filter in
             ["WARN", "off", "holdfast=debug", "info,holdfast::server", "debug,rustls=off,", "info,[request]=debug"]
         {
             parse_filter(filter).unwrap();
+            assert_eq!(unknown_modules(filter).next(), None);
         }
         for (name, current) in TARGETS {
-            parse_filter(&format!("holdfast::{name}=debug,{current}=debug")).unwrap();
+            assert_eq!(unknown_modules(&format!("holdfast::{name}=debug,{current}=debug")).next(), None);
         }
     }
 
