@@ -197,8 +197,8 @@ impl Target {
         };
         // The first piece before anything else: a source that cannot be read leaves no trace.
         let mut piece = source.next()?;
-        let mut writer =
-            self.runtime.block_on(bucket.operator.writer_options(path, options)).map_err(|e| failed(&e))?;
+        let operator = self.runtime.block_on(bucket.operator());
+        let mut writer = self.runtime.block_on(operator.writer_options(path, options)).map_err(|e| failed(&e))?;
         let mut total = 0;
         let outcome = loop {
             if piece.is_empty() {
@@ -244,9 +244,10 @@ impl Target {
             Place::S3(bucket) => bucket,
         };
         let failed = |e: &opendal::Error| TargetError::from_opendal("read", path, e);
-        let length = self.runtime.block_on(bucket.operator.stat(path)).map_err(|e| failed(&e))?.content_length();
+        let operator = self.runtime.block_on(bucket.operator());
+        let length = self.runtime.block_on(operator.stat(path)).map_err(|e| failed(&e))?.content_length();
         let _within = self.runtime.enter();
-        let operator = blocking::Operator::new(bucket.operator.clone()).map_err(|e| failed(&e))?;
+        let operator = blocking::Operator::new(operator.clone()).map_err(|e| failed(&e))?;
         let options = options::ReaderOptions { chunk: Some(BACKUP_PART_BYTES), ..Default::default() };
         let reader = operator.reader_options(path, options).map_err(|e| failed(&e))?;
         Ok(Box::new(reader.into_std_read(..length).map_err(|e| failed(&e))?))
@@ -260,7 +261,7 @@ impl Target {
         let path = checked(path)?;
         let operator = match &self.place {
             Place::Directory { operator, .. } => operator,
-            Place::S3(bucket) => &bucket.operator,
+            Place::S3(bucket) => self.runtime.block_on(bucket.operator()),
             Place::Webdav(webdav) => return webdav.size(path),
             Place::Sftp(sftp) => return sftp.size(&self.runtime, path),
         };
@@ -347,7 +348,9 @@ impl Target {
                 removed.map_err(|error| folder.explained(failed(error)))?;
                 folder.still_there(self.waiting())
             }
-            Place::S3(bucket) => self.runtime.block_on(bucket.operator.delete(path)).map_err(failed),
+            Place::S3(bucket) => {
+                self.runtime.block_on(async { bucket.operator().await.delete(path).await }).map_err(failed)
+            }
             Place::Webdav(webdav) => webdav.remove(path),
             Place::Sftp(sftp) => sftp.remove(&self.runtime, path),
         }

@@ -9,6 +9,7 @@ use futures_util::TryStreamExt;
 use opendal::layers::RetryLayer;
 use opendal::options::{DeleteOptions, ListOptions};
 use opendal::{EntryMode, HttpTransporter, OperationContext, Operator, services};
+use tokio::sync::OnceCell;
 use tokio::time::timeout;
 
 use super::fault::{Fault, Patience};
@@ -47,12 +48,34 @@ impl fmt::Debug for S3Settings {
     }
 }
 
-/// The bucket.
-pub(super) struct Bucket {
+/// The bucket at one host.
+struct Endpoint {
     /// opendal's view of it.
-    pub(super) operator: Operator,
+    operator: Operator,
     /// The same with the first form of listings, the only one that old stores know.
     with_old_lists: Operator,
+}
+
+impl Endpoint {
+    /// Whether it has files. An error also if a listed file is not there: the store then takes the bucket in the path for a folder.
+    async fn has_files(&self) -> opendal::Result<bool> {
+        let mut lister =
+            self.operator.lister_options("/", ListOptions { recursive: true, ..Default::default() }).await?;
+        while let Some(entry) = lister.try_next().await? {
+            if entry.metadata().mode() == EntryMode::FILE {
+                return self.operator.stat(entry.path()).await.map(|_| true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// The bucket.
+pub(super) struct Bucket {
+    written: Endpoint,
+    /// The same server with a `Host` header that lacks the leading `BUCKET.`. Release 0.1.0 sent that one, and 0.2.0 the other.
+    parent: Option<Endpoint>,
+    uses_parent: OnceCell<bool>,
     place: String,
     /// For one page of a listing, with all tries.
     page_time: Duration,
@@ -78,9 +101,9 @@ impl Bucket {
         let client = HttpClient::new(endpoint, &settings.ca_pem, Dialect::S3, settings.patience.clone())?;
         // Stores without regions take any, and most documents say this one.
         let region = if settings.region.is_empty() { "us-east-1" } else { &settings.region };
-        let builder = || {
+        let builder = |url: &str| {
             services::S3::default()
-                .endpoint(&protect_host(endpoint, &settings.bucket))
+                .endpoint(url)
                 .bucket(&settings.bucket)
                 .region(region)
                 .root(&format!("/{}", settings.prefix.trim_matches('/')))
@@ -89,25 +112,55 @@ impl Bucket {
                 .disable_config_load()
                 .disable_ec2_metadata()
         };
+        let at = |url: &str| {
+            Ok::<_, TargetError>(Endpoint {
+                with_old_lists: remote(builder(url).disable_list_objects_v2(), client.clone(), &settings.patience)?,
+                operator: remote(builder(url), client.clone(), &settings.patience)?,
+            })
+        };
+        let protected = protect_host(endpoint, &settings.bucket);
         // Beside the time for each try there are the pauses between them.
         let tries = u32::try_from(settings.patience.retries).unwrap_or(u32::MAX).saturating_add(2).saturating_mul(3);
         Ok(Self {
             place: client.place(),
-            with_old_lists: remote(builder().disable_list_objects_v2(), client.clone(), &settings.patience)?,
-            operator: remote(builder(), client, &settings.patience)?,
+            written: at(&protected)?,
+            parent: (protected != endpoint).then(|| at(endpoint).ok()).flatten(),
+            uses_parent: OnceCell::new(),
             page_time: settings.patience.timeout.saturating_mul(tries),
             shown: format!("{settings:?}"),
         })
     }
 
+    /// The host as it is written, unless only its parent has the bucket. While neither answers, the choice stays open.
+    async fn endpoint(&self) -> &Endpoint {
+        let Some(parent) = &self.parent else { return &self.written };
+        let choose = || async {
+            let is_virtual = match timeout(self.page_time, self.written.has_files()).await {
+                Ok(Ok(_)) => return Ok(false),
+                Ok(Err(error)) => error.kind() == opendal::ErrorKind::NotFound,
+                Err(_) => false,
+            };
+            match timeout(self.page_time, parent.has_files()).await {
+                Ok(Ok(has_files)) if has_files || is_virtual => Ok(true),
+                _ => Err(()),
+            }
+        };
+        if self.uses_parent.get_or_try_init(choose).await == Ok(&true) { parent } else { &self.written }
+    }
+
+    pub(super) async fn operator(&self) -> &Operator {
+        &self.endpoint().await.operator
+    }
+
     /// All files under a folder, at any depth.
     pub(super) async fn list(&self, prefix: &str) -> opendal::Result<Vec<Stored>> {
-        if let Some(found) = self.pages(&self.operator, prefix).await? {
+        let endpoint = self.endpoint().await;
+        if let Some(found) = self.pages(&endpoint.operator, prefix).await? {
             return Ok(found);
         }
         // A store that knows only the first form of listings answers the second without the token that leads on: opendal would
         // begin anew for ever.
-        let found = self.pages(&self.with_old_lists, prefix).await?;
+        let found = self.pages(&endpoint.with_old_lists, prefix).await?;
         found.ok_or_else(|| self.odd("its listing begins anew instead of going on"))
     }
 
@@ -145,9 +198,10 @@ impl Bucket {
 
     /// Tries to remove what a versioned bucket kept of a file in `folder`: whether that was refused; `None` when nothing was kept.
     pub(super) async fn keeps_versions(&self, folder: &str, path: &str) -> Option<bool> {
+        let operator = self.operator().await;
         let look = async {
             let all = ListOptions { versions: true, recursive: true, ..Default::default() };
-            let mut lister = self.operator.lister_options(&format!("{folder}/"), all).await.ok()?;
+            let mut lister = operator.lister_options(&format!("{folder}/"), all).await.ok()?;
             for _ in 0..VERSIONS_LOOKED_AT_MAX {
                 let entry = lister.try_next().await.ok()??;
                 if entry.path() == path && !entry.metadata().is_deleted() {
@@ -158,7 +212,7 @@ impl Bucket {
         };
         let version = timeout(self.page_time, look).await.ok()??;
         let options = DeleteOptions { version: Some(version), ..Default::default() };
-        let removed = self.operator.delete_options(path, options).await;
+        let removed = operator.delete_options(path, options).await;
         // A failure is no refusal.
         let refused = |error| matches!(Fault::within(error), Some(Fault::Refused { status: 400..=499, .. }));
         Some(removed.as_ref().is_err_and(refused))
@@ -188,7 +242,47 @@ fn protect_host(endpoint: &str, bucket: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::io::{BufRead as _, BufReader, Write as _};
+    use std::net::TcpListener;
+
     use super::*;
+
+    /// The size of `manifests/one` is `as_written` for the full host, and else 1. With 0 it answers like a virtual host.
+    fn serve(listener: &TcpListener, as_written: u64) {
+        for mut stream in listener.incoming().flatten() {
+            let head = Vec::from_iter(
+                BufReader::new(&stream).lines().map_while(Result::ok).take_while(|line| !line.is_empty()),
+            );
+            let size = if head.iter().any(|line| line.starts_with("host: 127.127.")) { as_written } else { 1 };
+            let list = format!(
+                "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>manifests/one</Key><Size>{size}</Size>\
+                 <LastModified>2027-01-01T00:00:00.000Z</LastModified></Contents></ListBucketResult>"
+            );
+            let (status, body) = if size == 0 { (404, "<Error><Code>NoSuchKey</Code></Error>") } else { (200, &*list) };
+            let body = if head[0].starts_with("HEAD") { "" } else { body };
+            write!(stream, "HTTP/1.1 {status} -\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{body}", body.len())
+                .unwrap();
+        }
+    }
+
+    #[tokio::test]
+    async fn the_host_of_either_release_is_found() {
+        for (as_written, found) in [(2, 2), (0, 1)] {
+            // This host begins with the bucket's name.
+            let listener = TcpListener::bind("127.127.0.1:0").unwrap();
+            let address = listener.local_addr().unwrap();
+            std::thread::spawn(move || serve(&listener, as_written));
+            let settings = S3Settings {
+                endpoint: format!("http://{address}"),
+                bucket: "127".to_owned(),
+                access_key: "key".to_owned(),
+                secret: "secret".to_owned(),
+                patience: Patience { retries: 0, ..Patience::default() },
+                ..S3Settings::default()
+            };
+            assert_eq!(Bucket::new(&settings).unwrap().list("manifests").await.unwrap()[0].size, found);
+        }
+    }
 
     #[test]
     fn a_host_that_begins_with_the_bucket_keeps_its_name() {
