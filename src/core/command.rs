@@ -79,7 +79,8 @@ use super::ids::UserId;
 ///   whole scheduled messages (`ScheduleMessage`, `UpdatePlan`, `SendPlan`); replies that are also sent to the channel (`SendAndCopy`);
 ///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`; `UpdateCluster`; `Site`; `Feed`;
 ///   `App`; `OpenBot`; `Extras::data`; `Assistant`; `Extras::automatic`.
-/// - 6: the fourth level of the rules; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs.
+/// - 6: the fourth level of the rules; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
+///   `MailSettings::unencrypted`.
 pub const LEVEL: u32 = 6;
 
 /// Who asked for a change.

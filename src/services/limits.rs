@@ -213,8 +213,20 @@ pub const MAIL_MESSAGES_SHOWN: usize = 3;
 pub const MAIL_AFTER_SECONDS: u32 = 600;
 /// So many times as long passes between two mails to one person.
 pub const MAIL_PAUSE_TIMES: u64 = 6;
-/// How long the mail server may be silent.
+/// How long a connection attempt, or a step of a test email, may take. After this long, waiting emails raise an alarm.
 pub const MAIL_STEP_SECONDS: u64 = 30;
+/// How long the greeting or a reply may take; twice as long after a message (RFC 5321, 4.5.3.2).
+pub const MAIL_REPLY: std::time::Duration = std::time::Duration::from_secs(300);
+/// After this long with one email, the next ones get another connection.
+pub const MAIL_SLOW: std::time::Duration = std::time::Duration::from_secs(1);
+/// Connections to the mail server at once, which limits those of one client.
+pub const MAIL_CONNECTIONS_MAX: usize = 16;
+/// Those that may wait for their greeting: more do not help with a server that hangs.
+pub const MAIL_OPENING_MAX: usize = 2;
+/// The longest pause before a failed email is tried again.
+pub const MAIL_RETRY_MAX: std::time::Duration = std::time::Duration::from_secs(3_600);
+/// Attempts after which an email that got no reply is given up, because each may have arrived.
+pub const MAIL_UNANSWERED_MAX: u32 = 3;
 /// One reply of the mail server, with all its lines: RFC 5321 allows 512 bytes a line.
 pub const MAIL_REPLY_BYTES_MAX: u64 = 64 << 10;
 /// Mails of one connection: servers end long ones.

@@ -142,6 +142,10 @@ async fn who_has_no_phone_gets_a_summary_and_the_admin_sees_what_fails() {
         assert_eq!(test["trouble"]["code"], code, "{test}");
     }
     assert!(smtpd.mail("admin", 2).await.contains("Mail from the chat works"));
+    let relay = |account| smtpd.body(json!({"port": smtpd.ports[2], "unencrypted": true, "account": account}));
+    owner.api.post("/admin/mail/test", relay("chat")).await.refused(422, "invalid_mail");
+    assert_eq!(owner.api.post("/admin/mail/test", relay("")).await.expect(200)["trouble"], json!(null));
+    smtpd.mail("admin", 3).await;
     let moved = json!({"settings": smtpd.body(json!({"host": "127.0.0.2"}))["settings"]});
     put(&owner.api, "/admin/mail", moved).await.refused(422, "directory_secret_needed");
 }
@@ -177,9 +181,10 @@ async fn a_refusal_in_gbk_holds_up_nobody_and_refused_mails_are_sent_after_the_f
 async fn a_mail_waits_for_a_server_that_is_away_or_slow_and_says_what_holds_then() {
     let mut smtpd = Smtpd::start().await;
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
-    let (anna, talk) = reader(&owner, "anna").await;
+    let [(_, slow), (anna, talk)] = [reader(&owner, "slow").await, reader(&owner, "anna").await];
     put(&owner.api, "/admin/mail", smtpd.body(json!({}))).await.expect(200);
     smtpd.end();
+    owner.say(&slow, "comes first, and delays nobody").await;
     owner.say(&talk, "while it was away").await;
     until_shown(&owner, "/trouble/code", json!("unreachable"), "mail_failing").await;
     smtpd.start_again().await;

@@ -2,6 +2,7 @@
 # Becomes a Postfix for corp.test that passes nothing on, in a process group of its own; for root. Its authority is FOLDER/ca.pem, its account is
 # chat with Secret.123. anna and admin have mailboxes in FOLDER/mail; what is sent to full is taken, and bounces. After the message, the sender
 # stranger is refused in the way of Exchange, and the sender spammer as spam. Every refusal ends with a line in GBK.
+# The reply to the recipient slow takes minutes.
 # usage: smtpd.sh FOLDER PORT-OF-STARTTLS PORT-OF-TLS PORT-WITHOUT
 set -eu
 [ -e "$1/ca.pem" ] || "$(dirname "$0")/../directory/certificate.sh" "$1"
@@ -34,6 +35,7 @@ smtpd_sasl_local_domain = corp.test
 cyrus_sasl_config_path = $PWD/sasl
 smtpd_relay_restrictions = permit_sasl_authenticated, reject
 smtpd_end_of_data_restrictions = check_sender_access inline:{{stranger@corp.test=550 5.7.60 Not your address}, spammer@corp.test=spam}
+smtpd_recipient_restrictions = check_recipient_access inline:{{slow@corp.test=sleep 200}}
 smtpd_restriction_classes = spam
 spam = check_helo_access static:{554 5.7.1 Spam}
 smtpd_reject_footer = $(printf '拒收' | iconv -f UTF-8 -t GBK)
@@ -45,7 +47,7 @@ virtual_uid_maps = static:65534
 virtual_gid_maps = static:65534
 T
 cat >master.cf <<T
-127.0.0.1:$4 inet n - n - - smtpd -o smtpd_tls_security_level=none
+127.0.0.1:$4 inet n - n - - smtpd -o smtpd_tls_security_level=none -o smtpd_relay_restrictions=reject_unauth_destination
 127.0.0.1:$3 inet n - n - - smtpd -o smtpd_tls_wrappermode=yes -o smtpd_sasl_path=login
 127.0.0.1:$2 inet n - n - - smtpd
 cleanup unix n - n - 0 cleanup

@@ -472,8 +472,9 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     lines
 }
 
-fn of_level_6() -> [(&'static str, Vec<u8>); 2] {
+fn of_level_6() -> [(&'static str, Vec<u8>); 3] {
     use holdfast::core::{broker::BrokerOptions, feed, rows::Secret};
+    use holdfast::core::{command::UpdateMailRules, rows::MailSettings};
     use sites::commands::Action;
     let mut settings = feed::samples::feed().settings;
     settings.broker.as_mut().unwrap().options = Some(Box::new(BrokerOptions {
@@ -486,7 +487,9 @@ fn of_level_6() -> [(&'static str, Vec<u8>); 2] {
         sentinel_username: "watcher".into(),
         sentinel_password: Some(Secret::text("password")),
     }));
-    let commands: [(_, Command); 2] = [
+    let relay = MailSettings { unencrypted: true, ..MailSettings::default() };
+    let commands: [(_, Command); 3] = [
+        ("with_plain_relay", Command::UpdateMailRules(UpdateMailRules { version: 1, settings: relay, secret: None })),
         ("site_upgrade", Action::Upgrade(()).into()),
         ("with_broker_options", feed::row::Action::Update(settings).into()),
     ];

@@ -2,7 +2,7 @@
 //! a mail that is not taken now is made anew later, also by the other node. A crash before that note sends one twice.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::{links, notices, users};
@@ -19,11 +19,12 @@ use utoipa::ToSchema;
 
 use super::Notifier;
 use super::letter::Letter;
+use super::mail_queue::{MailQueue, Slot};
 use super::smtp::{Address, MailTrouble, Outcome, Smtp, address};
 use super::waiting::{Note, Sources, is_resting};
 use super::words::Words;
 use crate::actions::ApiError;
-use crate::limits::{MAIL_PAUSE_TIMES, MAIL_PER_CONNECTION_MAX};
+use crate::limits::{MAIL_PAUSE_TIMES, MAIL_PER_CONNECTION_MAX, MAIL_REPLY, MAIL_STEP_SECONDS, MAIL_UNANSWERED_MAX};
 
 /// An address to which mail may go.
 pub fn allowed(settings: &MailSettings, typed: &str) -> Option<Address> {
@@ -119,26 +120,46 @@ impl Mailer {
 
     /// Sends what is due, for ever. The first round waits too: after a start or a failover phones need a moment to come back.
     pub async fn keep(&self, node: &node::Node, notifier: impl Fn() -> Notifier) {
-        let mut rested_seconds = 0;
+        let (queue, mut last_round) = (Arc::new(Mutex::new(MailQueue::default())), Instant::now());
+        let mut rules = Arc::<MailRules>::default();
         loop {
             tokio::time::sleep(Duration::from_secs(1)).await;
-            rested_seconds += 1;
-            let rules = notices::mail_rules(node.projection()).unwrap_or_default();
-            if !rules.settings.on || !node.leads() {
-                (rested_seconds, *self.trouble.lock()) = (0, None);
-            } else if rested_seconds >= rules.settings.after_seconds / 5 {
-                rested_seconds = 0;
-                let (by, runtime) = (notifier(), Handle::current());
-                // The log takes nothing just now: the next round goes on.
-                let Ok(new) = apart(move || by.round(&rules, &runtime)).await else { continue };
-                let mut trouble = self.trouble.lock();
-                if let (Some(new), None) = (&new, &*trouble) {
-                    tracing::warn!(why = new.detail, "the mail server does not take mails");
-                }
-                *trouble = new.map(|new| MailTrouble { since_ms: trouble.as_ref().unwrap_or(&new).since_ms, ..new });
+            let latest = notices::mail_rules(node.projection()).unwrap_or_default();
+            if !latest.settings.on || !node.leads() {
+                last_round = Instant::now();
+                queue.lock().fill(latest.version, Vec::new(), last_round);
+            } else if last_round.elapsed() >= round(&latest) {
+                let (by, asked) = (notifier(), latest.clone());
+                let due = apart(move || Ok(by.recipients(&asked)?)).await.unwrap_or_default();
+                (rules, last_round) = (latest, Instant::now());
+                queue.lock().fill(rules.version, due, last_round);
             }
+            let slot = may_send(node, &rules).then(|| queue.lock().open(Instant::now())).flatten();
+            if let Some(slot) = slot {
+                let (queue, rules) = (queue.clone(), rules.clone());
+                let mut sender =
+                    Sender { notifier: notifier(), rules, queue, slot, runtime: Handle::current(), failure: None };
+                tokio::spawn(apart(move || sender.run()));
+            }
+            let (new, mut trouble) = (queue.lock().trouble(Instant::now()), self.trouble.lock());
+            if let (Some(new), None) = (&new, &*trouble) {
+                tracing::warn!(why = new.detail, "the mail server does not take mails");
+            }
+            *trouble = new.map(|new| MailTrouble { since_ms: trouble.as_ref().unwrap_or(&new).since_ms, ..new });
         }
     }
+}
+
+/// The time between two searches for emails that are due.
+fn round(rules: &MailRules) -> Duration {
+    Duration::from_secs((rules.settings.after_seconds / 5).max(1).into())
+}
+
+/// An email that cannot be noted in the log would be sent in every round.
+fn may_send(node: &node::Node, rules: &MailRules) -> bool {
+    node.leads()
+        && node.accepting()
+        && notices::mail_rules(node.projection()).is_ok_and(|now| now.version == rules.version)
 }
 
 impl Notifier {
@@ -153,7 +174,8 @@ impl Notifier {
             let works = words.say("Mail from the chat works", "聊天系统的邮件发送正常");
             let (subject, text) = (format!("[{}] {works}", words.organisation), format!("{works}\r\n{}", self.site));
             let mut letter = Some(Letter { id: format!("test.{}", now_ms()), subject, text });
-            let sent = Smtp::open(&rules, &self.site).and_then(|mut smtp| smtp.send(&to, &mut || letter.take()));
+            let sent = Smtp::open(&rules, &self.site, Duration::from_secs(MAIL_STEP_SECONDS))
+                .and_then(|mut smtp| smtp.send(&to, &mut || letter.take()));
             Ok(sent.map_or_else(Some, Outcome::trouble))
         })
         .await
@@ -186,44 +208,91 @@ impl Notifier {
         Ok(Some((to, mark, Letter::summary(format!("{user}.{mark}"), &words, &self.site, &mut notes)?)))
     }
 
-    /// Goes through everybody. Gives why some mails have to wait.
-    fn round(&self, rules: &MailRules, runtime: &Handle) -> Result<Option<MailTrouble>, ApiError> {
-        let (view, mut kept, mut deferred) = (self.node.projection(), None, None);
-        for user in users::all(view)? {
-            let Some((to, ..)) = self.due(rules, UserId(user.id))? else { continue };
-            // A mail that cannot be noted would be sent in every round.
-            if !self.node.leads() || !self.node.accepting() || notices::mail_rules(view)?.version != rules.version {
-                break;
+    /// The users for whom an email is due, first those whose last one is oldest.
+    fn recipients(&self, rules: &MailRules) -> Result<Vec<UserId>, ViewError> {
+        let (view, mut found) = (self.node.projection(), Vec::new());
+        for user in users::all(view)?.iter().map(|user| UserId(user.id)) {
+            if self.due(rules, user)?.is_some() {
+                found.push((view.row::<Mailed>(Key::Mailed(user))?.map(|last| last.at_ms), user));
             }
-            let mut told = None;
-            // Anew: the server may have been slow, and the person have read something or left a channel.
-            let mut write = || {
-                let (_, mark, letter) = self.due(rules, UserId(user.id)).ok()??;
-                told = Some(mark);
-                Some(letter)
-            };
-            let open = kept.take().map_or_else(|| Smtp::open(rules, &self.site).map(|smtp| (smtp, 1)), Ok);
-            let sent = open.and_then(|(mut smtp, count)| Ok((smtp.send(&to, &mut write)?, (smtp, count + 1))));
-            let (mark, refusal) = match (sent, told) {
-                (Err(trouble), _) => return Ok(Some(trouble)),
-                (Ok((Outcome::Postponed(trouble), _)), _) => {
-                    deferred = Some(trouble);
-                    continue;
-                }
-                // The mark stays, so the next email includes what this one would have.
-                (Ok((Outcome::Rejected(trouble), _)), _) => {
-                    (view.row::<Mailed>(Key::Mailed(UserId(user.id)))?.map_or(0, |last| last.mark), trouble.detail)
-                }
-                (Ok((Outcome::Accepted, _)), None) => continue,
-                (Ok((Outcome::Accepted, open)), Some(mark)) => {
-                    kept = Some(open).filter(|(_, count)| *count <= MAIL_PER_CONNECTION_MAX);
-                    (mark, String::new())
-                }
-            };
-            let mailed = Mailed { mark, at_ms: now_ms(), address: to.to_string(), refusal };
-            let command = Some(Command::NoteMail(NoteMail { user: user.id, mailed }));
-            runtime.block_on(self.node.propose(&Envelope { actor: Some(Actor::system()), command }))?.outcome?;
         }
-        Ok(deferred)
+        found.sort_unstable();
+        Ok(found.into_iter().map(|(_, user)| user).collect())
+    }
+}
+
+/// Sends emails from the queue on one connection at a time. Blocks.
+struct Sender {
+    notifier: Notifier,
+    rules: Arc<MailRules>,
+    queue: Arc<Mutex<MailQueue>>,
+    slot: Slot,
+    runtime: Handle,
+    /// Why the connection could not be opened.
+    failure: Option<MailTrouble>,
+}
+
+impl Drop for Sender {
+    fn drop(&mut self) {
+        self.queue.lock().close(self.slot, self.failure.take());
+    }
+}
+
+impl Sender {
+    fn run(&mut self) -> Result<(), ApiError> {
+        while self.queue.lock().reopen(self.slot) {
+            let mut smtp = match Smtp::open(&self.rules, &self.notifier.site, MAIL_REPLY) {
+                Ok(smtp) => smtp,
+                Err(trouble) => {
+                    self.failure = Some(trouble);
+                    break;
+                }
+            };
+            for _ in 0..MAIL_PER_CONNECTION_MAX {
+                let next = self.queue.lock().next(self.slot, Instant::now());
+                let Some(user) = next.filter(|_| may_send(&self.notifier.node, &self.rules)) else { return Ok(()) };
+                if !self.send(&mut smtp, user)? {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether the connection can take another email.
+    fn send(&self, smtp: &mut Smtp<'_>, user: UserId) -> Result<bool, ApiError> {
+        let (node, mut told) = (&self.notifier.node, None);
+        let Some((to, ..)) = self.notifier.due(&self.rules, user)? else { return Ok(true) };
+        // Anew: the server may have been slow, and the person have read something or left a channel.
+        let sent = smtp.send(&to, &mut || {
+            let (_, mark, letter) = self.notifier.due(&self.rules, user).ok()??;
+            told = Some(mark);
+            Some(letter)
+        });
+        let fail = |trouble| self.queue.lock().fail(user, trouble, round(&self.rules), Instant::now());
+        let (mark, refusal) = match (sent, told) {
+            (Ok(Outcome::Accepted), None) => return Ok(true),
+            (Ok(Outcome::Accepted), Some(mark)) => (mark, String::new()),
+            // The mark stays, so the next email includes what this one would have.
+            (Ok(Outcome::Rejected(trouble)), _) => {
+                (node.projection().row::<Mailed>(Key::Mailed(user))?.map_or(0, |last| last.mark), trouble.detail)
+            }
+            (Err(trouble), Some(mark)) => {
+                if fail(trouble.clone()) < MAIL_UNANSWERED_MAX {
+                    return Ok(false);
+                }
+                (mark, format!("not acknowledged, and not sent again: {}", trouble.detail))
+            }
+            (Ok(Outcome::Postponed(trouble)) | Err(trouble), _) => {
+                fail(trouble);
+                return Ok(false);
+            }
+        };
+        self.queue.lock().succeed(user);
+        let is_accepted = refusal.is_empty();
+        let mailed = Mailed { mark, at_ms: now_ms(), address: to.to_string(), refusal };
+        let command = Some(Command::NoteMail(NoteMail { user: user.0, mailed }));
+        self.runtime.block_on(node.propose(&Envelope { actor: Some(Actor::system()), command }))?.outcome?;
+        Ok(is_accepted)
     }
 }

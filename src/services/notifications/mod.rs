@@ -8,6 +8,7 @@ mod feed;
 mod letter;
 pub mod line;
 pub mod mail;
+mod mail_queue;
 pub mod pages;
 mod phones;
 mod rule;

@@ -1,6 +1,7 @@
-//! The company's mail server. Must never get a password or a mail without TLS. Blocks.
+//! The company's mail server. Must never get a password without TLS. Blocks.
 
 use std::io;
+use std::time::Duration;
 
 use axum::http::StatusCode;
 use holdfast_base::clock::now_ms;
@@ -12,7 +13,7 @@ use utoipa::ToSchema;
 use super::letter::Letter;
 use super::smtp_connection::{Connection, SmtpError};
 use crate::actions::ApiError;
-use crate::limits::{ADDRESS_CA_BYTES_MAX, MAIL_AFTER_SECONDS, MAIL_STEP_SECONDS};
+use crate::limits::{ADDRESS_CA_BYTES_MAX, MAIL_AFTER_SECONDS};
 
 /// What kind of trouble it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -39,7 +40,7 @@ pub struct MailTrouble {
 }
 
 impl Cause {
-    fn of(self, said: &dyn std::fmt::Display) -> MailTrouble {
+    pub(super) fn of(self, said: &dyn std::fmt::Display) -> MailTrouble {
         MailTrouble {
             code: self,
             detail: said.to_string().chars().filter(|c| !c.is_control()).take(400).collect(),
@@ -52,7 +53,7 @@ impl From<SmtpError> for MailTrouble {
     fn from(error: SmtpError) -> Self {
         match error {
             SmtpError::Io(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
-                Cause::Timeout.of(&format!("silent for {MAIL_STEP_SECONDS} s"))
+                Cause::Timeout.of(&"the server did not reply in time")
             }
             SmtpError::Io(error) => Cause::Unreachable.of(&error),
             SmtpError::Tls(why) => Cause::Tls.of(&why),
@@ -111,7 +112,11 @@ pub fn complete(said: MailSettings) -> Result<MailSettings, ApiError> {
     let bounces_to = if said.bounces_to.trim().is_empty() { Some(from.clone()) } else { address(&said.bounces_to) };
     let mut new = MailSettings {
         host: plain(&said.host),
-        port: Some(said.port).filter(|port| *port > 0).unwrap_or(if said.tls_at_once { 465 } else { 587 }),
+        port: Some(said.port).filter(|port| *port > 0).unwrap_or(match (said.unencrypted, said.tls_at_once) {
+            (true, _) => 25,
+            (_, true) => 465,
+            _ => 587,
+        }),
         ca_pem: without_marks(&said.ca_pem).trim().replace("\r\n", "\n"),
         account: said.account.trim().to_owned(),
         from: from.to_string(),
@@ -140,6 +145,8 @@ pub fn complete(said: MailSettings) -> Result<MailSettings, ApiError> {
             "domains",
             "names such as corp.example",
         ),
+        (!new.unencrypted || !new.tls_at_once, "tls_at_once", "false with unencrypted"),
+        (!new.unencrypted || new.account.is_empty(), "account", "none, because a password is never sent without TLS"),
         (new.after_seconds <= 86_400, "after_seconds", "at most a day"),
     ];
     checks.into_iter().find(|check| !check.0).map_or(Ok(new), |(_, field, expected)| Err(invalid(field, expected)))
@@ -151,7 +158,7 @@ pub(super) enum Outcome {
     Accepted,
     /// The server refused it for this recipient.
     Rejected(MailTrouble),
-    /// The server cannot accept it now, or refuses the sender. It is tried again in the next round.
+    /// The server cannot accept it now, or refuses the sender. It is tried again later.
     Postponed(MailTrouble),
 }
 
@@ -171,14 +178,18 @@ pub(super) struct Smtp<'a> {
 }
 
 impl<'a> Smtp<'a> {
-    pub(super) fn open(MailRules { settings, secret, .. }: &'a MailRules, site: &str) -> Result<Self, MailTrouble> {
+    pub(super) fn open(
+        MailRules { settings, secret, .. }: &'a MailRules,
+        site: &str,
+        timeout: Duration,
+    ) -> Result<Self, MailTrouble> {
         let name = match url::Url::parse(site).ok().as_ref().and_then(url::Url::host) {
             Some(url::Host::Domain(name)) => name.to_owned(),
             Some(url::Host::Ipv4(address)) => format!("[{address}]"),
             Some(url::Host::Ipv6(address)) => format!("[IPv6:{address}]"),
             None => "[127.0.0.1]".to_owned(),
         };
-        let mut connection = Connection::open(settings, &name)?;
+        let mut connection = Connection::open(settings, &name, timeout)?;
         if !settings.account.is_empty() {
             connection.authenticate(&settings.account, Secret::as_text(secret.as_ref())).map_err(
                 |error| match error {
@@ -190,7 +201,7 @@ impl<'a> Smtp<'a> {
         Ok(Self { connection, settings })
     }
 
-    /// Sends what `write` gives when the server is ready for it. An error would recur with every other email.
+    /// Sends what `write` gives when the server is ready for it.
     pub(super) fn send(
         &mut self,
         to: &Address,

@@ -1,6 +1,6 @@
-//! An encrypted, blocking connection to an SMTP server (RFC 5321), with implicit TLS or STARTTLS (RFC 3207).
+//! A blocking connection to an SMTP server (RFC 5321), with implicit TLS, STARTTLS (RFC 3207) or, by an admin's choice, no encryption.
 //!
-//! Must never send anything but EHLO and STARTTLS without TLS, nor use a reply from before the handshake after it.
+//! Must never fall back to plain text, send a password without TLS, or use a reply from before the handshake after it.
 
 use std::io::{self, BufReader, Read, Write};
 use std::net::{TcpStream, ToSocketAddrs as _};
@@ -37,17 +37,27 @@ impl From<io::Error> for SmtpError {
     }
 }
 
+trait Stream: Read + Write {}
+impl<T: Read + Write> Stream for T {}
+
 /// A connection after the handshake and EHLO.
 pub(super) struct Connection {
-    stream: BufReader<StreamOwned<ClientConnection, TcpStream>>,
+    stream: BufReader<Box<dyn Stream>>,
+    /// The socket below `stream`, for its timeouts.
+    socket: TcpStream,
+    timeout: Duration,
+    is_encrypted: bool,
     extensions: Reply,
 }
 
 impl Connection {
-    /// Connects, and introduces this machine as `client_name`.
-    pub(super) fn open(settings: &MailSettings, client_name: &str) -> Result<Self, SmtpError> {
+    /// Connects, and introduces this machine as `client_name`. `timeout` is for each reply.
+    pub(super) fn open(settings: &MailSettings, client_name: &str, timeout: Duration) -> Result<Self, SmtpError> {
         let (mut socket, hello) = (connect(&settings.host, settings.port as u16)?, format!("EHLO {client_name}"));
-        if !settings.tls_at_once {
+        set_timeouts(&socket, timeout)?;
+        let is_encrypted = !settings.unencrypted;
+        let uses_starttls = is_encrypted && !settings.tls_at_once;
+        if uses_starttls {
             // Whatever follows the reply to STARTTLS is dropped with this buffer.
             let mut plain = BufReader::new(&mut socket);
             expect(&mut plain, 2)?;
@@ -56,18 +66,22 @@ impl Connection {
             }
             exchange(&mut plain, b"STARTTLS", 2)?;
         }
-        let mut stream = BufReader::new(handshake(socket, settings)?);
-        if settings.tls_at_once {
+        let raw = socket.try_clone()?;
+        let stream: Box<dyn Stream> = if is_encrypted { Box::new(handshake(raw, settings)?) } else { Box::new(raw) };
+        let mut stream = BufReader::new(stream);
+        if !uses_starttls {
             expect(&mut stream, 2)?;
         }
         let extensions = exchange(&mut stream, hello.as_bytes(), 2)?;
-        Ok(Self { stream, extensions })
+        Ok(Self { stream, socket, timeout, is_encrypted, extensions })
     }
 
     /// Authenticates with PLAIN (RFC 4616) or LOGIN.
     pub(super) fn authenticate(&mut self, account: &str, password: &str) -> Result<(), SmtpError> {
         let encode = |text: &str| BASE64.encode(text.as_bytes());
-        if self.extensions.offers("AUTH", Some("PLAIN")) {
+        if !self.is_encrypted {
+            Err(SmtpError::Tls("a password is never sent without TLS".to_owned()))
+        } else if self.extensions.offers("AUTH", Some("PLAIN")) {
             self.command(&format!("AUTH PLAIN {}", encode(&format!("\0{account}\0{password}"))))
         } else if self.extensions.offers("AUTH", Some("LOGIN")) {
             exchange(&mut self.stream, b"AUTH LOGIN", 3)?;
@@ -86,14 +100,16 @@ impl Connection {
     /// Sends a message whose lines end with CRLF.
     pub(super) fn data(&mut self, message: &[u8]) -> Result<(), SmtpError> {
         exchange(&mut self.stream, b"DATA", 3)?;
-        exchange(&mut self.stream, &dot_terminated(message), 2).map(drop)
+        set_timeouts(&self.socket, self.timeout * 2)?;
+        exchange(&mut self.stream, &dot_terminated(message), 2)?;
+        Ok(set_timeouts(&self.socket, self.timeout)?)
     }
 }
 
 impl Drop for Connection {
     fn drop(&mut self) {
         // The goodbye is a courtesy.
-        if set_timeouts(&self.stream.get_ref().sock, Duration::from_secs(1)).is_ok() {
+        if set_timeouts(&self.socket, Duration::from_secs(1)).is_ok() {
             drop(self.command("QUIT"));
         }
     }
@@ -108,7 +124,7 @@ fn connect(host: &str, port: u16) -> io::Result<TcpStream> {
     let mut failure = io::Error::other("the host has no address");
     for address in (host, port).to_socket_addrs()? {
         match TcpStream::connect_timeout(&address, STEP) {
-            Ok(socket) => return set_timeouts(&socket, STEP).map(|()| socket),
+            Ok(socket) => return Ok(socket),
             Err(error) => failure = error,
         }
     }

@@ -9175,7 +9175,7 @@ export interface components {
             on: boolean;
             /**
              * Format: int32
-             * @description Its port; 0: 587, or 465 with `tls_at_once`.
+             * @description Its port; 0: 587, 465 with `tls_at_once`, or 25 with `unencrypted`.
              * @default 0
              */
             port: number;
@@ -9186,6 +9186,11 @@ export interface components {
              * @default false
              */
             tls_at_once: boolean;
+            /**
+             * @description A relay without TLS and without an account: the network can read the emails.
+             * @default false
+             */
+            unencrypted: boolean;
         };
         /** @description What became of a test. */
         MailTest: {
@@ -12836,6 +12841,10 @@ export interface components {
             at_ms: number;
             /** @description It applies until the conflict is resolved. */
             in_effect: boolean;
+            /** @description The names for the IDs in `value`. */
+            names: {
+                [key: string]: string;
+            };
             /** @description Where it was written. */
             site: string;
             /** @description By whom; null for the operator or the server. */

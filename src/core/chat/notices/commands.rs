@@ -53,9 +53,9 @@ pub(crate) fn phones(
 pub(crate) const fn mail(UpdateMailRules { version: _, settings, secret: _ }: &UpdateMailRules) -> Facts {
     let MailSettings {
         on: _, host: _, port: _, tls_at_once: _, ca_pem: _, account: _, from: _, bounces_to: _, domains: _, by_username: _,
-        after_seconds: _, shows: _,
+        after_seconds: _, shows: _, unencrypted,
     } = settings;
-    facts("update_mail_rules", 4, Late::Overruled("how mail is sent is what the active says"))
+    facts("update_mail_rules", if *unencrypted { 6 } else { 4 }, Late::Overruled("how mail is sent is what the active says"))
 }
 
 /// What is known of the command that sets [`NoticeWishes`].

@@ -71,10 +71,11 @@ pub(crate) fn update_mail(ctx: &mut Context<'_>, command: &UpdateMailRules) -> R
         MailRules { version: old.version + 1, settings: command.settings.clone(), secret, since },
     )?;
     let [before, after] = [&old.settings, &command.settings].map(|row| {
-        Some(json!({
+        let fields = json!({
             "on": row.on, "host": row.host, "port": row.port, "account": row.account, "from": row.from, "domains": row.domains,
             "shows": row.shows(),
-        }))
+        });
+        Some(crate::audit::grown(fields, "unencrypted", row.unencrypted.then_some(true.into())))
     });
     ctx.audit(Act { action: "mail.update", kind: "settings", target: 0, before, after });
     Ok(Reply::Done)

@@ -53,7 +53,7 @@ pub struct MailSettings {
     /// The company's mail server.
     #[prost(string, tag = "2")]
     pub host: String,
-    /// Its port; 0: 587, or 465 with `tls_at_once`.
+    /// Its port; 0: 587, 465 with `tls_at_once`, or 25 with `unencrypted`.
     #[prost(uint32, tag = "3")]
     pub port: u32,
     /// It speaks TLS from the first byte; else after STARTTLS.
@@ -85,6 +85,9 @@ pub struct MailSettings {
     #[serde(serialize_with = "shows_out", deserialize_with = "shows_in")]
     #[schema(value_type = Shows)]
     pub shows: i32,
+    /// A relay without TLS and without an account: the network can read the emails.
+    #[prost(bool, tag = "13")]
+    pub unencrypted: bool,
 }
 
 /// What the organisation says of mail.

@@ -10,7 +10,7 @@ import { Table } from "../../ui/Table";
 import { When } from "../../ui/When";
 import * as calls from "./calls";
 import { MailForm } from "./MailForm";
-import { USUAL_MINUTES, usualPort } from "./mail-fields";
+import { encryptionOf, USUAL_MINUTES, usualPort } from "./mail-fields";
 import { TroubleNote } from "./parts";
 
 export function Mail() {
@@ -81,8 +81,8 @@ function Settings({ settings }: { settings: calls.Settings }) {
       <Facts
         items={[
           [t("reach.field.host"), settings.host],
-          [t("reach.field.port"), settings.port || usualPort(settings.tls_at_once)],
-          [t("reach.field.tls"), t(settings.tls_at_once ? "reach.field.at_once" : "reach.field.starttls")],
+          [t("reach.field.port"), settings.port || usualPort(settings)],
+          [t("reach.field.tls"), t(`reach.field.${encryptionOf(settings)}`)],
           [t("reach.field.account"), settings.account || t("console.none")],
           [t("reach.field.from"), settings.from],
           [t("reach.field.bounces_to"), settings.bounces_to || settings.from],

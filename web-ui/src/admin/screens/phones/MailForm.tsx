@@ -9,10 +9,10 @@ import { useAct } from "../../reading";
 import { Card, Cards } from "../../ui/Page";
 import { useWords } from "../../words";
 import * as calls from "./calls";
-import { bodyOf, type Fields, fieldsOf, USUAL_MINUTES, usualPort } from "./mail-fields";
+import { bodyOf, encryptionOf, type Fields, fieldsOf, USUAL_MINUTES, usualPort } from "./mail-fields";
 import { Save, ShowsChoice, TroubleNote } from "./parts";
 
-type Typed = Exclude<keyof Fields, "on" | "tls_at_once" | "by_username" | "shows">;
+type Typed = Exclude<keyof Fields, "on" | "tls_at_once" | "unencrypted" | "by_username" | "shows">;
 
 const EXAMPLES: Partial<Record<Typed, string>> = { host: "mail.example.lan", from: "chat@example.lan" };
 
@@ -128,29 +128,36 @@ function Server({ signsIn, ...part }: Part & { signsIn: boolean }) {
       <div className="re-row">
         <NativeSelect
           label={t("reach.field.tls")}
-          data={(["starttls", "at_once"] as const).map((value) => ({ value, label: t(`reach.field.${value}`) }))}
-          value={fields.tls_at_once ? "at_once" : "starttls"}
-          onChange={(event) => change({ tls_at_once: event.currentTarget.value === "at_once" })}
+          data={(["starttls", "at_once", "unencrypted"] as const).map((value) => ({
+            value,
+            label: t(`reach.field.${value}`),
+          }))}
+          value={encryptionOf(fields)}
+          onChange={({ currentTarget: { value } }) =>
+            change({ tls_at_once: value === "at_once", unencrypted: value === "unencrypted" })
+          }
         />
-        <TextInput
-          {...of("port")}
-          type="number"
-          min={1}
-          max={65_535}
-          placeholder={String(usualPort(fields.tls_at_once))}
-        />
+        <TextInput {...of("port")} type="number" min={1} max={65_535} placeholder={String(usualPort(fields))} />
       </div>
-      <div>
-        <Textarea {...of("ca_pem")} rows={3} resize="vertical" />
-        <TextFile onText={(ca_pem) => change({ ca_pem })} />
-      </div>
-      <TextInput {...of("account")} />
-      <PasswordInput
-        {...of("secret")}
-        description={signsIn ? t("reach.field.secret_stays") : undefined}
-        autoComplete="new-password"
-        visibilityToggleButtonProps={{ "aria-label": t("password.show") }}
-      />
+      {fields.unencrypted ? (
+        <div className="hf-note" data-tone="warn" role="status">
+          {t("reach.field.unencrypted_warning")}
+        </div>
+      ) : (
+        <>
+          <div>
+            <Textarea {...of("ca_pem")} rows={3} resize="vertical" />
+            <TextFile onText={(ca_pem) => change({ ca_pem })} />
+          </div>
+          <TextInput {...of("account")} />
+          <PasswordInput
+            {...of("secret")}
+            description={signsIn ? t("reach.field.secret_stays") : undefined}
+            autoComplete="new-password"
+            visibilityToggleButtonProps={{ "aria-label": t("password.show") }}
+          />
+        </>
+      )}
     </Card>
   );
 }

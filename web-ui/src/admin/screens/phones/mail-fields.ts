@@ -3,12 +3,17 @@ import type { MailBody, Settings } from "./calls";
 
 /** What the server takes for 0. */
 export const USUAL_MINUTES = 10;
-export const usualPort = (tlsAtOnce: boolean) => (tlsAtOnce ? 465 : 587);
+
+type Encryption = Pick<Settings, "tls_at_once" | "unencrypted">;
+const PORTS = { starttls: 587, at_once: 465, unencrypted: 25 } as const;
+export const encryptionOf = ({ tls_at_once, unencrypted }: Encryption): keyof typeof PORTS =>
+  unencrypted ? "unencrypted" : tls_at_once ? "at_once" : "starttls";
+export const usualPort = (settings: Encryption) => PORTS[encryptionOf(settings)];
 
 export const fieldsOf = ({ after_seconds, ...settings }: Settings) => ({
   ...settings,
   // The usual port follows the encryption.
-  port: settings.port === usualPort(settings.tls_at_once) ? "" : String(settings.port || ""),
+  port: settings.port === usualPort(settings) ? "" : String(settings.port || ""),
   domains: settings.domains.join(" "),
   minutes: String(after_seconds / 60 || ""),
   secret: "",
@@ -20,7 +25,7 @@ export const bodyOf = ({ secret, minutes, ...fields }: Fields): MailBody => ({
     ...fields,
     host: fields.host.trim(),
     port: Number(fields.port),
-    account: fields.account.trim(),
+    account: fields.unencrypted ? "" : fields.account.trim(),
     from: fields.from.trim(),
     bounces_to: fields.bounces_to.trim(),
     domains: fields.domains
