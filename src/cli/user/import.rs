@@ -191,16 +191,15 @@ const NOTES: &[(&str, &str)] = &[
     ("rows_above_header", "Rows above the header, not imported"),
     ("rows_without_person", "Rows without a person, not imported"),
     ("not_enabled", "Rows of people who are not enabled, not imported"),
+    ("unknown_status_rows", "Rows with an unknown status, not imported"),
+    ("unknown_statuses", "Unknown statuses and their number of rows; write Active to import them"),
     ("existing_skipped", "Rows of existing users, left unchanged"),
     ("existing_other_name", "Rows whose username belongs to a user with another name, not imported"),
     ("invalid_department", "Rows imported without their invalid department"),
     ("invalid_phone", "Rows imported without their invalid phone number"),
     ("invalid_email", "Rows imported without their invalid email address"),
     ("email_other_domain", "Rows imported without their email address, whose domain is not allowed"),
-    (
-        "details_unavailable",
-        "Rows imported without department, phone and email, because the pair's update is not complete",
-    ),
+    ("details_unavailable", "Rows imported without department, phone and email, because the update is not finalised"),
 ];
 
 /// A problem as a line: where, what, and the value that stands there.

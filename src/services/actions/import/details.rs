@@ -52,6 +52,18 @@ impl Cells<'_> {
         Ok(read(Field::Enabled)? && read(Field::Disabled)? && !means_disabled(self.shown(Field::Status)))
     }
 
+    /// The status, if it says neither that the person works here nor that they have left.
+    pub(super) fn unknown_status(&self) -> Option<&str> {
+        const EMPLOYED: &str = "employed,current,permanent,full-time,full time,part-time,part time,probation,intern,contractor,on leave,\
+                                正式,已转正,转正,全职,兼职,实习,实习期,在岗,休假,产假,已激活,在職,啟用,試用,實習";
+        let status = self.shown(Field::Status);
+        let word = half_width(status).trim().to_lowercase();
+        let is_known = means_disabled(status)
+            || parse_enabled(status, true) == Some(true)
+            || EMPLOYED.split(',').any(|known| known == word);
+        (!is_known).then_some(status)
+    }
+
     /// The details. A value that cannot be used is left empty and noted: it must not keep the person from getting an account.
     pub(super) fn details(&self, terms: &Terms<'_>, notes: &mut Notes) -> Details {
         let line = self.row.line;

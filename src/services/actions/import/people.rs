@@ -136,7 +136,11 @@ impl Listed {
         (listed.columns, listed.ignored) = (columns.by_name(), columns.ignored.clone());
         listed.notes.add_outline(table, at, &columns);
         let all = rows.iter().skip(at + 1).map(|row| Cells { table, columns: &columns, row });
-        let people: Vec<Cells<'_>> = all.filter(|cells| listed.includes(cells)).collect();
+        let mut unknown = BTreeMap::new();
+        let people: Vec<Cells<'_>> = all.filter(|cells| listed.includes(cells, &mut unknown)).collect();
+        for (status, rows) in unknown {
+            listed.notes.add("unknown_statuses", &format_args!("{status:.40} ({rows})"));
+        }
         let count = people.len();
         for (number, cells) in people.iter().enumerate() {
             if number == terms.people_max {
@@ -151,8 +155,8 @@ impl Listed {
         Ok(listed)
     }
 
-    /// Whether a row is a person to import. If not, a note says why.
-    fn includes(&mut self, cells: &Cells<'_>) -> bool {
+    /// Whether a row is a person to import. If not, a note says why. `unknown` counts the rows of each unknown status.
+    fn includes(&mut self, cells: &Cells<'_>, unknown: &mut BTreeMap<String, u32>) -> bool {
         let Cells { table, columns, row } = *cells;
         let code = if columns.is_empty_in(row) || columns.repeats_in(row) {
             "rows_without_person"
@@ -160,6 +164,9 @@ impl Listed {
             "hidden_rows"
         } else if cells.is_enabled() == Ok(false) {
             "not_enabled"
+        } else if let Some(status) = cells.unknown_status() {
+            *unknown.entry(status.to_owned()).or_default() += 1;
+            "unknown_status_rows"
         } else {
             return true;
         };
@@ -392,6 +399,14 @@ mod tests {
             );
             assert_eq!(problems(&list), []);
         }
+    }
+
+    #[test]
+    fn unknown_statuses_are_listed_with_their_counts_and_get_no_account() {
+        let list = listed("账号,状态\naa,正式\nbb,辞职\ncc,Suspended\ndd,辞职\nee,\n");
+        assert_eq!(names(&list), [(2, "aa", "aa"), (6, "ee", "ee")]);
+        let found = Vec::from_iter(list.notes.0.iter().map(|note| format!("{} {}", note.code, note.items.join(", "))));
+        assert_eq!(found, ["unknown_status_rows 3, 4, 5", "unknown_statuses Suspended (1), 辞职 (2)"]);
     }
 
     #[test]
