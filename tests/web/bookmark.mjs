@@ -116,6 +116,23 @@ step("the cache has the whole client, and no message or file", async () => {
   assert.deepEqual((await device.cachedPaths()).sort(), ["/", ...files]);
 });
 
+step("an open page follows another version, and keeps its draft", async () => {
+  const { page } = device;
+  const field = page.locator("#messages .ch-composer textarea");
+  await page.goto(bookmark);
+  await field.fill("half a thought");
+  await page.evaluate(() => {
+    const real = window.fetch;
+    window.fetch = (url, options) => real(typeof url === "string" ? url.replace("/assets/", "/assets/gone-") : url, options);
+  });
+  const reloaded = page.waitForEvent("load");
+  await first.json(["switchover"]);
+  await reloaded;
+  await until("the draft", async () => (await field.inputValue()) === "half a thought");
+  await field.fill("");
+  await until("the switchover back", () => second.json(["switchover"]).catch(() => false));
+});
+
 step("the preferences say that the app is cached", async () => {
   for (const [locale, width] of Object.entries({ en: 390, "zh-CN": 1440 })) {
     await device.page.setViewportSize({ width, height: 900 });

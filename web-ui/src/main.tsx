@@ -10,6 +10,7 @@ import { Gate } from "./gate";
 import { needTexts, startI18n } from "./i18n";
 import { keepAppCached } from "./offline/register";
 import { ErrorBoundary } from "./ui/failure";
+import { followNewVersion } from "./ui/new-version";
 import { resolveVariables, theme } from "./ui/theme";
 
 const loadChat = async () => (await Promise.all([import("./chat/ChatApp"), needTexts("chat"), needTexts("search")]))[0];
@@ -32,6 +33,7 @@ const polyfills = () => ("canParse" in URL ? undefined : import("./polyfills"));
 const root = document.getElementById("root");
 if (root) {
   keepAppCached();
+  followNewVersion();
   Promise.all([polyfills(), startI18n(), isEmbedded ? import("./embed") : undefined]).then(async ([, , embed]) => {
     await embed?.ready();
     createRoot(root).render(

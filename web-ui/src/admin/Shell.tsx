@@ -7,12 +7,18 @@ import { useTranslation } from "react-i18next";
 import { me, updateMe } from "../api/calls";
 import { LanguageChoice, ThemeChoice } from "../ui/choices";
 import { useFreshPage } from "../ui/fresh-page";
+import { useReloadGuard } from "../ui/new-version";
 import { useAccess } from "./access";
 import { PageLink } from "./address";
 import { Finder } from "./Finder";
 import { Notices } from "./Notices";
 import { PAGES, PLACES } from "./places";
 import { Icon } from "./ui/icons";
+
+const UNSAVED = 'form, [role="dialog"]';
+/** The Updates page leads an update through its steps, and reloads by itself afterwards. */
+const isBusy = (isUrgent: boolean): boolean =>
+  document.querySelector(UNSAVED) !== null || (!isUrgent && window.location.pathname.endsWith("/updates"));
 
 /** Below this width the navigation is behind a button. */
 const NARROW = "(max-width: 900px)";
@@ -29,7 +35,8 @@ export function Shell() {
   const narrow = useMediaQuery(NARROW, window.matchMedia(NARROW).matches, { getInitialValueInEffect: false });
   const [menu, setMenu] = useState(false);
   const [finding, setFinding] = useState(false);
-  useFreshPage('form, [role="dialog"]', server.addresses);
+  useFreshPage(UNSAVED, server.addresses);
+  useReloadGuard(isBusy);
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
       if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "k" && !event.isComposing) {

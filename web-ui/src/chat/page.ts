@@ -2,13 +2,26 @@
 
 import { useMediaQuery } from "@mantine/hooks";
 import { useEffect, useMemo } from "react";
+import { isPlaying } from "../api/node-return";
+import { isPinned } from "../api/nodes";
 import { useFreshOverview } from "../assistants/load";
 import { followAccount } from "../i18n";
+import { SCROLLED_LOG } from "../sites/view";
 import { useLive } from "../store/live";
 import { isAdmin } from "../store/state";
 import { keepFocus } from "../ui/focus";
 import { useFreshPage } from "../ui/fresh-page";
+import { expectNewVersion, useReloadGuard } from "../ui/new-version";
 import { useServer } from "./server";
+
+const UNSAVED = '.ch-edit, [role="dialog"], [data-unkept]';
+
+function isBusy(isUrgent: boolean): boolean {
+  if (document.querySelector(`${UNSAVED}, form`)) return true;
+  return (
+    !isUrgent && (isPinned() || isPlaying() || (!document.hidden && document.querySelector(SCROLLED_LOG) !== null))
+  );
+}
 
 /** Returns the value for `NavContext`. */
 export function usePage() {
@@ -17,7 +30,10 @@ export function usePage() {
   useFreshOverview(useLive((state) => isAdmin(state.me)));
   useEffect(keepFocus, []);
   // Drafts and unsent messages are kept.
-  useFreshPage('.ch-edit, [role="dialog"], [data-unkept]', useServer().addresses);
+  useFreshPage(UNSAVED, useServer().addresses);
+  useReloadGuard(isBusy);
+  const wasInterrupted = useLive(({ link }) => link.everOnline && link.status !== "online");
+  useEffect(() => (wasInterrupted ? expectNewVersion : undefined), [wasInterrupted]);
   return useMemo(() => ({ narrow }), [narrow]);
 }
 
