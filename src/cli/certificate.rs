@@ -18,8 +18,8 @@ enum CertificateCommand {
     /// Renew the built-in CA certificate for ten years
     #[command(after_help = "\
 The key stays the same. Devices keep working with the old CA certificate until
-it expires, and must import the new one before then. In a pair, run this on
-both nodes; the certificate of either node works for both.")]
+it expires, and must import the new one before then. The other nodes of a pair
+or cluster take it over by themselves.")]
     RenewCa,
 }
 

@@ -1,11 +1,13 @@
-//! What data nodes ask each other outside the log: their policy, the backup targets that they reach, a split brain, unmerged data, and invitations.
+//! What data nodes ask each other outside the log: their policy and CA certificate, the backup targets that they reach, a split brain, unmerged data, and invitations.
 //! These requests travel as questions, but never reach the HTTP routes. An older version answers 404.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use holdfast_base::config::Config;
+use holdfast_base::tls::ServerTls;
 use holdfast_core::failover::Member;
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
@@ -43,12 +45,15 @@ struct NodeReport {
     targets: BTreeMap<String, TargetAccess>,
     rivals: Vec<Member>,
     unmerged: Counters,
+    /// The certificate of the built-in CA.
+    ca_pem: String,
 }
 
 /// This node's side of the exchange.
 #[derive(Default)]
 pub(crate) struct Exchange {
     pub(crate) policies: PolicyStore,
+    tls: OnceLock<ServerTls>,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
     /// The nodes on the other side of a forced recovery, and when they were last seen.
     rivals: Mutex<Option<(Instant, Vec<Member>)>>,
@@ -62,6 +67,18 @@ impl Exchange {
             tracing::error!(?nodes, "split brain: these nodes run as a separate cluster since a forced recovery");
         }
         *self.rivals.lock() = Some((Instant::now(), nodes));
+    }
+
+    fn adopt_renewed_ca(&self, now_unix_seconds: i64) {
+        let Some(tls) = self.tls.get() else { return };
+        let reported = Vec::from_iter(self.reports.lock().values().map(|report| report.ca_pem.clone()));
+        for pem in reported.iter().filter(|pem| **pem != tls.ca_pem()) {
+            match tls.adopt_ca(pem, now_unix_seconds) {
+                Ok(true) => tracing::info!("took over the CA certificate that another node has renewed"),
+                Ok(false) => {}
+                Err(error) => tracing::warn!(%error, "cannot store the renewed CA certificate"),
+            }
+        }
     }
 
     fn rivals(&self) -> Vec<Member> {
@@ -79,7 +96,8 @@ impl Group {
                 self.update_policies(Vec::new()).await;
                 let (policies, targets) = (exchange.policies.latest(), exchange.targets.lock().clone());
                 let unmerged = self.context.keepers.report(self.member(), !self.unmerged().is_empty());
-                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), unmerged }).ok()
+                let ca_pem = exchange.tls.get().map(ServerTls::ca_pem).unwrap_or_default();
+                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), unmerged, ca_pem }).ok()
             }
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);
@@ -113,12 +131,19 @@ impl Group {
         }
         *self.context.exchange.reports.lock() = reports;
         let context = self.context.clone();
-        blocking(&self.context, move || context.keepers.store()).await;
+        blocking(&self.context, move || {
+            context.keepers.store();
+            context.exchange.adopt_renewed_ca((context.now_ms() / 1_000) as i64);
+        })
+        .await;
         self.update_policies(policies).await;
     }
 
-    /// Exchanges reports regularly and whenever a node comes or goes, until it is dropped. `config` is this node's.
-    pub async fn keep_exchanging(&self, config: &Config) {
+    /// Exchanges reports regularly and whenever a node comes or goes, until it is dropped. `config` and `tls` are this node's.
+    pub async fn keep_exchanging(&self, config: &Config, tls: Option<&ServerTls>) {
+        if let Some(tls) = tls {
+            self.context.exchange.tls.get_or_init(|| tls.clone());
+        }
         self.context.exchange.policies.configure(config);
         loop {
             let (reached, due) = (self.reached_peers(), Instant::now() + Duration::from_millis(NODE_EXCHANGE_MS));

@@ -194,7 +194,9 @@ impl Group {
         let quarantine = self.quarantine();
         let seconds = (now / 1_000) as i64;
         let validity = context.renewal.validity();
-        let ends = validity.and_then(|validity| validity.warning(seconds));
+        let ends = validity
+            .and_then(|validity| validity.warning(seconds))
+            .or_else(|| context.tls.get()?.witness_warning(seconds));
         let (files, files_since_ms) = self.files_of(&status);
         let condition = match self.condition(&status, &settings) {
             PairCondition::Protected(why @ Some(NotAutomatic::PeerSilent)) if !files.is_complete() => {

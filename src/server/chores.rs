@@ -34,7 +34,7 @@ pub(super) async fn chores(app: AdminState) {
         Box::pin(holdfast_admin::takeover::keep(&app)),
         Box::pin(app.assistants.run()),
         recheck_sessions(&app),
-        Box::pin(app.group.keep_exchanging(&app.insight.loaded.config)),
+        Box::pin(app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref())),
         gossip::exchange(&app),
         raise_rules(&app.node)
     );

@@ -113,6 +113,23 @@ impl Authority {
         Ok(())
     }
 
+    /// Takes a certificate for the same name and key if it lasts longer and is valid now. Returns whether it did.
+    pub(super) fn adopt(&mut self, dir: &Path, pem: &str, now_unix_seconds: i64) -> Result<bool, TlsError> {
+        let Ok(other) = Authority::from_pem(dir, pem.to_owned(), &self.issuer.key().serialize_pem()) else {
+            return Ok(false);
+        };
+        let (old, new) = (parse(&self.der)?, parse(&other.der)?);
+        let is_renewal = new.subject().as_raw() == old.subject().as_raw()
+            && new.validity().not_after > old.validity().not_after
+            && new.validity().not_before.timestamp() <= now_unix_seconds;
+        if is_renewal {
+            let path = dir.join(CA_FILE);
+            write_private(&path, pem.as_bytes()).map_err(TlsError::io("write", &path))?;
+            *self = other;
+        }
+        Ok(is_renewal)
+    }
+
     /// The CA certificate's name and validity.
     pub(super) fn info(&self) -> Result<CertificateInfo, TlsError> {
         CertificateInfo::read(&self.der, true)

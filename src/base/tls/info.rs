@@ -4,6 +4,7 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 
 use rustls::crypto::ring::cipher_suite::TLS13_CHACHA20_POLY1305_SHA256;
 use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject as _;
 use serde::Serialize;
 use x509_parser::prelude::{FromDer, GeneralName, ParsedExtension, X509Certificate};
 
@@ -60,6 +61,13 @@ impl CertificateInfo {
     pub fn days_left(&self, now_unix_seconds: i64) -> i64 {
         (self.not_after_unix_seconds - now_unix_seconds).div_euclid(24 * 60 * 60)
     }
+}
+
+/// When each readable certificate of a PEM text ends, in seconds since the Unix epoch.
+#[must_use]
+pub fn expiry_dates(pem: &[u8]) -> Vec<i64> {
+    let all = CertificateDer::pem_slice_iter(pem).map_while(Result::ok);
+    all.filter_map(|der| Some(parse(&der).ok()?.validity().not_after.timestamp())).collect()
 }
 
 pub(super) fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, TlsError> {

@@ -16,7 +16,7 @@ mod server;
 pub mod trust;
 
 pub(crate) use error::TlsError;
-pub use info::CertificateInfo;
+pub use info::{CertificateInfo, expiry_dates};
 pub use server::{ServerTls, TlsOptions, Upload, read_ca, read_served};
 
 /// Makes the own CA in `dir` if there is none: the second node of a pair needs it even where neither does TLS itself.

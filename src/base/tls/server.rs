@@ -155,6 +155,11 @@ impl ServerTls {
         authority.info()
     }
 
+    /// Takes another node's certificate of the built-in CA, if that node has renewed it. Returns whether it did.
+    pub fn adopt_ca(&self, pem: &str, now_unix_seconds: i64) -> Result<bool, TlsError> {
+        self.shared.authority.lock().adopt(&self.shared.options.dir, pem, now_unix_seconds)
+    }
+
     /// Reads the files again and issues a new node certificate when it is due or the names changed. New connections get the
     /// result; open ones go on. Call it daily and on SIGHUP. On an error the certificate in use stays.
     pub fn reload(&self, now_unix_seconds: i64) -> Result<Arc<CertificateInfo>, TlsError> {

@@ -12,6 +12,7 @@ mod error;
 mod files;
 mod identity;
 mod issue;
+mod pinned;
 mod renew;
 mod tls;
 

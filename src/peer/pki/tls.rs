@@ -1,6 +1,6 @@
 //! TLS between members: 1.3 only, certificates on both sides, our own idea of names.
 //!
-//! TLS itself checks that a certificate is of the pair's CA and valid now. Whose it is, and whether that member may come in,
+//! TLS itself checks that a certificate is of the pair's CA and valid (`pinned`). Whose it is, and whether that member may come in,
 //! is judged after the handshake (`PeerIdentity`, `Allowed`), so that a member that is refused is told why.
 
 use std::fmt;
@@ -19,6 +19,7 @@ use rustls::{
 use super::allowed::SharedAllowed;
 use super::error::PkiError;
 use super::identity::{Fingerprint, fingerprint};
+use super::pinned::{Pinned, PinnedClients};
 
 /// How links are protected.
 #[derive(Clone, Debug)]
@@ -34,16 +35,30 @@ impl PeerTls {
     #[must_use]
     pub fn allowed(&self) -> &SharedAllowed {
         match self {
-            Self::Certificates(own) => &own.allowed,
+            Self::Certificates(own) => &own.pinned.allowed,
             Self::Plain(allowed) => allowed,
         }
+    }
+
+    /// What to do about a witness whose certificate ends soon, or has ended.
+    #[must_use]
+    pub fn witness_warning(&self, now_unix_seconds: i64) -> Option<String> {
+        let Self::Certificates(own) = self else { return None };
+        let state = match (own.pinned.witness_until()? - now_unix_seconds).div_euclid(86_400) {
+            ..0 => "has expired".to_owned(),
+            days @ 0..crate::limits::PAIR_CERTIFICATE_WARN_DAYS => format!("expires in {days} days"),
+            _ => return None,
+        };
+        Some(format!(
+            "the witness's certificate {state}, which ends automatic failover. Run holdfast pair invite --witness, and join it again."
+        ))
     }
 }
 
 /// A member's TLS configurations. Sessions are never resumed: every link is judged anew.
 pub struct PeerCertificates {
     shown: ArcSwap<Configurations>,
-    allowed: SharedAllowed,
+    pinned: Arc<Pinned>,
 }
 
 /// Both sides of TLS, with the same certificate.
@@ -73,12 +88,13 @@ impl PeerCertificates {
         shown: Shown,
         allowed: SharedAllowed,
     ) -> Result<PeerCertificates, PkiError> {
-        Ok(PeerCertificates { shown: ArcSwap::from_pointee(Configurations::new(ca, shown)?), allowed })
+        let pinned = Arc::new(Pinned::new(allowed));
+        Ok(PeerCertificates { shown: ArcSwap::from_pointee(Configurations::new(ca, shown, &pinned)?), pinned })
     }
 
     /// Shows another certificate on every link that is made from now on.
     pub(super) fn show(&self, ca: &CertificateDer<'static>, shown: Shown) -> Result<(), PkiError> {
-        self.shown.store(Arc::new(Configurations::new(ca, shown)?));
+        self.shown.store(Arc::new(Configurations::new(ca, shown, &self.pinned)?));
         Ok(())
     }
 
@@ -92,7 +108,7 @@ impl PeerCertificates {
 }
 
 impl Configurations {
-    fn new(ca: &CertificateDer<'static>, shown: Shown) -> Result<Self, PkiError> {
+    fn new(ca: &CertificateDer<'static>, shown: Shown, pinned: &Arc<Pinned>) -> Result<Self, PkiError> {
         let provider = provider();
         let mut roots = RootCertStore::empty();
         roots.add(ca.clone()).map_err(PkiError::issue)?;
@@ -105,13 +121,17 @@ impl Configurations {
         let mut server = ServerConfig::builder_with_provider(Arc::clone(&provider))
             .with_protocol_versions(&[&rustls::version::TLS13])
             .map_err(PkiError::issue)?
-            .with_client_cert_verifier(clients)
+            .with_client_cert_verifier(Arc::new(PinnedClients { pinned: Arc::clone(pinned), inner: clients }))
             .with_single_cert(shown.chain.clone(), shown.key.clone_key())
             .map_err(PkiError::issue)?;
         server.session_storage = Arc::new(NoServerSessionStorage {});
         server.send_tls13_tickets = 0;
         server.alpn_protocols = vec![ALPN.to_vec()];
-        let verifier = MemberVerifier { roots, algorithms: provider.signature_verification_algorithms };
+        let verifier = MemberVerifier {
+            roots,
+            pinned: Arc::clone(pinned),
+            algorithms: provider.signature_verification_algorithms,
+        };
         let mut client = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&rustls::version::TLS13])
             .map_err(PkiError::issue)?
@@ -158,9 +178,10 @@ pub(crate) fn verify_issued(leaf: &CertificateDer<'_>, ca: &CertificateDer<'_>) 
     verify_chain(leaf, &roots, &provider().signature_verification_algorithms, UnixTime::now()).map(drop)
 }
 
-/// Any certificate of the pair's CA that is valid now.
+/// Any certificate of the pair's CA that is valid.
 #[derive(Debug)]
 struct MemberVerifier {
+    pinned: Arc<Pinned>,
     roots: Arc<RootCertStore>,
     algorithms: WebPkiSupportedAlgorithms,
 }
@@ -193,7 +214,7 @@ impl ServerCertVerifier for MemberVerifier {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        verify_chain(end_entity, &self.roots, &self.algorithms, now)
+        verify_chain(end_entity, &self.roots, &self.algorithms, self.pinned.verification_time(end_entity, now))
     }
 
     fn verify_tls12_signature(

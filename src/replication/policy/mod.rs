@@ -195,6 +195,17 @@ impl Group {
         self.context.exchange.policies.latest.lock().differences()
     }
 
+    /// When each certificate in the installed chain of each member ends, in Unix seconds.
+    #[must_use]
+    pub fn installed_expiry_dates(&self) -> Vec<(Member, Vec<i64>)> {
+        let policies = self.context.exchange.policies.latest();
+        let dates = |node: &Member| {
+            let file = BASE64.decode(policies.nodes.get(node)?.certificate.as_ref()?.file.as_bytes()).ok()?;
+            Some((*node, holdfast_base::tls::expiry_dates(&file)))
+        };
+        policies.members.iter().filter_map(dates).collect()
+    }
+
     /// Discards the policy of a removed node. The other nodes follow.
     ///
     /// # Errors
