@@ -635,7 +635,7 @@ tell_start() {
 }
 
 tell_end() {
-  if [ -z "$systemd" ]; then tell_start; tell_unused; return 0; fi
+  if [ -z "$systemd" ]; then tell_start; tell_unused; [ -z "$held" ] || tell_rollback; return 0; fi
   if [ -z "$start" ]; then
     say "Holdfast $version is installed and stopped. To start it: systemctl ${user_mode:+--user }enable --now holdfast" \
       "磐信 $version 已安装，尚未启动。启动命令：systemctl ${user_mode:+--user }enable --now holdfast"
@@ -672,8 +672,11 @@ install_all() {
   make_user
   make_data
   place_program
+  check_config
   place_keys
+  begin_copy
   record_rollback
+  hold_level
   # From here on the old server stands still; whatever fails starts it again, after all else has been undone.
   stop_server
   copy_data
@@ -682,6 +685,7 @@ install_all() {
   switch_program
   if [ -n "$systemd" ]; then write_units; start_server; fi
   undo=
+  [ -z "$copied" ] || link_files "$data" "$data_copy" # those of the last moments
   note_data
   tidy_up
   tell_end

@@ -36,6 +36,7 @@ cp -R "$source/installer/lib" "$dir/"
 printf 'version=%s\nbuild=%s\nreleased=%s\n' "$version" "$build" "$(date -d "@$time" +%Y-%m-%d)" >"$dir/VERSION"
 cat "${HOLDFAST_UPDATE_KEYS:-/dev/null}" >"$dir/update-keys"
 cp "$source"/docs/*.md "$dir/manual/"
+sed 's#](docs/#](#g' "$source/CHANGELOG.md" >"$dir/manual/CHANGELOG.md"
 cp "$source/LICENSE" "$dir/licences/"
 [ -z "${HOLDFAST_LICENCES:-}" ] || cp -R "$HOLDFAST_LICENCES/." "$dir/licences/"
 if [ -n "${HOLDFAST_SYSTEM:-}" ]; then

@@ -56,8 +56,8 @@ check_wanted_data() {
 
 # A copy of the data is the way back for one server; in a pair the other one has them, and a node must not forget its votes.
 copies_data() { [ -n "$copy" ] && [ -n "$before" ] && [ "$before" != "$version" ] && has_data && ! is_paired; }
-made_anew() { # what the server makes again by itself is not copied
-  case ${1##*/} in state | state.damaged-* | logs | run) return 0 ;; *) is_set_aside "$1" ;; esac
+is_not_copied() { # what the server makes again by itself is not copied, and uploaded files are linked
+  case ${1##*/} in blobs | previews | search | state | state.damaged-* | logs | run) return 0 ;; *) is_set_aside "$1" ;; esac
 }
 is_set_aside() {
   case ${1##*/} in before-restore-* | before-upgrade | failed-upgrade | unused-* | lost+found) return 0 ;; *) return 1 ;; esac
@@ -65,7 +65,7 @@ is_set_aside() {
 check_copy() {
   copies_data || return 0
   need=0 data_copy=$(aside before-upgrade)
-  for entry in "$data"/*; do made_anew "$entry" || need=$((need + $(du -sm "$entry" | cut -f1))); done
+  for entry in "$data"/*; do is_not_copied "$entry" || need=$((need + $(du -sm "$entry" | cut -f1))); done
   free=$(free_mib "$data")
   [ "$free" -gt $((need + 512)) ] ||
     fail "a copy of the data needs $((need + 512)) MiB, there are $free: make room, or add --without-copy" \
@@ -107,23 +107,37 @@ write_settings() {
 }
 configured_port() { sed -n 's/^listen *= *".*:\([0-9]*\)".*/\1/p' "$data/holdfast.toml" 2>/dev/null | head -n 1; }
 
+# Uploaded files never change, so hard links are enough, and are made while a server runs. Uploads in progress may vanish meanwhile,
+# and files on another disk cannot be linked: the originals stay in place whatever happens.
+link_files() { [ ! -d "$1/blobs" ] || cp -aln "$1/blobs" "$2/" 2>/dev/null || true; } # link_files FROM TO
+
+begin_copy() {
+  copies_data || return 0
+  say "Linking the uploaded files ..." "正在为上传的文件创建硬链接……"
+  rm -rf "$data_copy"
+  make_private "$data_copy"
+  link_files "$data" "$data_copy"
+}
+
 copy_data() {
   copies_data || return 0
   say "Copying the data ($need MiB) ..." "正在复制数据（$need MiB）……"
-  rm -rf "$data_copy"
-  make_private "$data_copy"
-  for entry in "$data"/*; do made_anew "$entry" || cp -a "$entry" "$data_copy/"; done
+  for entry in "$data"/*; do is_not_copied "$entry" || cp -a "$entry" "$data_copy/"; done
   copied=1
 }
 
-move_entries() { # move_entries FROM TO: one by one, because a mount point cannot be renamed
-  for entry in "$1"/*; do [ ! -e "$entry" ] || is_set_aside "$entry" || mv -T "$entry" "$2/${entry##*/}" || return 1; done
+move_entries() { # move_entries FROM TO [EXCEPT]: one by one, because a mount point cannot be renamed
+  for entry in "$1"/*; do
+    [ ! -e "$entry" ] || [ "${entry##*/}" = "${3:-}" ] || is_set_aside "$entry" || mv -T "$entry" "$2/${entry##*/}" || return 1
+  done
 }
 
 put_copy_back() {
   failed=$(aside failed-upgrade)
   rm -rf "$failed"
-  make_private "$failed" && move_entries "$data" "$failed" && move_entries "$data_copy" "$data" && rmdir "$data_copy"
+  link_files "$data_copy" "$data"
+  make_private "$failed" && move_entries "$data" "$failed" blobs && move_entries "$data_copy" "$data" blobs &&
+    move_entries "$data_copy" "$failed" && rmdir "$data_copy"
 }
 
 # A mount point is emptied and stays.

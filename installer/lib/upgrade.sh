@@ -77,6 +77,14 @@ place_keys() {
   [ -n "$user_mode" ] || chmod 0755 "${keys%/*}"
 }
 
+# --- The configuration ----------------------------------------------------------------------------------------------------
+
+check_config() {
+  [ -n "$was_running" ] || return 0
+  "$program" config check --data "$data" ||
+    fail "version $version would not start with this configuration: correct it, and try again" "版本 $version 无法使用当前配置启动：请修改后重试"
+}
+
 # --- The rollback ---------------------------------------------------------------------------------------------------------
 
 rollback='' recording=''
@@ -103,7 +111,16 @@ record_rollback() {
   if "$program" update record --data "$data" --from "$installed" ${level:+--level "$level"} >/dev/null; then rollback=1; fi
 }
 
+# The same where the update service cannot roll back.
+held=''
+hold_level() {
+  [ -z "$rollback" ] && [ -n "$before" ] && [ "$role" = new ] && has_data || return 0
+  if "$program" --json update hold --data "$data" --from "$before" | grep -q '"level_held": [0-9]'; then held=1; fi
+}
+
 tell_rollback() {
+  [ -z "$held" ] || say "You can go back to $before, and new features stay off, until you run \`holdfast update accept\`." \
+    "在执行 \`holdfast update accept\` 之前，可以回退到 $before，新功能也暂不启用。"
   if [ -n "$rollback" ]; then
     say "Keep this version with \`holdfast update accept\`, or roll back to $installed with \`holdfast update back\`." \
       "执行 \`holdfast update accept\` 保留此版本，或执行 \`holdfast update back\` 回退到 $installed。"

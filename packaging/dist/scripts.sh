@@ -23,6 +23,36 @@ make_user() {
   fi
 }
 
+# Also between two attempts to start.
+is_running() {
+  [ -d /run/systemd/system ] && systemctl is-active holdfast.service | grep -qx -e active -e activating
+}
+
+# With the new binary, while the old server still runs: prepare_upgrade OLD-VERSION
+prepare_upgrade() {
+  holdfast update hold --from "$1" || return 1
+  if ! is_running || holdfast config check; then return 0; fi
+  say "The new version would not start with this configuration, so the old one keeps running. Correct it, then install the package again." \
+    "新版本无法使用当前配置启动，因此旧版本仍在运行。请修改配置后重新安装软件包。" >&2
+  return 1
+}
+
+# A large installation reads its data for minutes; one that exits again and again never becomes ready.
+wait_until_ready() {
+  exits=0 waited=0
+  until holdfast status >/dev/null 2>&1; do
+    [ "$(systemctl show -p SubState holdfast.service)" = SubState=running ] || exits=$((exits + 1))
+    waited=$((waited + 1))
+    if [ "$exits" -ge 8 ] || [ "$waited" -ge 900 ]; then
+      journalctl -u holdfast -n 10 --no-pager -o cat >&2 || true
+      say "Holdfast did not become ready. Correct the cause, or install the previous package." "磐信未能就绪。请排除故障，或安装之前的软件包。" >&2
+      return 1
+    fi
+    [ $((waited % 30)) != 0 ] || say "Holdfast is still starting ..." "磐信仍在启动……"
+    sleep 1
+  done
+}
+
 say_first_step() {
   if systemctl is-active --quiet holdfast.service; then
     say "Holdfast is running. On a new server, run this as root to print the setup link:" "磐信已启动。如果是新服务器，请以 root 身份执行以下命令，打印设置链接："

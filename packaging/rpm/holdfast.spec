@@ -31,10 +31,17 @@ cp -a %{holdfast_root}/. %{buildroot}/
 %pre
 @SCRIPTS@
 refuse_second_installation
+if [ "$1" -gt 1 ]; then holdfast --version | cut -d' ' -f2 >/run/holdfast-package-before; fi
 getent passwd holdfast >/dev/null || useradd --system --user-group --home-dir /var/lib/holdfast --shell /sbin/nologin holdfast
 
 %post
 @SCRIPTS@
+if [ "$1" -gt 1 ] && ! prepare_upgrade "$(cat /run/holdfast-package-before)"; then
+  # rpm goes on after a failure, and the old package restarts the service when it is removed.
+  mkdir -p /run/systemd/system/holdfast.service.d
+  printf '[Unit]\nRefuseManualStop=yes\n' >/run/systemd/system/holdfast.service.d/keep-running.conf
+  exit 1
+fi
 [ -d /run/systemd/system ] || exit 0
 systemctl daemon-reload || :
 if [ "$1" -eq 1 ]; then systemctl enable --quiet --now holdfast.service || :; say_first_step; fi
@@ -50,3 +57,9 @@ if [ -d /run/systemd/system ]; then
 fi
 # Data are never touched here.
 if [ "$1" -eq 0 ]; then say_what_stays; fi
+
+%posttrans
+@SCRIPTS@
+rm -f /run/holdfast-package-before
+if rm /run/systemd/system/holdfast.service.d/keep-running.conf 2>/dev/null; then systemctl daemon-reload; exit 1; fi
+if is_running; then wait_until_ready; fi

@@ -251,6 +251,7 @@ fn service_options(data: (DataDir, DataLock), insight: Insight) -> Result<Servic
     login_limits.address.burst = auth.login_address_burst;
     let listen = config.listen_address().map_err(CliError::usage)?;
     let proxies = config.server.trusted_proxies.iter().filter_map(|address| address.parse().ok()).collect();
+    let level_max = holdfast_admin::update::level_max(config.pair.level_max, data.0.root());
     Ok(ServiceOptions {
         dir: data.0,
         lock: data.1,
@@ -277,9 +278,9 @@ fn service_options(data: (DataDir, DataLock), insight: Insight) -> Result<Servic
                 on_standby: config.pair.on_standby.clone(),
                 timeout: std::time::Duration::from_secs(config.pair.hook_timeout_seconds),
             },
-            level_max: holdfast_admin::update::level_max(config.pair.level_max),
+            level_max,
         },
-        drill_key: config.backup.drill_key.clone().map(PathBuf::from),
+        drill_key: config.backup.drill_key.clone().filter(|path| !path.is_empty()).map(PathBuf::from),
         virus_scanner: config.files.virus_scanner.clone().map(PathBuf::from),
         search_index: config.search.index,
         insight,

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand};
 use holdfast_admin::update::switch::{Hands, Helper, record_upgrade};
-use holdfast_admin::update::{Installed, Places, Replaced, Run, check_keys, make_key, sign, verify};
+use holdfast_admin::update::{Installed, Places, Replaced, Run, check_keys, hold_for, make_key, sign, verify};
 use holdfast_base::ops::check::Verdict;
 use holdfast_base::ops::logging::{self, LogOptions};
 use holdfast_core::command::LEVEL;
@@ -57,6 +57,8 @@ enum UpdateCommand {
     /// Roll back to the previous version
     #[command(visible_alias = "rollback")]
     Back(BackArgs),
+    /// Before a manual update, with the new binary: keep the data readable for the old version until `update accept`
+    Hold(HoldArgs),
     /// Run the update steps that need root; started by holdfast-update.service
     #[command(hide = true)]
     Switch,
@@ -101,6 +103,13 @@ struct BackArgs {
     /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
+}
+
+#[derive(Clone, Debug, Args)]
+struct HoldArgs {
+    /// The version that is replaced [default: that of the running server]
+    #[arg(long, value_name = "VERSION")]
+    from: Option<String>,
 }
 
 #[derive(Clone, Debug, Args)]
@@ -161,6 +170,7 @@ pub(crate) fn run(global: &Global, args: &UpdateArgs, output: &Output) -> Result
             output.show(&view, &format!("Accepted version {}.", view["version"].as_str().unwrap_or_default()))
         }
         UpdateCommand::Back(back) => go_back(&client, back, output),
+        UpdateCommand::Hold(args) => hold((&client, global), args, output),
         UpdateCommand::Switch => switch(output),
         UpdateCommand::Record(args) => record((&client, global), args, output),
         UpdateCommand::Level => output.show(&json!({ "level": LEVEL }), &LEVEL.to_string()),
@@ -188,16 +198,38 @@ fn key_warning() -> String {
 
 /// Keeps the rollback open for an upgrade that `install.sh` is about to make. The old server may still be running.
 fn record((client, global): (&AdminClient, &Global), args: &RecordArgs, output: &Output) -> Result<(), CliError> {
-    const PAIR: &str = "/admin/v1/pair";
     let in_pair = global.data.join("pair/pair.toml").exists();
     let replaced = Replaced { version: args.from.clone(), level: args.level, in_pair };
     record_upgrade(&managed()?, replaced).map_err(CliError::failed)?;
-    let pair = in_pair.then(|| client.request_blocking(Method::GET, PAIR, None).ok()).flatten();
-    if pair.is_some_and(|pair| pair["settings"]["level_held"].is_null()) {
-        // A standby refuses this. It is upgraded first, so the active node's old version still holds the level.
-        drop(client.request_blocking(Method::PATCH, PAIR, Some(&json!({ "level_held": args.level }))));
-    }
+    hold_pair(client, &global.data, args.level);
     output.show(&json!({ "before": args.from }), &format!("Recorded the rollback to {}.", args.from))
+}
+
+fn hold((client, global): (&AdminClient, &Global), args: &HoldArgs, output: &Output) -> Result<(), CliError> {
+    let running = || Some(client.request_blocking(Method::GET, ROUTE, None).ok()?["version"].as_str()?.to_owned());
+    let from = args.from.clone().or_else(running);
+    let from = from.ok_or_else(|| CliError::usage("no server is running: name its version with --from"))?;
+    as_owner(&global.data)?;
+    // A witness stores no commands.
+    let is_data_node = global.data.join("node.toml").exists();
+    let level = if is_data_node { hold_for(&global.data, &from).map_err(CliError::failed)? } else { None };
+    let text = level.map_or_else(
+        || format!("Nothing is held back for version {from}."),
+        |level| {
+            hold_pair(client, &global.data, level);
+            format!("You can go back to {from}, and new features stay off, until you run `holdfast update accept`.")
+        },
+    );
+    output.show(&json!({ "before": from, "level_held": level }), &text)
+}
+
+fn hold_pair(client: &AdminClient, data: &Path, level: u32) {
+    const PAIR: &str = "/admin/v1/pair";
+    let pair = data.join("pair/pair.toml").exists().then(|| client.request_blocking(Method::GET, PAIR, None).ok());
+    if pair.flatten().is_some_and(|pair| pair["settings"]["level_held"].is_null()) {
+        // A standby refuses this. It is upgraded first, so the active node's old version still holds the level.
+        drop(client.request_blocking(Method::PATCH, PAIR, Some(&json!({ "level_held": level }))));
+    }
 }
 
 /// How updates stand, for people.
@@ -213,6 +245,8 @@ fn text(view: &Value) -> String {
         text.push_str(&format!(
             "Keep it with `holdfast update accept`, or roll back to {before} with `holdfast update back`.\n"
         ));
+    } else if view["accepted"] == false {
+        text.push_str("New features are off, so that you can go back, until you run `holdfast update accept`.\n");
     }
     if let Some(run) = view["run"].as_object() {
         let state = match run["state"].as_str() {

@@ -165,7 +165,7 @@ refusal_codes! {
     /// The operation does not fit the kind of channel.
     WrongChannelKind = "wrong_channel_kind", 409, "This channel type does not support this action.";
     /// A member of the pair does not understand it yet.
-    UpgradePending = "upgrade_pending", 409, "Not all nodes of the pair have been upgraded yet.";
+    UpgradePending = "upgrade_pending", 409, "This needs the new version. An administrator has to update every node and finalise the update.";
     /// The members of the pair cannot be these.
     PairMembersInvalid = "pair_members_invalid", 422, "A pair must have two data nodes and at most one witness, each fully specified.";
     /// An address of the pair is none.

@@ -124,6 +124,8 @@ pub(super) struct Context {
     pub(super) peer_port: PeerPort,
     /// What other members said of themselves when a link was made.
     pub(super) hellos: Mutex<BTreeMap<Member, Said>>,
+    /// Replaces the level of `identity` once an update is accepted.
+    pub(super) accepted_level: std::sync::OnceLock<u32>,
     /// Renewing the own certificate.
     pub(super) renewal: Renewal,
     pub(super) lag: LagCell,
@@ -261,7 +263,12 @@ impl Context {
         let epoch = self.active_epoch.get().unwrap_or_default();
         let hello = self.identity.hello(class, (epoch, self.settings.latest().level()), self.now_ms());
         let (next_certificate, addresses) = (self.renewal.next(), self.peer_port.addresses());
-        Hello { next_certificate, addresses, client_url: self.client_url(), ..hello }
+        Hello { next_certificate, addresses, client_url: self.client_url(), level: self.level(), ..hello }
+    }
+
+    /// The highest command level that this node takes.
+    pub(super) fn level(&self) -> u32 {
+        *self.accepted_level.get().unwrap_or(&self.identity.level)
     }
 
     /// The wall clock, Unix milliseconds.

@@ -119,7 +119,7 @@ impl Desk {
             client_url: self.context.client_url(),
             fingerprint: pki.as_allowed().fingerprint.to_vec().into(),
             name: host_name(),
-            level: self.context.identity.level,
+            level: self.context.level(),
         };
         if settings.member(own).is_some_and(|known| PairMember { name: known.name.clone(), ..me.clone() } == *known) {
             return Ok(());
@@ -170,7 +170,7 @@ impl Desk {
             let number = Member::try_from(member.number).ok()?;
             let own = number == self.context.member;
             let said = if own {
-                let (level, client_url) = (self.context.identity.level, self.context.client_url());
+                let (level, client_url) = (self.context.level(), self.context.client_url());
                 Some(Said {
                     level,
                     client_url,
@@ -369,6 +369,11 @@ pub struct ForceReport {
 }
 
 impl Group {
+    /// Ends the hold that this node was started with, also for a pair or cluster that it founds later.
+    pub fn set_own_level(&self, level: u32) {
+        self.context.accepted_level.get_or_init(|| level);
+    }
+
     /// Makes an invitation for a standby or a witness, and opens the peer port if it is not open yet.
     ///
     /// # Errors

@@ -160,8 +160,7 @@ impl PairService {
     /// # Errors
     /// [`PairError`]: the log knows this node as the member of a pair, but its memory of votes is gone.
     pub fn with_node(self, node: Node) -> Result<(PairRuntime, Group), PairError> {
-        self.check_memory(&node)?;
-        let end = node.log().last_position();
+        let end = self.check_memory(&node).map(|()| node.log().last_position())?;
         self.watcher.opened(end);
         let context = Arc::new(Context {
             member: self.options.identity.member,
@@ -179,6 +178,7 @@ impl PairService {
             exchange: Default::default(),
             peer_port: self.options.peer_port(),
             hellos: parking_lot::Mutex::default(),
+            accepted_level: OnceLock::new(),
             renewal: Renewal::default(),
             lag: LagCell::default(),
             notices: Notices::new(self.options.identity.member),

@@ -151,6 +151,7 @@ fn updates(options: &ServiceOptions, (node, group, backups): (&Node, &Group, &Ba
         mirror: config.update.mirror.clone(),
         mirror_ca_file: config.update.mirror_ca_file.clone(),
         level_max: config.pair.level_max,
+        data: options.dir.root().to_owned(),
     })
 }
 

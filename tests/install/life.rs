@@ -59,7 +59,11 @@ fn upgrades(machine: &Machine, install: &str) {
     let other = "sh /mnt/stick/other-version.sh /opt/stick";
     let version =
         "readlink /opt/holdfast/current; cat /opt/holdfast/current/VERSION | head -n 1; systemctl is-active holdfast";
-    machine.ok(&format!("{other} /opt/good 7.1.0 && sh /opt/good/install.sh --allow-unsigned --upgrade --yes"));
+    let (first, upgrade) = (process(machine), "sh /opt/good/install.sh --allow-unsigned --upgrade --yes");
+    machine.ok(&format!("{other} /opt/good 7.1.0 && cd /var/lib/holdfast/data && echo file >blobs/kept && echo '[sever]' >>holdfast.toml"));
+    machine.refused(1, upgrade, "there is no section [sever]");
+    assert_eq!(process(machine), first, "the old server was stopped");
+    machine.ok(&format!("cd /var/lib/holdfast && sed -i '$d' data/holdfast.toml && {upgrade} && [ data/blobs/kept -ef data.before-upgrade/blobs/kept ]"));
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
 
     machine.ok(&format!("{other} /opt/bad 7.2.0 'echo it cannot start; exit 1'"));
@@ -67,10 +71,13 @@ fn upgrades(machine: &Machine, install: &str) {
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
 
     // One that has made something of the data that the version before does not take.
-    machine.ok(&format!("{other} /opt/worse 7.3.0 'echo format = 99 >/var/lib/holdfast/data/node.toml; exit 1'"));
+    machine.ok(&format!(
+        "{other} /opt/worse 7.3.0 'cd /var/lib/holdfast/data; echo format = 99 >node.toml; rm blobs/kept; exit 1'"
+    ));
     machine.refused(1, "sh /opt/worse/install.sh --allow-unsigned --yes", "the copy takes their place");
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
     machine.ok(DATA_ARE_THERE);
+    assert_eq!(machine.ok("cat /var/lib/holdfast/data/blobs/kept"), "file\n");
     assert_eq!(machine.ok("ls /opt/holdfast"), concat!(env!("CARGO_PKG_VERSION"), "\n7.1.0\ncurrent\n"));
 
     machine.refused(1, &format!("{install} --allow-unsigned --yes"), "--allow-downgrade");

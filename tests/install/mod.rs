@@ -92,6 +92,13 @@ fn a_package_runs_again_after_removal_but_an_upgrade_leaves_it_stopped() {
     let machine = machine("bookworm");
     let install = "dpkg -i /mnt/stick/holdfast.deb";
     machine.ok(&format!("{install} && dpkg -r holdfast && {install} && systemctl is-active holdfast"));
+    let (config, process) = ("/var/lib/holdfast/data/holdfast.toml", "systemctl show -p MainPID holdfast");
+    let first = machine.ok(&format!("echo '[sever]' >{config} && {process}"));
+    machine.refused(1, install, "there is no section [sever]");
+    assert_eq!(machine.ok(process), first, "the old server was stopped");
+    machine.ok(&format!("echo 'storage.require_encrypted = true' >{config}"));
+    machine.refused(1, "dpkg --configure holdfast", "did not become ready");
+    machine.ok(&format!("rm {config} && dpkg --configure holdfast && holdfast status"));
     machine.ok(&format!("systemctl stop holdfast && {install} && ! systemctl is-active holdfast"));
     let told = machine.ok(&format!("systemctl disable holdfast && dpkg -r holdfast && {install}"));
     assert!(told.contains("installed but not running"), "{told}");
@@ -103,7 +110,7 @@ fn the_same_program_gives_the_same_archive_in_any_folder() {
     let program = scratch.path().join("program");
     fs::write(&program, "#!/bin/sh\necho 'holdfast 1.2.3 (abcdefabcdef)'\n").unwrap();
     let copy = scratch.path().join("a copy");
-    let script = "chmod 0700 program && mkdir 'a copy' && umask 077 && cp -R \"$0/packaging\" \"$0/installer\" \"$0/docs\" \"$0/LICENSE\" 'a copy'";
+    let script = "chmod 0700 program && mkdir 'a copy' && umask 077 && cp -R \"$0/packaging\" \"$0/installer\" \"$0/docs\" \"$0/LICENSE\" \"$0/CHANGELOG.md\" 'a copy'";
     let copied = Command::new("sh").args(["-c", script]).arg(source()).current_dir(scratch.path()).status();
     assert!(copied.unwrap().success());
     let (one, other) = (scratch.path().join("one.tar.gz"), scratch.path().join("other.tar.gz"));
@@ -112,7 +119,14 @@ fn the_same_program_gives_the_same_archive_in_any_folder() {
     assert!(fs::read(&one).unwrap() == fs::read(&other).unwrap(), "the archives differ");
     let listed = Command::new("tar").arg("-tzf").arg(&one).output().unwrap();
     let listed = String::from_utf8(listed.stdout).unwrap();
-    for file in ["bin/holdfast", "install.sh", "holdfast.service", "holdfast-update.path", "holdfast-update.service"] {
+    for file in [
+        "bin/holdfast",
+        "manual/CHANGELOG.md",
+        "install.sh",
+        "holdfast.service",
+        "holdfast-update.path",
+        "holdfast-update.service",
+    ] {
         assert!(listed.contains(&format!("holdfast-1.2.3/{file}\n")), "{file} is missing:\n{listed}");
     }
     let version = Command::new("tar").arg("-xOzf").arg(&one).arg("holdfast-1.2.3/VERSION").output().unwrap();

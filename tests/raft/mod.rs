@@ -13,5 +13,6 @@ mod policy;
 mod repairs;
 mod replicas;
 mod serving;
+mod years;
 
 pub(crate) use conversion::SENDERS;

@@ -26,7 +26,7 @@ fn names_both(text: &str) -> bool {
     text.contains("18 on node 1") && text.contains("tls/installed.pem is not set on nodes 2, 3")
 }
 
-async fn run(node: &Server, arguments: &[&str]) -> String {
+pub(super) async fn run(node: &Server, arguments: &[&str]) -> String {
     node.command(arguments).run().await.expect(0).stdout.clone()
 }
 

@@ -110,6 +110,10 @@ async fn a_wrong_file_is_refused_and_changes_nothing() {
         let refused = machine.holdfast(&["update", "apply", file.to_str().unwrap(), "--yes", "--without-backup"]).await;
         assert!(refused.expect(1).stderr.contains(code), "{refused:?}");
     }
+    let (config, good) = (machine.path("var/lib/holdfast/data/holdfast.toml"), machine.release("0.2.0").await);
+    fs::write(&config, fs::read_to_string(&config).unwrap_or_default() + "[sever]\n").unwrap();
+    let refused = machine.holdfast(&["update", "apply", good.to_str().unwrap(), "--yes", "--without-backup"]).await;
+    assert!(refused.expect(1).stderr.contains("there is no section [sever]"), "{refused:?}");
     // Larger than any bundle, on paper.
     let large = machine.path("large.tar.gz");
     File::create(&large).unwrap().set_len((200 << 20) + 1).unwrap();

@@ -20,13 +20,13 @@ use tokio::task::spawn_blocking;
 use super::bundle::Bundle;
 use super::files::{self, Run, RunState, State, Step, Wanted, WayBack};
 use super::limits::{HELPER_SECONDS_MAX, LOOK, ROOM_BYTES_MIN};
-use super::mirror;
 use super::offer::{Offer, Upload};
 use super::places::{Installed, Places};
 use super::release::Release;
 use super::trail::{Peer, Trail};
 use super::trouble::Trouble;
 use super::view::{Checked, Offered, Prepared, UpdateView};
+use super::{hold, mirror};
 
 /// What updates work with.
 pub struct UpdateParts {
@@ -42,6 +42,8 @@ pub struct UpdateParts {
     pub mirror_ca_file: String,
     /// The level of commands that the configuration allows; 0: any.
     pub level_max: u32,
+    /// The data directory.
+    pub data: std::path::PathBuf,
 }
 
 /// What somebody wants.
@@ -169,10 +171,40 @@ impl Updates {
             mirror: self.parts.mirror.clone(),
             offered,
             run: self.latest(state.as_ref()),
-            accepted: before.is_none() && !holds,
+            accepted: before.is_none() && !holds && !self.has_hold_file(),
             before: before.map(|before| before.version.clone()),
             rollout: self.rollout().map(Into::into),
             prepared: self.prepared.lock().clone(),
+        }
+    }
+
+    fn has_hold_file(&self) -> bool {
+        hold::held_level(&self.parts.data).is_some_and(|held| self.parts.node.level() <= held)
+    }
+
+    /// Whether this node's update is complete, and holds features back until it is accepted.
+    pub(crate) fn awaits_acceptance(&self) -> bool {
+        let can_roll_back =
+            || self.has_hold_file() || self.state().is_some_and(|state| self.way_back(&state).is_some());
+        self.parts.node.level() < LEVEL && can_roll_back() && self.is_free().is_ok()
+    }
+
+    /// Holds the level of a pair whose updated node has taken over: the other is then updated as a standby, which cannot.
+    pub(super) async fn keep_level_held(&self) {
+        let (node, group) = (&self.parts.node, &self.parts.group);
+        let (settings, level) = (group.settings(), node.level());
+        if settings.version() == 0 || !node.serves() {
+            return;
+        }
+        if settings.level() == LEVEL && hold::held_level(&self.parts.data).is_some() {
+            // It was accepted at another node.
+            drop(hold::release(&self.parts.data));
+        } else if settings.to_update().level_held.is_none()
+            && settings.level() < LEVEL
+            && self.awaits_acceptance()
+            && let Err(error) = group.edit(&Actor::system(), |update| update.level_held = Some(level)).await
+        {
+            tracing::warn!(?error, "cannot hold the command level for a rollback");
         }
     }
 
@@ -547,8 +579,11 @@ impl Updates {
 
     /// Somebody is content with the version that runs: the way back closes, and the rules may use all that it knows.
     pub(crate) async fn accept(&self, actor: Actor) -> Result<(), Refused> {
-        self.places()?;
+        if hold::held_level(&self.parts.data).is_none() && self.parts.group.settings().version() == 0 {
+            self.places()?;
+        }
         self.is_free()?;
+        hold::release(&self.parts.data).map_err(|error| Trouble::of_io("the hold cannot be removed", &error))?;
         let state = self.state();
         let back = state.as_ref().and_then(|state| self.way_back(state));
         let (node, group) = (&self.parts.node, &self.parts.group);
@@ -559,13 +594,15 @@ impl Updates {
         if is_active && settings.to_update().level_held.is_some() {
             group.edit(&actor, |update| update.level_held = None).await?;
         }
-        let (Some(state), Some(back)) = (&state, back) else { return Ok(()) };
-        if is_active {
-            let run =
-                Run { from: back.version.clone(), to: self.own.version.clone(), error: None, ..state.run.clone() };
-            self.note_if_possible(&actor, UpdateAct::Accept, &run).await?;
+        if let (Some(state), Some(back)) = (&state, back) {
+            if is_active {
+                let run =
+                    Run { from: back.version.clone(), to: self.own.version.clone(), error: None, ..state.run.clone() };
+                self.note_if_possible(&actor, UpdateAct::Accept, &run).await?;
+            }
+            self.close_way_back()?;
         }
-        self.close_way_back()?;
+        group.set_own_level(level_held(self.parts.level_max));
         if settings.version() == 0 {
             node.set_level(level_held(self.parts.level_max));
         }

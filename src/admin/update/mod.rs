@@ -9,6 +9,7 @@
 mod bundle;
 mod desk;
 mod files;
+mod hold;
 mod installer;
 mod keys;
 pub(crate) mod limits;
@@ -28,6 +29,7 @@ pub(crate) use desk::{Refused, Wish};
 pub use desk::{UpdateParts, Updates};
 pub use files::Run;
 use files::RunState;
+pub use hold::hold_for;
 pub use installer::{Replaced, Verified, verify};
 pub use keys::{check_keys, make_key, sign};
 pub use places::{Installed, Places};
@@ -37,7 +39,10 @@ pub(crate) use view::UpdateView;
 
 /// The level of commands that a server starts with: less while the version before could still come back and would not understand more.
 #[must_use]
-pub fn level_max(configured: u32) -> u32 {
+pub fn level_max(configured: u32, data: &std::path::Path) -> u32 {
+    // The settings of a pair hold its level.
+    let held = hold::held_level(data).filter(|_| !data.join("pair/pair.toml").exists());
+    let configured = held.map_or(configured, |held| held.min(holdfast_replication::level_held(configured)));
     let installed = Installed::of_this_program();
     let Installed::Managed(places) = &installed else { return configured };
     let (Some(state), own) = (places.state(), installed.release().version) else { return configured };

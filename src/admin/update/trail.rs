@@ -32,11 +32,10 @@ pub(super) struct Trail(Mutex<Vec<(u16, u64)>>);
 impl Updates {
     /// Looks until the server stops.
     pub async fn keep_trail(self, stopping: CancellationToken) {
-        if !matches!(self.installed, Installed::Managed(_)) {
-            return;
-        }
+        let mut role = self.parts.node.watch_role();
         loop {
-            if self.parts.node.serves() {
+            self.keep_level_held().await;
+            if matches!(self.installed, Installed::Managed(_)) && self.parts.node.serves() {
                 if let Some(state) = self.state() {
                     self.tell(self.parts.group.member(), &state.run).await;
                 }
@@ -47,6 +46,7 @@ impl Updates {
             tokio::select! {
                 () = stopping.cancelled() => return,
                 () = tokio::time::sleep(Self::pause()) => {}
+                Ok(()) = role.changed() => {}
             }
         }
     }

@@ -19,6 +19,7 @@ const CODES: &[&str] = &[
     "update_backup_failed",
     "update_bundle_damaged",
     "update_bundle_too_large",
+    "update_config",
     "update_failed",
     "update_helper_silent",
     "update_keys_missing",

@@ -175,7 +175,7 @@ impl Group {
             return Err(DeskError::new("cluster_exists", text));
         }
         if self.node.level() < cluster::LEVEL {
-            let text = "an update is not finished, or pair.level_max holds a node at an older level: finish it first";
+            let text = "an update is not finalised, or pair.level_max holds a node at an older level: run holdfast update accept first";
             return Err(DeskError::new("upgrade_pending", text));
         }
         if !self.node.serves() || !self.node.accepting() {

@@ -71,7 +71,7 @@ pub(crate) async fn follow_settings(context: Arc<Context>, node: Node, cluster: 
         let settings = context.settings.latest();
         if version.replace(settings.version()) != Some(settings.version()) {
             context.allow(&settings);
-            node.set_level(settings.level().min(context.identity.level));
+            node.set_level(settings.level().min(context.level()));
         }
         let leader = cluster.leader().filter(|leader| *leader != context.member || node.serves());
         let url = leader.and_then(|leader| settings.member(leader)).map(|leader| leader.client_url.clone());

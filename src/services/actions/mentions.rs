@@ -24,7 +24,7 @@ use crate::departments::Department;
 use crate::limits;
 
 /// The level of programs that understand mentions of departments.
-const DEPARTMENTS_LEVEL: u32 = 5;
+pub const DEPARTMENTS_LEVEL: u32 = 5;
 
 /// The person whom the writer chose for a name in the text.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, ToSchema)]

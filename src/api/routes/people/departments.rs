@@ -13,6 +13,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 use holdfast_search::{NameSearch, name_order};
+use holdfast_services::actions::mentions::DEPARTMENTS_LEVEL;
 use holdfast_services::departments::Department;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -93,7 +94,9 @@ pub(crate) async fn list(
         let view = app.node.projection();
         let circle = Circle::of(view, &asking.identity.user)?;
         let mut found = matching(app, &params)?;
-        found.retain(|department| known_count(department, &circle) > 0);
+        // Departments in a channel are listed to be mentioned.
+        let is_usable = params.channel_id.is_none() || app.node.level() >= DEPARTMENTS_LEVEL;
+        found.retain(|department| is_usable && known_count(department, &circle) > 0);
         let mut items = Vec::new();
         for (at, department) in found.iter().enumerate().skip(offset) {
             let count = match params.channel_id {

@@ -16,6 +16,8 @@ const COMMANDS = {
       "replace",
       [
         `tar -xf holdfast-${version}-linux-$(uname -m).tar.gz`,
+        `sudo holdfast-${version}/bin/holdfast config check`,
+        `sudo holdfast-${version}/bin/holdfast update hold`,
         "sudo systemctl stop holdfast",
         `sudo install -m 0755 holdfast-${version}/bin/holdfast /usr/local/bin/holdfast`,
         "sudo systemctl start holdfast",
