@@ -17,6 +17,8 @@ pub struct Insight {
     pub loaded: Arc<Loaded>,
     /// Readings of the operation log that somebody asked for.
     pub log_checks: LogChecks,
+    /// When the connections were last near their limit, in Unix milliseconds; 0: never.
+    pub connections_high_ms: Arc<std::sync::atomic::AtomicU64>,
     /// Imports of people.
     pub(crate) imports: ImportJobs,
 }
@@ -25,6 +27,12 @@ impl Insight {
     /// Of a server that is about to start.
     #[must_use]
     pub fn new(logs: LogRing, loaded: Loaded) -> Self {
-        Self { logs, loaded: Arc::new(loaded), log_checks: LogChecks::default(), imports: ImportJobs::default() }
+        Self {
+            logs,
+            loaded: Arc::new(loaded),
+            log_checks: LogChecks::default(),
+            connections_high_ms: Arc::default(),
+            imports: ImportJobs::default(),
+        }
     }
 }

@@ -183,3 +183,7 @@ pub const FEED_BEHIND_SECONDS: u64 = 60;
 pub const FEED_BURST_PER_SECOND: f64 = 20_000.0;
 /// Its pause between two pages then.
 pub const FEED_BURST_PAUSE: Duration = Duration::from_secs(1);
+/// How long before its end a stored certificate raises an alarm: 30 days, to get a new one from the company's CA.
+pub const STORED_CERTIFICATE_WARN_SECONDS: i64 = 30 * 86_400;
+/// How long a peak of connections stays an alarm: a day, because the console cannot be opened during it.
+pub const CONNECTIONS_HIGH_SHOWN_MS: u64 = 86_400_000;

@@ -4,6 +4,7 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use axum::Router;
@@ -90,10 +91,16 @@ impl Listener {
         &self.tasks
     }
 
-    /// Accepts TCP connections until shutdown.
-    pub(super) async fn run(self, listener: TcpListener) {
+    /// Accepts TCP connections until shutdown. `high_ms` gets the time whenever they are near their limit.
+    pub(super) async fn run(self, listener: TcpListener, high_ms: Arc<AtomicU64>) {
+        let all = self.connections.available_permits();
+        let files_max = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;
+        let high = files_max.map_or(all, |files| all.min(files as usize)) * limits::CONNECTIONS_HIGH_PERCENT / 100;
         let mut warned: Option<Instant> = None;
         loop {
+            if all.saturating_sub(self.connections.available_permits()) >= high {
+                high_ms.store(holdfast_base::clock::now_ms(), Ordering::Relaxed);
+            }
             if self.connections.available_permits() == 0
                 && warned.is_none_or(|at| at.elapsed().as_secs() >= limits::CONNECTIONS_WARNING_SECONDS)
             {

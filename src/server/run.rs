@@ -42,7 +42,7 @@ impl Service {
         let configured = spawn_configured(&self.app);
         let accepting = [
             tokio::spawn(tunnels::accept(self.app.app.clone(), listener.clone())),
-            tokio::spawn(listener.run(self.listen)),
+            tokio::spawn(listener.run(self.listen, self.app.insight.connections_high_ms.clone())),
             tokio::spawn(operator.run_local(self.local)),
         ];
         let chores = tokio::spawn(chores(self.app.clone()));

@@ -44,6 +44,7 @@ mod roles;
 mod routes;
 mod rude;
 mod sending;
+mod upkeep;
 
 mod scheduled;
 mod search;

@@ -42,11 +42,12 @@ pub(crate) enum FindingLevel {
 /// `directory_status_hidden` \[the directory\],
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
+/// `other_certificate_ends` \[uses and dates\], `connections_high`, `config_warnings` \[the warnings\],
 /// `syslog_failing` \[the host\], `feed_behind`, `integrations_paused` \[bots and webhooks\], `knowledge_paused` \[assistants and help desks\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
 /// `cluster_syncing` \[nodes\], `cluster_changing`, `cluster_node_drained` \[the nodes\], `site_catching_up`, `site_restored`,
-/// `site_files_lost` \[the site\], `records_set_aside`, `state_rebuilt`, `write_cut_off`.
+/// `site_files_lost` \[the site\], `update_not_finalised`, `folders_set_aside` \[their paths\], `records_set_aside`, `state_rebuilt`, `write_cut_off`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FindingCode {
@@ -190,6 +191,10 @@ pub enum FindingCode {
     CertificateOtherHost,
     /// The certificate among the nodes ends soon.
     PairCertificateEnds,
+    /// Another node's certificate, an intermediate, or one that is stored in the settings ends soon.
+    OtherCertificateEnds,
+    /// This node has come near its limit of connections.
+    ConnectionsHigh,
     /// The clocks of the machines differ.
     ClockDiffers,
     /// Both sides of a fork changed the same, and somebody has to decide.
@@ -226,6 +231,8 @@ pub enum FindingCode {
     BackupPending,
     /// All backups are on the disk that has the data.
     BackupsOnDataDisk,
+    /// Settings of this node cannot work, or have no effect.
+    ConfigWarnings,
     /// A planned switchover is under way.
     SwitchingOver,
     /// The standby fetches what it missed.
@@ -250,6 +257,10 @@ pub enum FindingCode {
     ProposingAgain,
     /// The pair has no second data node.
     NoStandby,
+    /// New features wait until the last update is accepted.
+    UpdateNotFinalised,
+    /// Restores, upgrades or repairs have left folders that nothing deletes.
+    FoldersSetAside,
 
     /// At the last start: records that the active node does not have were set aside.
     RecordsSetAside,

@@ -9,6 +9,7 @@ pub(crate) mod nodes;
 pub(crate) mod outside;
 mod pair;
 pub(crate) mod sites;
+mod upkeep;
 
 use crate::AdminState;
 use holdfast_api::ApiError;
