@@ -170,8 +170,8 @@ test-packages: root ## Install all that make test-full needs
 
 ##@ Release
 
-release-check: root java micromamba ## Run the release tier: make verify and the next seven commands (takes hours)
-	@$(STAGES) --keep-going verify test-release test-large-files test-appliance test-arm test-old-browsers test-models dist-twice
+release-check: root java micromamba ## Run the release tier: make verify and the next eight commands (takes hours)
+	@$(STAGES) --keep-going verify test-release test-large-files test-appliance test-arm test-old-browsers test-models dist-twice advisories
 
 test-release: build ## Run the upgrade tests with the release binary
 	HOLDFAST_PROGRAM="$(abspath $(BINARY))" $(MAKE) --no-print-directory upgrade-test test-one T=upgrade::open::
@@ -197,13 +197,21 @@ test-models: model-servers $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants 
 dist-twice: ui ## Check that the release build is reproducible
 	packaging/dist/twice.sh
 
+advisories: $(if $(ADVISORY_DB),cargo-audit) ## Check the Rust dependencies against the RustSec database in the folder ADVISORY_DB (needs micromamba)
+	@PATH=$(TARGET_PATH)/cargo-audit/bin:"$$PATH" packaging/advisories.sh "$(ADVISORY_DB)"
+
 # KEY=FILE signs it; the default key is in ~/.config/holdfast, and is created if it is missing.
 # As root it makes the ISO, too, and SOURCES=no leaves out the disc with that one's sources (1 GB from Debian).
 # ARM=no leaves out the aarch64 tarball.
 WITH_ARM := $(filter-out no,$(or $(ARM),yes))
-dist: sdk-jar packers $(if $(WITH_ARM),build-arm) ## Build the release in target/dist: tarballs, packages, ISO, SDKs, sources, SBOM, licences
+dist: java packers $(if $(WITH_ARM),arm-compiler) ## Build the release in target/dist: tarballs, packages, ISO, SDKs, sources, SBOM, licences
+	@$(MAKE) --no-print-directory ui $(if $(WITH_ARM),build-arm)
 	packaging/dist/build.sh
 	packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/dist $(if $(WITH_ARM),$(ARM_BINARY))
+
+archive: ui ## Build only the signed x86-64 archive, in target/archive; needs no root
+	packaging/dist/build.sh
+	ONLY=archive packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/archive
 
 iso: $(if $(HOLDFAST),,build) ## Build the appliance installer, target/appliance/holdfast.iso
 	@mkdir -p $(dir $(ISO))
@@ -278,9 +286,6 @@ $(JAVA_STAMP): $(UI_STAMP) build-tools
 
 $(UI_DIST): $(UI_STAMP) $(JAVA_STAMP) $(UI_SOURCES)
 	cd web-ui && npm run build || { rm -f dist/index.html; exit 1; }
-
-sdk-jar: ui
-	@ls web-ui/dist/sdk/*.jar >/dev/null 2>&1 || { echo "a release needs the Java SDK: run make java, then try again"; exit 1; }
 
 formatting: $(UI_STAMP)
 	cargo fmt --all --check

@@ -2,6 +2,7 @@
 # Makes everything that somebody without internet gets from a built program: packaging/dist/dist.sh BINARY FOLDER [ARM-BINARY]
 # ARM-BINARY is the aarch64 build of the same commit. It is packed, but never run.
 #
+# ONLY         archive: only the x86-64 archive, with or without the Java SDK
 # KEY          private key of `holdfast update keygen`: signs the tarball [default: see packaging/release-key.sh]
 # SOURCES      no: without the disc that has the sources of what the ISO takes from Debian
 # UPDATE_KEYS  public keys that may sign later updates, `name base64` a line [default: that of KEY, named "release"]
@@ -14,8 +15,8 @@ fail() { echo "make dist: $*" >&2; exit 1; }
 binary=$(realpath "$1") out=$2 arm=${3:-}
 [ -z "$arm" ] || readelf -h "$arm" | grep -q AArch64 || fail "$arm is not an aarch64 binary: run make build-arm"
 commit=$(git -C "$tree" rev-parse HEAD) || fail "the source archive is made by git: run this in a clone"
-command -v rpmbuild >/dev/null || fail "rpmbuild is missing: apt-get install rpm"
-command -v dpkg-deb >/dev/null || fail "dpkg-deb is missing: install the package dpkg"
+[ -n "${ONLY:-}" ] || command -v rpmbuild >/dev/null || fail "rpmbuild is missing: apt-get install rpm"
+[ -n "${ONLY:-}" ] || command -v dpkg-deb >/dev/null || fail "dpkg-deb is missing: install the package dpkg"
 [ -z "${KEY:-}" ] || [ -r "$KEY" ] || fail "the key $KEY cannot be read"
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$tree" log -1 --format=%ct)}
 export SOURCE_DATE_EPOCH
@@ -28,6 +29,7 @@ build=$(echo "$said" | sed 's/.*(\(.*\))/\1/')
 [ -z "$arm" ] || grep -qF "$build" "$arm" || fail "$arm is not built from commit $build, as $binary is: build both again"
 sdk=$tree/web-ui/dist/sdk jar=holdfast-sdk-$version.jar
 for program in "$binary" ${arm:+"$arm"}; do
+  [ -z "${ONLY:-}" ] || break
   [ -f "$sdk/$jar" ] && grep -qF "sdk/$jar" "$program" || fail "$program was built without the Java SDK: run make java, and build again"
 done
 rm -rf "$out"
@@ -46,6 +48,7 @@ cp "$HOLDFAST_LICENCES/sbom.cdx.json" "$out/holdfast-$version.cdx.json"
 echo "Tarball"
 bundle=$out/holdfast-$version-linux-x86_64.tar.gz
 "$tree/packaging/signed-tarball.sh" "$binary" "$bundle"
+[ -z "${ONLY:-}" ] || { echo "The archive is $bundle"; exit 0; }
 
 if [ -n "$arm" ]; then
   echo "Tarball for aarch64 (preview)"
