@@ -86,6 +86,7 @@ lint-quick: formatting verify-scripts tidy ## Run the formatters and linters tha
 lint-types: lint-sdk ## Check TypeScript, Python and Java types
 	web-ui/node_modules/.bin/tsc --noEmit -p web-ui --incremental --tsBuildInfoFile $(TARGET_DIR)/linters/web-ui.tsbuildinfo
 	$(MYPY) tests/tools tests/procedures
+	MYPYPATH=tests/procedures $(MYPY) tests/rollback
 
 clippy: ui ## Lint the Rust code and its tests
 	cargo clippy --locked --workspace --all-targets --keep-going -- -D warnings
@@ -104,7 +105,7 @@ verify-scripts: linters ## Lint the shell and Python scripts
 	git grep -lE '^#!/bin/sh|^# shellcheck shell=' -- installer packaging | xargs shellcheck --severity=warning --exclude=SC2034,SC2154
 	shellcheck --severity=warning .ci/run tests/tools/*.sh
 	git ls-files '*.py' ':!tests/fixtures' ':!sdk/python' ':!tests/sdk' | xargs $(RUFF) check --quiet --no-cache --isolated --select E4,E7,E9,F,B
-	$(RUFF) format --check --quiet --no-cache --config sdk/python/ruff.toml tests/procedures
+	$(RUFF) format --check --quiet --no-cache --config sdk/python/ruff.toml tests/procedures tests/rollback
 
 verify: lint ## Run the linters, and check the Rust documentation
 	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --document-private-items --quiet
@@ -115,7 +116,7 @@ fix: linters $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the 
 	UPDATE_OPENAPI=1 cargo test --quiet --workspace --test server the_contract_changes
 	cd web-ui && npm run generate && npm run fix
 	for folder in sdk tests/sdk tests/assistants tests/support; do (cd $$folder && $(BIOME) check --write .); done
-	$(RUFF) format --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk/adapters tests/procedures
+	$(RUFF) format --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk/adapters tests/procedures tests/rollback
 
 ##@ Test without root
 
@@ -170,11 +171,15 @@ test-packages: root ## Install all that make test-full needs
 
 ##@ Release
 
-release-check: root java micromamba ## Run the release tier: make verify and the next eight commands (takes hours)
-	@$(STAGES) --keep-going verify test-release test-large-files test-appliance test-arm test-old-browsers test-models dist-twice advisories
+release-check: root java micromamba ## Run the release tier: make verify and the next nine commands (takes hours)
+	@$(STAGES) --keep-going verify test-release test-rollback test-large-files test-appliance test-arm test-old-browsers test-models dist-twice advisories
 
 test-release: build ## Run the upgrade tests with the release binary
 	HOLDFAST_PROGRAM="$(abspath $(BINARY))" $(MAKE) --no-print-directory upgrade-test test-one T=upgrade::open::
+
+test-rollback: root install-roots $(if $(HOLDFAST),,build) $(RELEASED:%=$(TARGET_DIR)/released/holdfast-%) ## Upgrade and roll back each release under systemd; SEED=n chooses other operations
+	HOLDFAST_INSTALL_ROOTS=$(TARGET_PATH)/install-roots tests/rollback/run.py "$(or $(HOLDFAST),$(BINARY))" \
+	  $(foreach commit,$(RELEASED),$(commit)=$(TARGET_DIR)/released/holdfast-$(commit)) --seed $(or $(SEED),1) --logs $(TARGET_PATH)/rollback
 
 test-large-files: build nextest bench-servers ## Send a 1 GiB file between sites over each carrier, and print time and memory
 	HOLDFAST_PROGRAM="$(abspath $(BINARY))" $(NEXTEST) large-files --test server --no-capture

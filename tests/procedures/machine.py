@@ -142,6 +142,9 @@ class Machine:
         self.commands_done += 1
         return output if text else json.loads(output)
 
+    def connect(self) -> http.client.HTTPConnection:
+        return http.client.HTTPConnection(self.link.address, 8443, timeout=REQUEST_SECONDS)
+
     def request(self, method: str, path: str, token: str = "", body: Any = None, **fields: object) -> Response:
         """Sends one request. `fields` are headers, with `_` for `-`."""
         headers = {"content-type": "application/json"}
@@ -150,11 +153,11 @@ class Machine:
             headers["authorization"] = f"Bearer {token}"
         if isinstance(body, dict):
             body = json.dumps(body).encode()
-        with closing(http.client.HTTPConnection(self.link.address, 8443, timeout=REQUEST_SECONDS)) as connection:
+        with closing(self.connect()) as connection:
             try:
                 if path.startswith("admin/") and not token:
                     connection.sock = socket.socket(socket.AF_UNIX)
-                    connection.sock.settimeout(REQUEST_SECONDS)
+                    connection.sock.settimeout(connection.timeout)
                     connection.sock.connect(str(self.data / "run/admin.sock"))
                 connection.request(method, path if path[0] == "/" else f"/api/v1/{path}", body, headers)
                 answer = connection.getresponse()

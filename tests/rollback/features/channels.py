@@ -1,0 +1,79 @@
+"""Channels, their members and their settings."""
+
+from __future__ import annotations
+
+from client import Steps, Team, if_available
+
+
+def archiving(team: Team) -> Steps:
+    channel = team.add_channel(team.random.choice(["public", "private", "announcement"]))
+    team.owner.send(channel)
+    path = f"channels/{channel}"
+    for change in ({"name": team.name("renamed"), "topic": team.text()}, {"archived": True}, {"archived": False}):
+        yield
+        team.owner.patch(path, team.owner.get(path)["channel"]["version"], **change)
+
+
+def membership(team: Team) -> Steps:
+    channel = team.add_channel("public")
+    path = f"channels/{channel}"
+    team.ann.patch(f"{path}/membership", notify=team.random.choice(["mentions", "muted"]))
+    team.owner.put(f"{path}/members/{team.ann.id}", role="manager")
+    yield
+    team.owner.delete(f"{path}/members/{team.ann.id}")
+    team.owner.delete(f"{path}/members/{team.owner.id}")
+    yield
+    team.owner.put(f"admin/{path}/manager", user_id=team.bob.id)
+    team.owner.put(f"{path}/members/{team.owner.id}")
+
+
+def groups(team: Team) -> Steps:
+    user = team.add_user()
+    channel = team.owner.post("channels/group", user_ids=[team.ann.id, user.id])["channel"]["id"]
+    user.send(channel)
+    yield
+    with if_available:
+        team.owner.post(f"channels/{channel}/group-members", user_ids=[team.bob.id])
+    yield
+    user.delete(f"channels/{channel}/members/{user.id}")
+
+
+def suspensions(team: Team) -> Steps:
+    channel = team.add_channel()
+    for hours in (5, 10):
+        team.owner.put(f"channels/{channel}/suspensions/{team.bob.id}", seconds=hours * 3600)
+        team.owner.put(f"channels/{channel}/slow-mode", seconds=hours)
+        yield
+    team.owner.delete(f"channels/{channel}/suspensions/{team.bob.id}")
+    team.owner.put(f"channels/{channel}/slow-mode", seconds=0)
+
+
+def switches(team: Team) -> Steps:
+    channel = team.add_channel("announcement")
+    for allowed in (True, False, True):
+        for switch in ("replies", "ai"):
+            with if_available:
+                team.owner.put(f"channels/{channel}/{switch}", allowed=allowed)
+        yield
+
+
+def keyword_replies(team: Team) -> Steps:
+    path = f"channels/{team.lobby}/keyword-replies"
+    for _ in range(2):
+        keyword = team.name("printer")
+        team.owner.put(path, rules=[{"keywords": [keyword], "reply": team.text()}])
+        team.ann.send(team.lobby, body=keyword)
+        yield
+    team.owner.put(path, rules=[])
+
+
+def sidebar(team: Team) -> Steps:
+    standard = [{"kind": kind} for kind in ("favourites", "channels", "direct")]
+    for _ in range(2):
+        own = {"kind": "own", "name": team.name("section"), "channel_ids": [team.lobby], "folded": team.flag()}
+        team.ann.put("me/sidebar", sections=[own, *standard])
+        yield
+    team.ann.put("me/sidebar", sections=standard)
+
+
+FEATURES = [archiving, membership, groups, suspensions, switches, keyword_replies, sidebar]
