@@ -23,6 +23,9 @@ make_user() {
   fi
 }
 
+# The packaged binary on the service's data. Scripts start in /, where it would prefer a directory named data.
+holdfast() { (cd /usr/lib/holdfast && unset HOLDFAST_DATA && /usr/bin/holdfast "$@"); }
+
 # Also between two attempts to start.
 is_running() {
   [ -d /run/systemd/system ] && systemctl is-active holdfast.service | grep -qx -e active -e activating
