@@ -33,10 +33,23 @@ export class Node extends SiteMachine {
 
   async serve() {
     await super.serve();
+    await this.loadCertificates();
+    this.isUp = true;
+  }
+
+  /** A trusted site takes over the inviter's CA. */
+  async join(...invitation) {
+    await super.join(...invitation);
+    await this.loadCertificates();
+  }
+
+  async loadCertificates() {
     const read = (name) => readFileSync(`${this.folder}/data/tls/${name}`, "utf8");
     this.ca = read("ca.pem");
-    if (!this.direct) this.proxy ??= await startProxy(this, read("node.pem"));
-    this.isUp = true;
+    if (this.direct) return;
+    const pem = read("node.pem");
+    this.proxy?.setSecureContext({ key: pem, cert: pem });
+    this.proxy ??= await startProxy(this, pem);
   }
 
   async stop(signal = "SIGKILL") {
