@@ -21,7 +21,7 @@ const COMMANDS = {
         "sudo systemctl stop holdfast",
         `sudo install -m 0755 holdfast-${version}/bin/holdfast /usr/local/bin/holdfast`,
         "sudo systemctl start holdfast",
-      ].join("\n"),
+      ].join(" &&\n"),
     ],
     ["install", `sudo ./holdfast-${version}/install.sh`],
   ],
