@@ -16,7 +16,9 @@ use super::{Random, Replica, options};
 pub(super) const RELEASES: [(u32, u32); 4] = [(3, 2), (4, 3), (5, 4), (LEVEL, FORMAT)];
 /// These need a second node or site. `merge.rs` and `sites/levels.rs` give them at held levels.
 const COVERED_ELSEWHERE: [&str; 3] = ["resolve_conflict", "salvage", "site"];
-const STEPS: usize = 900;
+/// Later seeds take a multiple: some commands need a long history.
+const STEPS: u64 = 900;
+const BURST_MAX: usize = 16;
 const SEEDS_MAX: u64 = 40;
 
 /// Asks the decoder, so a new command is included without being listed.
@@ -35,9 +37,9 @@ fn use_at((level, format): (u32, u32), seed: u64, open: &mut BTreeSet<&str>) {
     let mut stored = Replica::new(Projection::open_in_memory(&options(dir.path())).unwrap());
     stored.apply(&node.begin_epoch_with(rules_at(level)));
     let mut founding = node.founding();
-    for _ in 0..STEPS {
+    for _ in 0..STEPS * (1 + seed / 4) {
         let founder = founding.next().map(|envelope| vec![node.by_founder(envelope)]);
-        for envelope in founder.unwrap_or_else(|| node.step(random.step())).into_iter().take(5) {
+        for envelope in founder.unwrap_or_else(|| node.step(random.step())).into_iter().take(BURST_MAX) {
             let Some(command) = envelope.command.as_ref().filter(|command| is_given_at(command, level)) else {
                 continue;
             };
