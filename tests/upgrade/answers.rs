@@ -113,6 +113,13 @@ fn name(item: &Value) -> Option<String> {
     Some(format!("{key} {}", item[*key]))
 }
 
+/// Whether `new` has all that `old` has: an item without a name may gain fields too.
+fn only_adds(old: &Value, new: &Value) -> bool {
+    let mut found = Vec::new();
+    differences((old, new), "", &mut found);
+    found.is_empty()
+}
+
 fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
@@ -136,6 +143,7 @@ fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) 
                 let now = new.iter().find(|item| wanted.is_some() && name(item) == wanted);
                 let what = wanted.unwrap_or_else(|| value.to_string());
                 match now {
+                    None if new.iter().any(|item| only_adds(value, item)) => {}
                     None => found.push(format!("{at}: the one with {what} is gone")),
                     Some(now) => differences((value, now), &format!("{at}[{what}]"), found),
                 }
