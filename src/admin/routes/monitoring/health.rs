@@ -44,10 +44,12 @@ pub(crate) async fn readyz(State(app): State<AdminState>, RawQuery(query): RawQu
     if app.stopping.is_cancelled() {
         reasons.push("shutting_down");
     }
-    if app.node.role() != holdfast_store::node::Role::Active {
+    let condition = app.group.cluster_status().map(|cluster| cluster.condition);
+    // A refused node gives up its role a moment later.
+    if app.node.role() != holdfast_store::node::Role::Active || condition == Some(ClusterCondition::Refused) {
         reasons.push("not_active");
         reasons.extend(app.group.hindrance());
-        match app.group.cluster_status().map(|cluster| cluster.condition) {
+        match condition {
             Some(ClusterCondition::ReadOnly) => reasons.push("cluster_read_only"),
             Some(ClusterCondition::Refused) => reasons.push("cluster_refused"),
             Some(ClusterCondition::Joining) => reasons.push("cluster_syncing"),
