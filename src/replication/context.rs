@@ -238,6 +238,9 @@ impl Context {
             // The settings there are ahead of ours.
             self.renewal.refused();
         }
+        if matches!(dialled, Err(LinkError::CertificateReplaced(_))) && self.peers().contains(&member) {
+            self.renewal.note_outdated_peer();
+        }
         let (welcome, link) = dialled?;
         self.contacts.found(member, address);
         self.note_hello(&welcome.hello);

@@ -20,6 +20,8 @@ pub const PEER_JOBS_MS_MAX: u64 = 2_000;
 pub const PAIR_RENEW_LOOK_SECONDS: u64 = 3_600;
 /// How often it looks whether the pair's settings name the new one, and tells the active of it again.
 pub const PAIR_RENEW_PENDING_MS: u64 = 1_000;
+/// Pause between two checks while a renewal waits for a node that is away, milliseconds.
+pub const PAIR_RENEW_POSTPONED_MS: u64 = 5_000;
 /// How long the pair's settings name a new certificate before it is shown: a witness dials again within a second when the
 /// settings change, and learns of it then.
 pub const PAIR_RENEW_SETTLE_MS: u64 = 3_000;

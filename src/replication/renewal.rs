@@ -33,6 +33,9 @@ pub(super) struct Renewal {
     refused: AtomicBool,
     /// Since when the settings are known to name the one that waits.
     named_since: Mutex<Option<Instant>>,
+    outdated_peer_at: Mutex<Option<Instant>>,
+    /// A renewal is due, and waits for a node that is away.
+    postponed: AtomicBool,
     look: Notify,
 }
 
@@ -57,8 +60,18 @@ impl Renewal {
     pub(super) fn refused(&self) {
         if self.next().is_some() {
             self.refused.store(true, Ordering::Release);
-            self.look.notify_one();
         }
+    }
+
+    /// Another data node has shown a certificate that the settings have replaced.
+    pub(super) fn note_outdated_peer(&self) {
+        *self.outdated_peer_at.lock() = Some(Instant::now());
+    }
+
+    /// Two nodes that both stopped before they used their new certificates refuse each other until one of them does.
+    fn has_outdated_peer(&self) -> bool {
+        let recent = Duration::from_millis(limits::PAIR_RENEW_SETTLE_MS - limits::PAIR_RENEW_PENDING_MS);
+        self.outdated_peer_at.lock().is_some_and(|at| at.elapsed() < recent)
     }
 
     /// There is a certificate now: its validity is to be known.
@@ -108,6 +121,8 @@ pub(super) async fn keep_valid(context: Arc<Context>, node: Node) {
         let pending = context.renewal.next().is_some() && failed.is_none();
         let pause = if pending {
             Duration::from_millis(limits::PAIR_RENEW_PENDING_MS)
+        } else if context.renewal.postponed.load(Ordering::Acquire) {
+            Duration::from_millis(limits::PAIR_RENEW_POSTPONED_MS)
         } else {
             Duration::from_secs(limits::PAIR_RENEW_LOOK_SECONDS)
         };
@@ -137,7 +152,12 @@ async fn look(context: &Context, node: &Node) -> Result<(), PkiError> {
     let Some(named) = named(&settings, context) else { return Ok(()) };
     let asked = renewal.asked.swap(false, Ordering::AcqRel);
     let mut next = PairPki::next(&dir)?;
-    if next.is_none() && (asked || pki.validity().is_due(now)) {
+    let are_all_reached = context.peers().iter().all(|peer| context.is_reached(*peer));
+    // A cluster's certificates are due together. A node that missed all renewals would accept nobody who could tell it of them.
+    let is_due = next.is_none() && pki.validity().is_due(now);
+    let is_postponed = is_due && node.is_clustered() && !are_all_reached;
+    renewal.postponed.store(is_postponed, Ordering::Release);
+    if next.is_none() && (asked || is_due && !is_postponed) {
         next = Some(pki.prepare(&dir, now)?);
         renewal.refused.store(false, Ordering::Release);
         tracing::info!("a new certificate for the pair is made; it is shown as soon as the pair's settings name it");
@@ -146,7 +166,7 @@ async fn look(context: &Context, node: &Node) -> Result<(), PkiError> {
     *renewal.wanted.lock() = Some(next.unwrap_or(pki.as_allowed().fingerprint));
     let Some(next) = next else { return Ok(()) };
     // The other node of a pair would refuse a certificate that was named while it was away, and the two would never meet again.
-    let is_told = node.is_clustered() || context.peers().iter().all(|peer| context.is_reached(*peer));
+    let is_told = node.is_clustered() || are_all_reached || renewal.has_outdated_peer();
     let known = renewal.is_known(named == next && is_told);
     if known || renewal.refused.swap(false, Ordering::AcqRel) {
         let renewed = PairPki::install_next(&dir, tls)?;

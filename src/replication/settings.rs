@@ -19,6 +19,8 @@ use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use prost::Message as _;
 
+use crate::pki::{Fingerprint, PairPki};
+
 /// The settings of one version.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PairSettings(pub holdfast_core::rows::Pair);
@@ -192,9 +194,18 @@ impl SettingsCache {
     /// Those do not know its number or, after a restore or a forced recovery, any current certificate.
     fn is_of_old_history(&self, row: &holdfast_core::rows::Pair) -> bool {
         let current = &self.latest().0.members;
-        let shares_certificate =
-            current.iter().any(|known| row.members.iter().any(|it| it.fingerprint == known.fingerprint));
+        let is_named = |fingerprint: &[u8]| row.members.iter().any(|it| it.fingerprint == fingerprint);
+        // One change can name new certificates for all members.
+        let shares_certificate = current.iter().any(|known| is_named(&known.fingerprint))
+            || self.own_certificates().any(|own| is_named(&own));
         current.len() > 1 && (!shares_certificate || self.owner.is_some_and(|own| pair::next_number(row) <= own.into()))
+    }
+
+    /// The certificate that waits and the one in use. They are read in that order, as the first may replace the second meanwhile.
+    fn own_certificates(&self) -> impl Iterator<Item = Fingerprint> {
+        let dir = self.path.parent().unwrap_or(&self.path);
+        let next = PairPki::next(dir).ok().flatten();
+        next.into_iter().chain(PairPki::load(dir).ok().flatten().map(|pki| pki.as_allowed().fingerprint))
     }
 
     /// The newest settings known.
@@ -330,6 +341,11 @@ mod tests {
             ([(5, 50), (6, 61)], [(5, 50), (7, 70)], [(4, 40), (5, 50)], [(5, 1), (6, 2)]);
         let found = [renewed, replaced, promoted, restored].map(|members| cache.is_of_old_history(&row(members)));
         assert_eq!(found, [false, false, true, true]);
+
+        let pki = PairPki::load_or_create(dir.path(), [7; 16], 6, 1_800_000_000).unwrap();
+        let mut all_renewed = row(restored);
+        all_renewed.members[1].fingerprint = pki.prepare(dir.path(), 1_800_000_000).unwrap().to_vec().into();
+        assert_eq!([all_renewed, row(restored)].map(|row| cache.is_of_old_history(&row)), [false, true]);
     }
 
     #[test]

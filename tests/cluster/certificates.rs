@@ -104,6 +104,25 @@ async fn a_node_that_missed_that_its_certificate_is_renewed_shows_the_new_one() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_nodes_that_stop_in_the_middle_of_their_renewals_meet_again() {
+    let mut pair = Pair::start(PairOptions::alone()).await;
+    let before: Vec<String> = pair.nodes.iter().map(shown).collect();
+    futures_util::future::join_all(pair.nodes.iter().map(|node| node.command(&["pair", "renew"]).run())).await;
+    let are_renewed = |nodes: &[Server]| nodes.iter().all(|node| !before.contains(&shown(node))).then_some(());
+    until("both are renewed", async || are_renewed(&pair.nodes)).await;
+    pair.nodes.iter_mut().for_each(Server::kill9);
+    for (node, old) in pair.nodes.iter_mut().zip(&before) {
+        let dir = node.data().join("pair");
+        std::fs::copy(dir.join("member.pem"), dir.join("member-next.pem")).unwrap();
+        std::fs::write(dir.join("member.pem"), old).unwrap();
+        node.start_again().await;
+    }
+    until("both use the new certificates", async || are_renewed(&pair.nodes)).await;
+    pair.protected().await;
+    pair.finish().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_operator_changes_https_certificates_on_the_standby_too() {
     let mut pair = Pair::start(PairOptions { tls: true, ..PairOptions::alone() }).await;
     let standby = &mut pair.nodes[1];
