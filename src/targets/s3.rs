@@ -137,7 +137,8 @@ impl Bucket {
         let choose = || async {
             let is_virtual = match timeout(self.page_time, self.written.has_files()).await {
                 Ok(Ok(_)) => return Ok(false),
-                Ok(Err(error)) => error.kind() == opendal::ErrorKind::NotFound,
+                // If the bucket has a folder of its own name, a virtual host answers with that instead of a listing.
+                Ok(Err(error)) => error.kind() == opendal::ErrorKind::NotFound || Fault::within(&error).is_none(),
                 Err(_) => false,
             };
             match timeout(self.page_time, parent.has_files()).await {
@@ -247,7 +248,10 @@ mod tests {
 
     use super::*;
 
-    /// The size of `manifests/one` is `as_written` for the full host, and else 1. With 0 it answers like a virtual host.
+    const EMPTY: u64 = 3;
+
+    /// The size of `manifests/one` is `as_written` for the full host, and else 1. With 0 it answers like a virtual host, and with
+    /// `EMPTY` like SeaweedFS for a new repository in a bucket that has a folder of its own name.
     fn serve(listener: &TcpListener, as_written: u64) {
         for mut stream in listener.incoming().flatten() {
             let head = Vec::from_iter(
@@ -258,7 +262,12 @@ mod tests {
                 "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>manifests/one</Key><Size>{size}</Size>\
                  <LastModified>2027-01-01T00:00:00.000Z</LastModified></Contents></ListBucketResult>"
             );
-            let (status, body) = if size == 0 { (404, "<Error><Code>NoSuchKey</Code></Error>") } else { (200, &*list) };
+            let (status, body) = match (size, as_written) {
+                (0, _) => (404, "<Error><Code>NoSuchKey</Code></Error>"),
+                (EMPTY, _) => (200, ""),
+                (_, EMPTY) => (200, "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"),
+                _ => (200, &*list),
+            };
             let body = if head[0].starts_with("HEAD") { "" } else { body };
             write!(stream, "HTTP/1.1 {status} -\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{body}", body.len())
                 .unwrap();
@@ -267,7 +276,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_host_of_either_release_is_found() {
-        for (as_written, found) in [(2, 2), (0, 1)] {
+        for (as_written, found) in [(2, Some(2)), (0, Some(1)), (EMPTY, None)] {
             // This host begins with the bucket's name.
             let listener = TcpListener::bind("127.127.0.1:0").unwrap();
             let address = listener.local_addr().unwrap();
@@ -280,7 +289,10 @@ mod tests {
                 patience: Patience { retries: 0, ..Patience::default() },
                 ..S3Settings::default()
             };
-            assert_eq!(Bucket::new(&settings).unwrap().list("manifests").await.unwrap()[0].size, found);
+            assert_eq!(
+                Bucket::new(&settings).unwrap().list("manifests").await.unwrap().first().map(|file| file.size),
+                found
+            );
         }
     }
 
