@@ -231,7 +231,7 @@ const SENTENCES: &[(&str, &str)] = &[
     ("password_common", "the password is too common"),
     ("cell_error", "the spreadsheet shows an error here instead of a value"),
     ("too_many_people", "the list is too long; split it before this line"),
-    ("no_people", "it contains no users"),
+    ("no_people", "it contains no users to import"),
     ("headings_missing", "no header row; add one with Name and Username"),
     ("file_locked", "it is password-protected; save it without one"),
     ("file_no_table", "it is not a spreadsheet; save it as .xlsx or .csv"),

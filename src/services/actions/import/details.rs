@@ -49,19 +49,23 @@ impl Cells<'_> {
     /// Whether the person is to get an account. `Err` has the field whose value is neither yes nor no.
     pub(super) fn is_enabled(&self) -> Result<bool, Field> {
         let read = |field| parse_enabled(self.shown(field), field == Field::Enabled).ok_or(field);
-        Ok(read(Field::Enabled)? && read(Field::Disabled)? && !means_disabled(self.shown(Field::Status)))
+        Ok(read(Field::Enabled)? && read(Field::Disabled)? && !self.statuses().any(means_disabled))
+    }
+
+    fn statuses(&self) -> impl Iterator<Item = &str> {
+        self.columns.statuses.iter().map(|column| self.table.shown(self.row, *column))
     }
 
     /// The status, if it says neither that the person works here nor that they have left.
     pub(super) fn unknown_status(&self) -> Option<&str> {
         const EMPLOYED: &str = "employed,current,permanent,full-time,full time,part-time,part time,probation,intern,contractor,on leave,\
                                 正式,已转正,转正,全职,兼职,实习,实习期,在岗,休假,产假,已激活,在職,啟用,試用,實習";
-        let status = self.shown(Field::Status);
-        let word = half_width(status).trim().to_lowercase();
-        let is_known = means_disabled(status)
-            || parse_enabled(status, true) == Some(true)
-            || EMPLOYED.split(',').any(|known| known == word);
-        (!is_known).then_some(status)
+        self.statuses().find(|status| {
+            let word = half_width(status).trim().to_lowercase();
+            // A number is the exporting system's own code.
+            let is_enabled = word != "1" && parse_enabled(status, true) == Some(true);
+            !(means_disabled(status) || is_enabled || EMPLOYED.split(',').any(|known| known == word))
+        })
     }
 
     /// The details. A value that cannot be used is left empty and noted: it must not keep the person from getting an account.

@@ -92,7 +92,8 @@ const KNOWN: &[(Field, &str)] = &[
     (Field::Disabled, "disabled isdisabled accountdisabled 禁用 是否禁用 停用 是否停用 是否离职"),
     (
         Field::Status,
-        "employmentstatus employeestatus accountstatus status 员工状态 人员状态 账号状态 帐号状态 用户状态 状态",
+        "employmentstatus employeestatus accountstatus status 员工状态 人员状态 账号状态 帐号状态 用户状态 状态 \
+         員工狀態 人員狀態 帳號狀態 在職狀態 狀態",
     ),
 ];
 
@@ -116,6 +117,8 @@ fn known(heading: &str) -> Option<(Field, usize)> {
 pub(super) struct Columns {
     /// The place of each field, and its heading as it stands there.
     places: BTreeMap<Field, (usize, String)>,
+    /// Every column with a status: a list may have one for the account and one for the employment.
+    pub(super) statuses: Vec<usize>,
     /// The headings of all others.
     pub(super) ignored: Vec<String>,
 }
@@ -123,16 +126,18 @@ pub(super) struct Columns {
 impl Columns {
     fn of(row: &Row) -> Self {
         let mut best: BTreeMap<Field, (usize, usize)> = BTreeMap::new();
+        let mut statuses = Vec::new();
         for (column, cell) in row.cells.iter().enumerate() {
             let Some((field, rank)) = known(cell) else { continue };
+            statuses.extend((field == Field::Status).then_some(column));
             let place = best.entry(field).or_insert((rank, column));
             *place = (*place).min((rank, column));
         }
-        let is_used = |column: usize| best.values().any(|(_, used)| *used == column);
+        let is_used = |column: usize| statuses.contains(&column) || best.values().any(|(_, used)| *used == column);
         let unused = row.cells.iter().enumerate().filter(|(column, cell)| !cell.is_empty() && !is_used(*column));
         let ignored = unused.map(|(_, cell)| cell.clone()).collect();
         let places = best.iter().map(|(field, (_, column))| (*field, (*column, row.cell(*column).to_owned())));
-        Self { places: places.collect(), ignored }
+        Self { places: places.collect(), statuses, ignored }
     }
 
     /// Whether it says who somebody is.
@@ -152,7 +157,7 @@ impl Columns {
 
     /// Whether a column is read.
     pub(super) fn uses(&self, column: usize) -> bool {
-        self.places.values().any(|(used, _)| *used == column)
+        self.statuses.contains(&column) || self.places.values().any(|(used, _)| *used == column)
     }
 
     /// The heading of a field, if there is one.

@@ -407,6 +407,8 @@ mod tests {
         assert_eq!(names(&list), [(2, "aa", "aa"), (6, "ee", "ee")]);
         let found = Vec::from_iter(list.notes.0.iter().map(|note| format!("{} {}", note.code, note.items.join(", "))));
         assert_eq!(found, ["unknown_status_rows 3, 4, 5", "unknown_statuses Suspended (1), 辞职 (2)"]);
+        let list = listed("工号,账号状态,狀態\naa,正常,在職\nbb,冻结,在職\ncc,正常,離職\ndd,1,\n");
+        assert_eq!(names(&list), [(2, "aa", "aa")]);
     }
 
     #[test]
