@@ -112,7 +112,7 @@ pub(super) fn create_dir(dir: &Path) -> Result<(), LogError> {
     if dir.is_dir() {
         return Ok(());
     }
-    std::fs::create_dir_all(dir).map_err(|e| LogError::io("create directory", dir, e))?;
+    holdfast_base::ops::durable_file::create_private_dir(dir).map_err(|e| LogError::io("create directory", dir, e))?;
     dir.parent().filter(|parent| !parent.as_os_str().is_empty()).map_or(Ok(()), |parent| sync_dir(&SystemDisk, parent))
 }
 

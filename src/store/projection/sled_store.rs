@@ -52,7 +52,8 @@ impl SledStore {
     /// [`ProjectionError::Damaged`] when sled refuses or panics, [`ProjectionError::Io`] when the directory cannot be
     /// read or written.
     pub(super) fn open(path: &Path) -> Result<Self, ProjectionError> {
-        std::fs::create_dir_all(path).map_err(|e| ProjectionError::io("create", path, &e))?;
+        holdfast_base::ops::durable_file::create_private_dir(path)
+            .map_err(|e| ProjectionError::io("create", path, &e))?;
         check_never_failed(path)?;
         let existed = check_files(path)?;
         remove_unfinished_snapshots(path)?;

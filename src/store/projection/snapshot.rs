@@ -132,7 +132,7 @@ pub fn write_snapshot(
         let path = path.to_owned();
         move |e: std::io::Error| ProjectionError::io(op, &path, &e)
     };
-    std::fs::create_dir_all(snapshots).map_err(io("create", snapshots))?;
+    holdfast_base::ops::durable_file::create_private_dir(snapshots).map_err(io("create", snapshots))?;
     remove_unfinished(snapshots)?;
     if target.exists() {
         // With another chain it is of a history that was cut or restored over.
