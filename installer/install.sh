@@ -356,7 +356,9 @@ finish() {
     say "Undoing what was done." "正在恢复原状。" >&2
     set +e
     for step in $undo; do "$step" >&2; done
-    if [ -n "$before" ]; then say "Holdfast is as it was before: $before." "磐信已恢复到原来的版本：$before。" >&2
+    if [ -n "${stays_down:-}" ]; then say "Version $before is installed again, but does not start either: see journalctl -u holdfast." \
+      "已恢复到版本 $before，但它同样无法启动，原因见 journalctl -u holdfast。" >&2
+    elif [ -n "$before" ]; then say "Holdfast is as it was before: $before." "磐信已恢复到原来的版本：$before。" >&2
     else say "Nothing of it is left." "没有留下任何东西。" >&2; fi
   fi
   exit "$code"
@@ -551,15 +553,16 @@ undo_start() {
   wait_ready && return 0
   # The newer program may have changed the data before it gave up.
   if [ -z "$copied" ] || [ "$data_copy" != "$(aside before-upgrade)" ]; then
-    say "The server does not get ready: journalctl -u holdfast says why." "服务器没有就绪，原因见 journalctl -u holdfast。"
+    stays_down=1
     return 0
   fi
-  say "The old program does not take the data as they are now: the copy takes their place." "旧程序无法使用现在的数据：换回之前的副本。"
+  say "The old version does not start either. Trying the copy of the data; the current data is kept in $(aside failed-upgrade)." \
+    "旧版本也无法启动，改用数据副本重试；现在的数据保留在 $(aside failed-upgrade)。"
   sc stop holdfast.service
   put_copy_back
   sc reset-failed holdfast.service 2>/dev/null
   sc restart holdfast.service
-  wait_ready
+  wait_ready || stays_down=1
 }
 start_server() {
   [ -n "$user_mode" ] || sc enable --quiet --now holdfast-update.path

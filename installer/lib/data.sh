@@ -116,6 +116,7 @@ begin_copy() {
   say "Linking the uploaded files ..." "正在为上传的文件创建硬链接……"
   rm -rf "$data_copy"
   make_private "$data_copy"
+  echo "This copy was interrupted. Do not restore it." >"$data_copy/INCOMPLETE"
   link_files "$data" "$data_copy"
 }
 
@@ -123,6 +124,8 @@ copy_data() {
   copies_data || return 0
   say "Copying the data ($need MiB) ..." "正在复制数据（$need MiB）……"
   for entry in "$data"/*; do is_not_copied "$entry" || cp -a "$entry" "$data_copy/"; done
+  sync -f "$data_copy"
+  rm "$data_copy/INCOMPLETE"
   copied=1
 }
 

@@ -31,13 +31,34 @@ is_running() {
   [ -d /run/systemd/system ] && systemctl is-active holdfast.service | grep -qx -e active -e activating
 }
 
-# With the new binary, while the old server still runs: prepare_upgrade OLD-VERSION
+# With the new binary, while the old server still runs: prepare_upgrade OLD-VERSION COMMAND-THAT-RESUMES
 prepare_upgrade() {
-  holdfast update hold --from "$1" || return 1
-  if ! is_running || holdfast config check; then return 0; fi
-  say "The new version would not start with this configuration, so the old one keeps running. Correct it, then install the package again." \
-    "新版本无法使用当前配置启动，因此旧版本仍在运行。请修改配置后重新安装软件包。" >&2
+  held=$(holdfast update hold --from "$1") || return 1
+  if holdfast config check || ! is_running; then echo "$held"; return 0; fi
+  say "The new version would not start with this configuration, so the old one keeps running. Correct it, then run: $2" \
+    "新版本无法使用当前配置启动，因此旧版本仍在运行。请修改配置，然后执行：$2" >&2
   return 1
+}
+
+# The service's data directory, if an override names it.
+moved_data() {
+  cat /etc/systemd/system/holdfast.service.d/*.conf 2>/dev/null | sed -n 's/^ExecStart=.*--data[= ]*\([^ ]*\).*/\1/p' | tail -n 1
+}
+
+# Whether the package that replaces this one would not start. Those up to 0.2.0 do not check that themselves.
+successor_refuses_configuration() {
+  is_running && holdfast --version | grep -q ' 0\.[12]\.' || return 1
+  moved=$(moved_data)
+  if holdfast config show --data "${moved:-/var/lib/holdfast/data}" >/dev/null; then return 1; fi
+  say "The older version would not start with this configuration, so the newer one keeps running. Correct it, then run: systemctl restart holdfast" \
+    "旧版本无法使用当前配置启动，因此新版本仍在运行。请修改配置，然后执行：systemctl restart holdfast" >&2
+}
+
+# Keeps the other package's script from restarting the service, until this file is removed.
+KEEP_RUNNING=/run/systemd/system/holdfast.service.d/keep-running.conf
+keep_running() {
+  mkdir -p "$(dirname $KEEP_RUNNING)"
+  printf '[Unit]\nRefuseManualStop=yes\n' >$KEEP_RUNNING
 }
 
 # A large installation reads its data for minutes; one that exits again and again never becomes ready.
@@ -71,6 +92,6 @@ say_what_stays() {
   say "The messages, files and settings stay in /var/lib/holdfast, and so does the user holdfast. To delete them for good:" \
     "消息、文件和设置仍保留在 /var/lib/holdfast，用户 holdfast 也会保留。如需彻底删除："
   echo "  rm -r /var/lib/holdfast && userdel holdfast"
-  moved=$(cat /etc/systemd/system/holdfast.service.d/*.conf 2>/dev/null | sed -n 's/^ExecStart=.*--data[= ]*\([^ ]*\).*/\1/p' | tail -n 1)
+  moved=$(moved_data)
   case $moved in '' | /var/lib/holdfast*) ;; *) say "The data directory $moved stays too." "数据目录 $moved 也会保留。" ;; esac
 }

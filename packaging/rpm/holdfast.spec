@@ -36,10 +36,9 @@ getent passwd holdfast >/dev/null || useradd --system --user-group --home-dir /v
 
 %post
 @SCRIPTS@
-if [ "$1" -gt 1 ] && ! prepare_upgrade "$(cat /run/holdfast-package-before)"; then
+if [ "$1" -gt 1 ] && ! prepare_upgrade "$(cat /run/holdfast-package-before)" "systemctl restart holdfast"; then
   # rpm goes on after a failure, and the old package restarts the service when it is removed.
-  mkdir -p /run/systemd/system/holdfast.service.d
-  printf '[Unit]\nRefuseManualStop=yes\n' >/run/systemd/system/holdfast.service.d/keep-running.conf
+  keep_running
   exit 1
 fi
 [ -d /run/systemd/system ] || exit 0
@@ -53,7 +52,7 @@ if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then systemctl disable --quiet 
 @SCRIPTS@
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
-  if [ "$1" -ge 1 ]; then systemctl try-restart holdfast.service || :; fi
+  if [ "$1" -ge 1 ] && ! successor_refuses_configuration; then systemctl try-restart holdfast.service || :; fi
 fi
 # Data are never touched here.
 if [ "$1" -eq 0 ]; then say_what_stays; fi
@@ -61,5 +60,5 @@ if [ "$1" -eq 0 ]; then say_what_stays; fi
 %posttrans
 @SCRIPTS@
 rm -f /run/holdfast-package-before
-if rm /run/systemd/system/holdfast.service.d/keep-running.conf 2>/dev/null; then systemctl daemon-reload; exit 1; fi
+if rm $KEEP_RUNNING 2>/dev/null; then systemctl daemon-reload; exit 1; fi
 if is_running; then wait_until_ready; fi

@@ -1,6 +1,8 @@
 //! `holdfast config check`: whether a binary would start with the configuration file as it is now, and with the running server's flags
 //! and environment. Changes nothing.
 
+use std::io::ErrorKind;
+use std::net::{SocketAddr, UdpSocket};
 use std::os::unix::fs::MetadataExt as _;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
@@ -31,6 +33,38 @@ fn overrides(running: &Value) -> impl Iterator<Item = (&str, &str)> {
         .filter_map(|entry| Some((entry["variable"].as_str()?, entry["value"].as_str()?)))
 }
 
+pub(super) fn require_encryption(data: &Path) -> Result<(), CliError> {
+    let encryption = holdfast_base::ops::encryption::of_path(data);
+    if encryption.is_on() {
+        return Ok(());
+    }
+    let (data, found) = (data.display(), encryption.text());
+    Err(CliError::failed(format!(
+        "storage.require_encrypted is set, but {data} is {found}: unlock and mount the encrypted disk"
+    )))
+}
+
+/// Checks the settings that are valid, but need something of this machine.
+fn check_machine(shown: &Value, data: &Path) -> Result<(), CliError> {
+    for entry in shown["entries"].as_array().into_iter().flatten() {
+        let [section, key, value] = ["section", "key", "value"].map(|name| entry[name].as_str().unwrap_or_default());
+        if (key, value) == ("require_encrypted", "true") {
+            require_encryption(data).map_err(CliError::usage)?;
+        }
+        // The running server has the port.
+        if (section, key) == ("server", "listen")
+            && let Ok(address) = value.trim_matches('"').parse::<SocketAddr>()
+            && UdpSocket::bind((address.ip(), 0)).is_err_and(|error| error.kind() == ErrorKind::AddrNotAvailable)
+        {
+            return Err(CliError::usage(format!(
+                "server.listen: this machine does not have the address {}",
+                address.ip()
+            )));
+        }
+    }
+    Ok(())
+}
+
 pub(super) fn run(global: &Global, args: &CheckArgs, output: &Output) -> Result<(), CliError> {
     let client = AdminClient::new(&global.data);
     let running = client.request_blocking(Method::GET, "/api/v1/admin/configuration", None).unwrap_or_default();
@@ -58,6 +92,7 @@ pub(super) fn run(global: &Global, args: &CheckArgs, output: &Output) -> Result<
             CliError::failed(cause)
         });
     }
+    check_machine(&answer, &global.data)?;
     let warnings = Vec::from_iter(answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str));
     let lines =
         warnings.iter().map(|warning| format!("Warning: {warning}")).chain(["The configuration is valid.".into()]);

@@ -77,12 +77,8 @@ impl ServeArgs {
 pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<(), CliError> {
     let loaded = args.load_config(&global.data)?;
     as_owner(&global.data)?;
-    let encryption = holdfast_base::ops::encryption::of_path(&global.data);
-    if loaded.config.storage.require_encrypted && !encryption.is_on() {
-        let (data, found) = (global.data.display(), encryption.text());
-        return Err(CliError::failed(format!(
-            "storage.require_encrypted is set, but {data} is {found}: unlock and mount the encrypted disk"
-        )));
+    if loaded.config.storage.require_encrypted {
+        super::config_check::require_encryption(&global.data)?;
     }
     let full = ballast::give_back(&global.data);
     let joined = joining::finish(&global.data)?;

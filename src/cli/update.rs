@@ -18,7 +18,7 @@ use holdfast_core::command::LEVEL;
 use hyper::Method;
 use serde_json::{Value, json};
 
-use super::admin_client::AdminClient;
+use super::admin_client::{AdminClient, AdminError};
 use super::{CliError, Global, Output, as_owner};
 
 const ROUTE: &str = "/api/v1/admin/update";
@@ -214,7 +214,7 @@ fn hold((client, global): (&AdminClient, &Global), args: &HoldArgs, output: &Out
     let is_data_node = global.data.join("node.toml").exists();
     let level = if is_data_node { hold_for(&global.data, &from).map_err(CliError::failed)? } else { None };
     let text = level.map_or_else(
-        || format!("Nothing is held back for version {from}."),
+        || format!("The hold on new features is unchanged: replacing version {from} adds none here."),
         |level| {
             hold_pair(client, &global.data, level);
             format!("You can go back to {from}, and new features stay off, until you run `holdfast update accept`.")
@@ -344,7 +344,12 @@ fn apply_file((client, global): (&AdminClient, &Global), args: &ApplyArgs, outpu
 
 fn go_back(client: &AdminClient, args: &BackArgs, output: &Output) -> Result<(), CliError> {
     let places = managed()?;
-    let view = client.request_blocking(Method::GET, ROUTE, None)?;
+    let view = client.request_blocking(Method::GET, ROUTE, None).map_err(|error| match error {
+        AdminError::NotRunning { .. } => CliError::failed(
+            "no server is running. To roll back without it, run: sh /opt/holdfast/PREVIOUS-VERSION/install.sh --allow-downgrade",
+        ),
+        other => other.into(),
+    })?;
     if let Some(before) = view["before"].as_str() {
         confirmed(&format!("Roll back to version {before} now?"), args.yes)?;
     }

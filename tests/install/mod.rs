@@ -96,9 +96,9 @@ fn a_package_runs_again_after_removal_but_an_upgrade_leaves_it_stopped() {
     let first = machine.ok(&format!("mkdir /data && echo '[sever]' >{config} && {process}"));
     machine.refused(1, install, "there is no section [sever]");
     assert_eq!(machine.ok(process), first, "the old server was stopped");
-    machine.ok(&format!("echo 'storage.require_encrypted = true' >{config}"));
+    machine.ok(&format!("rm {config} && chmod 0 /var/lib/holdfast/data/node.toml"));
     machine.refused(1, "dpkg --configure holdfast", "did not become ready");
-    machine.ok(&format!("rm {config} && dpkg --configure holdfast && cd && holdfast status"));
+    machine.ok("chmod 600 /var/lib/holdfast/data/node.toml && dpkg --configure holdfast && cd && holdfast status");
     machine.ok(&format!("systemctl stop holdfast && {install} && ! systemctl is-active holdfast"));
     let told = machine.ok(&format!("systemctl disable holdfast && dpkg -r holdfast && {install}"));
     assert!(told.contains("installed but not running"), "{told}");

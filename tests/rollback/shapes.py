@@ -8,11 +8,13 @@ from functools import partial
 
 from report import Failure, NotYet, require, until
 
-from container import SHARED, STICK, Container, Folders
+from container import DATA, SHARED, STICK, Container, Folders
 from releases import archive_name
 from traffic import Traffic
 
 SETTLE_SECONDS = 300
+ADD_SETTING = f"echo 'newer_setting = 1' >>{DATA}/holdfast.toml"
+REMOVE_SETTING = f"sed -i /newer_setting/d {DATA}/holdfast.toml"
 ALARMS = {"state_differs", "sites_differ", "state_rebuilt", "records_lost", "records_unmerged", "log_damaged"}
 ALARMS |= {"files_missing", "backup_damaged", "backup_failing", "site_refused", "site_too_new", "site_paused"}
 
@@ -105,7 +107,14 @@ class Deb(Single):
         self.replace_all(f"dpkg -i {STICK}/holdfast-{self.new}.deb", self.new)
 
     def roll_back(self) -> None:
-        self.replace_all(f"dpkg -i {STICK}/holdfast-{self.old}.deb", self.old)
+        node, install = self.nodes[0], f"dpkg -i {STICK}/holdfast-{self.old}.deb"
+        process = node.service_process()
+        said = node.shell(f"{ADD_SETTING}; {install} 2>&1; {REMOVE_SETTING}")
+        if "keeps running" not in said or node.service_process() != process:
+            raise Failure(f"a rollback to a version that refuses the configuration stopped the server: {said}")
+        self.replace_all("until systemctl restart holdfast; do sleep 1; done", self.old)
+        self.upgrade()
+        self.replace_all(install, self.old)
 
 
 def invite(node: Container, command: str) -> str:
@@ -166,6 +175,14 @@ class Cluster(Single):
         self.wait_for_rollout("done" if version == self.new else "rolled_back")
         for node in self.nodes:
             self.require_version(node, version)
+
+    def roll_back(self) -> None:
+        self.nodes[0].shell(ADD_SETTING)
+        said = self.nodes[1].shell("! holdfast update back --yes 2>&1")
+        if "newer_setting" not in said or self.nodes[1].get("admin/update")["rollout"]["phase"] != "done":
+            raise Failure(f"a rollback began although one node's configuration prevents it: {said}")
+        self.nodes[0].shell(REMOVE_SETTING)
+        super().roll_back()
 
     def accept(self) -> None:
         self.nodes[0].shell("holdfast update accept")

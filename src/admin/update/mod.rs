@@ -16,6 +16,7 @@ pub(crate) mod limits;
 mod mirror;
 mod offer;
 mod places;
+mod preflight;
 mod release;
 mod rolling;
 mod rolling_plan;

@@ -96,6 +96,9 @@ impl Updates {
 
     /// Cancels a rolling update, or rolls a finished one back.
     pub(super) async fn roll_back(&self, actor: &Actor, rollout: Rollout) -> Result<(), Refused> {
+        if rollout.phase() == RolloutPhase::Done {
+            self.check_cluster_rollback().await?;
+        }
         let release = Release { version: rollout.from.clone(), ..Release::default() };
         let run = Run { from: rollout.to.clone(), ..self.run_of(&self.wanted((actor, true), (release, true))) };
         self.write_down((actor, UpdateAct::Back), &run).await?;

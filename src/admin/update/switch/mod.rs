@@ -147,20 +147,9 @@ impl<'a> Helper<'a> {
                 holds_level: wanted.holds_level,
             });
         }
-        self.check_config(&state.release.version)?;
+        super::preflight::check_config(&self.places, &self.data(), &state.release.version)?;
         // What starts after a power cut must be a program that is known to start.
         self.versions.point("proven", &state.run.from)
-    }
-
-    /// Asks a version whether it accepts the configuration. Any other fault of it shows when it is started.
-    fn check_config(&self, version: &str) -> Result<(), Trouble> {
-        let binary = self.places.programs().join(version).join(super::bundle::PROGRAM);
-        let mut command = std::process::Command::new("/proc/self/exe");
-        command.args(["config", "check", "--data"]).arg(self.data()).arg("--binary").arg(binary);
-        let Some(refused) = command.output().ok().filter(|ended| ended.status.code() == Some(2)) else { return Ok(()) };
-        let cause = String::from_utf8_lossy(&refused.stderr);
-        let text = format!("version {version} would not start with this configuration: {}", cause.trim());
-        Err(Trouble::new("update_config", text))
     }
 
     /// Nothing was switched: the version that ran runs on.
