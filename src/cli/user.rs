@@ -48,7 +48,8 @@ Examples:
     /// Import users from a .csv, .xlsx, .xls or .ods file
     #[command(after_help = "\
 The header row names the columns: name, username, role, password, department,
-phone, email, enabled, or 姓名, 用户名, 角色, 密码, 部门, 电话, 邮箱, 启用.
+title, phone, email, enabled, or
+姓名, 用户名, 角色, 密码, 部门, 职位, 电话, 邮箱, 启用.
 Users without a password get a generated one, which is printed once. If any row
 has an error, no users are added. A file may have up to 10,000 users.
 

@@ -225,6 +225,7 @@ pub fn entry_with(
             may: seat.into(),
             mention_seqs: Vec::new(),
             deleted_seqs: Vec::new(),
+            own_seqs: Vec::new(),
         },
     ))
 }

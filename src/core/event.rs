@@ -195,6 +195,10 @@ pub struct ChannelEntry {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub deleted_seqs: Vec<u64>,
+    /// The numbers of the caller's own messages among the unread ones, where these are few.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub own_seqs: Vec<u64>,
 }
 
 /// What somebody may do in a channel: the server's rules, so that no client has to know them.
@@ -247,6 +251,10 @@ pub struct Thread {
     /// Who answered last, the latest first: up to 5.
     #[schema(value_type = Vec<String>)]
     pub people: Vec<UserId>,
+    /// The numbers of deleted replies among the newest 100. Absent: none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub deleted_seqs: Vec<u64>,
 }
 
 /// The message that a thread answers.

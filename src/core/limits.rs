@@ -70,6 +70,8 @@ pub const EMOJI_BYTES_MAX: usize = 48;
 pub const REACTIONS_PER_MESSAGE_MAX: u32 = 20;
 /// Pinned messages of a channel: as many as one still looks through.
 pub const PINS_PER_CHANNEL_MAX: usize = 50;
+/// The newest replies of a thread that are searched for deleted ones, whenever its root is shown.
+pub const THREAD_DELETED_LOOK_ROWS: u64 = 100;
 /// Messages that somebody has saved.
 pub const SAVED_PER_PERSON_MAX: u32 = 1_000;
 /// Departments that one message mentions.

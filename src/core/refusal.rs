@@ -5,6 +5,7 @@ use super::event::{
     AddressRules, Backups, CardRules, Channel, ChatRules, Conflict, Draft, FileRules, Message, Pair, Settings, Sidebar,
     User, Welcome,
 };
+use crate::limits;
 
 macro_rules! refusal_codes {
     ($($(#[$doc:meta])* $name:ident = $code:literal, $status:literal, $title:literal;)*) => {
@@ -316,11 +317,43 @@ pub struct Refusal {
     pub current: Option<Box<Current>>,
     /// After how many seconds it is allowed, where that is known.
     pub wait_seconds: Option<u64>,
+    /// The limit that was exceeded, and its unit, unless the code's title names it.
+    pub limit: Option<(u64, &'static str)>,
+}
+
+impl RefusalCode {
+    const fn limit(self) -> Option<(u64, &'static str)> {
+        Some(match self {
+            Self::MessageTooLong => (limits::MESSAGE_BYTES_MAX as u64, "bytes"),
+            Self::TooManyReactions => (limits::REACTIONS_PER_MESSAGE_MAX as u64, "emoji"),
+            Self::TooManyPins => (limits::PINS_PER_CHANNEL_MAX as u64, "pins"),
+            Self::TooManySaved => (limits::SAVED_PER_PERSON_MAX as u64, "messages"),
+            Self::TooManyPlans => (limits::PLANNED_PER_PERSON_MAX as u64, "in all"),
+            Self::TooManyWebhooks => (limits::WEBHOOKS_PER_CHANNEL_MAX as u64, "webhooks"),
+            Self::TooManyPrograms => (limits::OUTGOING_MAX as u64, "outgoing webhooks"),
+            Self::TooManyReports => (limits::REPORTS_PER_PERSON_MAX as u64, "reports"),
+            Self::TooManyDirectories => (limits::DIRECTORIES_MAX as u64, "directories"),
+            Self::BackupRetentionInvalid => (limits::BACKUP_KEPT_MAX as u64, "backups"),
+            _ => return None,
+        })
+    }
+}
+
+/// Refuses a value above its limit as [`RefusalCode::InvalidCommand`], and names the limit.
+pub(crate) fn at_most<N: PartialOrd + TryInto<u64> + Copy>(
+    value: N,
+    max: N,
+    unit: &'static str,
+) -> Result<(), RuleError> {
+    if value <= max {
+        return Ok(());
+    }
+    Err(Refusal { limit: max.try_into().ok().map(|max| (max, unit)), ..RefusalCode::InvalidCommand.into() }.into())
 }
 
 impl From<RefusalCode> for Refusal {
     fn from(code: RefusalCode) -> Self {
-        Self { code, current: None, wait_seconds: None }
+        Self { code, current: None, wait_seconds: None, limit: code.limit() }
     }
 }
 
@@ -389,6 +422,8 @@ mod tests {
             let is_temporary = *code == RefusalCode::SiteCatchingUp;
             assert!((400..500).contains(&code.status()) || is_temporary, "{code:?} is an answer, not a failure");
             assert!(code.title().ends_with('.'), "{code:?} has a sentence");
+            let names_limit = code.limit().is_some() || code.title().contains(|c: char| c.is_ascii_digit());
+            assert!(names_limit || !code.as_str().starts_with("too_many"), "{code:?} names its limit");
         }
     }
 }

@@ -39,6 +39,7 @@ mod overview;
 mod passwords;
 mod people;
 mod pictures;
+mod reading;
 mod replies;
 mod roles;
 mod routes;

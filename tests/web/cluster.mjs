@@ -230,9 +230,8 @@ test("a page leaves a node that hangs, reads without a majority, and sends when 
 test("every message is stored once, and nothing was forbidden", async () => {
   const strong = { "holdfast-consistency": "strong" };
   const { items } = await ask(TOKEN, "GET", `/channels/${channels.north}/messages`, undefined, strong);
-  // A message waits for its file without holding up the others.
   const isPlain = (body) => body !== "with a photo";
-  assert.deepEqual(items.map(({ body }) => body).filter(isPlain), sent.filter(isPlain));
+  assert.deepEqual(items.map(({ body }) => body), sent);
   assert.deepEqual(
     items.filter(({ body }) => !isPlain(body)).map(({ files }) => files.map(({ name }) => name)),
     [["photo.png"]],

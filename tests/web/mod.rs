@@ -175,6 +175,16 @@ fn pages_make_the_requests_of_the_benchmark_and_write_over_their_websocket() {
 }
 
 #[test]
+fn after_random_outages_a_page_shows_what_a_new_page_shows() {
+    with_a_server("outages.mjs", &[]);
+}
+
+#[test]
+fn the_page_says_who_is_reached_and_reads_only_what_is_on_screen() {
+    with_a_server("daily.mjs", &[]);
+}
+
+#[test]
 fn files_are_sent_and_looked_at() {
     with_a_server("files.mjs", &[]);
 }

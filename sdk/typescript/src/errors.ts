@@ -19,6 +19,8 @@ export class ApiError extends Error {
   readonly retryAfterSeconds: number | undefined;
   /** The record as it is now (412 stale_version). */
   readonly current: unknown;
+  /** The limit that was exceeded. */
+  readonly limit?: number | undefined;
 
   constructor(parts: {
     code: string;
@@ -28,6 +30,7 @@ export class ApiError extends Error {
     field?: string | undefined;
     retryAfterSeconds?: number | undefined;
     current?: unknown;
+    limit?: number | undefined;
   }) {
     super(parts.detail || parts.code);
     this.name = "ApiError";
@@ -37,6 +40,7 @@ export class ApiError extends Error {
     this.field = parts.field;
     this.retryAfterSeconds = parts.retryAfterSeconds;
     this.current = parts.current;
+    this.limit = parts.limit;
   }
 
   /** True when the same call may succeed later without any change to it. */
@@ -62,6 +66,7 @@ export function problemToError(status: number, body: unknown, headers?: HeaderMa
     field: text("field"),
     retryAfterSeconds: typeof fromBody === "number" ? fromBody : Number.isFinite(fromHeader) ? fromHeader : undefined,
     current: problem.current,
+    limit: typeof problem.limit === "number" ? problem.limit : undefined,
   });
 }
 

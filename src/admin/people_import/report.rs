@@ -20,6 +20,8 @@ pub(crate) struct ImportedPerson {
     role: Role,
     /// The department; empty: none.
     department: String,
+    /// The job title; empty: none.
+    title: String,
     /// The phone number; empty: none.
     phone: String,
     /// The address for email notifications; empty: none.
@@ -40,6 +42,7 @@ impl From<&Person> for ImportedPerson {
             display_name: person.display_name.clone(),
             role: person.role,
             department: person.details.department.clone(),
+            title: person.details.title.clone(),
             phone: person.details.phone.clone(),
             email: person.details.email.clone(),
             exists: person.exists,
@@ -61,7 +64,7 @@ pub(crate) struct ImportReport {
     /// The sheet that was read; null for a CSV file.
     sheet: Option<String>,
     /// The headings that were understood, by what they stand for: `username`, `display_name`, `given_name`, `family_name`, `role`,
-    /// `password`, `department`, `phone`, `email`, `enabled`, `disabled`.
+    /// `password`, `department`, `title`, `phone`, `email`, `enabled`, `disabled`.
     columns: BTreeMap<&'static str, String>,
     /// The headings of columns that say nothing of an account.
     ignored_columns: Vec<String>,

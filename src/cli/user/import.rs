@@ -196,6 +196,7 @@ const NOTES: &[(&str, &str)] = &[
     ("existing_skipped", "Rows of existing users, left unchanged"),
     ("existing_other_name", "Rows whose username belongs to a user with another name, not imported"),
     ("invalid_department", "Rows imported without their invalid department"),
+    ("invalid_title", "Rows imported without their invalid job title"),
     ("invalid_phone", "Rows imported without their invalid phone number"),
     ("invalid_email", "Rows imported without their invalid email address"),
     ("email_other_domain", "Rows imported without their email address, whose domain is not allowed"),

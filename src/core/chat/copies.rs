@@ -102,6 +102,7 @@ fn append(ctx: &mut Context<'_>, (thread_id, reply_seq): Place) -> Ruled<()> {
     // Like any message that is sent now it marks the channel as read; one that arrives late hides nothing unread.
     if let Some(own) = ctx.changes.row::<rows::Membership>(Key::Membership(sender, id))?
         && (ctx.late_ms == 0 || own.read_seq + 1 == seq)
+        && messages::reading::is_read_by_sending(ctx, (id, seq), own.read_seq)?
     {
         ctx.changes.put(Key::Membership(sender, id), rows::Membership { read_seq: seq, ..(*own).clone() })?;
     }

@@ -6,7 +6,7 @@ use crate::command::UpdateChatRules;
 use crate::event::Event;
 use crate::keys::Key;
 use crate::limits;
-use crate::refusal::{Current, Refusal, RefusalCode};
+use crate::refusal::{Current, Refusal, RefusalCode, at_most};
 use crate::rows;
 use crate::view::{View, ViewError, ViewExt};
 
@@ -27,9 +27,7 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: UpdateChatRules) -> Ruled<R
     if old.version != wanted.version {
         return Err(Refusal::stale(Current::ChatRules((&old).into())).into());
     }
-    if wanted.messages_per_minute > limits::MESSAGES_PER_MINUTE_MAX {
-        return Err(RefusalCode::InvalidCommand.into());
-    }
+    at_most(wanted.messages_per_minute, limits::MESSAGES_PER_MINUTE_MAX, "messages a minute")?;
     let new = rows::ChatRules { version: old.version + 1, ..wanted };
     ctx.changes.put(Key::ChatRules, new)?;
     let (before, after) = (Some(audit::chat_rules(&old)), Some(audit::chat_rules(&new)));

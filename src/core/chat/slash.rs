@@ -13,7 +13,7 @@ use crate::command::{SendMessage, SetSlash};
 use crate::ids::{ChannelId, UserId, WebhookId};
 use crate::keys::{Key, name_hash};
 use crate::limits;
-use crate::refusal::RefusalCode;
+use crate::refusal::{Refusal, RefusalCode};
 use crate::rows::{self, Secret};
 use crate::view::{Direction, View, ViewError, ViewExt};
 
@@ -46,7 +46,8 @@ pub(crate) fn set(ctx: &mut Context<'_>, command: &SetSlash) -> Ruled<Reply> {
     ctx.require_admin()?;
     let (id, before) = if command.command == 0 {
         if all(&ctx.changes)?.len() >= limits::SLASH_MAX {
-            return Err(RefusalCode::TooManyPrograms.into());
+            let limit = Some((limits::SLASH_MAX as u64, "slash commands"));
+            return Err(Refusal { limit, ..RefusalCode::TooManyPrograms.into() }.into());
         }
         (WebhookId(ctx.id), None)
     } else {

@@ -44,6 +44,9 @@ pub struct Problem {
     /// After how many seconds trying again makes sense.
     #[serde(skip_serializing_if = "Option::is_none")]
     retry_after_seconds: Option<u64>,
+    /// The limit that was exceeded; `detail` has its unit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    limit: Option<u64>,
     /// With `not_active`: the address of the active node, as far as this one knows.
     #[serde(skip_serializing_if = "Option::is_none")]
     active: Option<String>,
@@ -80,6 +83,7 @@ impl ApiError {
             field: None,
             hint: None,
             retry_after_seconds: None,
+            limit: None,
             active: None,
             addresses: Vec::new(),
             current: None,
@@ -283,6 +287,10 @@ impl From<Refusal> for ApiError {
         let status = StatusCode::from_u16(refusal.code.status()).unwrap_or(StatusCode::CONFLICT);
         let mut error = Self::new(status, refusal.code.as_str(), refusal.code.title());
         error.0.retry_after_seconds = refusal.wait_seconds;
+        if let Some((max, unit)) = refusal.limit {
+            error.0.limit = Some(max);
+            error.0.detail = format!("{} The limit is {max} {unit}.", refusal.code.title());
+        }
         error.0.current = refusal.current.and_then(|current| {
             let json = match *current {
                 Current::User(user) => serde_json::to_value(user),

@@ -63,7 +63,7 @@ function AskPrivately({ answer, questionId }: { answer: Message; questionId: str
   const isDirect = useLive((state) => state.channels[channelOf(answer)]?.channel.kind === "direct");
   const { error, submit } = useSubmit(async () => {
     const { me, timelines } = store.get();
-    const thread = [store.roots.get(answer.channel_id), ...(timelines[answer.channel_id]?.messages ?? [])];
+    const thread = [store.get().roots[answer.channel_id], ...(timelines[answer.channel_id]?.messages ?? [])];
     const asked = thread.find((message) => message?.id === questionId);
     const question = asked ? withoutMention(asked, answer.sender_id) : "";
     const entry = await openDirect(answer.sender_id);

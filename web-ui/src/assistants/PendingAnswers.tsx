@@ -1,5 +1,5 @@
 // Answers that are still being written: at the end of their timeline, and as a hint under a question that starts a thread.
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { toApiError } from "../api/errors";
 import type { Message } from "../api/types";
@@ -7,7 +7,6 @@ import { MessageHead } from "../chat/MessageRow";
 import { useNames } from "../chat/names";
 import { useGo } from "../chat/router";
 import { useSubmit } from "../login/fields";
-import { useStore } from "../store/live";
 import { ErrorNote } from "../ui/feedback";
 import { answers, finishAnswer } from "./answers";
 import { type AnswerPart, stopAnswer } from "./calls";
@@ -19,8 +18,6 @@ export function PendingAnswers({ streamId }: { streamId: string }) {
 }
 
 function useSenderName({ sender_id }: AnswerPart): string {
-  const store = useStore();
-  useEffect(() => store.needUsers([sender_id]), [store, sender_id]);
   return useNames()(sender_id);
 }
 

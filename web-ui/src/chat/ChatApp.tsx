@@ -51,7 +51,7 @@ export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) 
   useEffect(() => spread(server.addresses), [server.addresses]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `attempt` starts it again, what the server says of itself does not
   useEffect(() => {
-    const starting = new LiveStore(me, () => {
+    const restart = () => {
       // As after a move to another site, the chat starts again, so that no store, query or component keeps an old seq.
       holdFocus(me.user.id);
       starting.stop();
@@ -61,7 +61,8 @@ export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) 
       setAddress();
       setAttempt((count) => count + 1);
       releaseFocusSoon();
-    });
+    };
+    const starting = new LiveStore(me, restart, () => void queries.invalidateQueries());
     let dropped = false;
     setFailure(null);
     learn(server.addresses);

@@ -3,7 +3,7 @@
 import { ActionIcon, Button, Drawer, Tooltip, UnstyledButton } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
-import { type KeyboardEvent, lazy, Suspense, useCallback, useEffect, useRef, useState } from "react";
+import { type KeyboardEvent, useCallback, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
@@ -17,11 +17,13 @@ import { useSubmit } from "../login/fields";
 import { useMarks } from "../marks/load";
 import { usePlanned } from "../planned/load";
 import { ShownHit } from "../search/ShownHit";
+import { useMemberCount } from "../store/hooks";
 import { useLive, useOnline, useStore } from "../store/live";
 import { directPeer, isAmongPeople, isEditable, may } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
+import { lazyPart } from "../ui/part";
 import { ArchiveNotice } from "./ArchiveNotice";
 import { Avatar } from "./Avatar";
 import { Composer } from "./Composer";
@@ -35,7 +37,7 @@ import { BESIDE, useGo, useView } from "./router";
 import { Timeline, type TimelineHandle } from "./Timeline";
 import { BackButton } from "./Welcome";
 
-const Details = lazy(() => import("./Aspects"));
+const Details = lazyPart(() => import("./Aspects"));
 
 export function Conversation({ channelId }: { channelId: string }) {
   const entry = useEntry(channelId);
@@ -100,6 +102,9 @@ function Opened({ entry }: { entry: ChannelEntry }) {
   const planned = usePlanned();
   const assistants = useAssistants(entry.channel.desk_id != null);
   const { picture } = useView();
+  const isPeerDisabled = useLive(
+    (state) => entry.channel.kind === "direct" && state.users[directPeer(entry, me.id)]?.disabled,
+  );
 
   const editLast = useCallback(() => {
     const held = store.get().timelines[id]?.messages ?? [];
@@ -121,6 +126,12 @@ function Opened({ entry }: { entry: ChannelEntry }) {
           <TypingLine channelId={id} />
           {assistants && entry.channel.desk_id ? <assistants.CaseBar channelId={id} /> : null}
           {planned ? <planned.Scheduled channelId={id} /> : null}
+          {isPeerDisabled ? (
+            <div className="ch-closed" role="note">
+              <Icon name="alert" size={16} />
+              {t("chat.peer_disabled")}
+            </div>
+          ) : null}
           {may(entry, "write") ? (
             <Composer
               channelId={id}
@@ -155,7 +166,7 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
   const peer = directPeer(entry, me.id);
   const online = useOnline(peer);
   const marks = useMarks();
-  useMemberCount(entry.channel.id);
+  const memberCount = useMemberCount(entry.channel.id);
   const shown = panel !== undefined && !panel.startsWith("thread-");
   const toggle = () => go.panel(shown ? undefined : isEmbedded ? "files" : "details");
   return (
@@ -184,10 +195,10 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
         <UnstyledButton
           className="ch-count"
           onClick={toggle}
-          aria-label={t("chat.people_count", { count: entry.channel.member_count })}
+          aria-label={t("chat.people_count", { count: memberCount })}
         >
           <Icon name="people" size={16} />
-          {entry.channel.member_count}
+          {memberCount}
         </UnstyledButton>
       )}
       {isEmbedded ? null : (
@@ -221,15 +232,6 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
   );
 }
 
-/** Follows who comes and goes while the conversation is open. */
-function useMemberCount(channelId: string): void {
-  const store = useStore();
-  const epoch = useLive((state) => state.memberEpoch[channelId] ?? 0);
-  useEffect(() => {
-    if (epoch > 0) store.needCount(channelId);
-  }, [store, channelId, epoch]);
-}
-
 function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
   const { t } = useTranslation();
   const go = useGo();
@@ -251,11 +253,7 @@ function Panel({ entry, title }: { entry: ChannelEntry; title: string }) {
   ) : (
     name
   );
-  const details = (
-    <Suspense fallback={<Loading />}>
-      <Details entry={entry} title={title} />
-    </Suspense>
-  );
+  const details = <Details entry={entry} title={title} />;
   const aside = useRef<HTMLElement>(null);
   const hadDetails = useRef(open && !isThread);
   // Tab would reach it only after all of the conversation. In a thread the message field takes the focus.

@@ -1,12 +1,12 @@
 // One conversation in the list: who or what it is, what is unread, and on small screens what was said last.
 import { VisuallyHidden } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
-import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { lately, number } from "../i18n/format";
 import { usePeople } from "../people/load";
-import { useLive, useOnline, useStore } from "../store/live";
+import { useNewest } from "../store/hooks";
+import { useLive, useOnline } from "../store/live";
 import { callCount, directPeer, isAmongPeople, unreadCount } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { Icon } from "../ui/icons";
@@ -111,14 +111,10 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
 /** What was said last, and by whom. */
 function LastLine({ entry }: { entry: ChannelEntry }) {
   const { t } = useTranslation();
-  const store = useStore();
   const names = useNames();
   const { id, last_seq: lastSeq, kind } = entry.channel;
-  const message = useLive((state) => state.newest[id]);
+  const message = useNewest(id);
   const meId = useLive((state) => state.me.id);
-  useEffect(() => {
-    if (lastSeq > 0) store.needNewest(id);
-  }, [store, id, lastSeq]);
   if (!message) return <small>{lastSeq === 0 ? t("nav.nothing_yet") : "\u00a0"}</small>;
   const text = message.deleted_ms == null ? lineOf(message, t) : t("chat.deleted");
   const named = kind !== "direct" || message.sender_id === meId;

@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { type AnswerRules, applyAnswerRules } from "../assistants/answer-html";
 import { useAssistants } from "../assistants/load";
+import { isEmbedded } from "../embed/mode";
 import { useFiles } from "../files/load";
 import { useForward } from "../forward/load";
 import { fullDate, shortDate, timeOfDay } from "../i18n/format";
@@ -17,6 +18,7 @@ import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
 import { Avatar } from "./Avatar";
 import { callsOf, type Mentioning } from "./calls";
+import { linkChannels } from "./channel-links";
 import { EditBox } from "./EditBox";
 import { Fold } from "./Fold";
 import { isOnlyEmoji, renderMarkdown } from "./markdown";
@@ -184,10 +186,15 @@ export function Body({ message }: { message: BodyFields }) {
   const labels = useMentionLabels(message.mentions);
   const { automatic } = message;
   const rendered = renderMarkdown(message.body, callsOf(message, me, labels));
-  const html = useMemo(
-    () => (automatic ? applyAnswerRules(rendered, automatic, (number) => t("automatic.source", { number })) : rendered),
-    [rendered, automatic, t],
+  const namesChannels = !isEmbedded && /[#＃]\S/.test(message.body);
+  const channels = useLive(
+    (state) => (namesChannels ? Object.values(state.channels) : []),
+    (a, b) => a.length === b.length && a.every(({ channel }, at) => channel.name === b[at]?.channel.name),
   );
+  const html = useMemo(() => {
+    if (automatic) return applyAnswerRules(rendered, automatic, (number) => t("automatic.source", { number }));
+    return channels.length > 0 ? linkChannels(rendered, channels) : rendered;
+  }, [rendered, automatic, channels, t]);
   // React replaces the elements whenever it gets a new object, and a focused citation would be lost.
   const content = useMemo(() => ({ __html: html }), [html]);
   return (

@@ -3,6 +3,7 @@ import { UnstyledButton } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { useFiles } from "../files/load";
 import { useLive, useStore } from "../store/live";
+import { blockerOf } from "../store/sender";
 import type { OutboxItem } from "../store/state";
 import { useErrorText } from "../ui/error-text";
 import { Icon } from "../ui/icons";
@@ -18,6 +19,7 @@ export function OutboxRow({ item }: { item: OutboxItem }) {
   const files = useFiles();
   const { change, forward } = item.origin ?? {};
   const kind = change ? (change.deleted_ms == null ? "edit" : "deletion") : forward ? "forward" : null;
+  const blocker = useLive((state) => (item.status === "sending" ? blockerOf(state.outbox, item) : undefined));
   const failed = item.status === "failed";
   const reason = errorText({ code: item.code ?? "internal" });
   return (
@@ -30,7 +32,7 @@ export function OutboxRow({ item }: { item: OutboxItem }) {
           <Icon name={failed ? "alert" : "clock"} size={14} />
           <span>
             {item.status === "sending"
-              ? t("chat.sending")
+              ? t(blocker?.files ? "chat.behind_upload" : "chat.sending")
               : failed
                 ? t("chat.failed", { reason })
                 : item.code === null || item.code === "network"
@@ -42,7 +44,12 @@ export function OutboxRow({ item }: { item: OutboxItem }) {
               {t("chat.retry_send")}
             </UnstyledButton>
           )}
-          {item.status === "sending" && !item.files ? null : (
+          {blocker?.files ? (
+            <UnstyledButton className="ch-link" onClick={() => store.letPass(blocker)}>
+              {t("chat.send_first")}
+            </UnstyledButton>
+          ) : null}
+          {item.status === "sending" && !item.files && !blocker?.files ? null : (
             <UnstyledButton className="ch-link" onClick={() => store.discard(item)}>
               {t("chat.discard")}
             </UnstyledButton>

@@ -7,6 +7,7 @@ import { useTranslation } from "react-i18next";
 import { Trail } from "../search/Trail";
 import { heldSites } from "../sites/load";
 import { ConversationKeys } from "./ConversationKeys";
+import { useChannelLinks } from "./channel-links";
 import { Dialogs } from "./dialogs/Dialogs";
 import { keyIn } from "./keys";
 import { LinkBanner } from "./LinkBanner";
@@ -26,6 +27,7 @@ export function Shell() {
   const sites = heldSites();
   useBadges();
   useNotices();
+  useChannelLinks(useGo().channel);
   useGlobalKeys();
   if (narrow && home) {
     return (

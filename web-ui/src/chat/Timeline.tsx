@@ -3,6 +3,7 @@
 // was really on the screen while somebody was there. What arrives meanwhile waits below a line.
 
 import { Button, UnstyledButton } from "@mantine/core";
+import { useMediaQuery } from "@mantine/hooks";
 import {
   Fragment,
   forwardRef,
@@ -31,8 +32,9 @@ import { useToday } from "../ui/today";
 import { isWatched, useReturn } from "./attention";
 import { keyIn } from "./keys";
 import { MessageRow } from "./MessageRow";
+import { useOnScreen } from "./notices/reading";
 import { OutboxRow } from "./OutboxRow";
-import { useGo, useView } from "./router";
+import { BESIDE, useGo, useView } from "./router";
 import { placeRows } from "./rows";
 import { TimelineSkeleton } from "./Skeletons";
 
@@ -62,7 +64,7 @@ const EDGE_PX = 2;
 const ROWS = ".ch-content > [data-seq]";
 
 /** What the next layout does with the scroll position. */
-type Aim = { to: "bottom" } | { to: "row"; seq: number; mark: boolean } | { to: "stay" };
+type Aim = { to: "bottom" } | { to: "row"; seq: number; mark: boolean; top?: number } | { to: "stay" };
 const BOTTOM: Aim = { to: "bottom" };
 const STAY: Aim = { to: "stay" };
 
@@ -86,6 +88,14 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
   // The message above which the line "new messages" stands. It stays while they are being read and until one answers,
   // and moves when others arrive unseen after that.
   const [line, setLine] = useState(() => firstUnread(entry));
+  // Where the user left the conversation, unless something before that is unread.
+  const [place] = useState(() => {
+    const left = store.places.get(id);
+    return left && (line === null || left.seq < line) ? left : undefined;
+  });
+  const isBeside = useMediaQuery(BESIDE, true, { getInitialValueInEffect: false });
+  const isCovered = Boolean(view.dialog || view.picture || (view.panel && !isThread && !isBeside));
+  useOnScreen(store.get().me.id, id, atBottom && !isCovered && timeline !== undefined);
   const caughtUp = useRef(line === null);
   const [fetched, setFetched] = useState(0);
   const scroller = useRef<HTMLDivElement>(null);
@@ -93,12 +103,14 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
   const aim = useRef<Aim>(
     m !== undefined
       ? { to: "row", seq: m, mark: true }
-      : line !== null
-        ? { to: "row", seq: line, mark: false }
-        : BOTTOM,
+      : place
+        ? { to: "row", mark: false, ...place }
+        : line !== null
+          ? { to: "row", seq: line, mark: false }
+          : BOTTOM,
   );
   const landed = useRef(false);
-  const stick = useRef(m === undefined && line === null);
+  const stick = useRef(m === undefined && line === null && !place);
   const anchor = useRef<{ seq: number; top: number } | null>(null);
   const shown = useRef<number | null>(null);
   /** The height to which the scroll position belongs. */
@@ -136,25 +148,33 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
       shown.current = m;
       open(m, true);
     } else if (first) {
-      const there = held && (line === null ? !held.hasAfter : firstSeq(held) <= line && line <= lastSeq(held));
-      if (!there) open(line, false);
+      const seq = place?.seq ?? line;
+      const there = held && (seq === null ? !held.hasAfter : firstSeq(held) <= seq && seq <= lastSeq(held));
+      if (!there) open(seq, false);
     } else if (missing) {
       const now = entryOf(store.get(), id);
       open(stick.current ? (now ? firstUnread(now) : null) : (anchor.current?.seq ?? null), false);
     }
   }, [m, missing, id]);
 
+  // A timeline that failed to load during an outage does not wait for a click.
+  const isOnline = useLive((state) => state.link.status === "online");
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the connection's return is the trigger
+  useEffect(() => {
+    if (isOnline && failure && missing) open(m ?? firstUnread(entry), m !== undefined);
+  }, [isOnline]);
+
   const see = useCallback(() => {
     const box = scroller.current;
     const [held, now] = [store.get().timelines[id], entryOf(store.get(), id)];
-    if (!box || !held || !now || aim.current.to !== "stay" || !isWatched()) return;
+    if (!box || !held || !now || aim.current.to !== "stay" || isCovered || !isWatched()) return;
     // Between what was read and what is held are messages that nobody saw. Only going to the newest passes them over.
     if (firstSeq(held) > now.member.read_seq + 1 && !stick.current) return;
     const edge = box.scrollTop + box.clientHeight + EDGE_PX;
     const rows = [...box.querySelectorAll<HTMLElement>(ROWS)];
     const last = rows.findLast((row) => row.offsetTop + row.offsetHeight <= edge);
     if (last) store.markRead(id, Number(last.dataset.seq));
-  }, [store, id]);
+  }, [store, id, isCovered]);
   useReturn(see);
 
   const settle = useCallback(() => {
@@ -167,6 +187,8 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     stick.current = (below <= BOTTOM_PX || resized) && !held.hasAfter;
     setAtBottom(stick.current);
     anchor.current = findAnchor(box);
+    if (anchor.current && !stick.current) store.places.set(id, anchor.current);
+    else store.places.delete(id);
     if (box.scrollTop < NEAR_PX && held.hasBefore) store.extend(id, "before").catch(() => undefined);
     if (below < NEAR_PX && held.hasAfter) store.extend(id, "after").catch(() => undefined);
     see();
@@ -181,7 +203,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     if (goal.to === "row") {
       const row = rowOf(box, goal.seq);
       if (row) {
-        box.scrollTop = row.offsetTop - (goal.mark ? box.clientHeight / 3 : ABOVE_PX);
+        box.scrollTop = row.offsetTop - (goal.mark ? box.clientHeight / 3 : (goal.top ?? ABOVE_PX));
         if (goal.mark) setMarked(goal.seq);
         aim.current = STAY;
       } else if (landed.current) {
@@ -278,7 +300,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
           {failure && !timeline ? (
             <div className="hf-center">
               <h2>{t("chat.load_failed")}</h2>
-              <ErrorNote error={failure} onRetry={() => open(null, false)} />
+              <ErrorNote error={failure} onRetry={() => open(firstUnread(entry), false)} />
             </div>
           ) : !timeline ? (
             <TimelineSkeleton />

@@ -27,19 +27,40 @@ function arrival(): void {
 }
 
 function tell(): void {
-  if (isWatched()) for (const act of waiting) act();
+  for (const act of waiting) act();
 }
 
 for (const name of SIGNS) window.addEventListener(name, sign, { capture: true, passive: true });
 window.addEventListener("focus", arrival);
+window.addEventListener("blur", tell);
 document.addEventListener("visibilitychange", arrival);
+
+/** Calls `act` whenever `isWatched` may have changed, until the returned function is called. */
+export function onAttention(act: () => void): () => void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const awaitAbsence = () => {
+    clearTimeout(timer);
+    if (isWatched()) timer = setTimeout(changed, lastSignMs + AWAY_MS - Date.now());
+  };
+  const changed = () => {
+    act();
+    awaitAbsence();
+  };
+  waiting.add(changed);
+  awaitAbsence();
+  return () => {
+    waiting.delete(changed);
+    clearTimeout(timer);
+  };
+}
 
 /** Calls it whenever somebody comes back to the page. */
 export function useReturn(act: () => void): void {
   useEffect(() => {
-    waiting.add(act);
+    const ifBack = () => isWatched() && act();
+    waiting.add(ifBack);
     return () => {
-      waiting.delete(act);
+      waiting.delete(ifBack);
     };
   }, [act]);
 }

@@ -50,6 +50,27 @@ describe("links", () => {
     expect(hrefs("**https://a.org/x**好")).toEqual(["https://a.org/x"]);
     expect(hrefs("https://a.org👍")).toEqual(["https://a.org"]);
   });
+  test.each([
+    ["见", "http://wiki/财务/报销模板.docx", "请查收"],
+    ["", "http://wiki/2024年/方案V1.2（终稿）.xlsx", "。"],
+    ["", "http://oa/find?name=张三&id=7", "你看看"],
+    ["", "http://oa/find?姓名=张三", "，谢谢"],
+    ["（", "https://a.org/x#第二章", "）"],
+    ["", "https://a.org/x", "?你看"],
+    ["", "https://a.org/x", ".然后"],
+    ["", "http://10.1.2.3", "打不开"],
+  ])("keep a Chinese path or query: %s%s%s", (before, address, behind) => {
+    const found = hrefs(before + address + behind).map((href = "") => decodeURI(href).replaceAll("&amp;", "&"));
+    expect(found).toEqual([address]);
+  });
+  test("need no scheme where they cannot be something else", () => {
+    expect(hrefs("打开www.a.org或10.1.2.3:8080/x，发给li@a.org吧")).toEqual([
+      "http://www.a.org",
+      "http://10.1.2.3:8080/x",
+      "mailto:li@a.org",
+    ]);
+    expect(hrefs("main.rs README.md 1.2.3.4 10.0.0.0/24 root@db1")).toEqual([]);
+  });
   test("may have a Chinese host", () => {
     expect(hrefs("https://例子.中国/a")).toEqual(["https://xn--fsqu00a.xn--fiqs8s/a"]);
   });

@@ -8,6 +8,7 @@ import MarkdownIt, {
   type Token,
 } from "markdown-it";
 import cjkFriendly from "markdown-it-cjk-friendly";
+import { autolink } from "./autolink";
 import { type Call, markCalls } from "./calls";
 import { breakCells, pastedCells, pastedColumns } from "./pasted";
 
@@ -28,11 +29,6 @@ const BEGINNINGS: Readonly<Record<string, RegExp>> = {
   // Not ">5", ">_<" or the ">>>" of a Python prompt.
   blockquote: /^>{1,2}(?:[ \t]+\S|[\p{L}\p{Ps}\p{Pi}"'*`])/u,
 };
-
-const CJK =
-  "\\u2e80-\\u303f\\u3040-\\ua4cf\\uac00-\\ud7af\\uf900-\\ufaff\\ufe30-\\ufe4f\\uff00-\\uffef\\u2014\\u2018-\\u201d\\u2026\\ud800-\\udfff";
-/** What ends a link: Chinese words and full-width marks. A host that begins with them keeps its name. */
-const ENDS_LINK = new RegExp(`://[${CJK}][${CJK}\\w.-]*|[${CJK}]`, "g");
 
 /** The path of a Windows share or drive from its first backslash on; `*` only as in `*.txt`. */
 const PATH = /(?:[\\.]\*(?=\.)|[^\s<>"|*`，。；：！？、（）《》“”])+/uy;
@@ -61,7 +57,7 @@ export function chatMarkup(): Markdown {
   md.inline.ruler.before("emphasis", "dunder", dunder);
   md.inline.ruler.at("link", link);
   md.inline.State = delimiters(md.inline.State);
-  endLinks(md);
+  autolink(md);
   drawTokens(md.renderer, md.utils.escapeHtml);
   return md;
 }
@@ -225,18 +221,6 @@ function delimiters(State: typeof StateInline): typeof StateInline {
       return found;
     }
   };
-}
-
-/** Addresses end where Chinese begins, and only those that a browser may open become links: the rest stays as typed. */
-function endLinks(md: Markdown): void {
-  const { linkify } = md;
-  linkify.set({ fuzzyLink: false, fuzzyEmail: false });
-  // As many characters as before, so that the places found in one are right in the other.
-  const cut = (text: string) => text.replace(ENDS_LINK, (found) => (found.length > 1 ? found : " "));
-  const [match, matchAtStart] = [linkify.match.bind(linkify), linkify.matchAtStart.bind(linkify)];
-  linkify.match = (text) => match(cut(text));
-  linkify.matchAtStart = (text) => matchAtStart(cut(text));
-  md.validateLink = (url) => /^(?:https?|mailto|tel):./i.test(url);
 }
 
 /** Code that is longer or wider scrolls in its box, which the keyboard has to reach. */

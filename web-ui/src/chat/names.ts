@@ -1,12 +1,13 @@
 // How channels and people are called on the screen.
 
 import type { TFunction } from "i18next";
-import { useCallback } from "react";
+import { useCallback, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry, Message, User } from "../api/types";
-import { useLive } from "../store/live";
+import { useLive, useStore } from "../store/live";
 import { labelOf, labels } from "../store/namesakes";
 import { directPeer, entryOf, type LiveState } from "../store/state";
+import { watch } from "../store/watched";
 import type { IconName } from "../ui/icons";
 
 export function channelIcon(entry: ChannelEntry): IconName {
@@ -18,15 +19,42 @@ export function channelIcon(entry: ChannelEntry): IconName {
 
 function shownName(t: TFunction, user: User | undefined, label: string | undefined): string {
   const name = user?.display_name || user?.username || t("chat.unknown_user");
-  return label ? t("nav.namesake", { name, label }) : name;
+  const notes = [label, user?.disabled && user.role !== "bot" && t("chat.disabled")].filter(Boolean);
+  return notes.length > 0 ? t("nav.namesake", { name, label: notes.join(t("nav.and")) }) : name;
 }
 
-/** A function from a user id to the name to show. People with the same name get their department or username after it. */
+/** A set for the people that a render shows. After the render they are fetched if necessary, and watched. */
+function useShownPeople(): Set<string> {
+  const store = useStore();
+  const [{ shown, watched }] = useState(() => ({ shown: new Set<string>(), watched: new Map<string, () => void>() }));
+  useEffect(() => {
+    const added = [...shown].filter((id) => /^[1-9]\d*$/.test(id) && !watched.has(id));
+    for (const id of added) watched.set(id, watch(id));
+    store.needUsers(added);
+  });
+  useEffect(
+    () => () => {
+      for (const end of watched.values()) end();
+      watched.clear();
+    },
+    [watched],
+  );
+  return shown;
+}
+
+/** A function from a user id to the current name. People with the same name get their department or username after it. */
 export function useNames(): (id: string) => string {
   const { t } = useTranslation();
   const users = useLive((state) => state.users);
   const held = labels.use();
-  return useCallback((id: string) => shownName(t, users[id], users[id] && labelOf(held, id)), [users, held, t]);
+  const shown = useShownPeople();
+  return useCallback(
+    (id: string) => {
+      shown.add(id);
+      return shownName(t, users[id], users[id] && labelOf(held, id));
+    },
+    [users, held, shown, t],
+  );
 }
 
 /** The same for one person, who need not be in the store. Renders again only when this name changes. */

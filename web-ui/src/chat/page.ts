@@ -15,9 +15,12 @@ import { expectNewVersion, useReloadGuard } from "../ui/new-version";
 import { useServer } from "./server";
 
 const UNSAVED = '.ch-edit, [role="dialog"], [data-unkept]';
+const UNSAVED_INPUT =
+  '.ch-edit, [role="dialog"]:not([data-dialog]), [data-dialog] input, [data-dialog] textarea, [data-unkept]';
 
 function isBusy(isUrgent: boolean): boolean {
-  if (document.querySelector(`${UNSAVED}, form`)) return true;
+  // A dialog that could not load has no field, and opens again after the reload.
+  if (document.querySelector(`${isUrgent ? UNSAVED_INPUT : UNSAVED}, form`)) return true;
   return (
     !isUrgent && (isPinned() || isPlaying() || (!document.hidden && document.querySelector(SCROLLED_LOG) !== null))
   );

@@ -41,7 +41,9 @@ function start() {
   const store = {
     get: () => state,
     apply: (change: (state: LiveState) => LiveState) => {
+      const { outbox } = state;
       state = change(state);
+      if (outbox !== state.outbox) sender.follow(outbox);
       for (const listener of listeners) listener();
     },
     subscribe: (listener: () => void) => {
@@ -54,8 +56,8 @@ function start() {
     userId: "1",
     put: (item) => store.apply((state) => putOutbox(state, item)),
     drop: (id) => store.apply((state) => dropOutbox(state, id)),
-    confirmed: ({ client_id }) => store.apply((state) => dropOutbox(state, client_id)),
-    wanted: (id) => store.get().outbox.some((item) => item.client_id === id),
+    confirm: (sending) => sending,
+    outbox: () => store.get().outbox,
     uploaded: (item) => uploads.uploaded(item),
     resend: vi.fn(),
   });
@@ -83,11 +85,12 @@ test("a file that the browser cannot store is still attached after the chat has 
   await vi.waitFor(() => expect(store.get().trays["7"]).toMatchObject([{ name: "plan" }]));
 });
 
-test("a message waits for its files, in their order, and later ones do not wait for it", async () => {
-  const { uploads, send, store } = start();
+test("a message waits for its files, in their order, and later ones go first if the user asks", async () => {
+  const { uploads, send, sender, store } = start();
   await uploads.add("7", [file("a"), file("b")]);
   send("both");
   send("and a word");
+  sender.letPass(store.get().outbox[0] as OutboxItem);
   await vi.waitFor(() => expect(sent).toEqual([["and a word", []]]));
   arrive.get("b")?.();
   arrive.get("a")?.();
@@ -96,16 +99,20 @@ test("a message waits for its files, in their order, and later ones do not wait 
   expect(given).toEqual([]);
 });
 
-test("what had arrived before goes at once, so that messages keep their order", async () => {
-  const { uploads, send, store } = start();
-  await uploads.add("7", [file("a")]);
-  arrive.get("a")?.();
-  await vi.waitFor(() => expect(Object.values(store.get().uploads)[0]?.status).toBe("done"));
+test("a file that was just chosen goes with the message, and the next message waits for it", async () => {
+  const { uploads, send } = start();
+  const adding = uploads.add("7", [file("a")]);
   send("first");
-  // Nobody types faster than that.
-  await new Promise((resolve) => setTimeout(resolve));
   send("second");
-  await vi.waitFor(() => expect(sent.map(([body]) => body)).toEqual(["first", "second"]));
+  await adding;
+  await new Promise((resolve) => setTimeout(resolve));
+  arrive.get("a")?.();
+  await vi.waitFor(() =>
+    expect(sent).toEqual([
+      ["first", ["upload of a"]],
+      ["second", []],
+    ]),
+  );
 });
 
 test("a refused file makes its message fail with the reason; removing one gives its upload up", async () => {
@@ -126,7 +133,8 @@ test("too large, unreadable and too many files are left out before a byte is sen
   const { uploads, store } = start();
   await uploads.add("7", [file("larger", 102)]);
   expect([store.get().trays["7"], arrive.has("larger")]).toEqual([[], false]);
-  await uploads.add("7", [file("large", 101), file("folder"), ...Array.from({ length: 22 }, (_, at) => file(`${at}`))]);
+  await uploads.add("7", [file("folder")]);
+  await uploads.add("7", [file("large", 101), ...Array.from({ length: 22 }, (_, at) => file(`${at}`))]);
   expect(store.get().trays["7"]).toHaveLength(20);
   expect([arrive.has("large"), arrive.has("folder"), arrive.has("0")]).toEqual([false, false, true]);
 });

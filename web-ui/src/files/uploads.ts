@@ -80,17 +80,15 @@ export class Uploads {
 
   /** Adds files to the message that is being written, and says which cannot be. */
   async add(channelId: string, files: readonly File[]): Promise<void> {
-    // The files enter the tray before the server is asked anything: a message sent during that wait would lack them.
+    // The files enter the tray before anything is awaited: a message sent during that wait would lack them.
     const isKnown = Date.now() - this.rulesMs < RULES_MS;
     const learning = this.learn();
     const notes: Note[] = [];
-    const good: File[] = [];
-    for (const file of files) {
+    const good = files.filter((file) => {
       const tooLarge = isKnown ? this.tooLarge(file) : null;
       if (tooLarge) notes.push(tooLarge);
-      else if (await isReadable(file)) good.push(file);
-      else notes.push({ code: "unreadable", name: file.name, count: file.size, max: this.bytesMax });
-    }
+      return !tooLarge;
+    });
     const room = FILES_MAX - (this.store.get().trays[channelId]?.length ?? 0);
     if (good.length > room) {
       notes.push({ code: "too_many", name: "", count: good.length - room, max: FILES_MAX });
@@ -98,17 +96,21 @@ export class Uploads {
     }
     setNotes(channelId, notes);
     const now = Date.now();
-    const tasks: Task[] = [];
-    for (const [index, file] of good.entries()) tasks.push(await this.attach(channelId, file, now + index / 100));
+    const tasks = good.map((file, index) => this.attach(channelId, file, now + index / 100));
+    const refuse = ({ key }: Task, note: Note | null): boolean => {
+      if (!note || !this.store.get().trays[channelId]?.some((file) => file.key === key)) return false;
+      this.remove(channelId, key);
+      notes.push(note);
+      setNotes(channelId, [...notes]);
+      return true;
+    };
+    for (const task of tasks) {
+      const { name, size } = task.file;
+      if (!(await isReadable(task.file))) refuse(task, { code: "unreadable", name, count: size, max: this.bytesMax });
+    }
     if (!isKnown) await Promise.race([learning, pause(RULES_PATIENCE_MS)]);
     for (const task of tasks.filter(({ key }) => this.tasks.has(key))) {
-      const isInTray = this.store.get().trays[channelId]?.some(({ key }) => key === task.key);
-      const tooLarge = isInTray ? this.tooLarge(task.file) : null;
-      if (tooLarge) {
-        this.remove(channelId, task.key);
-        notes.push(tooLarge);
-        setNotes(channelId, [...notes]);
-      } else if (!task.arrived) this.run(task).catch(() => undefined);
+      if (!refuse(task, this.tooLarge(task.file)) && !task.arrived) this.run(task).catch(() => undefined);
     }
   }
 
@@ -164,11 +166,11 @@ export class Uploads {
   }
 
   /** Puts a file into the tray, and stores it for the next page. */
-  private async attach(channelId: string, file: File, addedMs: number): Promise<Task> {
+  private attach(channelId: string, file: File, addedMs: number): Task {
     const key = newClientId();
-    const release = await lockOf(key, true);
+    const lock = lockOf(key, true);
     this.tray(channelId, key, file);
-    const task = this.hold(key, file, release);
+    const task = this.hold(key, file, () => void lock.then((release) => release()));
     const mark = { key, channel_id: channelId, added_ms: addedMs, upload: null, message: null };
     void shelf.keep({ ...mark, user_id: this.store.get().me.id }, file).then((kept) => {
       if (this.tasks.get(key) !== task) return this.stopped ? undefined : forgetFile(key);

@@ -1,9 +1,8 @@
 // What a row shows in place of the body, which is plain text for older clients: a transcript's card, or who was added to a group.
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useNames } from "../chat/names";
-import { useStore } from "../store/live";
 import { Icon } from "../ui/icons";
 import { useTranscriptTitle } from "./authors";
 import type { Summary } from "./calls";
@@ -33,9 +32,7 @@ function Card({ message, summary }: { message: Message; summary: Summary }) {
 
 function Addition({ added }: { added: readonly string[] }) {
   const { t } = useTranslation();
-  const store = useStore();
   const names = useNames();
-  useEffect(() => store.needUsers(added), [store, added]);
   return (
     <p className="fw-added">
       <Icon name="invite" size={16} />

@@ -49,6 +49,7 @@ export function ForwardDialog({ messages, combined = false, onClose, onSent }: P
   const { busy, submit } = useSubmit(async () => {
     const planned = attempted ?? chosen.map((one) => planDelivery(one, { messages, combined, comment }));
     const sendAndNote = async (channelId: string, outgoing: Outgoing) => {
+      await store.flush(channelId);
       const sent = await send(channelId, outgoing);
       heldSites()?.noteForward(store, sent, outgoing, messages);
     };

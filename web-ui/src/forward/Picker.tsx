@@ -9,6 +9,7 @@ import { useLive } from "../store/live";
 import { Icon } from "../ui/icons";
 import type { Recipient } from "./recipients";
 import "../chat/dialogs/chosen.css";
+import { useMemberCount } from "../store/hooks";
 
 interface Choice {
   chosen: readonly Recipient[];
@@ -55,9 +56,10 @@ export function Picker({ found, chosen, onChange, max, ...list }: Props) {
 /** Private channels can share a name, and groups the names of their people: the second line tells them apart. */
 function ConversationLine({ name, entry }: { name: string; entry: ChannelEntry }) {
   const { t } = useTranslation();
-  const { group, member_count, topic } = entry.channel;
+  const { id, group, topic } = entry.channel;
+  const count = useMemberCount(id);
   const usernames = useLive((state) => group?.user_ids.flatMap((id) => state.users[id]?.username ?? []).join(", "));
-  const about = [t("chat.people_count", { count: member_count }), usernames ?? topic].filter(Boolean).join(" · ");
+  const about = [t("chat.people_count", { count }), usernames ?? topic].filter(Boolean).join(" · ");
   return (
     <>
       <span className="fw-icon">

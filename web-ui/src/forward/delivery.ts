@@ -1,7 +1,7 @@
 // Sends the same messages to several recipients. Each message gets its client id once, so a retry sends nothing twice.
 
-import { newClientId } from "../../../sdk/typescript/src/client-id";
 import { type ApiError, toApiError } from "../api/errors";
+import { newMessageId } from "../store/client-id";
 import type { Outgoing, Source } from "./calls";
 
 export interface Forwarding {
@@ -30,7 +30,7 @@ export function planDelivery<Recipient>(recipient: Recipient, forwarding: Forwar
   const { messages, combined, comment } = forwarding;
   const copies = combined ? [{ transcript: messages }] : messages.map((copy) => ({ copy }));
   const all = [...copies, ...(comment.trim() ? [{ body: comment.trim() }] : [])];
-  return { recipient, pending: all.map((one) => ({ ...one, client_id: newClientId() })), error: null };
+  return { recipient, pending: all.map((one) => ({ ...one, client_id: newMessageId() })), error: null };
 }
 
 /** Sends what is pending, up to the first failure, and gives what is left. */

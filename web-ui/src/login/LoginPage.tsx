@@ -1,6 +1,6 @@
 // Signing in. When tries run out the page counts down to the moment the server takes the next one.
 import { Button, PasswordInput, TextInput } from "@mantine/core";
-import { lazy, Suspense, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
@@ -10,11 +10,12 @@ import type { ForceReport, ServerInfo, SignedIn } from "../api/types";
 import { heldEntry, loadEntry, useEntry } from "../entry/load";
 import { needTexts } from "../i18n";
 import { ErrorNote, useSecondsLeft } from "../ui/feedback";
+import { lazyPart } from "../ui/part";
 import { CertificateHelp } from "./CertificateHelp";
 import { Frame } from "./Frame";
 import { useSubmit } from "./fields";
 
-const Rescue = lazy(async () => (await Promise.all([import("./Rescue"), needTexts("setup")]))[0]);
+const Rescue = lazyPart(async () => (await Promise.all([import("./Rescue"), needTexts("setup")]))[0]);
 
 const WAIT_WITHOUT_ADVICE_SECONDS = 30;
 
@@ -94,15 +95,13 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
             {t("login.wait", { count: left })}
           </div>
         ) : error?.code === "not_active" && !clustered() ? (
-          <Suspense fallback={<ErrorNote error={error} />}>
-            <Rescue
-              proof={proof}
-              report={report}
-              onReport={setReport}
-              onCodeNeeded={() => setCode("")}
-              onActive={submit}
-            />
-          </Suspense>
+          <Rescue
+            proof={proof}
+            report={report}
+            onReport={setReport}
+            onCodeNeeded={() => setCode("")}
+            onActive={submit}
+          />
         ) : entry && error?.code === "directory_locked" ? (
           <entry.Locked seconds={error.retryAfterSeconds} />
         ) : error && error.status !== 429 ? (

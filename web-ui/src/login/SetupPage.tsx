@@ -1,7 +1,7 @@
 // The first run: language, organisation, owner, and a summary with the fingerprint to keep. The one-time token comes in
 // the fragment of the address, which browsers do not send to servers or write into referrers; without it the page asks for the setup code.
 import { Button, TextInput } from "@mantine/core";
-import { lazy, useEffect, useId, useMemo, useRef, useState } from "react";
+import { useEffect, useId, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { type ApiError, toApiError } from "../api/errors";
@@ -11,6 +11,7 @@ import { currentLocale, LOCALES, setLocale } from "../i18n";
 import { useErrorText } from "../ui/error-text";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
+import { lazyPart } from "../ui/part";
 import { AccountFields, useAccount, useFirstProblem } from "./account";
 import { webAddress } from "./address";
 import { CaDownload, Fingerprint } from "./CertificateHelp";
@@ -21,9 +22,9 @@ import { SetupCode } from "./SetupCode";
 import { storedTicket } from "./site/ticket";
 
 // Few need it: its fields come when somebody asks.
-const RestorePage = lazy(() => import("./RestorePage"));
-const JoinPage = lazy(() => import("./JoinPage"));
-const SiteJoinPage = lazy(async () => {
+const RestorePage = lazyPart(() => import("./RestorePage"));
+const JoinPage = lazyPart(() => import("./JoinPage"));
+const SiteJoinPage = lazyPart(async () => {
   const page = await import("./site/SiteJoinPage");
   await page.ready();
   return page;

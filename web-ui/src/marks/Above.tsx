@@ -1,23 +1,16 @@
 // What stands above a message's text: the message that it quotes, and whose words they are when it was forwarded.
-import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { excerpt } from "../chat/excerpt";
 import { useNames } from "../chat/names";
 import { useShow } from "../files/lists/place";
 import { shortDate } from "../i18n/format";
-import { useStore } from "../store/live";
 
 export function Above({ message }: { message: Message }) {
   const { t } = useTranslation();
-  const store = useStore();
   const names = useNames();
   const show = useShow();
   const { quote, forwarded, copy_of: reply } = message;
-  const author = quote?.sender_id ?? forwarded?.sender_id;
-  useEffect(() => {
-    if (author) store.needUsers([author]);
-  }, [store, author]);
   return (
     <>
       {quote && reply ? (

@@ -1,13 +1,13 @@
 // One emoji under a message, with how many people chose it. Who they are is asked for when somebody points at it.
 import { Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useNames } from "../chat/names";
 import { currentLocale } from "../i18n";
 import { number } from "../i18n/format";
-import { useLive, useStore } from "../store/live";
+import { useLive } from "../store/live";
 import { reactors } from "./calls";
 
 /** So many are named, the others are counted. */
@@ -49,7 +49,6 @@ export function Chip({ message, reaction, disabled, onToggle }: Props) {
 /** "You, Anna and 3 others"; empty until it is known. */
 function useWho(message: Message, { emoji, count, mine }: Props["reaction"], wanted: boolean): string {
   const { t } = useTranslation();
-  const store = useStore();
   const names = useNames();
   const me = useLive((state) => state.me.id);
   const { data } = useQuery({
@@ -58,8 +57,6 @@ function useWho(message: Message, { emoji, count, mine }: Props["reaction"], wan
     enabled: wanted,
   });
   const others = data?.items.map((one) => one.user_id).filter((id) => id !== me);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each answer
-  useEffect(() => store.needUsers(others ?? []), [store, data]);
   if (!others) return "";
   const named = [...(mine ? [t("marks.you")] : []), ...others.map(names)].slice(0, NAMED);
   const rest = count - named.length;

@@ -1,9 +1,8 @@
 // The pinned messages of a conversation, in its details.
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry, Message } from "../api/types";
 import { useNames } from "../chat/names";
-import { useStore } from "../store/live";
 import { ErrorNote, Loading } from "../ui/feedback";
 import * as calls from "./calls";
 import { Line } from "./Line";
@@ -12,13 +11,9 @@ import { mayPin, usePins } from "./pinned";
 
 export function Pins({ entry }: { entry: ChannelEntry }) {
   const { t } = useTranslation();
-  const store = useStore();
   const names = useNames();
   const { data, error, isPending, refetch } = usePins(entry.channel.id);
   useNews(refetch);
-  useEffect(() => {
-    store.needUsers(data?.items.flatMap(({ message, user_id }) => [message.sender_id, user_id]) ?? []);
-  }, [store, data]);
   const [failure, setFailure] = useState<unknown>(null);
   const unpin = (message: Message) => {
     setFailure(null);

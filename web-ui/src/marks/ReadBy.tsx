@@ -1,10 +1,10 @@
 // Below one's newest message: whether the other one has read it, or how many have, and who.
 import { Modal } from "@mantine/core";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useEntry, useNames } from "../chat/names";
-import { useLive, useStore } from "../store/live";
+import { useLive } from "../store/live";
 import { Avatar } from "../ui/Avatar";
 import { useReading } from "./reading";
 
@@ -42,12 +42,9 @@ export function ReadBy({ message }: { message: Message }) {
 
 export function Readers({ message, onClose }: { message: Message; onClose: () => void }) {
   const { t } = useTranslation();
-  const store = useStore();
   const names = useNames();
   const reading = useReading(message);
   const others = [...(reading ?? [])].filter(([id]) => id !== message.sender_id);
-  const ids = others.map(([id]) => id).join(" ");
-  useEffect(() => store.needUsers(ids.split(" ").filter(Boolean)), [store, ids]);
   const [read, unread] = [true, false].map((wanted) => others.filter(([, seq]) => seq >= message.seq === wanted));
   const list = (title: string, people: [string, number][] = []) =>
     people.length > 0 ? (

@@ -1,7 +1,7 @@
 // A message that everybody is asked to confirm: a button for those who are asked, and for all who has and who has not.
 import { Button, Modal } from "@mantine/core";
 import { keepPreviousData, useInfiniteQuery, useQuery } from "@tanstack/react-query";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { excerpt } from "../chat/excerpt";
@@ -19,6 +19,8 @@ import * as calls from "./calls";
 
 /** People whom one message can call by name. */
 const CALLED_MAX = 50;
+/** People whom one reminder can mention as a group. */
+const REMINDED_MAX = 1_000;
 
 export function Receipt({ message }: { message: Message }) {
   const { t } = useTranslation();
@@ -88,8 +90,6 @@ function People({ message, own, onDone }: { message: Message; own: boolean; onDo
     getNextPageParam: (last) => last.next_cursor ?? undefined,
   });
   const people = found.data?.pages.flatMap((page) => page.items) ?? [];
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each answer
-  useEffect(() => store.needUsers(people.map((one) => one.user_id)), [store, found.data]);
   const missing = people.filter((one) => one.confirmed_ms == null);
   /** The rest of the list, which may be long. */
   const everybody = async () => {
@@ -102,20 +102,26 @@ function People({ message, own, onDone }: { message: Message; own: boolean; onDo
     return all;
   };
   const remind = useSubmit(async () => {
-    const asked = (await everybody()).filter((one) => one.confirmed_ms == null);
-    const { users } = store.get();
-    const called = asked.map((one) => users[one.user_id]?.username).filter((name) => name !== undefined);
-    const who = asked.length <= CALLED_MAX && called.length === asked.length ? called : ["all"];
-    const body = `${who.map((name) => `@${name}`).join(" ")} ${t("marks.reminder")}`;
+    const ids = (await everybody()).filter((one) => one.confirmed_ms == null).map((one) => one.user_id);
+    const usernames = ids.flatMap((id) => store.get().users[id]?.username ?? []);
+    const text = (names: string[]) => `${names.map((name) => `@${name}`).join(" ")} ${t("marks.reminder")}`;
     // Not `send`: files and a quote that wait in the message box belong to another message.
-    store.sendQuoting(message, body);
+    if (ids.length > 0 && ids.length <= CALLED_MAX && usernames.length === ids.length)
+      store.sendQuoting(message, text(usernames));
+    else {
+      const name = t("marks.unconfirmed");
+      while (ids.length > 0)
+        store.sendQuoting(message, text([name]), { remind: { name, user_ids: ids.splice(0, REMINDED_MAX) } });
+    }
     onDone();
   });
   const save = useSubmit(async () => {
     const all = await everybody();
+    await store.people.fetch(all.map((one) => one.user_id));
+    const { users } = store.get();
     const rows = all.map(({ user_id, confirmed_ms }) => [
-      names(user_id),
-      store.get().users[user_id]?.username ?? "",
+      users[user_id]?.display_name || users[user_id]?.username || user_id,
+      users[user_id]?.username ?? "",
       confirmed_ms == null ? "" : fullDate(confirmed_ms),
     ]);
     saveCsv("receipts.csv", [[t("marks.csv_name"), t("marks.csv_username"), t("marks.csv_time")], ...rows]);
@@ -142,7 +148,7 @@ function People({ message, own, onDone }: { message: Message; own: boolean; onDo
         <Button variant="default" loading={save.busy} onClick={() => save.submit()}>
           {t("marks.export")}
         </Button>
-        {own && missing.length > 0 ? (
+        {own && (missing.length > 0 || found.hasNextPage) ? (
           <Button loading={remind.busy} onClick={() => remind.submit()}>
             {t("marks.remind")}
           </Button>

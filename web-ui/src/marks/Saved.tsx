@@ -1,10 +1,10 @@
 // The messages that one has saved, and those that call one by name, from all conversations that one is in.
 import { useInfiniteQuery } from "@tanstack/react-query";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useTitles } from "../chat/names";
-import { useLive, useStore } from "../store/live";
+import { useLive } from "../store/live";
 import { channelOf } from "../store/place";
 import { ErrorNote } from "../ui/feedback";
 import { More } from "../ui/More";
@@ -49,7 +49,6 @@ interface Props {
 }
 
 function List({ name, empty, what, ask, remove }: Props) {
-  const store = useStore();
   const titles = useTitles();
   const channels = useLive((state) => state.channels);
   const found = useInfiniteQuery({
@@ -62,8 +61,6 @@ function List({ name, empty, what, ask, remove }: Props) {
   const { data, refetch } = found;
   useNews(refetch);
   const messages = data?.pages.flatMap((page) => page.items) ?? [];
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each answer
-  useEffect(() => store.needUsers(messages.map((message) => message.sender_id)), [store, data]);
   return (
     <>
       <ul className="mk-list" aria-label={name}>

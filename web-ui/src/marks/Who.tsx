@@ -1,12 +1,11 @@
 // Everybody who reacted to a message, with what; page by page.
 import { Modal } from "@mantine/core";
 import { useInfiniteQuery } from "@tanstack/react-query";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useNames } from "../chat/names";
 import { number } from "../i18n/format";
-import { useStore } from "../store/live";
 import { Avatar } from "../ui/Avatar";
 import { More } from "../ui/More";
 import { reactors } from "./calls";
@@ -24,7 +23,6 @@ export function Who({ message, onClose }: { message: Message; onClose: () => voi
 
 function People({ message }: { message: Message }) {
   const { t } = useTranslation();
-  const store = useStore();
   const names = useNames();
   const [emoji, setEmoji] = useState<string | null>(null);
   const found = useInfiniteQuery({
@@ -34,8 +32,6 @@ function People({ message }: { message: Message }) {
     getNextPageParam: (last) => last.next_cursor ?? undefined,
   });
   const people = found.data?.pages.flatMap((page) => page.items) ?? [];
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each answer
-  useEffect(() => store.needUsers(people.map((one) => one.user_id)), [store, found.data]);
   return (
     <>
       {/* biome-ignore lint/a11y/useSemanticElements: these are buttons, not fields of a form */}

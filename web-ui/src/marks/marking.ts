@@ -3,9 +3,9 @@ import { useState } from "react";
 import type { Message } from "../api/types";
 import type { LiveEvent } from "../realtime/events";
 import { useStore } from "../store/live";
+import { type Reacted, reduceMarks } from "../store/marks";
 import * as calls from "./calls";
 import { isSame, used } from "./emoji";
-import { hear, type Reacted } from "./hear";
 
 /** The last call for each message: a second click must not overtake the first. */
 const underWay = new Map<string, Promise<unknown>>();
@@ -31,7 +31,7 @@ export function useMarking(message: Message): Marking {
   const store = useStore();
   const [error, setError] = useState<unknown>(null);
   const { id, channel_id, seq } = message;
-  const tell = (event: LiveEvent) => store.apply((state) => hear(state, event));
+  const tell = (event: LiveEvent) => store.apply((state) => reduceMarks(state, event));
   const failed = (undo: LiveEvent) => (cause: unknown) => {
     tell(undo);
     setError(cause);

@@ -5,6 +5,8 @@ import { toApiError } from "../api/errors";
 import { clearOnSiteChange } from "../api/site";
 import type { Message } from "../api/types";
 import { isWatched } from "../chat/attention";
+import { isReadBySending } from "../store/client-id";
+import { isWrittenBy } from "../store/state";
 import * as calls from "./calls";
 
 /** By person; null: it is not told here. */
@@ -23,10 +25,16 @@ function put(channelId: string, reading: Reading): void {
   for (const listener of listeners) listener();
 }
 
-/** Somebody has read so far, or has written and so read all before. */
+/** Somebody has read so far. */
 export function hasRead(channelId: string, userId: string, seq: number): void {
   const held = known.get(channelId);
   if (held && (held.get(userId) ?? 0) < seq) put(channelId, new Map(held).set(userId, seq));
+}
+
+export function hasWritten(message: Message): void {
+  const { channel_id, sender_id, seq } = message;
+  if (isWrittenBy(message, sender_id) && isReadBySending(message, known.get(channel_id)?.get(sender_id) ?? 0))
+    hasRead(channel_id, sender_id, seq);
 }
 
 const ask = (channelId: string) =>

@@ -10,6 +10,7 @@ import { useServer } from "../chat/server";
 import { byteLength, trimmed, useGrowing } from "../chat/text-field";
 import { useFiles } from "../files/load";
 import { number } from "../i18n/format";
+import { useMemberCount } from "../store/hooks";
 import { useLive, useStore } from "../store/live";
 import { callsEverybody } from "../store/mention";
 import { channelOf } from "../store/place";
@@ -24,7 +25,7 @@ export function EditPlan({ plan, onClose }: { plan: Plan; onClose: () => void })
   const store = useStore();
   const [files, writing] = [useFiles(), useWriting()];
   const max = useServer().message_bytes_max;
-  const members = useLive((state) => state.channels[channelOf(plan)]?.channel.member_count ?? 0);
+  const members = useMemberCount(channelOf(plan));
   // The version that the edit began with, until the author was told of a newer one.
   const base = useRef(plan);
   const [text, setText] = useState(plan.body);

@@ -55,6 +55,7 @@ export class Hub {
   private asking: ReturnType<typeof setInterval> | undefined;
   private asked = 0;
   private resyncing = false;
+  private resyncAgain = false;
   private stopped = false;
   private name = "";
   private pos: string;
@@ -229,7 +230,7 @@ export class Hub {
         this.terms = message.terms ?? this.terms;
         this.silentSinceMs = message.silentSinceMs;
         // Events were told before this tab listened, or while it slept.
-        if (comparePos(message.pos, this.pos) > 0) this.resync();
+        if (comparePos(message.pos, this.pos) > 0 && !this.resyncing) this.resync();
         if (message.status !== this.status || message.retryAtMs !== this.retryAtMs) {
           this.setStatus(message.status, message.retryAtMs, false);
         }
@@ -282,6 +283,8 @@ export class Hub {
   }
 
   private resync(): void {
+    // What is being fetched may be older than this gap.
+    this.resyncAgain = this.resyncing;
     if (this.resyncing) return;
     this.resyncing = true;
     this.options
@@ -291,6 +294,7 @@ export class Hub {
       })
       .finally(() => {
         this.resyncing = false;
+        if (this.resyncAgain && !this.stopped) this.resync();
       });
   }
 

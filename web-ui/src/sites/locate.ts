@@ -52,5 +52,8 @@ export async function openStream(store: LiveStore, stream: StreamRef): Promise<s
   const channelId = await openConversation(store, stream);
   if (!stream.root) return channelId;
   const root = await requireMessage(stream.root, channelId);
-  return store.putThread(await (root.thread ? calls.thread(root.thread.id) : openThread(channelId, root.seq, root.id)));
+  const opened = await store.fetchThread(() =>
+    root.thread ? calls.thread(root.thread.id) : openThread(channelId, root.seq, root.id),
+  );
+  return opened.root.thread?.id ?? "";
 }

@@ -39,7 +39,7 @@ export const refOf = ({ channel_id, id, client_id, sender_id }: MessageRef): Mes
 
 export function streamOf(store: LiveStore, id: string): StreamRef {
   const { channels, me } = store.get();
-  const root = store.roots.get(id);
+  const root = store.get().roots[id];
   const channel_id = root?.channel_id ?? id;
   const entry = channels[channel_id];
   return {

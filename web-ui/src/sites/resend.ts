@@ -108,7 +108,7 @@ async function repeatMessage(store: LiveStore, item: OutboxItem, origin: ItemOri
   const entry = entryOf(store.get(), channel_id);
   const unread = entry && firstUnread(entry);
   store.messageKnown(await send());
-  // Sending marks the conversation as read, but nobody has looked at it.
+  // At a site of an older version, sending marks the conversation as read, but nobody has looked at it.
   if (unread) await keepUnread(store, channel_id, unread);
 }
 

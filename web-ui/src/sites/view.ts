@@ -1,7 +1,7 @@
 // Carries the open conversation, message and thread to another site.
 
-import { newClientId } from "../../../sdk/typescript/src/client-id";
 import { address, setAddress } from "../chat/address";
+import { newMessageId } from "../store/client-id";
 import { loadDraft, saveDraft } from "../store/keep";
 import type { LiveStore } from "../store/live";
 import { threadPanel } from "../store/place";
@@ -54,7 +54,7 @@ async function reopen(store: LiveStore, { id, origin }: OpenStream): Promise<str
   if (found) saveDraft(me.id, found, body);
   else
     store.keepFailed({
-      client_id: newClientId(),
+      client_id: newMessageId(),
       channel_id: id,
       body,
       origin,
@@ -74,6 +74,6 @@ export async function showView(store: LiveStore, view: View): Promise<void> {
     view.message && findMessage(view.message, channelId).catch(() => undefined),
   ]);
   if (!channelId || store.stopped) return;
-  const root = store.roots.get(threadId ?? "");
+  const root = store.get().roots[threadId ?? ""];
   setAddress(`/c/${channelId}`, { ...(message && { m: message.seq }), ...(root && { panel: threadPanel(root.seq) }) });
 }

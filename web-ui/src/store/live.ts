@@ -19,18 +19,23 @@ import { loadMarks } from "../marks/load";
 import { loadModeration } from "../moderation/load";
 import { loadPeople } from "../people/load";
 import { loadPlanned } from "../planned/load";
+import { eventPos } from "../realtime/events";
 import { Hub } from "../realtime/hub";
 import { loadSidebar } from "../sidebar/load";
 import { heldSites, loadSites } from "../sites/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
 import { loadBeside, saveBeside } from "./beside";
+import { expireCopies } from "./copies";
+import { Fetcher } from "./fetcher";
 import { loadOutbox } from "./keep";
-import { forgetLabels } from "./namesakes";
+import { expireLabels, forgetLabels } from "./namesakes";
 import { NotificationFeed } from "./notification-feed";
 import { endsByReading } from "./notifications";
+import { People } from "./people";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
+import { fetchSnapshot, putSnapshot } from "./snapshot";
 import {
   type Attached,
   type Beside,
@@ -40,16 +45,13 @@ import {
   messageIdAt,
   type OutboxItem,
   readUpTo,
-  type Thread,
+  type SentBeside,
 } from "./state";
 import { firstSeq, lastSeq } from "./timeline";
 import { nameWatched, onWatched, useWatched } from "./watched";
 
 /** Messages per fetch. */
 const PAGE_ROWS = 60;
-/** More unknown people than this are fetched together, so many in one request. */
-const PEOPLE_ONE_BY_ONE = 20;
-const PEOPLE_AT_ONCE = 200;
 /** Between two counts of the same channel, however many people come. */
 const COUNT_PAUSE_MS = 400;
 const READ_PAUSE_MS = 400;
@@ -66,9 +68,12 @@ export class LiveStore {
   private hub: Hub | null = null;
   private readonly sender: Sender;
   private readonly fetching = new Map<string, Promise<void>>();
-  private readonly askedUsers = new Set<string>();
-  private readonly askedNewest = new Set<string>();
-  private readonly counting = new Map<string, { again: boolean }>();
+  private readonly fetcher = new Fetcher((change) => this.apply(change));
+  readonly people = new People(() => this.state, this.fetcher);
+  /** By channel: the `memberEpoch` that its member count is of. */
+  private readonly counted: Record<string, number> = {};
+  /** Conversations and threads whose read mark has not reached the server. */
+  private readonly unsentReads = new Set<string>();
   private readonly readTimers = new Map<string, ReturnType<typeof setTimeout>>();
   private readonly typingSentMs = new Map<string, number>();
   private ticker: ReturnType<typeof setInterval> | undefined;
@@ -76,22 +81,26 @@ export class LiveStore {
   private lastWaitingRetryMs = 0;
   private uploader: Promise<Uploads> | undefined;
   private readonly leftUnread = new Set<string>();
-  /** The root messages of the threads that were opened, by thread. */
-  readonly roots = new Map<string, Message>();
+  /** By conversation: the row at the top of the screen when the user left it, unless its end was shown. */
+  readonly places = new Map<string, { seq: number; top: number }>();
   stopped = false;
 
-  /** `onReplaced`: the server's history is not the one that this store has, so a new store is needed. */
+  /**
+   * `onReplaced`: the server's history is not the one that this store has, so a new store is needed.
+   * `onExpired`: events were lost, so what is cached outside the store is outdated.
+   */
   constructor(
     private readonly me: Me,
     private readonly onReplaced: () => void,
+    private readonly onExpired: () => void,
   ) {
     this.state = { ...initialState(me.user, me.settings), beside: loadBeside(me.user.id) };
     this.sender = new Sender({
       userId: me.user.id,
       put: (item) => this.set(reduce.putOutbox(this.state, item)),
       drop: (clientId) => this.set(reduce.dropOutbox(this.state, clientId)),
-      confirmed: (message) => this.messageKnown(message),
-      wanted: (clientId) => this.state.outbox.some((item) => item.client_id === clientId),
+      confirm: (sending) => this.confirm(sending),
+      outbox: () => this.state.outbox,
       uploaded: async (item) => (await this.uploads()).uploaded(item),
       ask: (request) => this.ask(request),
       resend: async (item, origin) => (await loadSites()).resend(this, item, origin),
@@ -125,9 +134,10 @@ export class LiveStore {
         if (event.event === "settings.updated") void refreshServerInfo();
         const touched = reduce.rightsTouched(this.state, event);
         if (event.event === "following.updated" && event.read_seq != null) this.needThread(event.thread_id);
+        this.fetcher.hear(event);
         this.set(reduce.reduceEvent(this.state, event, Date.now()));
         if (/^(?:message\.|reply\.|replies\.|read_by$)/.test(event.event))
-          withPart(loadMarks, ({ hear }) => this.apply((state) => hear(state, event)));
+          withPart(loadMarks, ({ hear }) => hear(event));
         if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))
           withPart(loadLinks, ({ heardOf }) => heardOf(this, event));
         if (event.event === "draft.updated") withPart(loadDrafts, ({ hear }) => hear(this, event.draft));
@@ -141,7 +151,8 @@ export class LiveStore {
         if (event.event === "channel.updated") this.needUsers(event.channel.group?.user_ids ?? []);
         if (event.event === "user.created" || event.event === "user.updated")
           forgetLabels(event.user, this.state.users);
-        for (const id of touched) void this.askAgain(id);
+        for (const id of touched)
+          void this.fetcher.inBackground(`rights ${id} ${eventPos(event)}`, () => this.fetchEntry(id));
         if (event.event === "message.created") this.needUsers([event.message.sender_id]);
         notifyAssistants(event);
         this.notifications.hear(event);
@@ -216,9 +227,10 @@ export class LiveStore {
 
   /** Loads the part of a channel around `seq`, or its newest part. Throws ApiError. */
   async openAt(channelId: string, seq: number | null): Promise<void> {
-    const page = await this.page(channelId, seq === null ? {} : { around: seq });
-    this.set(reduce.pageFetched(this.state, channelId, page, "replace"));
-    this.needUsers(page.items.map((message) => message.sender_id));
+    await this.fetcher.fetch(
+      () => this.page(channelId, seq === null ? {} : { around: seq }),
+      (state, page) => reduce.pageFetched(state, channelId, page, "replace"),
+    );
   }
 
   /** Extends the window; calls for the same side and channel share one fetch. Errors end silently: scrolling retries. */
@@ -235,17 +247,21 @@ export class LiveStore {
     const timeline = this.state.timelines[channelId];
     if (!timeline) return;
     const at = side === "before" ? { before: firstSeq(timeline) } : { after: lastSeq(timeline) };
-    const page = await this.page(channelId, at);
-    // The window may have been replaced meanwhile; a page that no longer touches it would tear a hole.
-    const now = this.state.timelines[channelId];
-    if (!now || (side === "before" ? firstSeq(now) !== at.before : lastSeq(now) < (at.after ?? 0))) return;
-    this.set(reduce.pageFetched(this.state, channelId, page, side));
-    this.needUsers(page.items.map((message) => message.sender_id));
+    await this.fetcher.fetch(
+      () => this.page(channelId, at),
+      (state, page) => {
+        // The window may have been replaced meanwhile; a page that no longer touches it would tear a hole.
+        const now = state.timelines[channelId];
+        if (!now || (side === "before" ? firstSeq(now) !== at.before : lastSeq(now) < (at.after ?? 0))) return state;
+        return reduce.pageFetched(state, channelId, page, side);
+      },
+    );
   }
 
   /** A part of a channel, once all that shows it is there: a row must not grow while somebody reads below it. */
   private async page(channelId: string, at: calls.PageAt): Promise<MessagePage> {
     const page = await calls.messages(channelId, at, PAGE_ROWS);
+    this.needUsers(page.items.map((message) => message.sender_id));
     for (const message of page.items) heldSites()?.noteMessage(this, message);
     if (page.items.some((message) => message.files)) await loadFiles().catch(() => undefined);
     if (page.items.some((message) => message.transcript || message.added)) await loadForward().catch(() => undefined);
@@ -295,8 +311,12 @@ export class LiveStore {
   }
 
   /** Answers a message with a text that was not written in its conversation. */
-  sendQuoting(quote: Message, body: string): void {
-    this.send(quote.channel_id, body, { files: [], beside: { quote_seq: quote.seq, quote_id: quote.id }, quote });
+  sendQuoting(quote: Message, body: string, beside: SentBeside = {}): void {
+    this.send(quote.channel_id, body, {
+      files: [],
+      beside: { ...beside, quote_seq: quote.seq, quote_id: quote.id },
+      quote,
+    });
   }
 
   /** The number of the first message at or after a time. Throws ApiError. */
@@ -315,6 +335,16 @@ export class LiveStore {
 
   retry(item: OutboxItem): void {
     this.sender.retry(item);
+  }
+
+  /** Lets the messages behind this one's upload go first. */
+  letPass(item: OutboxItem): void {
+    this.sender.letPass(item);
+  }
+
+  /** Waits until a conversation's outbox is sent. Throws ApiError if it has to wait for the server. */
+  flush(channelId: string): Promise<void> {
+    return this.sender.flush(channelId);
   }
 
   keepFailed(item: OutboxItem): void {
@@ -349,6 +379,14 @@ export class LiveStore {
     heldSites()?.noteChange(this, message);
   }
 
+  /** Takes over the answer to a send, unless a resync may have passed over a change of that message. */
+  private async confirm(sending: Promise<Message>): Promise<void> {
+    const { generation } = this.fetcher;
+    const message = await sending;
+    if (generation === this.fetcher.generation) this.messageKnown(message);
+    else heldSites()?.noteMessage(this, message);
+  }
+
   /** Takes over a message from an answer. */
   messageKnown(message: Message): void {
     heldSites()?.noteMessage(this, message);
@@ -377,12 +415,21 @@ export class LiveStore {
       channelId,
       setTimeout(() => {
         this.readTimers.delete(channelId);
-        const read = entryOf(this.state, channelId)?.member.read_seq ?? seq;
-        // The socket's history was checked when it connected. A request may reach another node.
-        const id = messageIdAt(this.state, channelId, read);
-        // A read mark that gets lost is repeated by the next one; nothing to tell the user.
-        this.tell({ op: "read", channel_id: channelId, seq: read }, () => calls.markRead(channelId, read, id));
+        this.sendRead(channelId);
       }, READ_PAUSE_MS),
+    );
+  }
+
+  private sendRead(channelId: string): void {
+    this.unsentReads.delete(channelId);
+    const seq = entryOf(this.state, channelId)?.member.read_seq;
+    if (!seq) return;
+    // The socket's history was checked when it connected. A request may reach another node.
+    const id = messageIdAt(this.state, channelId, seq);
+    this.tell({ op: "read", channel_id: channelId, seq }, () =>
+      calls
+        .markRead(channelId, seq, id)
+        .catch((cause) => toApiError(cause).retryable && this.unsentReads.add(channelId)),
     );
   }
 
@@ -406,73 +453,26 @@ export class LiveStore {
     this.tell({ op: "typing", channel_id: channelId }, () => calls.typing(channelId));
   }
 
-  /** Makes sure that these people are known, fetching who is not: one by one, or all together when there are many. */
+  /** Makes sure that these people are known. `useNames` does that for the names that it gives. */
   needUsers(ids: readonly string[]): void {
-    const missing = [...new Set(ids)].filter((id) => !this.state.users[id] && !this.askedUsers.has(id));
-    for (const id of missing) this.askedUsers.add(id);
-    const forget = (id: string) => setTimeout(() => this.askedUsers.delete(id), 30_000);
-    if (missing.length > PEOPLE_ONE_BY_ONE) {
-      this.fetchPeople(missing).catch(() => missing.forEach(forget));
-      return;
-    }
-    for (const id of missing) {
-      calls.user(id).then(
-        (user) => this.set(reduce.putUsers(this.state, [user])),
-        () => forget(id),
-      );
-    }
+    this.people.need(ids);
   }
 
-  private async fetchPeople(wanted: readonly string[]): Promise<void> {
-    for (let at = 0; at < wanted.length; at += PEOPLE_AT_ONCE) {
-      const page = await calls.usersById(wanted.slice(at, at + PEOPLE_AT_ONCE));
-      this.set(reduce.putUsers(this.state, page.items));
-    }
-    // Webhooks are in no list of people.
-    const others = wanted.filter((id) => !this.state.users[id]);
-    for (const id of others) this.askedUsers.delete(id);
-    if (others.length <= PEOPLE_ONE_BY_ONE) this.needUsers(others);
-  }
-
-  /** Makes sure that the last line of a conversation is known. */
+  /** Fetches the last line of a conversation. */
   needNewest(channelId: string): void {
-    const lastSeq = this.state.channels[channelId]?.channel.last_seq ?? 0;
-    const key = `${channelId} ${lastSeq}`;
-    if ((this.state.newest[channelId]?.seq ?? 0) >= lastSeq || this.askedNewest.has(key)) return;
-    this.askedNewest.add(key);
-    calls.messages(channelId, {}, 1).then(
-      (page) => {
-        this.set(reduce.messagesSeen(this.state, page.items));
-        this.needUsers(page.items.map((message) => message.sender_id));
-      },
-      () => this.askedNewest.delete(key),
-    );
+    const request = async () => (await calls.messages(channelId, {}, 1)).items;
+    void this.fetcher.inBackground(`newest ${channelId}`, () => this.fetcher.fetch(request, reduce.messagesSeen));
   }
 
   /** Makes sure that a thread is known which this user follows from now on. */
   private needThread(id: string): void {
-    if (this.state.threads[id]) return;
-    // Without it answers there are seen when the thread is opened.
-    calls.thread(id).then(
-      (found) => this.putThread(found),
-      () => undefined,
-    );
+    if (this.state.threads[id]?.read_seq != null) return;
+    void this.fetcher.inBackground(`thread ${id}`, () => this.fetchThread(() => calls.thread(id)));
   }
 
-  /** Takes over a thread as the server gave it, and gives its id. */
-  putThread({ root, read_seq, quiet, unread_from }: calls.ThreadEntry): string {
-    const { id = "", last_seq = 0, last_ms = 0 } = root.thread ?? {};
-    const thread = {
-      root: { channel_id: root.channel_id, seq: root.seq },
-      last_seq,
-      last_ms,
-      read_seq: read_seq ?? null,
-      quiet,
-      unread_from,
-    };
-    this.roots.set(id, root);
-    this.set(reduce.putThreads(this.state, { [id]: thread }));
-    return id;
+  /** Takes over the thread that a request gives. Throws ApiError. */
+  fetchThread(request: () => Promise<calls.ThreadEntry>): Promise<calls.ThreadEntry> {
+    return this.fetcher.fetch(request, reduce.putThread);
   }
 
   /**
@@ -480,19 +480,14 @@ export class LiveStore {
    * that no older answer comes last; who comes meanwhile is counted by the next.
    */
   needCount(channelId: string): void {
-    const running = this.counting.get(channelId);
-    if (running) {
-      running.again = true;
-      return;
-    }
-    const started = { again: false };
-    this.counting.set(channelId, started);
-    void this.askAgain(channelId).then(() =>
-      setTimeout(() => {
-        this.counting.delete(channelId);
-        if (started.again) this.needCount(channelId);
-      }, COUNT_PAUSE_MS),
-    );
+    void this.fetcher.inBackground(`count ${channelId}`, async () => {
+      while (!this.stopped && (this.counted[channelId] ?? 0) < (this.state.memberEpoch[channelId] ?? 0)) {
+        const epoch = this.state.memberEpoch[channelId] ?? 0;
+        await this.fetchEntry(channelId);
+        this.counted[channelId] = epoch;
+        await new Promise((resolve) => setTimeout(resolve, COUNT_PAUSE_MS));
+      }
+    });
   }
 
   // ---- inside
@@ -509,19 +504,9 @@ export class LiveStore {
   }
 
   private async fetchAll(): Promise<{ pos: string; history?: string }> {
-    const [list, people, followed, arranged] = await Promise.all([
-      calls.channels(),
-      calls.users(undefined, undefined, 200),
-      calls.followedThreads(),
-      // A server of the version before has none.
-      Promise.all([calls.sidebar(), calls.unread()]).catch(() => null),
-    ]);
-    const threads = Object.fromEntries(
-      followed.items.map(({ thread_id, ...thread }): [string, Thread] => [thread_id, thread]),
-    );
-    const next = reduce.setChannels(reduce.putUsers(this.state, people.items), list.items);
-    this.set(reduce.putThreads(next, threads));
-    if (arranged) this.set(reduce.setSidebar(this.state, ...arranged));
+    const { list, people } = await this.fetcher.fetch(fetchSnapshot, putSnapshot);
+    const listed = new Set([this.me.user.id, ...people.map(({ id }) => id)]);
+    this.people.refresh(Object.keys(this.state.users).filter((id) => !listed.has(id)));
     this.needUsers(
       list.items.flatMap(({ channel }) => [...channel.direct_user_ids, ...(channel.group?.user_ids ?? [])]),
     );
@@ -533,8 +518,13 @@ export class LiveStore {
       try {
         const { pos } = await this.fetchAll();
         void refreshServerInfo();
-        // Open timelines fetch themselves anew when they find nothing held.
-        this.set(reduce.dropTimelines(this.state));
+        this.fetcher.expire();
+        this.set(expireCopies(this.state));
+        void this.fetcher.inBackground("me", () =>
+          this.fetcher.fetch(calls.me, (state, { user, settings }) => reduce.putUsers({ ...state, settings }, [user])),
+        );
+        expireLabels();
+        this.onExpired();
         this.fetchPresence();
         return pos;
       } catch (cause) {
@@ -545,13 +535,11 @@ export class LiveStore {
     return "0";
   }
 
-  /** Fetches a channel anew. When that fails the old entry stays, and the server refuses what it does not allow. */
-  private askAgain(channelId: string): Promise<void> {
-    return calls.channel(channelId).then(
-      ({ member, ...entry }) => {
-        if (member && this.state.channels[channelId]) this.set(reduce.putEntry(this.state, { ...entry, member }));
-      },
-      () => undefined,
+  private fetchEntry(channelId: string): Promise<unknown> {
+    return this.fetcher.fetch(
+      () => calls.channel(channelId),
+      (state, { member, ...entry }) =>
+        member && state.channels[channelId] ? reduce.putEntry(state, { ...entry, member }) : state,
     );
   }
 
@@ -573,7 +561,9 @@ export class LiveStore {
 
   private retryWaiting(): void {
     this.lastWaitingRetryMs = Date.now();
-    for (const item of this.state.outbox) if (item.status === "waiting") this.sender.retry(item);
+    for (const id of [...this.unsentReads]) this.sendRead(id);
+    this.sender.retryWaiting();
+    this.fetcher.retry();
   }
 
   private tick(): void {
@@ -584,7 +574,9 @@ export class LiveStore {
 
   private set(next: LiveState): void {
     if (next === this.state) return;
+    const { outbox } = this.state;
     this.state = next;
+    if (outbox !== next.outbox) this.sender.follow(outbox);
     for (const listener of this.listeners) listener();
   }
 }

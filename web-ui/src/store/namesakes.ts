@@ -19,7 +19,7 @@ const asked = new Set<string>();
 const waiting: string[] = [];
 
 /** The labels stay on screen until the new ones arrive. */
-function expire(): void {
+export function expireLabels(): void {
   asked.clear();
   labels.put({ ...labels.get() });
 }
@@ -27,7 +27,7 @@ function expire(): void {
 /** The label of a person, if one is needed and known. The first call for a person fetches it. */
 export function labelOf(held: Labels, id: string): string | undefined {
   if (!asked.has(id)) {
-    if (asked.add(id).size === 1) setTimeout(expire, FRESH_MS);
+    if (asked.add(id).size === 1) setTimeout(expireLabels, FRESH_MS);
     if (waiting.push(id) === 1) setTimeout(fetchWaiting, BATCH_MS);
   }
   return held[id];

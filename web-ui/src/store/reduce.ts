@@ -1,7 +1,12 @@
 // Pure changes of the live state. Every one may be applied twice, or late, without harm: the stream repeats events after
 // a resume and a fetched state may already contain them.
+
+import type { ThreadEntry } from "../api/calls";
 import type { ChannelEntry, Message, MessagePage, Sidebar, User } from "../api/types";
 import type { LiveEvent } from "../realtime/events";
+import { isReadBySending } from "./client-id";
+import { updateQuotes, withMessage } from "./copies";
+import { reduceMarks } from "./marks";
 import { notificationsRead } from "./notifications";
 import { entryOf, isWrittenBy, type LiveState, type OutboxItem, type Thread } from "./state";
 import { addCreated, applyUpdated, type Merge, mergePage, type Timeline } from "./timeline";
@@ -10,8 +15,8 @@ type Marked = NonNullable<ChannelEntry["unread_from"]> & { channel_id: string };
 
 /** How long a sign of typing is shown after the last event. */
 export const TYPING_SHOWN_MS = 6_000;
-/** How the client ID of a scheduled message ends. Such a message leaves unread what its author has not read. */
-const SCHEDULED_CLIENT_ID_END = "706c-616e6e656421";
+/** People whom a page holds without showing them. Beyond that it ignores new accounts, of which an import creates thousands. */
+export const FIRST_PEOPLE = 200;
 
 export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): LiveState {
   const state = event.event === "message.updated" ? deletionSeen(held, event.message) : held;
@@ -19,9 +24,7 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
     case "message.created":
       return messageCreated(state, event.message);
     case "message.updated":
-      return withTimeline(newestChanged(state, event.message), event.message.channel_id, (held) =>
-        applyUpdated(held, event.message),
-      );
+      return withMessage(updateQuotes(state, event.message), event.message, (held) => newerOf(held, event.message));
     case "channel.created":
       return putEntry(state, event.entry);
     case "channel.updated":
@@ -63,6 +66,7 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
     case "unread.marked":
       return putUnreadMark(state, event.channel_id, event.from ?? undefined);
     case "user.created":
+      return Object.keys(state.users).length < FIRST_PEOPLE ? putUsers(state, [event.user]) : state;
     case "user.updated":
     case "webhook.updated":
       return putUsers(state, [event.user]);
@@ -78,7 +82,7 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
       return presenceChanged(putUsers(state, changed), those(true), those(false));
     }
     default:
-      return state;
+      return reduceMarks(state, event);
   }
 }
 
@@ -98,12 +102,11 @@ function messageCreated(held: LiveState, message: Message): LiveState {
         },
   );
   next = withTimeline(messagesSeen(next, [message]), message.channel_id, (held) => addCreated(held, message));
-  if (isWrittenBy(message, state.me.id)) {
-    // Whoever writes has read: the server moves the mark with the message, and tells nobody, as everybody can do this.
+  if (message.sender_id === state.me.id) {
     next = dropOutbox(next, message.client_id);
     const read = entryOf(next, message.channel_id)?.member.read_seq ?? 0;
-    const skipsUnread = message.client_id.endsWith(SCHEDULED_CLIENT_ID_END) && read < message.seq - 1;
-    if (!skipsUnread) next = readTo(next, message.channel_id, message.seq);
+    const isRead = isWrittenBy(message, state.me.id) && isReadBySending(message, read);
+    next = isRead ? readTo(next, message.channel_id, message.seq) : skipUnread(next, message, "own_seqs");
   }
   return typingOver(next, message.channel_id, message.sender_id);
 }
@@ -114,12 +117,10 @@ function answered(state: LiveState, message: Message, root: Thread["root"]): Liv
   const next = withThread(state, id, (thread) =>
     seq <= thread.last_seq ? thread : { ...thread, last_seq: seq, last_ms: Math.max(thread.last_ms, created_ms) },
   );
-  return withTimeline(next, root.channel_id, (held) => {
-    const asked = held.messages.find((one) => one.seq === root.seq);
-    if (!asked || (asked.thread?.last_seq ?? 0) >= seq) return held;
+  return withMessage(next, root, (asked) => {
+    if ((asked.thread?.last_seq ?? 0) >= seq) return asked;
     const people = [sender_id, ...(asked.thread?.people ?? []).filter((other) => other !== sender_id)].slice(0, 5);
-    const thread = { id, last_seq: seq, last_ms: created_ms, people };
-    return { ...held, messages: held.messages.map((one) => (one === asked ? { ...one, thread } : one)) };
+    return { ...asked, thread: { ...asked.thread, id, last_seq: seq, last_ms: created_ms, people } };
   });
 }
 
@@ -135,9 +136,26 @@ export function putThreads(state: LiveState, threads: Readonly<Record<string, Th
       last_seq: Math.max(held?.last_seq ?? 0, thread.last_seq, state.newest[id]?.seq ?? 0),
       last_ms: Math.max(held?.last_ms ?? 0, thread.last_ms),
       read_seq: thread.read_seq === null ? null : read,
+      deleted_seqs: joinSeqs(held?.deleted_seqs, thread.deleted_seqs),
+      own_seqs: joinSeqs(held?.own_seqs, thread.own_seqs),
     };
   }
   return { ...state, threads: next };
+}
+
+/** All threads that the user follows, as fetched. */
+export function setFollowed(state: LiveState, followed: readonly (Thread & { thread_id: string })[]): LiveState {
+  const unfollowed = Object.entries(state.threads).map(([id, thread]) => [id, { ...thread, read_seq: null }]);
+  const fetched = followed.map(({ thread_id, ...thread }) => [thread_id, thread]);
+  return putThreads(state, Object.fromEntries([...unfollowed, ...fetched]));
+}
+
+/** One thread with its root, as fetched. */
+export function putThread(state: LiveState, { root, read_seq = null, quiet, unread_from }: ThreadEntry): LiveState {
+  if (!root.thread) return state;
+  const { id, people: _, ...replies } = root.thread;
+  const thread = { ...replies, root: { channel_id: root.channel_id, seq: root.seq }, read_seq, quiet, unread_from };
+  return putThreads({ ...state, roots: { ...state.roots, [id]: root } }, { [id]: thread });
 }
 
 /** Keeps of messages what lists of conversations show: the last line. */
@@ -145,17 +163,14 @@ export function messagesSeen(state: LiveState, messages: readonly Message[]): Li
   const newest = { ...state.newest };
   for (const message of messages) {
     const { channel_id: id, seq } = message;
-    if (seq >= (newest[id]?.seq ?? 0)) newest[id] = message;
+    const held = newest[id];
+    if (seq >= (held?.seq ?? 0)) newest[id] = held?.seq === seq ? newerOf(held, message) : message;
   }
   return { ...state, newest };
 }
 
-/** An edited last line changes in the lists too. */
-function newestChanged(state: LiveState, message: Message): LiveState {
-  const { channel_id: id, seq } = message;
-  const held = state.newest[id];
-  if (held?.seq !== seq || held.version > message.version) return state;
-  return { ...state, newest: { ...state.newest, [id]: message } };
+function newerOf(held: Message, message: Message): Message {
+  return applyUpdated({ messages: [held], hasBefore: false, hasAfter: false }, message).messages[0] ?? held;
 }
 
 /** The own list of channels as fetched; read marks and heads never go back. */
@@ -198,6 +213,7 @@ function mergeEntry(held: ChannelEntry | undefined, entry: ChannelEntry): Channe
     may: entry.may,
     unread_from,
     deleted_seqs: joinSeqs(held.deleted_seqs, entry.deleted_seqs),
+    own_seqs: joinSeqs(held.own_seqs, entry.own_seqs),
   };
 }
 
@@ -271,13 +287,9 @@ export function pageFetched(state: LiveState, channelId: string, page: MessagePa
   };
 }
 
-export function dropTimelines(state: LiveState): LiveState {
-  return { ...state, timelines: {} };
-}
-
 export function putOutbox(state: LiveState, item: OutboxItem): LiveState {
   const index = state.outbox.findIndex((held) => held.client_id === item.client_id);
-  if (index < 0) return { ...state, outbox: [...state.outbox, item] };
+  if (index < 0) return { ...state, outbox: [...state.outbox, item].sort((a, b) => a.created_ms - b.created_ms) };
   const outbox = [...state.outbox];
   outbox[index] = item;
   return { ...state, outbox };
@@ -353,11 +365,21 @@ function withTimeline(state: LiveState, id: string, change: (held: Timeline) => 
 /** A message that was taken back before it was read is not to be read any more. */
 function deletionSeen(state: LiveState, message: Message): LiveState {
   if (message.deleted_ms == null) return state;
-  return withEntry(state, message.channel_id, (entry) => {
-    const { deleted_seqs: held = [] } = entry;
-    if (message.seq <= entry.member.read_seq || held.includes(message.seq)) return entry;
-    return { ...entry, deleted_seqs: joinSeqs(held, [message.seq]) };
-  });
+  const next = skipUnread(state, message, "deleted_seqs");
+  if (!message.root) return next;
+  return withMessage(next, message.root, (root) =>
+    root.thread
+      ? { ...root, thread: { ...root.thread, deleted_seqs: joinSeqs(root.thread.deleted_seqs, [message.seq]) } }
+      : root,
+  );
+}
+
+/** Notes that a message need not be read. */
+function skipUnread(state: LiveState, { channel_id: id, seq }: Message, list: "deleted_seqs" | "own_seqs"): LiveState {
+  const entry = entryOf(state, id);
+  if (!entry || seq <= entry.member.read_seq || entry[list]?.includes(seq)) return state;
+  const add = <Held>(held: Held): Held => ({ ...held, [list]: joinSeqs(entry[list], [seq]) });
+  return state.threads[id] ? withThread(state, id, add) : withEntry(state, id, add);
 }
 
 /** What is deleted stays so: an older answer may not know it yet. */

@@ -55,6 +55,7 @@ export interface SentBeside {
   quote_seq?: number;
   quote_id?: string;
   receipt?: boolean;
+  remind?: { name: string; user_ids: string[] };
   /** The message that is forwarded: only in an outbox that an earlier version saved. */
   forward?: { channel_id: string; seq: number };
 }
@@ -77,6 +78,8 @@ export interface OutboxItem {
   origin?: ItemOrigin;
   /** A draft whose conversation was lost with its site. It is sent only if the user asks. */
   draft?: boolean;
+  /** The user lets later messages go ahead of its upload. */
+  yields?: boolean;
   created_ms: number;
   /** sending: a call is under way · waiting: the server was not reached, sent again later · failed: refused. */
   status: "sending" | "waiting" | "failed";
@@ -95,6 +98,9 @@ export interface Thread {
   quiet: boolean;
   /** The reply from which this user marked it as unread. */
   unread_from?: ChannelEntry["unread_from"] | null;
+  /** Replies after the read mark that need not be read. */
+  deleted_seqs?: number[];
+  own_seqs?: number[];
 }
 
 export interface LiveState {
@@ -123,6 +129,8 @@ export interface LiveState {
   memberEpoch: Readonly<Record<string, number>>;
   /** The newest message of a channel, where it is known: the last line in a list of conversations. */
   newest: Readonly<Record<string, Message>>;
+  /** The root messages of the threads that were opened, by thread. */
+  roots: Readonly<Record<string, Message>>;
   /** What waits for this user, as the server decides it; the newest first. */
   notifications: readonly Notification[];
 }
@@ -146,6 +154,7 @@ export function initialState(me: User, settings: Settings): LiveState {
     link: { status: "connecting", retryAtMs: null, everOnline: false },
     memberEpoch: {},
     newest: {},
+    roots: {},
     notifications: [],
   };
 }
@@ -159,10 +168,11 @@ export function entryOf(state: Pick<LiveState, "channels" | "threads">, id: stri
   if (!thread || !parent) return parent;
   const held = shaped.get(thread);
   if (held?.parent === parent) return held.entry;
-  const { last_seq, last_ms, read_seq } = thread;
-  const { deleted_seqs: _, ...rest } = parent;
+  const { last_seq, last_ms, read_seq, deleted_seqs = [], own_seqs = [] } = thread;
   const entry = {
-    ...rest,
+    ...parent,
+    deleted_seqs,
+    own_seqs,
     channel: { ...parent.channel, id, last_seq, last_ms },
     member: { ...parent.member, read_seq: read_seq ?? last_seq },
     unread_from: thread.unread_from ?? undefined,
@@ -172,8 +182,26 @@ export function entryOf(state: Pick<LiveState, "channels" | "threads">, id: stri
 }
 
 /** Whether this user follows a thread and has replies to read in it, or marked it as unread. */
-export const isThreadUnread = ({ read_seq, last_seq, unread_from }: Thread): boolean =>
-  read_seq !== null && (read_seq < last_seq || unread_from?.read_seq === read_seq);
+export function isThreadUnread(thread: Thread): boolean {
+  const { read_seq, last_seq, unread_from } = thread;
+  if (read_seq === null) return false;
+  return read_seq + skippedSeqs(thread, read_seq, last_seq).length < last_seq || unread_from?.read_seq === read_seq;
+}
+
+/** The messages after a read mark that are deleted or the user's own. */
+function skippedSeqs(
+  { deleted_seqs = [], own_seqs = [] }: Pick<Thread, "deleted_seqs" | "own_seqs">,
+  readSeq: number,
+  lastSeq: number,
+): number[] {
+  return [...new Set([...deleted_seqs, ...own_seqs])].filter((seq) => seq > readSeq && seq <= lastSeq);
+}
+
+/** The server looks for deleted replies among this many of the newest. */
+const DELETED_REPLIES_WINDOW = 100;
+
+export const replyCount = ({ last_seq, deleted_seqs = [] }: NonNullable<Message["thread"]>): number =>
+  last_seq - deleted_seqs.filter((seq) => seq > last_seq - DELETED_REPLIES_WINDOW).length;
 
 /** How many of the threads that this user follows have answers to be read. */
 export function unreadThreads({ threads, channels }: Pick<LiveState, "channels" | "threads">): number {
@@ -188,16 +216,15 @@ export const readUpTo = ({ member, unread_from: from }: ChannelEntry): number =>
 /** How many messages are to be read; one that was taken back is not. */
 export function unreadCount(entry: ChannelEntry): number {
   const { last_seq: last } = entry.channel;
-  const read = readUpTo(entry);
-  const gone = (entry.deleted_seqs ?? []).filter((seq) => seq > read && seq <= last);
-  return Math.max(0, last - read - gone.length);
+  return Math.max(0, last - readUpTo(entry) - skippedSeqs(entry, entry.member.read_seq, last).length);
 }
 
 /** The number of the first message to be read, if there is one. */
 export function firstUnread(entry: ChannelEntry): number | null {
   if (unreadCount(entry) === 0) return null;
   let seq = readUpTo(entry) + 1;
-  while (entry.deleted_seqs?.includes(seq)) seq += 1;
+  const skipped = skippedSeqs(entry, entry.member.read_seq, entry.channel.last_seq);
+  while (skipped.includes(seq)) seq += 1;
   return seq;
 }
 

@@ -36,6 +36,8 @@ export function watch(id: string): () => void {
     const left = (shown.get(id) ?? 0) - 1;
     if (left > 0) shown.set(id, left);
     else shown.delete(id);
+    // Somebody who did not fit does now.
+    if (shown.size >= WATCHED_MAX) nameWatched();
   };
 }
 

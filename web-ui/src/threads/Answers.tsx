@@ -37,27 +37,31 @@ export function Answers({ entry, title, seq, at }: Props) {
   const asked = useQuery({
     // Going to another reply mounts this again, and the old response would undo a change of following.
     queryKey: ["thread", channelId, seq, writes, at],
-    queryFn: async () => {
-      const root = await calls.message(channelId, seq);
-      // Looking at a thread that is there writes nothing; whoever may only read opens none.
-      if (root.thread) return thread(root.thread.id);
-      return writes
-        ? calls.open(channelId, seq, messageIdAt(store.get(), channelId, seq) ?? root.id)
-        : { root, read_seq: null, quiet: false };
-    },
+    queryFn: () =>
+      store.fetchThread(async () => {
+        const root = await calls.message(channelId, seq);
+        // Looking at a thread that is there writes nothing; whoever may only read opens none.
+        if (root.thread) return thread(root.thread.id);
+        return writes
+          ? calls.open(channelId, seq, messageIdAt(store.get(), channelId, seq) ?? root.id)
+          : { root, read_seq: null, quiet: false };
+      }),
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
   });
   const { data } = asked;
   useEffect(() => {
-    if (data?.root.thread) store.putThread(data);
     if (data) store.needUsers([data.root.sender_id]);
   }, [store, data]);
   const opened = useEntry(data?.root.thread?.id ?? "");
   // As it is in the conversation now, when it is there: it may have been changed.
-  const shown = useLive((state) => state.timelines[channelId]?.messages.find((message) => message.seq === seq));
+  const shown = useLive(
+    (state) =>
+      state.timelines[channelId]?.messages.find((message) => message.seq === seq) ??
+      state.roots[data?.root.thread?.id ?? ""],
+  );
   const root = shown ?? data?.root;
-  if (asked.error) return <ErrorNote error={asked.error} onRetry={() => void asked.refetch()} />;
+  if (asked.error && !data) return <ErrorNote error={asked.error} onRetry={() => void asked.refetch()} />;
   if (!root || !data || (data.root.thread && !opened)) return <Loading />;
   return opened ? (
     <Opened entry={opened} title={title} root={root} at={at} writes={writes} />

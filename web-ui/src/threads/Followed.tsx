@@ -1,12 +1,11 @@
 // The threads that one follows, those with the latest answers first.
 import { useInfiniteQuery } from "@tanstack/react-query";
-import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { excerpt, lineOf } from "../chat/excerpt";
 import { useNames, useTitles } from "../chat/names";
 import { useGo } from "../chat/router";
-import { useLive, useStore } from "../store/live";
+import { useLive } from "../store/live";
 import { Avatar } from "../ui/Avatar";
 import { More } from "../ui/More";
 import * as calls from "./calls";
@@ -15,7 +14,6 @@ import { Told } from "./Told";
 
 export function Followed() {
   const { t } = useTranslation();
-  const store = useStore();
   // A new answer anywhere may change the order.
   const newest = useLive((state) => Math.max(0, ...Object.values(state.threads).map((thread) => thread.last_ms)));
   const found = useInfiniteQuery({
@@ -28,11 +26,6 @@ export function Followed() {
   });
   const { data } = found;
   const threads = data?.pages.flatMap((page) => page.items) ?? [];
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each answer
-  useEffect(
-    () => store.needUsers(threads.flatMap(({ root }) => [root.sender_id, ...(root.thread?.people ?? [])])),
-    [data],
-  );
   return (
     <>
       <ul className="th-list" aria-label={t("nav.threads")}>

@@ -5,7 +5,7 @@ import { useNames } from "../chat/names";
 import { useGo } from "../chat/router";
 import { lately } from "../i18n/format";
 import { useLive } from "../store/live";
-import { isThreadUnread } from "../store/state";
+import { isThreadUnread, replyCount } from "../store/state";
 import { Avatar } from "../ui/Avatar";
 
 const FACES = 3;
@@ -19,7 +19,7 @@ export function Told({ message }: { message: Message }) {
     const held = thread ? state.threads[thread.id] : undefined;
     return held !== undefined && isThreadUnread(held);
   });
-  if (!thread || thread.last_seq === 0) return null;
+  if (!thread || replyCount(thread) === 0) return null;
   return (
     <button type="button" className="th-told" data-unread={unread || undefined} onClick={() => go.thread(message)}>
       <span className="th-faces" aria-hidden="true">
@@ -27,7 +27,7 @@ export function Told({ message }: { message: Message }) {
           <Avatar key={id} id={id} name={names(id)} size={20} />
         ))}
       </span>
-      <strong>{t("threads.answers", { count: thread.last_seq })}</strong>
+      <strong>{t("threads.answers", { count: replyCount(thread) })}</strong>
       <span className="th-when">{t("threads.latest", { when: lately(thread.last_ms, Date.now()) })}</span>
       {unread ? <span className="th-new">{t("threads.new")}</span> : null}
     </button>

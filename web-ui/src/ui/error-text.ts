@@ -10,11 +10,12 @@ export function offerErrorTexts(group: string): void {
   groups.add(group);
 }
 
-export function useErrorText(): (error: Pick<ApiError, "code">) => string {
+export function useErrorText(): (error: Pick<ApiError, "code" | "limit">) => string {
   const { t, i18n } = useTranslation();
-  return ({ code }) => {
+  return ({ code, limit }) => {
     const key = [...groups].map((group) => `${group}.${code}`).find((held) => i18n.exists(held));
     // The server may know codes that this build does not: show the code itself rather than nothing.
-    return key ? t(key as "errors.internal") : t("errors.unknown", { code });
+    const text = key ? t(key as "errors.internal") : t("errors.unknown", { code });
+    return limit === undefined ? text : t("common.with_limit", { text, limit: limit.toLocaleString(i18n.language) });
   };
 }

@@ -1,4 +1,5 @@
-// Reloads the page after an update or a rollback, when the server no longer has its scripts.
+// Reloads the page after an update or a rollback, when the server no longer has its scripts, and when the browser will not
+// repeat a failed import.
 import { useEffect } from "react";
 import { fetchInfo, isOfThisSite, PROBE_TIMEOUT_MS } from "../api/node-probe";
 import { own } from "../api/nodes";
@@ -12,19 +13,43 @@ const URGENT_IDLE_MS = 1_000;
 const RELOAD_PAUSE_MS = 30_000;
 const RELOADED_KEY = "holdfast.reloaded";
 
-/** Whether the page's own server has another version of the client, and could serve it. */
-async function isOutdated(): Promise<boolean> {
-  // Its name changes with any part of the client. HEAD bypasses the service worker.
+/** A script that a proxy always blocks must not reload the page again and again. */
+const STUCK_RELOAD_PAUSE_MS = 600_000;
+
+/** The HTTP status of the entry script, whose name changes with any part of the client. HEAD bypasses the service worker. */
+async function probeEntry(): Promise<number | undefined> {
   const script = document.querySelector<HTMLScriptElement>('script[type="module"][src^="/assets/"]');
-  if (!script) return false;
+  if (!script) return undefined;
   const options = { method: "HEAD", cache: "no-store", signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) } as const;
-  const info = (await fetch(script.src, options)).status === 404 ? await fetchInfo(own) : null;
+  return (await fetch(script.src, options)).status;
+}
+
+const sinceReloadMs = (): number => Math.abs(Date.now() - Number(sessionStorage.getItem(RELOADED_KEY)));
+const failedStyles = new Set<HTMLLinkElement>();
+let isImportStuck = false;
+
+/** Repeats a failed import. Some browsers remember the failure until the page is reloaded. */
+export async function importAgain<Part>(load: () => Promise<Part>): Promise<Part> {
+  const isServed = (await probeEntry().catch(() => undefined)) === 200;
+  // Vite requests each style sheet only once.
+  for (const link of failedStyles) link.replaceWith(link.cloneNode());
+  failedStyles.clear();
+  return load().catch((cause) => {
+    isImportStuck ||= isServed;
+    throw cause;
+  });
+}
+
+/** Whether a reload would give the page scripts that it cannot get otherwise, and its own server could serve it. */
+async function isOutdated(): Promise<boolean> {
+  const isStuck = isImportStuck && sinceReloadMs() > STUCK_RELOAD_PAUSE_MS;
+  const info = (await probeEntry()) === 404 || isStuck ? await fetchInfo(own) : null;
   return Boolean(info?.set_up && isOfThisSite(info));
 }
 
 /** Throws where storage is blocked: drafts would not survive there. */
 function reload(): void {
-  if (Math.abs(Date.now() - Number(sessionStorage.getItem(RELOADED_KEY))) < RELOAD_PAUSE_MS) return;
+  if (sinceReloadMs() < RELOAD_PAUSE_MS) return;
   sessionStorage.setItem(RELOADED_KEY, String(Date.now()));
   window.location.reload();
 }
@@ -52,11 +77,14 @@ async function tick(): Promise<void> {
 }
 
 export function followNewVersion(): void {
-  const listen = (name: string, act: () => void) =>
+  const listen = (name: string, act: (event: Event) => void) =>
     window.addEventListener(name, act, { capture: true, passive: true });
   for (const name of ["keydown", "input", "pointerdown", "wheel"]) listen(name, () => (watch.inputMs = Date.now()));
   for (const name of ["compositionstart", "compositionend", "focusout"])
     listen(name, () => (watch.isComposing = name === "compositionstart"));
+  listen("error", ({ target }) => {
+    if (target instanceof HTMLLinkElement && target.rel === "stylesheet") failedStyles.add(target);
+  });
   listen("vite:preloadError", () => {
     watch.isUrgent = true;
     expectNewVersion();

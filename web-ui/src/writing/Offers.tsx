@@ -30,9 +30,12 @@ export function Offers({ area, ime, channelId, place = channelId, mentions }: Pr
   useChosen(area, place, mentions);
   const id = useId();
   useFormatKeys(area);
-  const { asked, close } = useAsked(area);
+  const { asked: typed, close } = useAsked(area);
+  // The word at which Enter was pressed before its answer had arrived. Typing may go on meanwhile.
+  const [deferred, setDeferred] = useState<Asked | null>(null);
+  const asked = deferred ?? typed;
   const [at, setAt] = useState<number | null>(null);
-  const found = useOffered(asked, channelId);
+  const { offers: found, isStale } = useOffered(asked, channelId);
   const chosen = at ?? (asked?.sure ? 0 : -1);
   const open = found.length > 0;
   // Another question begins at its best answer.
@@ -43,8 +46,10 @@ export function Offers({ area, ime, channelId, place = channelId, mentions }: Pr
     const one = found[index];
     const box = area.current;
     if (!one || !asked || !box) return;
-    one.onTake?.();
     const end = asked.from + asked.word.length + 1;
+    if (box.value.slice(asked.from + 1, end) !== asked.word) return;
+    const behindCaret = box.value.length - Math.max(end, box.selectionEnd);
+    one.onTake?.();
     if (one.person) {
       const others = stillIn(box.value.slice(0, asked.from) + box.value.slice(end), chosenIn(store, place));
       const name = nameFor(one.person, others);
@@ -55,16 +60,28 @@ export function Offers({ area, ime, channelId, place = channelId, mentions }: Pr
     } else {
       typeText(box, one.text, asked.from, end);
     }
+    box.setSelectionRange(box.value.length - behindCaret, box.value.length - behindCaret);
     close();
   };
+  useEffect(() => {
+    if (!deferred || isStale) return;
+    setDeferred(null);
+    if (document.activeElement === area.current && !ime.isComposing()) take(0);
+  });
   const onKey = (event: KeyboardEvent) => {
     if (!open || event.isComposing || ime.isComposing()) return;
     const act = keyIn("offers", event);
     if (!act || (act === "take" && chosen < 0)) return;
     if (act === "up") setAt(chosen > 0 ? chosen - 1 : found.length - 1);
     if (act === "down") setAt((chosen + 1) % found.length);
-    if (act === "take" || act === "complete") take(Math.max(0, chosen));
-    if (act === "close") close();
+    if (act === "take" || act === "complete") {
+      if (isStale && at === null) setDeferred(asked);
+      else take(Math.max(0, chosen));
+    }
+    if (act === "close") {
+      setDeferred(null);
+      close();
+    }
     event.preventDefault();
     event.stopPropagation();
   };
@@ -134,7 +151,7 @@ function useAsked(area: RefObject<HTMLTextAreaElement | null>) {
       const { isComposing, data } = event as InputEvent;
       // What an input method shows meanwhile is not typed yet.
       if (isComposing) return setAsked(null);
-      if (data === ":") void replaceCode(box);
+      if (data === ":") replaceCode(box).catch(() => undefined);
       look();
     };
     const events = { input: onInput, compositionend: look, click: look, blur: look };

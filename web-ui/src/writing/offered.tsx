@@ -31,16 +31,24 @@ const DEPARTMENTS_MAX = 3;
 const ASK_PAUSE_MS = 120;
 const EVERYBODY = { all: ALL, online: ONLINE };
 
-export function useOffered(asked: Asked | null, channelId: string): readonly Offer[] {
-  const emoji = useEmoji(asked?.kind === "emoji");
-  const people = usePeople(asked?.kind === "person" ? asked.word : null, channelId);
-  const commands = useCommands(asked?.kind === "command" ? asked.word : null);
-  if (asked?.kind === "person") return people;
-  if (asked?.kind === "command") return commands;
-  if (!asked || !emoji) return [];
+/** `isStale`: the offers are for the beginning of the word, and the server has yet to answer for all of it. */
+export function useOffered(asked: Asked | null, channelId: string): { offers: readonly Offer[]; isStale: boolean } {
+  const word = (kind: Asked["kind"]) => (asked?.kind === kind ? asked.word : null);
+  const found = useFoundPeople(word("person"), channelId);
+  const offers = [
+    ...usePeople(word("person"), found),
+    ...useCommands(word("command")),
+    ...useEmojiOffers(word("emoji")),
+  ];
+  return { offers, isStale: asked?.kind === "person" && asked.word !== found.word };
+}
+
+function useEmojiOffers(word: string | null): readonly Offer[] {
+  const emoji = useEmoji(word !== null);
+  if (word === null || !emoji) return [];
   const locale = currentLocale();
   return emoji
-    .findEmoji(asked.word)
+    .findEmoji(word)
     .slice(0, OFFERED_MAX)
     .map((one) => ({
       key: one.emoji,
@@ -93,9 +101,7 @@ interface Found {
 }
 
 /** Members and their departments with such a name, also by pinyin and its initials: the server knows them all. */
-function usePeople(word: string | null, channelId: string): readonly Offer[] {
-  const { t } = useTranslation();
-  const me = useLive((state) => state.me.id);
+function useFoundPeople(word: string | null, channelId: string): Found & { direct: boolean } {
   const id = useLive((state) => state.threads[channelId]?.root.channel_id ?? channelId);
   const direct = useLive((state) => state.channels[id]?.channel.kind === "direct");
   const [found, setFound] = useState<Found>({ word: "", people: [], departments: [] });
@@ -115,7 +121,7 @@ function usePeople(word: string | null, channelId: string): readonly Offer[] {
         })
         .then(
           (next) => wanted && setFound(next),
-          () => undefined,
+          () => wanted && setFound({ word, people: [], departments: [] }),
         );
     };
     const timer = setTimeout(ask, ASK_PAUSE_MS);
@@ -124,6 +130,12 @@ function usePeople(word: string | null, channelId: string): readonly Offer[] {
       clearTimeout(timer);
     };
   }, [id, word, direct]);
+  return { ...found, direct };
+}
+
+function usePeople(word: string | null, found: Found & { direct: boolean }): readonly Offer[] {
+  const { t } = useTranslation();
+  const me = useLive((state) => state.me.id);
   if (word === null || !word.startsWith(found.word)) return [];
   const people = found.people.filter((user) => user.id !== me && !user.disabled);
   const offers = people.slice(0, OFFERED_MAX - found.departments.length).map((user): Offer => {
@@ -137,7 +149,7 @@ function usePeople(word: string | null, channelId: string): readonly Offer[] {
       person: user,
     };
   });
-  if (direct) return offers;
+  if (found.direct) return offers;
   const groups = found.departments.map(
     ({ path, mention, count }): Offer => ({
       key: `/${path}`,

@@ -57,7 +57,7 @@ fn own_of(app: &App, (user, role): (UserId, Role)) -> Result<OwnChannels, ApiErr
         // Removed between the scan and here: no longer one's own.
         items.extend(entry.member.is_some().then_some(entry));
     }
-    unread::deleted(view, &mut items)?;
+    unread::skipped(view, user, &mut items)?;
     unread::mentions(view, user, &mut items)?;
     Ok(OwnChannels { items, pos: pos.to_string(), history: app.hub.history_at(&app.node, pos).to_string() })
 }

@@ -2,36 +2,63 @@
 
 use holdfast_core::chat::calls;
 use holdfast_core::event::ChannelEntry;
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 
 use crate::limits;
 
-/// Notes the deleted ones among the unread messages of these conversations, the latest conversations first. Where a great many
-/// are unread, none is noted: nobody counts them.
-pub(crate) fn deleted(view: &(impl View + ?Sized), entries: &mut [ChannelEntry]) -> Result<(), ViewError> {
-    let unread = |entry: &ChannelEntry| {
-        let read = entry.member.as_ref().map_or(entry.channel.last_seq, |member| member.read_seq);
-        (read + 1, entry.channel.last_seq.saturating_sub(read))
-    };
-    let few = |entry: &&mut ChannelEntry| (1..=limits::UNREAD_LOOK_ROWS).contains(&unread(entry).1);
-    let mut few: Vec<_> = entries.iter_mut().filter(few).collect();
-    few.sort_by_key(|entry| std::cmp::Reverse(entry.channel.last_ms));
-    let mut looked = 0;
-    for entry in few {
-        let (first, count) = unread(entry);
-        looked += count;
-        if looked > limits::UNREAD_LOOK_ROWS_ALL {
-            break;
+/// Finds the unread messages that a user need not read, within the rows that one request may scan.
+pub(crate) struct UnreadScan {
+    user: UserId,
+    rows_left: u64,
+}
+
+impl UnreadScan {
+    pub(crate) const fn new(user: UserId) -> Self {
+        Self { user, rows_left: limits::UNREAD_LOOK_ROWS_ALL }
+    }
+
+    /// The deleted messages after `read_seq`, and the user's own. Where a great many are unread it finds none: nobody counts them.
+    pub(crate) fn find(
+        &mut self,
+        view: &(impl View + ?Sized),
+        id: ChannelId,
+        read_seq: u64,
+        last_seq: u64,
+    ) -> Result<(Vec<u64>, Vec<u64>), ViewError> {
+        let (mut deleted, mut own) = (Vec::new(), Vec::new());
+        let count = last_seq.saturating_sub(read_seq);
+        if !(1..=limits::UNREAD_LOOK_ROWS.min(self.rows_left)).contains(&count) {
+            return Ok((deleted, own));
         }
-        let id = entry.channel.id;
-        let range = Key::Message(id, first)..=Key::Message(id, entry.channel.last_seq);
-        let messages = view.rows::<rows::Message>(range, Direction::Up, usize::MAX)?;
-        let gone = messages.iter().filter(|(_, row)| row.deleted_ms > 0);
-        entry.deleted_seqs =
-            gone.filter_map(|(key, _)| if let Key::Message(_, seq) = key { Some(*seq) } else { None }).collect();
+        self.rows_left -= count;
+        let range = Key::Message(id, read_seq + 1)..=Key::Message(id, last_seq);
+        for (key, row) in view.rows::<rows::Message>(range, Direction::Up, usize::MAX)? {
+            match key {
+                Key::Message(_, seq) if row.deleted_ms > 0 => deleted.push(seq),
+                Key::Message(_, seq) if row.sender == self.user.0 => own.push(seq),
+                _ => {}
+            }
+        }
+        Ok((deleted, own))
+    }
+}
+
+/// Notes the deleted and the own ones among the unread messages of these conversations, the latest conversations first.
+pub(crate) fn skipped(
+    view: &(impl View + ?Sized),
+    user: UserId,
+    entries: &mut [ChannelEntry],
+) -> Result<(), ViewError> {
+    let mut latest_first: Vec<_> = entries.iter_mut().collect();
+    latest_first.sort_by_key(|entry| std::cmp::Reverse(entry.channel.last_ms));
+    let mut scan = UnreadScan::new(user);
+    for entry in latest_first {
+        let Some(member) = &entry.member else { continue };
+        (entry.deleted_seqs, entry.own_seqs) =
+            scan.find(view, entry.channel.id, member.read_seq, entry.channel.last_seq)?;
     }
     Ok(())
 }

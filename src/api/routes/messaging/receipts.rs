@@ -1,10 +1,13 @@
 //! Receipts: who has confirmed a message that asks for it, and who has not.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow::Continue;
 use std::ops::RangeInclusive;
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use holdfast_core::access::{self, Seat};
+use holdfast_core::chat::extras::departments;
 use holdfast_core::chat::head;
 use holdfast_core::chat::receipts::Request;
 use holdfast_core::command::{Command, ConfirmMessage};
@@ -13,7 +16,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::extract::{Authed, Params, Place};
@@ -127,4 +130,41 @@ pub(crate) async fn confirm(
     expected.check(&app, &user, (id, seq))?;
     app.act(user.caller(), Command::ConfirmMessage(ConfirmMessage { channel: id.0, seq })).await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// Mentions people who have yet to confirm the quoted message, all under one name.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReceiptReminder {
+    /// What stands for them in the text, after the `@`.
+    name: String,
+    /// Up to 1,000 people. Those who have confirmed, or were not asked, are left out.
+    #[schema(value_type = Vec<String>)]
+    user_ids: Vec<UserId>,
+}
+
+impl ReceiptReminder {
+    /// The mention, which is stored like that of a department.
+    pub(super) fn resolve(
+        self,
+        app: &App,
+        user: &Authed,
+        quoted: (ChannelId, u64),
+    ) -> Result<rows::CalledDepartment, ApiError> {
+        readable(app, user, quoted.0)?;
+        departments::check_size(self.user_ids.len())?;
+        let view = app.node.projection();
+        let request = Request::of(view, quoted)?.ok_or_else(|| refused(RefusalCode::NoReceiptWanted))?;
+        let mut users = BTreeSet::new();
+        for id in self.user_ids {
+            users.extend(request.awaits(view, id)?.then_some(id.0));
+        }
+        // The rule would drop the mention, and the reminder would reach nobody.
+        if departments::need_manager(view, request.channel, users.len())? {
+            Seat::find(view, &access::stream(view, request.channel)?.channel, (user.id(), user.role()))?
+                .moderate()
+                .map_err(refused)?;
+        }
+        Ok(rows::CalledDepartment { name: self.name, users: users.into_iter().collect() })
+    }
 }

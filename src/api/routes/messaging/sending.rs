@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::messages::stored;
+use super::receipts::ReceiptReminder;
 use crate::extract::{Authed, Json, Place};
 use crate::page::List;
 use crate::routes::conversations::channels::{readable, refused};
@@ -25,7 +26,7 @@ use crate::{ApiError, App, Problem, expect_reply, limits};
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct MessageCreate {
-    /// A UUID of one's own making: a resend with the same one returns the first message.
+    /// A UUID of one's own making: a resend with the same one returns the first message. One that ends in `6b656570` leaves unread messages unread.
     client_id: String,
     /// Markdown; may be empty or absent when there are files.
     #[serde(default)]
@@ -48,6 +49,8 @@ pub(crate) struct MessageCreate {
     /// Ask everybody to confirm it.
     #[serde(default)]
     receipt: bool,
+    /// With `quote_seq`: reminds people to confirm the quoted message. Departments in the text are not mentioned then.
+    remind: Option<ReceiptReminder>,
     /// For a reply: also send it to the thread's channel.
     #[serde(default)]
     also_to_channel: bool,
@@ -111,7 +114,11 @@ impl MessageCreate {
             }
             taken => taken?,
         };
-        let extras = self.extras(app, channel, user.id(), data);
+        let mut extras = self.extras(app, channel, user.id(), data);
+        if let Some(reminder) = self.remind {
+            extras.get_or_insert_default().calls.get_or_insert_default().departments =
+                vec![reminder.resolve(app, user, quote.0)?];
+        }
         let command = messages::send((channel, client_id), (self.body, files), extras);
         Ok(Prepared { command, uploads: self.files, also_to_channel: self.also_to_channel })
     }

@@ -22,6 +22,7 @@ use crate::limits;
 use crate::message_id::ExpectedMessage;
 use crate::page::{self, Page};
 use crate::routes::conversations::channels::{readable, refused};
+use crate::routes::conversations::unread::UnreadScan;
 use crate::{ApiError, App, Problem, expect_reply};
 
 /// A thread as one person sees it.
@@ -115,7 +116,7 @@ pub(crate) async fn unfollow(
 }
 
 /// A thread that one follows.
-#[derive(Clone, Copy, Serialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 pub(crate) struct Followed {
     /// Which.
     #[schema(value_type = String)]
@@ -134,6 +135,14 @@ pub(crate) struct Followed {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(required = false)]
     unread_from: Option<UnreadFrom>,
+    /// The numbers of deleted replies among the unread ones, where these are few.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    deleted_seqs: Vec<u64>,
+    /// The same for the caller's own replies.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    own_seqs: Vec<u64>,
 }
 
 /// The threads that one follows.
@@ -159,7 +168,17 @@ fn followed<V: View>(view: &V, person: (UserId, Role)) -> Result<Vec<Followed>, 
             let (last_seq, last_ms) = (head.last_seq, head.last_ms);
             let (read_seq, quiet) = (row.read_seq, row.quiet);
             let unread_from = threads::unread_from(view, id, user)?;
-            found.push(Followed { thread_id: id, root, read_seq, quiet, last_seq, last_ms, unread_from });
+            found.push(Followed {
+                thread_id: id,
+                root,
+                read_seq,
+                quiet,
+                last_seq,
+                last_ms,
+                unread_from,
+                deleted_seqs: Vec::new(),
+                own_seqs: Vec::new(),
+            });
         }
     }
     found.sort_by_key(|one| Reverse((one.last_ms, one.thread_id)));
@@ -175,6 +194,11 @@ pub(crate) async fn own(State(app): State<App>, user: Authed) -> Result<axum::Js
         let pos = app.hub.pos().to_string();
         let mut items = followed(app.node.projection(), who)?;
         items.truncate(limits::THREADS_FOLLOWED_SHOWN);
+        let mut scan = UnreadScan::new(who.0);
+        for one in &mut items {
+            (one.deleted_seqs, one.own_seqs) =
+                scan.find(app.node.projection(), one.thread_id, one.read_seq, one.last_seq)?;
+        }
         Ok(FollowedThreads { items, pos })
     };
     app.look(work).await.map(axum::Json)

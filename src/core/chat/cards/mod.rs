@@ -18,7 +18,7 @@ use crate::event::{self, Event};
 use crate::ids::UserId;
 use crate::keys::Key;
 use crate::limits;
-use crate::refusal::{Current, Refusal, RefusalCode};
+use crate::refusal::{Current, Refusal, RefusalCode, at_most};
 use crate::rows::{self, CARD_FIELDS_OWN_AFTER, CardField, CardRules, CardText, NamedField, Role};
 use crate::view::{Direction, View, ViewError, ViewExt};
 
@@ -169,9 +169,7 @@ pub(crate) fn update_rules(ctx: &mut Context<'_>, command: &UpdateCardRules) -> 
     if old.version != wanted.version {
         return Err(Refusal::stale(Current::CardRules((&*old).into())).into());
     }
-    if wanted.more.len() > limits::CARD_FIELDS_NAMED_MAX {
-        return Err(RefusalCode::InvalidCommand.into());
-    }
+    at_most(wanted.more.len(), limits::CARD_FIELDS_NAMED_MAX, "custom fields")?;
     let mut new = CardRules { version: old.version + 1, kept: wanted.kept.clone(), more: Vec::new(), last: old.last };
     for field in &wanted.more {
         let is_there = old.more.iter().any(|held| held.id == field.id);

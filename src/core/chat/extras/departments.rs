@@ -7,6 +7,7 @@ use crate::event::DepartmentMention;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
+use crate::refusal::at_most;
 use crate::rows::{self, CalledDepartment};
 use crate::view::{View, ViewError, ViewExt as _};
 
@@ -18,6 +19,14 @@ pub(super) fn are_valid(calls: &rows::Calls) -> bool {
     calls.departments.len() <= limits::DEPARTMENT_MENTIONS_MAX
         && calls.departments.iter().map(|one| one.users.len()).sum::<usize>() <= limits::DEPARTMENT_MENTION_PEOPLE_MAX
         && calls.departments.iter().all(is_valid)
+}
+
+/// Checks how many people one message mentions as a group.
+///
+/// # Errors
+/// There are too many.
+pub fn check_size(people: usize) -> Ruled<()> {
+    at_most(people, limits::DEPARTMENT_MENTION_PEOPLE_MAX, "people")
 }
 
 /// Whether only managers may mention this many people by department. Where only they may mention everybody, a department must not be a

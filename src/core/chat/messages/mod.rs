@@ -6,19 +6,21 @@
 //! - Edits and deletions name the version they are based on.
 
 pub(crate) mod commands;
+pub(crate) mod reading;
 mod sent;
 
 use std::sync::Arc;
 
+pub(crate) use reading::{mark_read, move_read_mark};
 pub use sent::{SentRing, SentRings};
 pub(crate) use sent::{client_number, remember};
 
 use super::{
-    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, head, slow_mode, threads, transcripts, webhooks,
+    Context, Reply, Ruled, Sent, active_user, earlier, extras, files, slow_mode, threads, transcripts, webhooks,
 };
 use crate::access::{Seat, Stream, stream};
 use crate::audit::{self, Act};
-use crate::command::{DeleteMessage, EditMessage, MarkRead, SendMessage};
+use crate::command::{DeleteMessage, EditMessage, SendMessage};
 use crate::event::{self, Event};
 use crate::ids::{ChannelId, MessageId, UserId};
 use crate::keys::Key;
@@ -176,7 +178,9 @@ pub(super) fn post(ctx: &mut Context<'_>, ring: &mut SentRing, checked: Checked<
     }
     ctx.changes.replace(Key::ChannelHead(id), old_head.map(Value::ChannelHead), new_head);
     ctx.changes.replace(Key::Message(id, seq), None, message);
-    if let Some(own) = ctx.changes.row::<rows::Membership>(Key::Membership(sender, id))? {
+    if let Some(own) = ctx.changes.row::<rows::Membership>(Key::Membership(sender, id))?
+        && reading::is_read_by_sending(ctx, (id, seq), own.read_seq)?
+    {
         let moved = rows::Membership { read_seq: seq, ..(*own).clone() };
         ctx.changes.replace(Key::Membership(sender, id), Some(Value::Membership(own)), moved);
     }
@@ -284,28 +288,4 @@ pub(super) fn take_away(
     ctx.changes.replace(Key::Message(id, seq), Some(Value::Message(message.clone())), new.clone());
     ctx.events.push(Event::MessageUpdated { message: view.clone() });
     Ok((view, new))
-}
-
-/// Moves the actor's read marks. A mark never goes back, never beyond the newest message; one for a channel that the
-/// actor has left is passed over, because it may have been on its way.
-pub(crate) fn mark_read(ctx: &mut Context<'_>, command: &MarkRead) -> Ruled<Reply> {
-    let user = UserId(ctx.actor.user);
-    for mark in &command.marks {
-        move_read_mark(ctx, ChannelId(mark.channel), user, mark.seq)?;
-    }
-    Ok(Reply::Done)
-}
-
-/// Moves a user's read mark in a channel or thread forward.
-pub(crate) fn move_read_mark(ctx: &mut Context<'_>, id: ChannelId, user: UserId, seq: u64) -> Ruled<()> {
-    let Some(row) = ctx.changes.row::<rows::Membership>(Key::Membership(user, id))? else {
-        return threads::mark_read(ctx, (id, user), seq);
-    };
-    let seq = seq.min(head(&ctx.changes, id)?.last_seq);
-    if seq > row.read_seq {
-        let moved = rows::Membership { read_seq: seq, ..(*row).clone() };
-        ctx.changes.put(Key::Membership(user, id), moved)?;
-        ctx.events.push(Event::Read { channel_id: id, user_id: user, read_seq: seq });
-    }
-    Ok(())
 }

@@ -17,7 +17,7 @@ use crate::event::{Audience, Event};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
-use crate::refusal::RefusalCode;
+use crate::refusal::{RefusalCode, at_most};
 use crate::rows::{self, ChannelKind, MemberRole, ReportReason, Role};
 use crate::view::{Direction, View, ViewError, ViewExt};
 
@@ -27,7 +27,8 @@ pub(crate) fn report(ctx: &mut Context<'_>, command: &ReportMessage) -> Ruled<Re
     let (message, stream) = marks::message(ctx, place, Seat::read)?;
     let user = UserId(ctx.actor.user);
     let reason = ReportReason::try_from(command.reason).map_err(|_| RefusalCode::InvalidCommand)?;
-    if message.sender == user.0 || command.text.chars().count() > limits::REPORT_TEXT_CHARS_MAX {
+    at_most(command.text.chars().count(), limits::REPORT_TEXT_CHARS_MAX, "characters")?;
+    if message.sender == user.0 {
         return Err(RefusalCode::InvalidCommand.into());
     }
     let own = of_reporter(&ctx.changes, user)?;
@@ -151,7 +152,8 @@ fn suspend(ctx: &mut Context<'_>, channel: &rows::Channel, (row, seconds): (&row
         return Err(RefusalCode::WrongChannelKind.into());
     }
     let author = UserId(row.author);
-    if seconds > limits::SUSPENSION_SECONDS_MAX || ctx.changes.get(&Key::User(author))?.is_none() {
+    at_most(seconds, limits::SUSPENSION_SECONDS_MAX, "seconds")?;
+    if ctx.changes.get(&Key::User(author))?.is_none() {
         return Err(RefusalCode::InvalidCommand.into());
     }
     if ctx.has_third_rules()? && !suspensions::applies_to(&ctx.changes, channel, author)? {

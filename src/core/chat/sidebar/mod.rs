@@ -17,7 +17,7 @@ use crate::event::{self, Event};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
-use crate::refusal::{Current, Refusal, RefusalCode};
+use crate::refusal::{Current, Refusal, RefusalCode, at_most};
 use crate::rows::{self, Section, SectionKind, Sidebar};
 use crate::view::{View, ViewError, ViewExt};
 
@@ -38,6 +38,9 @@ pub(crate) fn arrange(ctx: &mut Context<'_>, command: &ArrangeSidebar) -> Ruled<
     if held.version != wanted.version {
         return Err(Refusal::stale(Current::Sidebar((&*held).into())).into());
     }
+    at_most(wanted.sections.len(), limits::SECTIONS_MAX, "sections")?;
+    let placed = wanted.sections.iter().map(|section| section.channels.len()).sum();
+    at_most(placed, limits::SECTIONS_CHANNELS_MAX, "conversations in sections")?;
     if !is_sound(&wanted.sections) {
         return Err(RefusalCode::InvalidCommand.into());
     }
@@ -51,15 +54,11 @@ pub(crate) fn arrange(ctx: &mut Context<'_>, command: &ArrangeSidebar) -> Ruled<
 /// Whether each conversation has one place, each section of one's own a name that no other has, and each other kind is there once.
 fn is_sound(sections: &[Section]) -> bool {
     let (mut kinds, mut channels) = (BTreeSet::new(), BTreeSet::new());
-    let placed: usize = sections.iter().map(|section| section.channels.len()).sum();
     let alone = |section: &Section| {
         let named = section.kind() == SectionKind::Own && SectionKind::try_from(section.kind).is_ok();
         named != section.name.is_empty() && kinds.insert((section.kind, section.name.clone()))
     };
-    sections.len() <= limits::SECTIONS_MAX
-        && placed <= limits::SECTIONS_CHANNELS_MAX
-        && sections.iter().all(alone)
-        && sections.iter().flat_map(|section| &section.channels).all(|id| channels.insert(*id))
+    sections.iter().all(alone) && sections.iter().flat_map(|section| &section.channels).all(|id| channels.insert(*id))
 }
 
 /// Marks a conversation or a thread as unread from a message on, or forgets that. Only followers have a read mark in a thread,

@@ -14,7 +14,7 @@ use crate::event::{self, Event};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
-use crate::refusal::{Refusal, RefusalCode, RuleError};
+use crate::refusal::{Refusal, RefusalCode, RuleError, at_most};
 use crate::rows::{self, ChannelKind};
 use crate::view::{View, ViewError, ViewExt};
 
@@ -66,9 +66,7 @@ pub(crate) fn set(ctx: &mut Context<'_>, command: SetSlowMode) -> Ruled<Reply> {
     let id = ChannelId(command.channel);
     let row = channel(&ctx.changes, id)?;
     ctx.acting_seat(&row)?.manage()?;
-    if command.seconds > limits::SLOW_SECONDS_MAX {
-        return Err(RefusalCode::InvalidCommand.into());
-    }
+    at_most(command.seconds, limits::SLOW_SECONDS_MAX, "seconds")?;
     let old = marks::of_channel(&ctx.changes, id)?;
     let before = old.slow_seconds;
     let head = super::head(&ctx.changes, id)?;

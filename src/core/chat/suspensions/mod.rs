@@ -16,7 +16,7 @@ use crate::event::{Audience, Event};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
-use crate::refusal::{Refusal, RefusalCode};
+use crate::refusal::{Refusal, RefusalCode, at_most};
 use crate::rows;
 use crate::view::{Direction, View, ViewError, ViewExt};
 
@@ -26,7 +26,8 @@ pub(crate) fn suspend(ctx: &mut Context<'_>, command: SuspendMember) -> Ruled<Re
     let (id, user) = (ChannelId(command.channel), UserId(command.user));
     let row = channel(&ctx.changes, id)?;
     ctx.acting_seat(&row)?.manage()?;
-    if acting.id == user.0 || command.seconds > limits::SUSPENSION_SECONDS_MAX {
+    at_most(command.seconds, limits::SUSPENSION_SECONDS_MAX, "seconds")?;
+    if acting.id == user.0 {
         return Err(RefusalCode::InvalidCommand.into());
     }
     let before = ctx.changes.row::<rows::Suspension>(Key::Suspension(id, user))?;

@@ -10,6 +10,7 @@ pub(crate) mod row;
 
 use std::sync::Arc;
 
+use super::messages::reading;
 use super::{Context, Reply, Ruled, announcements, head, marks};
 use crate::access::{channel, stream};
 use crate::command::{FollowThread, OpenThread};
@@ -57,7 +58,16 @@ pub fn shown(view: &(impl View + ?Sized), id: ChannelId) -> Result<Option<event:
     let Some(row) = view.row::<rows::Thread>(Key::Thread(id))? else { return Ok(None) };
     let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
     let people = row.people.iter().copied().map(UserId).collect();
-    Ok(Some(event::Thread { id, last_seq: head.last_seq, last_ms: head.last_ms, people }))
+    let first = (head.last_seq + 1).saturating_sub(limits::THREAD_DELETED_LOOK_ROWS);
+    let newest = view.rows::<rows::Message>(
+        Key::Message(id, first)..=Key::Message(id, head.last_seq),
+        Direction::Up,
+        usize::MAX,
+    )?;
+    let deleted = newest.iter().filter(|(_, reply)| reply.deleted_ms > 0);
+    let deleted_seqs =
+        deleted.filter_map(|(key, _)| if let Key::Message(_, seq) = key { Some(*seq) } else { None }).collect();
+    Ok(Some(event::Thread { id, last_seq: head.last_seq, last_ms: head.last_ms, people, deleted_seqs }))
 }
 
 /// The message that the thread with this id answers; `None`: it is a channel.
@@ -134,8 +144,9 @@ pub(crate) fn answered(
             call(ctx, (id, UserId(*user)), seq)?;
         }
     }
-    let before = ctx.changes.row::<rows::Following>(Key::Following(sender, id))?.filter(|_| ctx.late_ms > 0);
-    let read_seq = before.map_or(seq, |row| if row.read_seq + 1 == seq { seq } else { row.read_seq });
+    let before = ctx.changes.row::<rows::Following>(Key::Following(sender, id))?.map_or(seq - 1, |row| row.read_seq);
+    let is_read = (ctx.late_ms == 0 || before + 1 == seq) && reading::is_read_by_sending(ctx, (id, seq), before)?;
+    let read_seq = if is_read { seq } else { before };
     follow_from(ctx, (id, sender), read_seq)
 }
 
@@ -174,7 +185,7 @@ pub(crate) fn follow(ctx: &mut Context<'_>, command: FollowThread) -> Ruled<Repl
 pub(crate) fn mark_read(ctx: &mut Context<'_>, (thread, user): (ChannelId, UserId), seq: u64) -> Ruled<()> {
     let key = Key::Following(user, thread);
     let Some(row) = ctx.changes.row::<rows::Following>(key)? else { return Ok(()) };
-    let seq = seq.min(head(&ctx.changes, thread)?.last_seq);
+    let seq = reading::settle(ctx, (thread, seq), user)?;
     if seq > row.read_seq {
         ctx.changes.put(key, rows::Following { read_seq: seq, ..(*row).clone() })?;
         ctx.events.push(Event::Read { channel_id: thread, user_id: user, read_seq: seq });

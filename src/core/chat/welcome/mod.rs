@@ -12,7 +12,7 @@ use crate::event;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
-use crate::refusal::{Current, Refusal, RefusalCode};
+use crate::refusal::{Current, Refusal, RefusalCode, at_most};
 use crate::rows::{self, MemberRole, Role};
 use crate::view::ViewExt;
 
@@ -31,9 +31,7 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateWelcome) -> Ruled<Re
     if old.version != wanted.version {
         return Err(Refusal::stale(Current::Welcome((&old).into())).into());
     }
-    if wanted.channels.len() > limits::WELCOME_CHANNELS_MAX {
-        return Err(RefusalCode::InvalidCommand.into());
-    }
+    at_most(wanted.channels.len(), limits::WELCOME_CHANNELS_MAX, "channels")?;
     for id in &wanted.channels {
         if !is_open(channel(&ctx.changes, ChannelId(*id))?.kind()) {
             return Err(RefusalCode::WrongChannelKind.into());

@@ -87,7 +87,8 @@ fn follow_sender(ledger: &mut Ledger<'_, '_>, name: &Name, (id, seq): Place, row
     };
     // The author of a scheduled message or of a notice has not read anything by sending it.
     let is_typed = !row.client_id.ends_with(chat::planned::scheduled::CLIENT_ID_SUFFIX)
-        && chat::messages::client_number(&row.client_id) != u128::from(row.id);
+        && chat::messages::client_number(&row.client_id) != u128::from(row.id)
+        && !chat::messages::reading::keeps_unread(ledger.view(), &row.client_id)?;
     if read + 1 == seq
         || is_typed && index::is_of_one_site(&*index::scope(ledger.view(), id.0)?, read, site_bits(row.id))
     {

@@ -1,4 +1,4 @@
-//! The optional columns of an import: department, phone, email, and whether the person is enabled.
+//! The optional columns of an import: department, title, phone, email, and whether the person is enabled.
 
 use holdfast_base::input::half_width;
 use holdfast_base::input::table::{Row, Table};
@@ -16,6 +16,8 @@ use crate::limits;
 pub struct Details {
     /// For the profile.
     pub department: String,
+    /// The job title, for the profile.
+    pub title: String,
     /// For the profile.
     pub phone: String,
     /// For email notifications.
@@ -72,7 +74,10 @@ impl Cells<'_> {
     pub(super) fn details(&self, terms: &Terms<'_>, notes: &mut Notes) -> Details {
         let line = self.row.line;
         if !terms.has_details {
-            if [Field::Department, Field::Phone, Field::Email].iter().any(|field| !self.shown(*field).is_empty()) {
+            if [Field::Department, Field::Title, Field::Phone, Field::Email]
+                .iter()
+                .any(|field| !self.shown(*field).is_empty())
+            {
                 notes.add("details_unavailable", &line);
             }
             return Details::default();
@@ -91,13 +96,14 @@ impl Cells<'_> {
         let phone = text(Field::Phone).filter(|phone| !phone.to_uppercase().contains("E+"));
         let (department, phone) =
             (or_note(text(Field::Department), "invalid_department"), or_note(phone, "invalid_phone"));
+        let title = or_note(text(Field::Title), "invalid_title");
         let email = match Some(self.shown(Field::Email)).filter(|cell| !cell.is_empty()).map(terms.check_email) {
             None => String::new(),
             Some(EmailVerdict::Valid(email)) if email.len() <= limits::IMPORT_EMAIL_BYTES_MAX => email,
             Some(EmailVerdict::OtherDomain) => or_note(None, "email_other_domain"),
             Some(_) => or_note(None, "invalid_email"),
         };
-        Details { department, phone, email }
+        Details { department, title, phone, email }
     }
 }
 
@@ -122,7 +128,11 @@ fn parse_enabled(cell: &str, yes: bool) -> Option<bool> {
 
 impl From<&Details> for UserDetails {
     fn from(details: &Details) -> Self {
-        let texts = [(CardField::Department, &details.department), (CardField::Phone, &details.phone)];
+        let texts = [
+            (CardField::Title, &details.title),
+            (CardField::Department, &details.department),
+            (CardField::Phone, &details.phone),
+        ];
         let texts = texts.into_iter().filter(|(_, text)| !text.is_empty());
         let card = texts.map(|(field, text)| FieldText { field: field as u32, text: text.clone() }).collect();
         Self { card, email: details.email.clone() }

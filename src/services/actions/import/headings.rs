@@ -24,6 +24,8 @@ pub(super) enum Field {
     Password,
     /// For the profile.
     Department,
+    /// The job title, for the profile.
+    Title,
     /// For the profile.
     Phone,
     /// For email notifications.
@@ -47,6 +49,7 @@ impl Field {
             Self::Role => "role",
             Self::Password => "password",
             Self::Department => "department",
+            Self::Title => "title",
             Self::Phone => "phone",
             Self::Email => "email",
             Self::Enabled => "enabled",
@@ -79,6 +82,7 @@ const KNOWN: &[(Field, &str)] = &[
     (Field::Role, "role userrole 角色 用户角色 系统角色 权限"),
     (Field::Password, "password initialpassword firstpassword 密码 初始密码 登录密码 口令"),
     (Field::Department, "department dept departmentname 部门 部门名称 所属部门 所在部门 主部门 科室"),
+    (Field::Title, "jobtitle position 职位 职位名称 职务 岗位 岗位名称 title"),
     (
         Field::Phone,
         "phone phonenumber telephone telephonenumber tel workphone officephone businessphone mobile mobilephone mobilenumber cellphone \
@@ -224,7 +228,7 @@ mod tests {
         for heading in ["First name", "名"] {
             assert_eq!(field(heading), Some(Field::GivenName), "{heading}");
         }
-        for heading in ["", "职位", "Marital status", "Manager's name", "上级姓名", "序号", "ID"] {
+        for heading in ["", "工龄", "Marital status", "Manager's name", "上级姓名", "序号", "ID"] {
             assert_eq!(field(heading), None, "{heading}");
         }
     }

@@ -371,9 +371,14 @@ mod tests {
 
     #[test]
     fn details_are_read_and_unusable_ones_are_noted() {
-        let text = "账号,部门,手机号,E-mail\nwang,人事,13800138000,wang@corp\nli,#N/A,1.38E+10,none\nhan,,,han@other\n";
+        let text = "账号,部门,手机号,E-mail,职位\nwang,人事,13800138000,wang@corp,经理\nli,#N/A,1.38E+10,none\nhan,,,han@other\n";
         let list = listed(text);
-        let wang = Details { department: "人事".into(), phone: "13800138000".into(), email: "wang@corp".into() };
+        let wang = Details {
+            department: "人事".into(),
+            title: "经理".into(),
+            phone: "13800138000".into(),
+            email: "wang@corp".into(),
+        };
         let details: Vec<_> = list.people.iter().map(|person| person.details.clone()).collect();
         assert_eq!((details, problems(&list)), (vec![wang, Details::default(), Details::default()], vec![]));
         assert_eq!(

@@ -3,10 +3,10 @@
 import { Button, Modal, Textarea } from "@mantine/core";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { newClientId } from "../../../../sdk/typescript/src/client-id";
 import type { Message } from "../../api/types";
 import { showToast } from "../../forward/toast";
 import { useSubmit } from "../../login/fields";
+import { newMessageId } from "../../store/client-id";
 import { useLive, useStore } from "../../store/live";
 import { ErrorNote } from "../../ui/feedback";
 import { shared } from "../../ui/shared";
@@ -34,7 +34,7 @@ function Dialog({ reply, channelId, visitorId }: Props & { reply: Message }) {
   const { t } = useTranslation();
   const store = useStore();
   const name = useLive((state) => state.channels[channelId]?.channel.name ?? "");
-  const [clientId] = useState(() => newClientId());
+  const [clientId] = useState(() => newMessageId());
   const [text, setText] = useState(() => {
     const question = questionBefore(store.get().timelines[reply.channel_id]?.messages ?? [], reply.seq, visitorId);
     return `${question}\n\n${reply.body}`.trim();

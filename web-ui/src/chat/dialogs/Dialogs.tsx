@@ -2,7 +2,7 @@
 // is typed meanwhile is kept for them.
 
 import { Modal } from "@mantine/core";
-import { type ComponentType, lazy, Suspense, useLayoutEffect, useRef, useState } from "react";
+import { type ComponentType, useLayoutEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { AssistantsDialog, QueueDialog } from "../../assistants/pages";
 import { OwnFiles } from "../../files/lists/load";
@@ -13,19 +13,19 @@ import { OwnStatus } from "../../people/dialog";
 import { usePeople } from "../../people/load";
 import { Search } from "../../search/Search";
 import { Followed } from "../../threads/lists";
-import { Loading } from "../../ui/feedback";
 import { useEarlyClick } from "../../ui/later";
+import { lazyPart } from "../../ui/part";
 import { Shortcuts } from "../../writing/dialog";
 import { useNav } from "../nav";
 import { arrival, type DialogName, useGo, useView } from "../router";
 import { focusedElement, keepKeysForDialog } from "../type-ahead";
 
 const CONTENT: Record<DialogName, ComponentType<{ onClose: () => void }>> = {
-  create: lazy(() => import("./CreateChannel")),
-  browse: lazy(() => import("./BrowseChannels")),
-  direct: lazy(() => import("./NewDirect")),
-  invite: lazy(() => import("./Invite")),
-  preferences: lazy(() => import("./Preferences")),
+  create: lazyPart(() => import("./CreateChannel")),
+  browse: lazyPart(() => import("./BrowseChannels")),
+  direct: lazyPart(() => import("./NewDirect")),
+  invite: lazyPart(() => import("./Invite")),
+  preferences: lazyPart(() => import("./Preferences")),
   files: OwnFiles,
   threads: Followed,
   inbox: Inbox,
@@ -96,11 +96,7 @@ export function Dialogs() {
         title={name ? titles[name] : ""}
         closeButtonProps={{ "aria-label": t("common.close") }}
       >
-        {Content ? (
-          <Suspense key={count} fallback={<Loading />}>
-            <Content onClose={close} />
-          </Suspense>
-        ) : null}
+        {Content ? <Content key={count} onClose={close} /> : null}
       </Modal>
     </>
   );

@@ -149,7 +149,7 @@ function People({ people }: { people: readonly ImportedPerson[] }) {
     { name: t("staff.name"), cell: (person) => person.display_name },
     { name: t("account.username"), cell: (person) => person.username },
     { name: t("staff.role"), cell: (person) => t(`role.${person.role}`) },
-    ...(["department", "phone", "email"] as const)
+    ...(["department", "title", "phone", "email"] as const)
       .filter((field) => people.some((person) => person[field]))
       .map((field) => ({
         name: t(`staff.import.detail.${field}`),

@@ -1,16 +1,16 @@
 // @vitest-environment happy-dom
 import { describe, expect, test } from "vitest";
 import type { Message, Settings, User } from "../api/types";
-import { initialState } from "../store/state";
-import { applyUpdated } from "../store/timeline";
-import { hear, reacted } from "./hear";
+import { reacted, reduceMarks } from "./marks";
+import { initialState } from "./state";
+import { applyUpdated } from "./timeline";
 
 const me = { id: "1", username: "ann" } as User;
 const plain = { id: "9", channel_id: "7", seq: 3, body: "hello", version: 1, deleted_ms: null } as Message;
 
 function stateWith(message: Message) {
   const timeline = { messages: [message], hasBefore: false, hasAfter: false };
-  return { ...initialState(me, {} as Settings), timelines: { "7": timeline } };
+  return { ...initialState(me, {} as Settings), newest: {}, roots: {}, timelines: { "7": timeline } };
 }
 
 const place = { channel_id: "7", seq: 3, pos: "5" };
@@ -18,14 +18,14 @@ const thumb = { ...place, event: "message.reacted", emoji: "👍", user_id: "2",
 
 describe("a reaction", () => {
   test("says how many there are now, and may come twice", () => {
-    const once = hear(stateWith(plain), thumb);
-    const twice = hear(once, thumb);
+    const once = reduceMarks(stateWith(plain), thumb);
+    const twice = reduceMarks(once, thumb);
     for (const state of [once, twice]) {
       expect(state.timelines["7"]?.messages[0]?.reactions).toEqual([{ emoji: "👍", count: 4, mine: false }]);
     }
-    expect(hear(twice, { ...thumb, user_id: "1", count: 5 }).timelines["7"]?.messages[0]?.reactions?.[0]?.mine).toBe(
-      true,
-    );
+    expect(
+      reduceMarks(twice, { ...thumb, user_id: "1", count: 5 }).timelines["7"]?.messages[0]?.reactions?.[0]?.mine,
+    ).toBe(true);
   });
   test("keeps its place and its form, and goes with the last one", () => {
     const held = {
@@ -44,9 +44,9 @@ describe("a reaction", () => {
   });
   test("to a message that is not held, or that is gone, changes nothing", () => {
     const gone = stateWith({ ...plain, deleted_ms: 5 });
-    expect(hear(gone, thumb)).toBe(gone);
+    expect(reduceMarks(gone, thumb)).toBe(gone);
     const other = stateWith(plain);
-    expect(hear(other, { ...thumb, seq: 4 })).toBe(other);
+    expect(reduceMarks(other, { ...thumb, seq: 4 })).toBe(other);
   });
 });
 
@@ -71,7 +71,7 @@ test("the counts of a large channel replace those that changed, and keep what is
     { emoji: "🎉", count: 0 },
   ];
   const after = (confirmed: number | null) =>
-    hear(held, { ...place, event: "message.counts", reactions: changed, confirmed }).timelines["7"]?.messages[0];
+    reduceMarks(held, { ...place, event: "message.counts", reactions: changed, confirmed }).timelines["7"]?.messages[0];
   expect(after(70)?.reactions).toEqual([{ emoji: "👍", count: 90, mine: true }, reactions[2]]);
   expect([after(70)?.receipt, after(null)?.receipt?.confirmed]).toEqual([{ confirmed: 70, mine: true }, 1]);
 });

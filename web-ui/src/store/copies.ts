@@ -1,0 +1,44 @@
+// A message can be held in a timeline, as a conversation's last line and as a thread's root. Every change goes to all three.
+import type { Message } from "../api/types";
+import type { LiveState } from "./state";
+
+type Address = Pick<Message, "channel_id" | "seq">;
+
+export function withMessage(state: LiveState, at: Address, change: (message: Message) => Message): LiveState {
+  const id = at.channel_id;
+  const changed = (held: Message | undefined) => {
+    const next = held?.channel_id === id && held.seq === at.seq ? change(held) : held;
+    return next === held ? undefined : next;
+  };
+  let next = state;
+  const timeline = state.timelines[id];
+  const row = changed(timeline?.messages.find(({ seq }) => seq === at.seq));
+  if (timeline && row) {
+    const messages = timeline.messages.map((held) => (held.seq === at.seq ? row : held));
+    next = { ...next, timelines: { ...next.timelines, [id]: { ...timeline, messages } } };
+  }
+  const newest = changed(state.newest[id]);
+  if (newest) next = { ...next, newest: { ...next.newest, [id]: newest } };
+  for (const [thread, held] of Object.entries(state.roots)) {
+    const root = changed(held);
+    if (root) next = { ...next, roots: { ...next.roots, [thread]: root } };
+  }
+  return next;
+}
+
+/** An edit or deletion also changes the quotes of that message. */
+export function updateQuotes(state: LiveState, { channel_id, seq, body, deleted_ms }: Message): LiveState {
+  const held = [...(state.timelines[channel_id]?.messages ?? []), ...Object.values(state.roots)];
+  const update = (message: Message): Message =>
+    message.quote && !message.quote.deleted
+      ? { ...message, quote: { ...message.quote, body, deleted: deleted_ms != null } }
+      : message;
+  const quoting = held.filter((message) => message.channel_id === channel_id && message.quote?.seq === seq);
+  return quoting.reduce((next, message) => withMessage(next, message, update), state);
+}
+
+/** After events were lost. Whatever shows a message or a list of members fetches it again; an open thread fetches its root. */
+export function expireCopies(state: LiveState): LiveState {
+  const epochs = Object.keys(state.channels).map((id) => [id, (state.memberEpoch[id] ?? 0) + 1]);
+  return { ...state, timelines: {}, newest: {}, memberEpoch: { ...state.memberEpoch, ...Object.fromEntries(epochs) } };
+}

@@ -1,0 +1,24 @@
+// What a page fetches at its start, and again when it has lost events.
+import * as calls from "../api/calls";
+import { toApiError } from "../api/errors";
+import { FIRST_PEOPLE, putUsers, setChannels, setFollowed, setSidebar } from "./reduce";
+import type { LiveState } from "./state";
+
+export async function fetchSnapshot() {
+  // First, because the stream continues at its position: nothing else may be older.
+  const list = await calls.channels();
+  const [people, followed, arranged] = await Promise.all([
+    calls.users(undefined, undefined, FIRST_PEOPLE),
+    calls.followedThreads(),
+    // An older server has none.
+    Promise.all([calls.sidebar(), calls.unread()]).catch((cause) =>
+      toApiError(cause).retryable ? Promise.reject(cause) : null,
+    ),
+  ]);
+  return { list, people: people.items, followed: followed.items, arranged };
+}
+
+export function putSnapshot(state: LiveState, snapshot: Awaited<ReturnType<typeof fetchSnapshot>>): LiveState {
+  const next = setFollowed(setChannels(putUsers(state, snapshot.people), snapshot.list.items), snapshot.followed);
+  return snapshot.arranged ? setSidebar(next, ...snapshot.arranged) : next;
+}
