@@ -182,7 +182,7 @@ fn html(template: &str, nodes: &[String], ancestors: &[String]) -> Response {
     let framers = if ancestors.is_empty() { "'none'".to_owned() } else { ancestors.join(" ") };
     let policy = format!(
         "default-src 'self'; style-src 'self' 'nonce-{nonce}'; img-src 'self' data: blob:{nodes}; \
-         media-src 'self'{nodes}; connect-src 'self'{nodes}{sockets}; font-src 'self'; object-src 'none'; \
+         media-src 'self' blob:{nodes}; connect-src 'self'{nodes}{sockets}; font-src 'self'; object-src 'none'; \
          frame-ancestors {framers}; base-uri 'none'; form-action 'self'"
     );
     let mut response = template.replace(NONCE_MARK, &nonce).into_response();
@@ -234,11 +234,11 @@ mod tests {
         let pair = ["https://a.lan:8443", "https://b.lan:8443/"];
         let both = "https://a.lan:8443 https://b.lan:8443";
         assert_eq!(allowed("img-src", &pair), format!("'self' data: blob: {both}"));
-        assert_eq!(allowed("media-src", &pair), format!("'self' {both}"));
+        assert_eq!(allowed("media-src", &pair), format!("'self' blob: {both}"));
         assert_eq!(allowed("connect-src", &pair), format!("'self' {both} wss://a.lan:8443 wss://b.lan:8443"));
-        assert_eq!(allowed("media-src", &pair[..1]), "'self'");
+        assert_eq!(allowed("media-src", &pair[..1]), "'self' blob:");
         let odd = ["https://a.lan", "https://b.lan; script-src *", "ftp://c.lan", "d.lan"];
-        assert_eq!(allowed("media-src", &odd), "'self' https://a.lan");
+        assert_eq!(allowed("media-src", &odd), "'self' blob: https://a.lan");
     }
 
     #[test]

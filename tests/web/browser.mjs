@@ -20,9 +20,9 @@ export const FLAGS = [
 ];
 
 /** Only the `whole` browser has notifications, and windows that lose the focus. The bare one takes a quarter less time. */
-export function launch({ whole = false } = {}) {
+export function launch({ whole = false, flags = [] } = {}) {
   const debians = whole ? "/usr/bin/chromium" : "/usr/bin/chromium-headless-shell";
-  return chromium.launch({ executablePath: process.env.HOLDFAST_CHROMIUM ?? debians, args: FLAGS });
+  return chromium.launch({ executablePath: process.env.HOLDFAST_CHROMIUM ?? debians, args: [...FLAGS, ...flags] });
 }
 
 /** The client's texts in one language: those of every page, and of these parts. */

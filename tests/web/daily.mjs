@@ -52,6 +52,16 @@ test("a mention below the screen pops up, and a conversation opens where it was 
   await until("the same place", async () => Math.abs((await row("talk 5").boundingBox()).y - before.y) < 60);
 });
 
+test("a message behind a dialog pops up, without its text if the user wishes", async () => {
+  await page.evaluate(() => history.pushState(null, "", "?dialog=preferences"));
+  await page.getByRole("tab", { name: "Notifications" }).click();
+  await page.getByLabel(en.notices.hide_text).check();
+  await say(ben.token, sales, "@olivia a secret");
+  await page.waitForFunction((text) => window.popups.at(-1).body === text, en.notices.hidden_text);
+  await page.keyboard.press("Escape");
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+});
+
 test("Enter takes the person whose name is typed now, while typing goes on", async () => {
   await field.pressSequentially("@");
   await page.getByRole("option", { name: /Ben/ }).waitFor();

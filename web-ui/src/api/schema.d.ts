@@ -6167,6 +6167,8 @@ export interface components {
             member?: null | components["schemas"]["OwnMember"];
             /** @description The numbers of unread messages that call one by name, or everybody. Absent: none. */
             mention_seqs?: number[];
+            /** @description The numbers of the caller's own messages among the unread ones, where these are few. */
+            own_seqs?: number[];
         };
         /** @description An integration that reads a conversation. */
         ChannelIntegration: {
@@ -7522,6 +7524,8 @@ export interface components {
         };
         /** @description A thread that one follows. */
         Followed: {
+            /** @description The numbers of deleted replies among the unread ones, where these are few. */
+            deleted_seqs?: number[];
             /**
              * Format: int64
              * @description When that was, in Unix milliseconds.
@@ -7532,6 +7536,8 @@ export interface components {
              * @description The newest answer; 0: none yet.
              */
             last_seq: number;
+            /** @description The same for the caller's own replies. */
+            own_seqs?: number[];
             /** @description One is not notified of answers. */
             quiet: boolean;
             /**
@@ -7741,7 +7747,7 @@ export interface components {
         ImportReport: {
             /**
              * @description The headings that were understood, by what they stand for: `username`, `display_name`, `given_name`, `family_name`, `role`,
-             *     `password`, `department`, `phone`, `email`, `enabled`, `disabled`.
+             *     `password`, `department`, `title`, `phone`, `email`, `enabled`, `disabled`.
              */
             columns: {
                 [key: string]: string;
@@ -7785,6 +7791,8 @@ export interface components {
             phone: string;
             /** @description What the person may do. */
             role: components["schemas"]["Role"];
+            /** @description The job title; empty: none. */
+            title: string;
             /** @description The sign-in name. */
             username: string;
         };
@@ -9559,7 +9567,7 @@ export interface components {
             body?: string;
             /**
              * Format: uuid
-             * @description A UUID of one's own making: a resend with the same one returns the first message.
+             * @description A UUID of one's own making: a resend with the same one returns the first message. One that ends in `6b656570` leaves unread messages unread.
              */
             client_id: string;
             /** @description A JSON object for programs, up to 4 KiB. People do not see it. */
@@ -9580,6 +9588,7 @@ export interface components {
             quote_seq?: number | null;
             /** @description Ask everybody to confirm it. */
             receipt?: boolean;
+            remind?: null | components["schemas"]["ReceiptReminder"];
         };
         /** @description A message was sent. */
         MessageCreatedEvent: {
@@ -11628,6 +11637,11 @@ export interface components {
             field?: string | null;
             /** @description What an operator can do about it. */
             hint?: string | null;
+            /**
+             * Format: int64
+             * @description The limit that was exceeded; `detail` has its unit.
+             */
+            limit?: number | null;
             /** @description The request, as the server's log names it. */
             request_id?: string | null;
             /**
@@ -11853,6 +11867,13 @@ export interface components {
             confirmed: number;
             /** @description Whoever asks has. Only in answers to who reads messages; absent: no. */
             mine?: boolean;
+        };
+        /** @description Mentions people who have yet to confirm the quoted message, all under one name. */
+        ReceiptReminder: {
+            /** @description What stands for them in the text, after the `@`. */
+            name: string;
+            /** @description Up to 1,000 people. Those who have confirmed, or were not asked, are left out. */
+            user_ids: string[];
         };
         /** @description The progress of a request to confirm. */
         ReceiptStatus: {
@@ -13537,6 +13558,8 @@ export interface components {
         };
         /** @description The answers to a message, in a stream of their own. */
         Thread: {
+            /** @description The numbers of deleted replies among the newest 100. Absent: none. */
+            deleted_seqs?: number[];
             /** @description Its id: what works on the messages of a channel works on those of a thread, by this id. */
             id: string;
             /**
@@ -17635,6 +17658,8 @@ export interface operations {
     get_admin_update: {
         parameters: {
             query?: {
+                /** @description Answer `update_config` if the previous version would refuse this node's configuration. */
+                check_rollback?: boolean;
                 /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };

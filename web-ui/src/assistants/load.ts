@@ -3,29 +3,19 @@ import { useEffect } from "react";
 import { http, unwrap } from "../api/client";
 import type { LiveEvent } from "../realtime/events";
 import { later } from "../ui/later";
-import { shared } from "../ui/shared";
 import { overview } from "./overview";
 
 /** No event reports changes of the overview. Older than this, it is fetched again when the user returns to the page. */
 const OVERVIEW_AGE_MS = 10 * 60_000;
 
-const [importPart, , importedPart] = later(() => import("./index"));
-const part = shared(importedPart());
+const [importPart, usePart, heldPart] = later(() => import("./index"));
 let latestRequest = { startedMs: 0 };
 
 /** Never fails: without the part, the chat works as if nothing were set up. */
-export async function loadAssistants() {
-  if (!part.get()) await importPart().then(part.put, () => undefined);
-  return part.get();
-}
+export const loadAssistants = () => importPart().catch(() => null);
 
 /** The part, if it has been loaded. `isNeeded` loads it. */
-export function useAssistants(isNeeded = false) {
-  useEffect(() => {
-    if (isNeeded) void loadAssistants();
-  }, [isNeeded]);
-  return part.use();
-}
+export const useAssistants = (isNeeded = false) => usePart(isNeeded);
 
 export async function refreshOverview(): Promise<void> {
   const request = { startedMs: Date.now() };
@@ -51,11 +41,11 @@ export function useFreshOverview(isAdmin: boolean): void {
 /** After each connection, because passing events are not replayed. */
 export async function refreshAssistants(): Promise<void> {
   await refreshOverview();
-  part.get()?.refresh();
+  heldPart()?.refresh();
 }
 
 export function notifyAssistants(event: LiveEvent): void {
-  const loaded = part.get();
+  const loaded = heldPart();
   if (loaded) loaded.handleEvent(event);
   else if (event.event === "answer.part" || event.event === "case.updated")
     void loadAssistants().then((now) => now && refreshAssistants());
@@ -65,5 +55,5 @@ export function notifyAssistants(event: LiveEvent): void {
 export function resetAssistants(): void {
   latestRequest = { startedMs: 0 };
   overview.put(null);
-  part.get()?.reset();
+  heldPart()?.reset();
 }

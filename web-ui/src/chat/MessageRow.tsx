@@ -8,6 +8,7 @@ import { useAssistants } from "../assistants/load";
 import { isEmbedded } from "../embed/mode";
 import { useFiles } from "../files/load";
 import { useForward } from "../forward/load";
+import { useHighlighter } from "../highlight/load";
 import { fullDate, shortDate, timeOfDay } from "../i18n/format";
 import { useLinks } from "../links/load";
 import { useMarks } from "../marks/load";
@@ -195,8 +196,11 @@ export function Body({ message }: { message: BodyFields }) {
     if (automatic) return applyAnswerRules(rendered, automatic, (number) => t("automatic.source", { number }));
     return channels.length > 0 ? linkChannels(rendered, channels) : rendered;
   }, [rendered, automatic, channels, t]);
+  const hasCode = html.includes(" data-language=");
+  const highlighter = useHighlighter(hasCode);
+  const highlight = hasCode ? highlighter?.highlight : undefined;
   // React replaces the elements whenever it gets a new object, and a focused citation would be lost.
-  const content = useMemo(() => ({ __html: html }), [html]);
+  const content = useMemo(() => ({ __html: highlight?.(html) ?? html }), [html, highlight]);
   return (
     <>
       <div

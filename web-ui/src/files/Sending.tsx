@@ -14,16 +14,19 @@ export function Sending({
   file,
   onRemove,
   onRetry,
+  onEdit,
 }: {
   file: Attachment;
   onRemove?: () => void;
   onRetry?: () => void;
+  onEdit?: () => void;
 }) {
   const { t } = useTranslation();
   const errorText = useErrorText();
   const progress = useLive((state) => state.uploads[file.key]);
   const failed = progress?.status === "failed";
-  const done = progress?.status === "done";
+  const isLocal = progress?.status === "local";
+  const done = progress?.status === "done" || isLocal;
   const sent = Math.min(progress?.sent ?? 0, file.bytes);
   return (
     <li className="fi-sending" data-failed={failed || undefined}>
@@ -53,6 +56,16 @@ export function Sending({
           onClick={onRetry}
         >
           <Icon name="retry" size={15} />
+        </button>
+      ) : null}
+      {isLocal && onEdit && file.type.startsWith("image/") ? (
+        <button
+          type="button"
+          aria-label={t("capture.edit", { name: file.name })}
+          title={t("capture.editor")}
+          onClick={onEdit}
+        >
+          <Icon name="crop" size={15} />
         </button>
       ) : null}
       {onRemove ? (

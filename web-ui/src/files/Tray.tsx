@@ -6,6 +6,7 @@ import { number } from "../i18n/format";
 import { useLive, useStore } from "../store/live";
 import type { Attachment } from "../store/state";
 import { addFiles } from "./Choose";
+import { EditorDialog } from "./capture-dialogs";
 import { Icon } from "./icons";
 import { type Note, setNotes, useNotes } from "./notes";
 import { pastedFiles } from "./pasted";
@@ -30,7 +31,10 @@ export function Tray({ channelId, title, area }: Props) {
     addFiles(store, channelId, dropped);
     area.current?.focus();
   });
-  usePaste(area, (pasted) => addFiles(store, channelId, pasted));
+  usePaste(area, (pasted) =>
+    addFiles(store, channelId, pasted, { isLocal: pasted.some(({ type }) => type.startsWith("image/")) }),
+  );
+  const [editing, setEditing] = useState<{ key: string; file: File | undefined } | null>(null);
   // What an earlier page has left comes back.
   useEffect(() => void store.uploads().catch(() => undefined), [store]);
   const act = (change: "remove" | "retry", key: string) => {
@@ -52,10 +56,24 @@ export function Tray({ channelId, title, area }: Props) {
               key={file.key}
               file={file}
               onRemove={() => act("remove", file.key)}
+              onEdit={async () => setEditing({ key: file.key, file: (await store.uploads()).fileOf(file.key) })}
               onRetry={() => act("retry", file.key)}
             />
           ))}
         </ul>
+      ) : null}
+      {editing?.file ? (
+        <EditorDialog
+          file={editing.file}
+          onClose={(edited) => {
+            setEditing(null);
+            if (edited) {
+              act("remove", editing.key);
+              addFiles(store, channelId, [edited], { isLocal: true });
+            }
+            area.current?.focus();
+          }}
+        />
       ) : null}
       {lost ? <p className="fi-hint">{t("files.unkept")}</p> : null}
     </>
@@ -73,7 +91,7 @@ function Notes({ notes, onClose }: { notes: readonly Note[]; onClose: () => void
               ? t("files.too_large", { name: note.name, size: bytes(note.count), max: limit(note.max) })
               : note.code === "too_many"
                 ? t("files.too_many", { count: note.count, max: number(note.max) })
-                : t("files.unreadable", { name: note.name })}
+                : t(note.code === "not_captured" ? "capture.not_captured" : "files.unreadable", { name: note.name })}
           </p>
         ))}
       </div>

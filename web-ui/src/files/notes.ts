@@ -2,7 +2,7 @@
 import { shared } from "../ui/shared";
 
 export interface Note {
-  code: "too_large" | "unreadable" | "too_many";
+  code: "too_large" | "unreadable" | "not_captured" | "too_many";
   /** The file's name. */
   name: string;
   /** How large it is, or how many files were left out. */

@@ -15,10 +15,14 @@ export function pastedFiles(data: DataTransfer, word: string, now: Date): File[]
   return files.map((file, index) => {
     const end = NAMELESS.exec(file.name)?.[1];
     if (!end) return file;
-    const two = (value: number) => String(value).padStart(2, "0");
-    const day = [now.getFullYear(), now.getMonth() + 1, now.getDate()].map(two).join("-");
-    const time = [now.getHours(), now.getMinutes(), now.getSeconds()].map(two).join("");
-    const name = `${word} ${day} ${time}${index > 0 ? ` (${index + 1})` : ""}.${end}`;
+    const name = `${timedName(word, now)}${index > 0 ? ` (${index + 1})` : ""}.${end}`;
     return new File([file], name, { type: file.type, lastModified: file.lastModified });
   });
+}
+
+export function timedName(word: string, now: Date): string {
+  const two = (value: number) => String(value).padStart(2, "0");
+  const day = [now.getFullYear(), now.getMonth() + 1, now.getDate()].map(two).join("-");
+  const time = [now.getHours(), now.getMinutes(), now.getSeconds()].map(two).join("");
+  return `${word} ${day} ${time}`;
 }

@@ -18,6 +18,8 @@ export interface Mark {
   upload: string | null;
   /** The client id of the message it goes with; null: that is still being written. */
   message: string | null;
+  /** It is not uploaded before its message is sent, because it may still be redacted. */
+  local?: boolean;
 }
 
 /** Files that the browser has not stored. They still outlive a move to another site. */

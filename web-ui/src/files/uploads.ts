@@ -78,8 +78,8 @@ export class Uploads {
     for (const task of this.tasks.values()) this.release(task);
   }
 
-  /** Adds files to the message that is being written, and says which cannot be. */
-  async add(channelId: string, files: readonly File[]): Promise<void> {
+  /** Adds files to the message that is being written, and says which cannot be. With `isLocal`, nothing is uploaded before it is sent. */
+  async add(channelId: string, files: readonly File[], { isLocal = false } = {}): Promise<void> {
     // The files enter the tray before anything is awaited: a message sent during that wait would lack them.
     const isKnown = Date.now() - this.rulesMs < RULES_MS;
     const learning = this.learn();
@@ -96,7 +96,7 @@ export class Uploads {
     }
     setNotes(channelId, notes);
     const now = Date.now();
-    const tasks = good.map((file, index) => this.attach(channelId, file, now + index / 100));
+    const tasks = good.map((file, index) => this.attach(channelId, file, now + index / 100, isLocal));
     const refuse = ({ key }: Task, note: Note | null): boolean => {
       if (!note || !this.store.get().trays[channelId]?.some((file) => file.key === key)) return false;
       this.remove(channelId, key);
@@ -110,7 +110,7 @@ export class Uploads {
     }
     if (!isKnown) await Promise.race([learning, pause(RULES_PATIENCE_MS)]);
     for (const task of tasks.filter(({ key }) => this.tasks.has(key))) {
-      if (!refuse(task, this.tooLarge(task.file)) && !task.arrived) this.run(task).catch(() => undefined);
+      if (!refuse(task, this.tooLarge(task.file)) && !task.arrived && !isLocal) this.run(task).catch(() => undefined);
     }
   }
 
@@ -119,6 +119,10 @@ export class Uploads {
       const left = (state.trays[channelId] ?? []).filter((file) => file.key !== key);
       return { ...state, trays: { ...state.trays, [channelId]: left } };
     });
+  }
+
+  fileOf(key: string): File | undefined {
+    return this.tasks.get(key)?.file;
   }
 
   retry(key: string): void {
@@ -166,15 +170,18 @@ export class Uploads {
   }
 
   /** Puts a file into the tray, and stores it for the next page. */
-  private attach(channelId: string, file: File, addedMs: number): Task {
+  private attach(channelId: string, file: File, addedMs: number, local: boolean): Task {
     const key = newClientId();
     const lock = lockOf(key, true);
     this.tray(channelId, key, file);
     const task = this.hold(key, file, () => void lock.then((release) => release()));
-    const mark = { key, channel_id: channelId, added_ms: addedMs, upload: null, message: null };
+    const mark = { key, channel_id: channelId, added_ms: addedMs, upload: null, message: null, local };
+    if (local) this.progress(key, { status: "local" });
     void shelf.keep({ ...mark, user_id: this.store.get().me.id }, file).then((kept) => {
       if (this.tasks.get(key) !== task) return this.stopped ? undefined : forgetFile(key);
       this.progress(key, { kept });
+      const message = this.store.get().outbox.find((item) => item.files?.some((one) => one.key === key))?.client_id;
+      if (message) void shelf.note(key, { message });
       return task.upload ? shelf.note(key, { upload: task.upload }) : undefined;
     });
     return task;
@@ -228,7 +235,8 @@ export class Uploads {
       this.tray(mark.channel_id, mark.key, found.file);
       const task = this.hold(mark.key, found.file, release);
       task.upload = mark.upload;
-      this.run(task).catch(() => undefined);
+      if (mark.local && !mark.upload) this.progress(mark.key, { status: "local" });
+      else this.run(task).catch(() => undefined);
     }
   }
 

@@ -19,8 +19,8 @@ export interface Attachment {
 /** How far the upload of a file is. */
 export interface Progress {
   sent: number;
-  /** waiting: for the server, and goes on by itself · failed: refused. */
-  status: "going" | "waiting" | "done" | "failed";
+  /** local: it stays in the browser until its message is sent · waiting: for the server, and goes on by itself · failed: refused. */
+  status: "local" | "going" | "waiting" | "done" | "failed";
   /** The code of the refusal, when failed. */
   code: string | null;
   /** The browser has a copy, so that it outlives the page. */

@@ -29,15 +29,15 @@ export function later<Part extends { ready: () => Promise<unknown> }>(load: () =
     });
     return loading;
   };
-  const usePart = (): Part | null => {
+  const usePart = (isNeeded = true): Part | null => {
     useEffect(() => {
-      if (held.get()) return;
+      if (held.get() || !isNeeded) return;
       users += 1;
       get().catch(() => undefined);
       return () => {
         users -= 1;
       };
-    }, []);
+    }, [isNeeded]);
     return held.use();
   };
   return [get, usePart, held.get, failure.use] as const;

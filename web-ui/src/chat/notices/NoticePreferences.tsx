@@ -32,6 +32,12 @@ export function NoticePreferences() {
           onChange={(wanted) => void setPopups(wanted)}
         />
         <Check
+          label={t("notices.hide_text")}
+          hint={t("notices.hide_text_hint")}
+          checked={settings.hideText}
+          onChange={(hideText) => changeNotices({ hideText })}
+        />
+        <Check
           label={t("notices.sound")}
           hint={t("notices.sound_hint")}
           checked={settings.sound}

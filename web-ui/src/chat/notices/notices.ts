@@ -67,7 +67,7 @@ export function useNotices(): void {
         !entry || entry.channel.kind === "direct" ? name : t("notices.title", { name, channel: titles(entry) });
       const tag = `holdfast.${isPlan(item) ? item.id : item.channel_id}`;
       const options = {
-        body: `${item.reason === "confirm" ? `[${t("inbox.reasons.confirm")}] ` : ""}${notificationText(item)}`,
+        body: `${item.reason === "confirm" ? `[${t("inbox.reasons.confirm")}] ` : ""}${settings.hideText ? t("notices.hidden_text") : notificationText(item)}`,
         icon: mark,
         tag,
         // Otherwise it would replace the conversation's last one without alerting.

@@ -3,6 +3,8 @@
 export interface NoticeSettings {
   /** Small windows of the system. */
   popups: boolean;
+  /** Pop-ups say who wrote and where, but not what. */
+  hideText: boolean;
   sound: boolean;
   /** No pop-up and no sound between `from` and `to`. */
   quiet: boolean;
@@ -11,7 +13,14 @@ export interface NoticeSettings {
   to: string;
 }
 
-export const DEFAULTS: NoticeSettings = { popups: false, sound: false, quiet: false, from: "20:00", to: "08:00" };
+export const DEFAULTS: NoticeSettings = {
+  popups: false,
+  hideText: false,
+  sound: false,
+  quiet: false,
+  from: "20:00",
+  to: "08:00",
+};
 
 /** "22:00" as the minute of the day. */
 export const minutes = (time: string) => {

@@ -1,0 +1,105 @@
+// Records a voice message from the moment it opens, plays it back, and sends it as a message of its own.
+import { Button } from "@mantine/core";
+import { useEffect, useRef, useState } from "react";
+import { useTranslation } from "react-i18next";
+import { ApiError } from "../api/errors";
+import { Player } from "../files/Player";
+import { useSubmit } from "../login/fields";
+import { type LiveStore, useStore } from "../store/live";
+import { ErrorNote } from "../ui/feedback";
+import { type Recording, record, SECONDS_MAX } from "./recording";
+
+interface Props {
+  channelId: string;
+  onClose: () => void;
+}
+
+/** The draft's text and files stay in the message box. */
+async function sendAlone(store: LiveStore, channelId: string, file: File): Promise<void> {
+  const uploads = await store.uploads();
+  const before = store.attached(channelId);
+  void uploads.add(channelId, [file], { isLocal: true });
+  const added = store.attached(channelId).files[before.files.length];
+  if (!added) throw new ApiError({ code: "recording_refused" });
+  const { mentions: _, ...beside } = before.beside;
+  store.send(channelId, "", { ...before, beside, files: [added] });
+  store.accompany(channelId, { quote: undefined, receipt: false, also: false });
+  uploads.remove(channelId, added.key);
+}
+
+export function Recorder(props: Props) {
+  const [take, setTake] = useState(0);
+  return <Take key={take} onAgain={() => setTake(take + 1)} {...props} />;
+}
+
+function useRecording() {
+  const [seconds, setSeconds] = useState<number | null>(null);
+  const [outcome, setOutcome] = useState<{ address?: string; error?: unknown } | null>(null);
+  const finish = useRef<() => Promise<Recording | null>>(async () => null);
+  useEffect(() => {
+    const end = new AbortController();
+    let [timer, address, isMounted] = [0, "", true];
+    const countSeconds = () => {
+      const startMs = Date.now();
+      timer = window.setInterval(() => setSeconds(Math.floor((Date.now() - startMs) / 1_000)), 200);
+    };
+    const recording = record(end.signal, countSeconds).finally(() => clearInterval(timer));
+    recording.then(
+      ({ wav }) => {
+        if (!isMounted) return;
+        address = URL.createObjectURL(wav);
+        setOutcome({ address });
+      },
+      (error) => isMounted && setOutcome({ error }),
+    );
+    finish.current = () => {
+      end.abort();
+      return recording.catch(() => null);
+    };
+    return () => {
+      isMounted = false;
+      end.abort();
+      URL.revokeObjectURL(address);
+    };
+  }, []);
+  return { seconds, outcome, finish: () => finish.current() };
+}
+
+function Take({ channelId, onClose, onAgain }: Props & { onAgain: () => void }) {
+  const { t } = useTranslation();
+  const store = useStore();
+  const { seconds, outcome, finish } = useRecording();
+  const { busy, error, submit } = useSubmit(async () => {
+    const recording = await finish();
+    if (!recording) return;
+    const name = `${t("capture.voice_name", { seconds: recording.seconds })}.wav`;
+    await sendAlone(store, channelId, new File([recording.wav], name, { type: recording.wav.type }));
+    onClose();
+  });
+  const status = seconds === null ? t("capture.allow") : t("capture.recording", { seconds, max: SECONDS_MAX });
+  return (
+    <div className="hf-stack vo-recorder">
+      {outcome ? null : (
+        <label>
+          {status}
+          <progress max={SECONDS_MAX} value={seconds ?? 0} />
+        </label>
+      )}
+      {outcome?.address ? (
+        <Player kind="audio" name={t("capture.voice")} address={outcome.address} onFail={() => undefined} />
+      ) : null}
+      {outcome && (seconds ?? 0) >= SECONDS_MAX - 1 ? (
+        <span role="status">{t("capture.limit", { max: SECONDS_MAX })}</span>
+      ) : null}
+      <ErrorNote error={outcome?.error ?? error} />
+      <div className="vo-buttons">
+        <Button variant="default" disabled={!outcome && seconds === null} onClick={outcome ? onAgain : finish}>
+          {t(outcome ? "capture.again" : "capture.stop")}
+        </Button>
+        <Button loading={busy} disabled={seconds === null || Boolean(outcome?.error)} onClick={() => submit()}>
+          {t("composer.send")}
+        </Button>
+      </div>
+    </div>
+  );
+}
