@@ -45,6 +45,14 @@ moved_data() {
   cat /etc/systemd/system/holdfast.service.d/*.conf 2>/dev/null | sed -n 's/^ExecStart=.*--data[= ]*\([^ ]*\).*/\1/p' | tail -n 1
 }
 
+# Before unpacking, because a reboot may start the new version before its other scripts have run: hold_early OLD-VERSION
+hold_early() {
+  moved=$(moved_data)
+  data=${moved:-/var/lib/holdfast/data}
+  [ -e "$data/node.toml" ] && [ ! -e "$data/update-hold" ] || return 0
+  runuser -u holdfast -- sh -c 'umask 077 && echo "$1" >"$2" && sync "$2"' - "$1" "$data/update-hold" || true
+}
+
 # Whether the package that replaces this one would not start. Those up to 0.2.0 do not check that themselves.
 successor_refuses_configuration() {
   is_running && holdfast --version | grep -q ' 0\.[12]\.' || return 1

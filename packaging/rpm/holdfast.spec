@@ -31,7 +31,10 @@ cp -a %{holdfast_root}/. %{buildroot}/
 %pre
 @SCRIPTS@
 refuse_second_installation
-if [ "$1" -gt 1 ]; then holdfast --version | cut -d' ' -f2 >/run/holdfast-package-before; fi
+if [ "$1" -gt 1 ]; then
+  holdfast --version | cut -d' ' -f2 >/run/holdfast-package-before
+  hold_early "$(cat /run/holdfast-package-before)"
+fi
 getent passwd holdfast >/dev/null || useradd --system --user-group --home-dir /var/lib/holdfast --shell /sbin/nologin holdfast
 
 %post

@@ -239,7 +239,7 @@ fn text(view: &Value) -> String {
     text.push_str(match view["installed"].as_str() {
         Some("managed") => ".\n",
         Some("package") => ". Installed from a package: install the new package to update.\n",
-        _ => ". Installed manually: replace the binary to update, or run install.sh once.\n",
+        _ => ". Installed manually or with --user: update with install.sh, or replace the binary.\n",
     });
     if let Some(before) = view["before"].as_str() {
         text.push_str(&format!(

@@ -113,7 +113,11 @@ class Deb(Single):
         if "keeps running" not in said or node.service_process() != process:
             raise Failure(f"a rollback to a version that refuses the configuration stopped the server: {said}")
         self.replace_all("until systemctl restart holdfast; do sleep 1; done", self.old)
-        self.upgrade()
+        # An upgrade that is interrupted before its package is configured keeps the rollback too.
+        unpack = f"rm {DATA}/update-hold; dpkg --unpack {STICK}/holdfast-{self.new}.deb; systemctl restart holdfast"
+        self.replace_all(unpack, self.new)
+        if node.get("admin/update")["accepted"]:
+            raise Failure("an unpacked package runs without a hold")
         self.replace_all(install, self.old)
 
 

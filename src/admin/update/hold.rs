@@ -1,5 +1,6 @@
 //! Keeps a rollback possible where `holdfast update` does not switch versions: packages, `install.sh --user` and manual installations.
-//! A file in the data directory has the command level of the previous version, until the update is accepted.
+//! A file in the data directory has the command level of the previous version, until the update is accepted. A package writes the
+//! version itself there before it is unpacked.
 
 use std::io;
 use std::path::Path;
@@ -23,11 +24,15 @@ fn level_of(version: &str) -> Option<u32> {
 /// When the file cannot be written.
 pub fn hold_for(data: &Path, version: &str) -> io::Result<Option<u32>> {
     let level = level_of(version).filter(|level| *level < LEVEL);
+    if level.or_else(|| held_level(data)).is_none() {
+        release(data)?;
+    }
     level.map_or(Ok(()), |level| write_private(&data.join(FILE), format!("{level}\n").as_bytes())).map(|()| level)
 }
 
 pub(super) fn held_level(data: &Path) -> Option<u32> {
-    files::read_text(&data.join(FILE)).ok()??.trim().parse().ok().filter(|level| *level < LEVEL)
+    let text = files::read_text(&data.join(FILE)).ok()??;
+    text.trim().parse().ok().or_else(|| level_of(&text)).filter(|level| *level < LEVEL)
 }
 
 pub(super) fn release(data: &Path) -> io::Result<()> {
