@@ -54,6 +54,8 @@ export const users = (query?: string, cursor?: string, limit?: number, not_in?: 
       },
     }),
   );
+/** As many as fit into the 2,048 bytes that the server allows for a URL. */
+export const USERS_PER_REQUEST = 80;
 export const usersById = (ids: readonly string[]) =>
   unwrap(http.GET(`${V1}/users`, { params: { query: { ids: ids.join(","), limit: ids.length } } }));
 export const user = (id: string) => unwrap(http.GET(`${V1}/users/{user_id}`, { params: { path: { user_id: id } } }));

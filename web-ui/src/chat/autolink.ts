@@ -15,8 +15,21 @@ const ADDRESS_OR_CJK = new RegExp(`${HOST}(?:(?:${INNER_NAME}|${LAST_NAME}|[/?#=
 /** Without a scheme: not "main.rs", the version "1.2.3.4" or the network "10.0.0.0/24". */
 const BARE_ADDRESS = new RegExp(`^(?:www\\.|${IP}(?::\\d|/(?!\\d{1,2}$).))`, "i");
 
-/** Replaces the Chinese outside addresses with as many spaces, so that positions stay the same. */
-const blankProse = (text: string): string => text.replace(ADDRESS_OR_CJK, (found) => (found.length > 1 ? found : " "));
+/**
+ * What the library searches, with every position unchanged. Chinese outside addresses becomes spaces. Inside them, what it would stop
+ * at is replaced: full-width brackets, and the colon of a port where there is no scheme.
+ */
+const mask = (text: string): string =>
+  text.replace(ADDRESS_OR_CJK, (found) =>
+    found.length > 1 ? found.replace(/[（）【】]/g, "x").replace(/^([\w.-]+):(?=\d)/, "$1/") : " ",
+  );
+
+type Match = NonNullable<ReturnType<Markdown["linkify"]["matchAtStart"]>>;
+
+function unmask(found: Match, text: string): Match {
+  const raw = text.slice(found.index, found.lastIndex);
+  return Object.assign(found, { raw, text: raw, url: found.url.slice(0, -raw.length) + raw });
+}
 
 /** Only what a browser may open becomes a link: the rest stays as typed. */
 export function autolink(md: Markdown): void {
@@ -24,8 +37,13 @@ export function autolink(md: Markdown): void {
   linkify.set({ fuzzyLink: true, fuzzyEmail: true, fuzzyIP: true });
   const [match, matchAtStart] = [linkify.match.bind(linkify), linkify.matchAtStart.bind(linkify)];
   linkify.match = (text) =>
-    match(blankProse(text))?.filter(({ schema, raw }) => schema || BARE_ADDRESS.test(raw)) ?? [];
-  linkify.matchAtStart = (text) => matchAtStart(blankProse(text));
+    (match(mask(text)) ?? [])
+      .map((found) => unmask(found, text))
+      .filter(({ schema, raw }) => schema || BARE_ADDRESS.test(raw));
+  linkify.matchAtStart = (text) => {
+    const found = matchAtStart(mask(text));
+    return found && unmask(found, text);
+  };
   linkify.test = (text) => /[.:]/.test(text);
   md.validateLink = (url) => /^(?:https?|mailto|tel):./i.test(url);
 }

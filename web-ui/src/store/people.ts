@@ -6,7 +6,6 @@ import type { LiveState } from "./state";
 
 /** More people than this are fetched in batches. */
 const ONE_BY_ONE_MAX = 20;
-const BATCH_MAX = 200;
 /** How long an account that the server did not give is not requested again. */
 const MISSING_MS = 30_000;
 
@@ -38,8 +37,8 @@ export class People {
   /** The same for a caller that needs all of them. Throws ApiError. */
   async fetch(ids: readonly string[]): Promise<void> {
     const unlisted = new Set(ids);
-    for (let at = 0; at < ids.length; at += BATCH_MAX) {
-      const request = async () => (await calls.usersById(ids.slice(at, at + BATCH_MAX))).items;
+    for (let at = 0; at < ids.length; at += calls.USERS_PER_REQUEST) {
+      const request = async () => (await calls.usersById(ids.slice(at, at + calls.USERS_PER_REQUEST))).items;
       for (const { id } of await this.fetcher.fetch(request, putUsers)) unlisted.delete(id);
     }
     // Webhooks are in no list of people.

@@ -66,5 +66,5 @@ export async function record(signal: AbortSignal, onStart: () => void): Promise<
   const decoding = new OfflineAudioContext(1, 1, SAMPLE_RATE).decodeAudioData(await recorded.arrayBuffer());
   const samples = (await decoding.catch(() => null))?.getChannelData(0).subarray(0, SECONDS_MAX * SAMPLE_RATE);
   if (!samples?.some((sample) => Math.abs(sample) > SILENCE)) throw new ApiError({ code: "microphone_silent" });
-  return { wav: toWav(samples), seconds: Math.ceil(samples.length / SAMPLE_RATE) };
+  return { wav: toWav(samples), seconds: Math.floor(samples.length / SAMPLE_RATE) || 1 };
 }

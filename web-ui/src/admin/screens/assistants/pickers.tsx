@@ -10,7 +10,6 @@ import { idsOf, type KnowledgeChannel } from "./calls";
 
 const CHANNELS_MAX = 50;
 const PEOPLE_MAX = 1_000;
-const USERS_PER_REQUEST = 100;
 
 interface PickerProps<Item> {
   label: string;
@@ -78,8 +77,8 @@ export function ChannelPicker({ value, onChange, ...labels }: PickerProps<Knowle
 
 async function readUsers(ids: string[]) {
   const users = [];
-  for (let at = 0; at < ids.length; at += USERS_PER_REQUEST)
-    users.push(...(await server.usersById(ids.slice(at, at + USERS_PER_REQUEST))).items);
+  for (let at = 0; at < ids.length; at += server.USERS_PER_REQUEST)
+    users.push(...(await server.usersById(ids.slice(at, at + server.USERS_PER_REQUEST))).items);
   return users;
 }
 
