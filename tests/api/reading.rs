@@ -35,7 +35,7 @@ async fn a_send_can_leave_earlier_messages_unread() {
     assert_eq!(mia.history(&channel).await[0]["thread"]["deleted_seqs"], json!([2]));
     for stream in [&channel, &thread] {
         assert_eq!(unread(&mia, stream).await, json!([1, [4, 5], [2]]));
-        mia.api.post(&format!("/channels/{stream}/read"), json!({"seq": 3})).await.expect(204);
+        mia.api.post(&format!("/channels/{stream}/read"), json!({"seq": 3})).await.expect(202);
         until("the mark passes her own", async || (unread(&mia, stream).await[0] == 5).then_some(())).await;
         owner.say(stream, "more").await;
         mia.say(stream, "by a program").await;

@@ -302,7 +302,7 @@ fn scheduled() -> Vec<Route> {
 fn messages() -> Vec<Route> {
     use Who::Guest;
     let create = json!({"client_id": client_id(), "body": "text", "mentions": [], "files": [], "forward": null, "quote_seq": 1, "receipt": false, "data": {},
-        "quote_id": null, "also_to_channel": false});
+        "quote_id": null, "also_to_channel": false, "remind": null});
     let edit = json!({"body": "other", "mentions": []});
     vec![
         route("GET", "/channels/{channel_id}/messages", Guest),
@@ -593,6 +593,7 @@ fn insight() -> Vec<Route> {
         route("POST", "/admin/update/look", Admin),
         route("POST", "/admin/update/accept", Admin),
         route("POST", "/admin/update/back", Admin),
+        route("GET", "/admin/update/back", Auditor),
         route("GET", "/admin/logs", Auditor),
         route("GET", "/admin/work", Auditor),
         route("GET", "/admin/doctor", Auditor),

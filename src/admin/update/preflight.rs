@@ -34,7 +34,7 @@ impl Updates {
         self.check_rollback().await?;
         let nodes = self.parts.group.cluster_status().map(|status| status.nodes).unwrap_or_default();
         for node in nodes.iter().filter(|node| !node.this) {
-            let question = Question::of_node("/api/v1/admin/update?check_rollback=true".to_owned());
+            let question = Question::of_node("/api/v1/admin/update/back".to_owned());
             let asking = self.parts.group.ask(node.number, question);
             let Ok(Ok(answer)) = tokio::time::timeout(ROLLOUT_ANSWER, asking).await else { continue };
             let problem: Value = serde_json::from_slice(&answer.body).unwrap_or_default();

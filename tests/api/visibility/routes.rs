@@ -129,6 +129,7 @@ const ROUTES: &[(&str, Access)] = &[
     ("/admin/status", Auditors),
     ("/admin/syslog", Auditors),
     ("/admin/update", Auditors),
+    ("/admin/update/back", Auditors),
     ("/admin/work", Auditors),
     ("/audit", Auditors),
     ("/audit/export", Auditors),

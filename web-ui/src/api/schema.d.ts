@@ -1777,7 +1777,8 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /** Checks this node's configuration with the previous version, if there is one: 409 `update_config` if that would not start. */
+        get: operations["get_admin_update_back"];
         put?: never;
         /** Goes back to the version before. In a cluster all nodes do, and a rolling update that is in progress is cancelled. */
         post: operations["roll_back_update"];
@@ -17658,8 +17659,6 @@ export interface operations {
     get_admin_update: {
         parameters: {
             query?: {
-                /** @description Answer `update_config` if the previous version would refuse this node's configuration. */
-                check_rollback?: boolean;
                 /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
@@ -17711,6 +17710,31 @@ export interface operations {
     accept_admin_update: {
         parameters: {
             query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Update"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_admin_update_back: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
             header?: never;
             path?: never;
             cookie?: never;

@@ -22,5 +22,5 @@ pub(super) fn every_node_router<const DESCRIBED: bool>() -> OpenApiRouter<AdminS
         .routes(routes!(update::upload, update::forget))
         .routes(routes!(update::look))
         .routes(routes!(update::accept))
-        .routes(routes!(update::back))
+        .routes(routes!(update::back, update::check_back))
 }

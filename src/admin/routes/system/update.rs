@@ -4,11 +4,11 @@
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
-use holdfast_api::extract::{Admin, Auditor, Json, Params};
+use holdfast_api::extract::{Admin, Auditor, Json};
 use holdfast_api::{ApiError, App, Problem};
 use http_body_util::BodyExt as _;
 use serde::Deserialize;
-use utoipa::{IntoParams, ToSchema};
+use utoipa::ToSchema;
 
 use crate::update::Updates;
 use crate::update::{Refused, Trouble, UpdateView, Wish};
@@ -63,26 +63,11 @@ pub(crate) struct Wanted {
     without_backup: bool,
 }
 
-/// What to check first.
-#[derive(Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub(crate) struct ViewParams {
-    /// Answer `update_config` if the previous version would refuse this node's configuration.
-    check_rollback: Option<bool>,
-}
-
 /// How updates stand on this node.
-#[utoipa::path(get, path = "/admin/update", tag = "update", params(ViewParams), security(("bearer" = [])),
+#[utoipa::path(get, path = "/admin/update", tag = "update", security(("bearer" = [])),
     responses((status = 200, body = UpdateView), (status = "4XX", body = Problem)))]
-pub(crate) async fn one(
-    State(updates): State<Updates>,
-    _auditor: Auditor,
-    Params(params): Params<ViewParams>,
-) -> Result<axum::Json<UpdateView>, ApiError> {
-    if params.check_rollback == Some(true) {
-        updates.check_rollback().await?;
-    }
-    Ok(axum::Json(updates.view().await))
+pub(crate) async fn one(State(updates): State<Updates>, _auditor: Auditor) -> axum::Json<UpdateView> {
+    axum::Json(updates.view().await)
 }
 
 /// Installs the version that waits: backup, switch, and back by itself when it does not get ready. Answers before all that; the run
@@ -157,4 +142,15 @@ pub(crate) async fn back(
 ) -> Result<(StatusCode, axum::Json<UpdateView>), ApiError> {
     updates.back(caller.in_full()).await?;
     Ok((StatusCode::ACCEPTED, axum::Json(updates.view().await)))
+}
+
+/// Checks this node's configuration with the previous version, if there is one: 409 `update_config` if that would not start.
+#[utoipa::path(get, path = "/admin/update/back", tag = "update", security(("bearer" = [])),
+    responses((status = 200, body = UpdateView), (status = "4XX", body = Problem)))]
+pub(crate) async fn check_back(
+    State(updates): State<Updates>,
+    _auditor: Auditor,
+) -> Result<axum::Json<UpdateView>, ApiError> {
+    updates.check_rollback().await?;
+    Ok(axum::Json(updates.view().await))
 }
