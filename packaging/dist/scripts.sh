@@ -57,7 +57,8 @@ hold_early() {
 successor_refuses_configuration() {
   is_running && holdfast --version | grep -q ' 0\.[12]\.' || return 1
   moved=$(moved_data)
-  if holdfast config show --data "${moved:-/var/lib/holdfast/data}" >/dev/null; then return 1; fi
+  config=${moved:-/var/lib/holdfast/data}/holdfast.toml
+  if [ ! -e "$config" ] || holdfast config show --config "$config" >/dev/null; then return 1; fi
   say "The older version would not start with this configuration, so the newer one keeps running. Correct it, then run: systemctl restart holdfast" \
     "旧版本无法使用当前配置启动，因此新版本仍在运行。请修改配置，然后执行：systemctl restart holdfast" >&2
 }

@@ -41,6 +41,10 @@ async fn a_send_can_leave_earlier_messages_unread() {
         mia.say(stream, "by a program").await;
         assert_eq!(unread(&mia, stream).await, json!([7, null, null]));
     }
+    owner.say(&channel, "read, and at once marked as unread").await;
+    mia.api.post(&format!("/channels/{channel}/read"), json!({"seq": 8})).await.expect(202);
+    mia.api.put(&format!("/channels/{channel}/unread"), json!({"seq": 8})).await.expect(204);
+    assert_eq!(mia.api.get("/me/unread").await.expect(200)["items"][0]["read_seq"], 8);
     server.stop().await;
 }
 

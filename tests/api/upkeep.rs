@@ -32,7 +32,7 @@ async fn the_overview_names_settings_certificates_folders_and_connections() {
     until("the connections are counted", async || names("connections_high").await).await;
 
     assert!(server.command(&["config", "check"]).run().await.expect(0).stdout.contains("Warning: backup.drill_key"));
-    std::fs::write(&file, "[storage]\nrequire_encrypted = true\n").unwrap();
+    std::fs::write(file, "[storage]\nrequire_encrypted = true\n").unwrap();
     let is_encrypted = holdfast::ops::encryption::of_path(server.data()).is_on();
     server.command(&["config", "check"]).run().await.expect(if is_encrypted { 0 } else { 2 });
     std::fs::write(file, "[limits]\nconections_max = 1\n").unwrap();

@@ -74,7 +74,7 @@ fn upgrades(machine: &Machine, install: &str) {
     machine.ok(&format!(
         "{other} /opt/worse 7.3.0 'cd /var/lib/holdfast/data; echo format = 99 >node.toml; rm blobs/kept; exit 1'"
     ));
-    machine.refused(1, "sh /opt/worse/install.sh --allow-unsigned --yes", "the copy takes their place");
+    machine.refused(1, "sh /opt/worse/install.sh --allow-unsigned --yes", "Trying the copy of the data");
     assert_eq!(machine.ok(version), "7.1.0\nversion=7.1.0\nactive\n");
     machine.ok(DATA_ARE_THERE);
     assert_eq!(machine.ok("cat /var/lib/holdfast/data/blobs/kept"), "file\n");

@@ -206,11 +206,12 @@ test("an upload goes on after the server was killed, and after a reload", async 
   });
   await choose(page, place);
   await until("a part of it", () => places.some((place) => place > 0));
-  // One presses Enter, and the message waits for its file; others do not.
+  // One presses Enter, and the message waits for its file. The next one may go ahead of it.
   await page.keyboard.type("the film");
   await page.keyboard.press("Enter");
   await page.keyboard.type("it is long");
   await page.keyboard.press("Enter");
+  await page.getByRole("button", { name: en.chat.send_first }).click();
   await rows(page).getByText("it is long").waitFor();
   const waiting = page.getByRole("log").locator("article[data-unsent]");
   await waiting.getByText("the film").waitFor();

@@ -29,6 +29,13 @@ impl ReadMarks {
         }
     }
 
+    /// Removes the mark that waits for a user in one channel, for a caller that proposes it now.
+    #[must_use]
+    pub fn take(&self, user: UserId, channel: ChannelId) -> Option<Command> {
+        let seq = self.waiting.lock().get_mut(&user)?.remove(&channel)?;
+        Some(Command::MarkRead(MarkRead { marks: vec![ReadMark { channel: channel.0, seq }] }))
+    }
+
     /// Proposes all that waits, one command per user. Called once a second and before the node stops. What a busy node
     /// does not take stays for the next time.
     pub fn flush(&self, node: &Node) {

@@ -24,9 +24,11 @@ export function KeywordReplies({ channelId }: { channelId: string }) {
     <section>
       <div className="ch-section-row">
         <h3 className="ch-section">{t("assistant.keywords.title")}</h3>
-        <Button size="compact-sm" variant="subtle" disabled={!data} onClick={() => setEditing(true)}>
-          {t("assistant.keywords.edit")}
-        </Button>
+        {data ? (
+          <Button size="compact-sm" variant="subtle" onClick={() => setEditing(true)}>
+            {t("assistant.keywords.edit")}
+          </Button>
+        ) : null}
       </div>
       <ErrorNote error={error} onRetry={() => void refetch()} />
       {count > 0 ? (

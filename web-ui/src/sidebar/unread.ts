@@ -17,6 +17,7 @@ export async function markUnread(store: LiveStore, id: string, seq: number): Pro
   // A reply is marked in its open thread.
   if (window.location.pathname === `/c/${id}` || id in store.get().threads) store.leaveUnread(id);
   put(store, id, { seq, read_seq: entry.member.read_seq });
+  await store.sendRead(id);
   await calls.markUnread(id, seq, messageIdAt(store.get(), id, seq)).catch((cause) => {
     put(store, id, held);
     throw cause;

@@ -413,20 +413,20 @@ export class LiveStore {
     if (this.readTimers.has(channelId)) return;
     this.readTimers.set(
       channelId,
-      setTimeout(() => {
-        this.readTimers.delete(channelId);
-        this.sendRead(channelId);
-      }, READ_PAUSE_MS),
+      setTimeout(() => this.sendRead(channelId), READ_PAUSE_MS),
     );
   }
 
-  private sendRead(channelId: string): void {
+  /** Tells the server the read mark now. */
+  async sendRead(channelId: string): Promise<void> {
+    clearTimeout(this.readTimers.get(channelId));
+    this.readTimers.delete(channelId);
     this.unsentReads.delete(channelId);
     const seq = entryOf(this.state, channelId)?.member.read_seq;
     if (!seq) return;
     // The socket's history was checked when it connected. A request may reach another node.
     const id = messageIdAt(this.state, channelId, seq);
-    this.tell({ op: "read", channel_id: channelId, seq }, () =>
+    await this.tell({ op: "read", channel_id: channelId, seq }, () =>
       calls
         .markRead(channelId, seq, id)
         .catch((cause) => toApiError(cause).retryable && this.unsentReads.add(channelId)),
@@ -450,7 +450,7 @@ export class LiveStore {
     const now = Date.now();
     if (now - (this.typingSentMs.get(channelId) ?? 0) < TYPING_PAUSE_MS || this.state.link.status !== "online") return;
     this.typingSentMs.set(channelId, now);
-    this.tell({ op: "typing", channel_id: channelId }, () => calls.typing(channelId));
+    void this.tell({ op: "typing", channel_id: channelId }, () => calls.typing(channelId));
   }
 
   /** Makes sure that these people are known. `useNames` does that for the names that it gives. */
@@ -497,8 +497,8 @@ export class LiveStore {
   }
 
   /** Makes a request whose failure needs no handling: over the socket, or else over HTTP. */
-  private tell(request: Record<string, unknown>, overHttp: () => Promise<unknown>): void {
-    this.ask(request)
+  private tell(request: Record<string, unknown>, overHttp: () => Promise<unknown>): Promise<unknown> {
+    return this.ask(request)
       .then((isDone) => isDone || this.stopped || overHttp())
       .catch(() => undefined);
   }
@@ -561,7 +561,7 @@ export class LiveStore {
 
   private retryWaiting(): void {
     this.lastWaitingRetryMs = Date.now();
-    for (const id of [...this.unsentReads]) this.sendRead(id);
+    for (const id of [...this.unsentReads]) void this.sendRead(id);
     this.sender.retryWaiting();
     this.fetcher.retry();
   }

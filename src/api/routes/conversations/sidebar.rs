@@ -132,6 +132,10 @@ pub(crate) async fn mark_unread(
     Json(body): Json<UnreadBody>,
 ) -> Result<StatusCode, ApiError> {
     expected.check(&app, &user, (id, body.seq))?;
+    // A read mark that is logged afterwards would end this one.
+    if let Some(read) = app.read_marks.take(user.id(), id) {
+        app.act(user.caller(), read).await?;
+    }
     mark(&app, &user, MarkUnread { channel: id.0, seq: body.seq }).await
 }
 
