@@ -16,8 +16,9 @@ test("Cluster: a new attempt replaces the text, and the answer of a leader that 
   await user.untilWritten(question, "First attempt");
   const { attempt } = await user.get(`/answers/${question.id}`);
   leader.pause();
-  first.finish();
   const second = await model.next();
+  // Only now: the threads of a busy process run on for a moment after SIGSTOP.
+  first.finish();
   const events = await user.listen();
   second.write("Second");
   await events.untilShown(question, "Second");
