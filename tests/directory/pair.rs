@@ -98,7 +98,12 @@ async fn first_sign_ins_that_are_cut_off_give_one_account_at_the_other_node() {
     assert_eq!(everybody["items"].as_array().unwrap().len(), PEOPLE + 1, "they and the owner");
     pair.nodes[active].start_again().await;
     pair.protected().await;
-    assert_eq!(second.get("/users?limit=200").await.expect(200), everybody, "the old active brings no second one");
+    // An account that only its log had is merged as a disabled one, for its messages.
+    assert_eq!(
+        second.get("/users?limit=200&disabled=false").await.expect(200),
+        everybody,
+        "the old active brings no second one"
+    );
     pair.finish().await;
 }
 
