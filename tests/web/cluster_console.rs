@@ -16,7 +16,8 @@ async fn send_files(node: &Server, owner: &Person) {
     let sender = Person { api: node.api().with_token(owner.token()), ..owner.clone() };
     let channel = sender.channel("public", &[]).await;
     for number in 0..30 {
-        send_file(&sender, &channel, "plan.txt", format!("plan {number}").as_bytes()).await;
+        // Not a text, which every node would fetch for its search index.
+        send_file(&sender, &channel, "plan.bin", &[0, 1, 2, 0, number]).await;
     }
 }
 
