@@ -11,6 +11,8 @@ const MISSING_MS = 30_000;
 
 export class People {
   private readonly requested = new Set<string>();
+  /** The rows of a list each ask for one person, and are fetched together. */
+  private readonly batch: string[] = [];
 
   constructor(
     private readonly get: () => LiveState,
@@ -24,8 +26,8 @@ export class People {
     for (const id of missing) {
       this.requested.add(id);
       setTimeout(() => this.requested.delete(id), MISSING_MS);
+      if (this.batch.push(id) === 1) queueMicrotask(() => this.refresh(this.batch.splice(0)));
     }
-    this.refresh(missing);
   }
 
   /** Fetches these, known or not. */
