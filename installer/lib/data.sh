@@ -118,6 +118,7 @@ begin_copy() {
   make_private "$data_copy"
   echo "This copy was interrupted. Do not restore it." >"$data_copy/INCOMPLETE"
   link_files "$data" "$data_copy"
+  sync -f "$data_copy" # now, so that the links are not written while the server is stopped
 }
 
 copy_data() {
