@@ -46,7 +46,8 @@ async fn a_diverged_tail_does_not_resume_before_or_after_it_is_merged() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_failover_without_a_witness_resumes() {
     let mut pair = Pair::start(PairOptions::alone()).await;
-    pair.protected().await;
+    // Until this record is logged, the standby must assume that the active node acknowledged records alone.
+    until("the pair is protected", async || pair.owner.audited("pair.protected").await.pop()).await;
     pair.owner.say(&pair.channel, "on both").await;
     let cursor = current(&pair.owner.api).await;
     pair.nodes[0].kill9();
