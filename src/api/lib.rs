@@ -4,6 +4,7 @@ mod any_site;
 pub mod audit_notes;
 mod consistency;
 pub mod cors;
+pub mod csv;
 pub mod extract;
 pub mod layers;
 pub mod limits;

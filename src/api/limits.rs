@@ -134,3 +134,6 @@ pub const TAKEOVER_WAIT_MS_MIN: u64 = 1_000;
 pub const TAKEOVER_WAIT_MS_MAX: u64 = 6_000;
 /// Milliseconds between two notes of the last contact with the active node or the majority.
 pub const CONTACT_NOTE_MS: u64 = 1_000;
+
+/// How far ahead a poll's deadline may be. More is most likely a wrong unit.
+pub const POLL_OPEN_MS_MAX: u64 = 366 * 86_400_000;

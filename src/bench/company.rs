@@ -19,6 +19,8 @@ pub enum Period {
     Work,
     /// Most read an announcement, and some confirm it.
     Announcement,
+    /// Everybody answers a poll.
+    Poll,
     /// Nothing happens.
     Silence,
     /// A node is killed, and its pages return.
@@ -32,6 +34,7 @@ impl Period {
             Self::Start => ["start", "start: CPU per person", "start: bytes per person"],
             Self::Work => ["work", "work: CPU per person", "work: bytes per person"],
             Self::Announcement => ["announcement", "announcement: CPU per person", "announcement: bytes per person"],
+            Self::Poll => ["poll", "poll: CPU per person", "poll: bytes per person"],
             Self::Silence => ["silence", "silence: CPU per person", "silence: bytes per person"],
             Self::Failover => ["failover", "failover: CPU per person", "failover: bytes per person"],
         }

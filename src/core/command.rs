@@ -28,16 +28,19 @@ pub use crate::chat::files::commands::{FilePlace, RemoveFiles, SetPicture, Updat
 pub use crate::chat::groups::commands::{AddToGroup, OpenGroup};
 pub use crate::chat::imports::commands::{CreateUsers, UserDetails};
 pub use crate::chat::invites::commands::{AcceptInvite, CreateInvite, RevokeInvite};
+pub use crate::chat::keywords::FollowForKeyword;
 pub use crate::chat::marks::commands::{PinMessage, React, SaveMessage};
 pub use crate::chat::messages::commands::{DeleteMessage, EditMessage, MarkRead, ReadMark, SendMessage};
 pub use crate::chat::notices::commands::{NoteMail, UpdateMailRules, UpdatePhoneRules};
 pub use crate::chat::outgoing::commands::{DeliveryNote, NoteDeliveries, SetOutgoing, SetSlash, UpdateAddressRules};
 pub use crate::chat::planned::commands::{EndPlan, Plan, SaveDraft, ScheduleMessage, SendPlan, UpdatePlan};
+pub use crate::chat::polls::commands::{CastVote, ClosePoll, RestoredVote};
 pub use crate::chat::reports::commands::{CloseReport, DecideReport, ReportMessage};
 pub use crate::chat::restores::commands::{
     DismissRestoreTask, RestoreTask, RestoredContent, RestoredReaction, RestoredReceipt, RestoredVersion,
 };
 pub use crate::chat::settings::commands::NoteCertificate;
+pub use crate::chat::sidebar::closed::CloseConversation;
 pub use crate::chat::sidebar::commands::{ArrangeSidebar, MarkUnread};
 pub use crate::chat::slow_mode::commands::SetSlowMode;
 pub use crate::chat::suspensions::commands::SuspendMember;
@@ -80,7 +83,7 @@ use super::ids::UserId;
 ///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`; `UpdateCluster`; `Site`; `Feed`;
 ///   `App`; `OpenBot`; `Extras::data`; `Assistant`; `Extras::automatic`.
 /// - 6: the fourth level of the rules; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
-///   `MailSettings::unencrypted`.
+///   `MailSettings::unencrypted`; polls, keywords and closed conversations (tags 172 to 176, `RestoredContent::votes`).
 pub const LEVEL: u32 = 6;
 
 /// Who asked for a change.
@@ -138,7 +141,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171, 172, 173, 174, 175, 176"
     )]
     pub command: Option<Command>,
 }
@@ -450,6 +453,21 @@ pub enum Command {
     /// Assistants, help desks and automatic replies. Level 5.
     #[prost(message, tag = "171")]
     Assistant(Box<crate::assistants::commands::AssistantCommand>),
+    /// Answer a poll. Level 6.
+    #[prost(message, tag = "172")]
+    CastVote(CastVote),
+    /// Close a poll. Level 6.
+    #[prost(message, tag = "173")]
+    ClosePoll(ClosePoll),
+    /// Set the words that notify the actor. Level 6.
+    #[prost(message, tag = "174")]
+    SetKeywords(super::rows::Keywords),
+    /// Make users follow a thread in which their keywords appear. Level 6.
+    #[prost(message, tag = "175")]
+    FollowForKeyword(FollowForKeyword),
+    /// Close or reopen a direct or group conversation. Level 6.
+    #[prost(message, tag = "176")]
+    CloseConversation(CloseConversation),
 }
 
 /// Change the settings; what is absent stays.

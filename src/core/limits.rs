@@ -12,6 +12,16 @@ pub const SENT_TAGS_CACHED: usize = 131_072;
 pub const SESSIONS_PER_USER_MAX: usize = 100;
 /// What a device calls itself.
 pub const DEVICE_CHARS_MAX: usize = 100;
+/// Options of a poll. With their length, they fit into a message's `data` in Chinese too.
+pub const POLL_OPTIONS_MAX: usize = 20;
+/// One option.
+pub const POLL_OPTION_CHARS_MAX: usize = 60;
+/// A note in a sign-up list: one line.
+pub const POLL_NOTE_CHARS_MAX: usize = 200;
+/// A user's keywords. Each is looked for in every message of the user's channels.
+pub const KEYWORDS_MAX: usize = 50;
+/// One keyword or phrase.
+pub const KEYWORD_CHARS_MAX: usize = 40;
 
 // ---- HTTP ----
 

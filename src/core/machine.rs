@@ -240,6 +240,11 @@ impl Machine {
             Command::Feed(c) => crate::feed::run(ctx, c),
             Command::Site(c) => sites::run(ctx, &mut self.sent, c),
             Command::RaiseRules(c) => raise_rules(ctx, c.rules),
+            Command::CastVote(c) => crate::chat::polls::vote(ctx, c),
+            Command::ClosePoll(c) => crate::chat::polls::close(ctx, *c),
+            Command::SetKeywords(c) => crate::chat::keywords::set(ctx, c),
+            Command::FollowForKeyword(c) => crate::chat::keywords::follow(ctx, c),
+            Command::CloseConversation(c) => sidebar::closed::close(ctx, *c),
         }
     }
 

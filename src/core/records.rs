@@ -25,6 +25,7 @@ use super::rows::{
 };
 use super::rows::{Card, CardRules, Sidebar, Status, UnreadFrom};
 use super::rows::{Directory, Factor, FactorRules, Link, MailRules, Mailed, NoticeWishes, PhoneRules};
+use super::rows::{Keywords, Tally, Vote};
 use super::rows::{LastSent, Report, RestoreChecklist, Suspension, Syslog};
 #[cfg(any(test, feature = "test-support"))]
 use super::rows::{Probe, ProbeV1};
@@ -46,7 +47,7 @@ use super::sites::row::{
 ///   pinned replies; replies to announcements; the index of confirmation requests; the content of scheduled messages; copies of replies;
 ///   the membership, layout and rolling update of a cluster; sites; the change feed; apps; open bots; the `data` of messages;
 ///   assistants, help desks and automatic replies.
-/// - 5: copies of audit records, zone exits and the upgrade of a site.
+/// - 5: copies of audit records, zone exits and the upgrade of a site; votes; keywords; closed conversations.
 pub const FORMAT: u32 = 5;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -563,6 +564,16 @@ records! {
     236 ZoneExit(branch: u64, scope: u64) => Reference, Small, "zone_exits", since 5;
     /// How far a step of a site's upgrade has come.
     237 SiteUpgrade(step: u64) => Reference, Small, "site_upgrade", since 5;
+    /// The sums of a poll's votes.
+    238 Tally(channel: ChannelId, seq: u64) => Tally = 1, Small, "poll_tallies", since 5;
+    /// A user's answer to a poll.
+    239 Vote(message: u64, user: UserId) => Vote = 1, Long, "votes", since 5;
+    /// The voters of a poll, in order.
+    240 VoteOrder(message: u64, order: u64) => Reference, Small, "vote_order", since 5;
+    /// The words that notify a user.
+    241 Keywords(user: UserId) => Keywords = 1, Long, "keywords", since 5;
+    /// How many messages a conversation had when a user closed it.
+    242 ClosedConversation(user: UserId, channel: ChannelId) => Reference, Small, "closed_conversations", since 5;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 5;

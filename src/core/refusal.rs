@@ -143,6 +143,16 @@ refusal_codes! {
     TooManySaved = "too_many_saved", 409, "You have saved too many messages: remove one first.";
     /// Nobody asked for it.
     NoReceiptWanted = "no_receipt_wanted", 409, "This message does not request a confirmation.";
+    /// The message has no poll.
+    NotAPoll = "not_a_poll", 409, "This message is not a poll.";
+    /// By hand, or by its deadline.
+    PollClosed = "poll_closed", 409, "This poll is closed.";
+    /// The answer would reveal anonymous votes.
+    PollAnonymous = "poll_anonymous", 403, "An anonymous poll never shows its voters, and shows its counts only when it is closed.";
+    /// Votes would no longer mean what they did.
+    PollNotEditable = "poll_not_editable", 409, "A poll cannot be edited. Delete it and create a new one.";
+    /// Unknown or too many options, or a note outside a sign-up list.
+    InvalidVote = "invalid_vote", 422, "The vote does not match the poll's kind and options.";
     /// A plan whose time is past, or too far ahead.
     PlanTimeInvalid = "plan_time_invalid", 422, "Choose a time in the future, at most a year ahead.";
     /// Somebody has put off as much as one may.

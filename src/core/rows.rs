@@ -20,12 +20,14 @@ pub use crate::chat::extras::row::{Called, Calls, ChatRules, Confirmed, Earlier,
 pub use crate::chat::factors::row::{Factor, FactorRules};
 pub use crate::chat::files::row::{Blob, File, FileRules, FileUsage, Files, Picture};
 pub use crate::chat::groups::row::Addition;
+pub use crate::chat::keywords::Keywords;
 pub use crate::chat::marks::row::{ChannelMarks, Pin, Reaction, Reactions, Reactor, Saved, SavedCount};
 pub use crate::chat::notices::row::{MailRules, MailSettings, Mailed, NoticeWishes, PhoneRules, Shows};
 pub use crate::chat::outgoing::row::{
     AddressRules, Delivery, Happened, Heard, Hearing, Hears, Outgoing, OutgoingSpec, Slash, SlashSpec,
 };
 pub use crate::chat::planned::row::{Draft, PlanContent, Planned};
+pub use crate::chat::polls::row::{Tally, Vote};
 pub use crate::chat::reports::row::{Report, ReportReason};
 pub use crate::chat::sidebar::row::{Section, SectionKind, Sidebar, UnreadFrom};
 pub use crate::chat::slow_mode::row::LastSent;

@@ -22,6 +22,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::feed::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),
+        polls_and_preferences(),
     ]
     .concat()
 }
@@ -635,5 +636,19 @@ fn apps() -> Vec<(&'static str, Key, Value)> {
         ("app_record", Key::AppRecord(8), rows::AppRecord { app: 9, check: 7, disabled: true }.into()),
         ("last_restore", Key::LastRestore, rows::Reference { id: 9 }.into()),
         ("open_bot", Key::OpenBot(UserId(9)), rows::Reference { id: 9 }.into()),
+    ]
+}
+
+fn polls_and_preferences() -> Vec<(&'static str, Key, Value)> {
+    vec![
+        ("poll_tally", Key::Tally(ChannelId(8), 300), rows::Tally { counts: vec![2, 0], voters: 2, index: 300 }.into()),
+        (
+            "vote",
+            Key::Vote(10, UserId(9)),
+            rows::Vote { choices: 1, note: "两位".into(), at_ms: 300, order: 11 }.into(),
+        ),
+        ("vote_order", Key::VoteOrder(10, 11), rows::Reference { id: 9 }.into()),
+        ("keywords", Key::Keywords(UserId(9)), rows::Keywords { words: vec!["故障".into()] }.into()),
+        ("closed_conversation", Key::ClosedConversation(UserId(9), ChannelId(8)), rows::Reference { id: 300 }.into()),
     ]
 }

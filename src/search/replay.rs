@@ -72,7 +72,8 @@ fn touched(entry: &Entry) -> Touched {
             | C::SetOutgoing(_) | C::NoteDeliveries(_) | C::SetSlash(_) | C::UpdateAddressRules(_)
             | C::SetDirectory(_) | C::EnterByDirectory(_) | C::SyncDirectory(_) | C::LinkAccounts(_)
             | C::SetFactor(_) | C::UseFactor(_) | C::UpdateFactorRules(_)
-            | C::UpdatePhoneRules(_) | C::UpdateMailRules(_) | C::SetNoticeWishes(_) | C::NoteMail(_)) => Touched::Nothing,
+            | C::UpdatePhoneRules(_) | C::UpdateMailRules(_) | C::SetNoticeWishes(_) | C::NoteMail(_)
+            | C::CastVote(_) | C::ClosePoll(_) | C::SetKeywords(_) | C::FollowForKeyword(_) | C::CloseConversation(_)) => Touched::Nothing,
     }
 }
 

@@ -27,6 +27,7 @@ pub(super) async fn chores(app: AdminState) {
         app.directories.keep(&app.group),
         app.mailer.keep(&app.node, || app.notifier(None)),
         holdfast_services::notifications::pages::dispatch(app.node.clone(), app.hub.clone()),
+        holdfast_services::notifications::keywords::watch_replies(app.node.clone(), app.hub.clone()),
         wake_phones(&app),
         holdfast_api::audit_notes::keep(&app),
         app.syslog.keep(&app.node),

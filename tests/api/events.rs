@@ -67,6 +67,14 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
     frames.push(ws.event("unread.marked").await);
     owner.say(&owner.channel("private", &[member]).await, "@all The tide turns at six.").await;
     frames.push(ws.event("notification").await);
+    let direct = member.api.post("/channels/direct", json!({"user_id": member.id})).await.expect(201);
+    let direct = direct["channel"]["id"].as_str().unwrap();
+    member.vote(&member.simple_poll(direct).await, &[1]).await;
+    member.api.put(&format!("/channels/{direct}/closed"), json!({"last_seq": 1})).await.expect(204);
+    member.api.put("/me/keywords", json!({"keywords": ["storm"]})).await.expect(200);
+    for name in ["poll.voted", "poll.updated", "conversation.closed", "keywords.updated"] {
+        frames.push(ws.event(name).await);
+    }
     frames
 }
 

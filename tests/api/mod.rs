@@ -39,6 +39,8 @@ mod overview;
 mod passwords;
 mod people;
 mod pictures;
+mod polls;
+mod preferences;
 mod reading;
 mod replies;
 mod roles;

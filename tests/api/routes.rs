@@ -302,7 +302,7 @@ fn scheduled() -> Vec<Route> {
 fn messages() -> Vec<Route> {
     use Who::Guest;
     let create = json!({"client_id": client_id(), "body": "text", "mentions": [], "files": [], "forward": null, "quote_seq": 1, "receipt": false, "data": {},
-        "quote_id": null, "also_to_channel": false, "remind": null});
+        "quote_id": null, "also_to_channel": false, "remind": null, "poll": null});
     let edit = json!({"body": "other", "mentions": []});
     vec![
         route("GET", "/channels/{channel_id}/messages", Guest),
@@ -403,6 +403,17 @@ fn cards() -> Vec<Route> {
         with_body("POST", "/channels/{channel_id}/mentions/check", Guest, json!({"body": "@cook", "mentions": []})),
         route("GET", "/statuses", Guest),
         route("GET", "/me/sidebar", Guest),
+        route("GET", "/channels/{channel_id}/messages/{seq}/poll", Guest),
+        route("DELETE", "/channels/{channel_id}/messages/{seq}/poll/vote", Guest),
+        route("POST", "/channels/{channel_id}/messages/{seq}/poll/close", Guest),
+        route("GET", "/channels/{channel_id}/messages/{seq}/poll/votes", Guest),
+        route("GET", "/channels/{channel_id}/messages/{seq}/poll/export", Guest),
+        route("GET", "/me/keywords", Guest),
+        route("GET", "/me/closed-conversations", Guest),
+        route("DELETE", "/channels/{channel_id}/closed", Guest),
+        with_body("PUT", "/channels/{channel_id}/messages/{seq}/poll/vote", Guest, json!({"options": [0], "note": ""})),
+        with_body("PUT", "/me/keywords", Guest, json!({"keywords": ["word"]})),
+        with_body("PUT", "/channels/{channel_id}/closed", Guest, json!({"last_seq": 1})),
         route("GET", "/me/unread", Guest),
         versioned(with_body("PUT", "/me/sidebar", Guest, json!({"sections": [section]}))),
         with_body("PUT", "/channels/{channel_id}/unread", Guest, json!({"seq": 1})),

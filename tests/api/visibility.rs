@@ -116,6 +116,9 @@ impl World {
             .expect(201);
         let transcript = json!({"client_id": client_id(), "sources": [{"channel_id": self.direct, "seq": 1}]});
         self.colleague.api.post(&self.at("transcripts"), transcript).await.expect(201);
+        let list = self.colleague.poll(&self.channel, json!({"kind": "sign_up"})).await;
+        self.insider.api.put(&format!("{list}/vote"), json!({"note": "zqsecret-note"})).await.expect(200);
+        self.insider.api.put("/me/keywords", json!({"keywords": ["zqsecret-keyword"]})).await.expect(200);
         self.colleague.say(&self.thread, "zqsecret-reply").await;
         self.insider.api.put(&self.at("pins/1"), json!({})).await.expect(204);
         for person in [&self.insider, &self.removed] {

@@ -285,3 +285,17 @@ async fn namesakes_are_told_apart_and_a_deletion_brings_the_earlier_message_back
     let title = format!("Olga Owner ({}), Olga Owner ({})", owner.username, namesake.username);
     assert_eq!(phone.next().await["title"], title);
 }
+
+#[tokio::test]
+async fn a_connected_phone_rings_for_new_keywords() {
+    let (server, [owner, anna], topic, _) = office(Options::default()).await;
+    let earlier = owner.channel("private", &[&anna]).await;
+    owner.say(&earlier, "root").await;
+    let mut phone = Phone::curl(&server, &topic, "none").await;
+    anna.api.put("/me/keywords", json!({"keywords": ["故障"]})).await.expect(200);
+    for stream in [&earlier, &owner.thread(&earlier, 1).await, &owner.channel("private", &[&anna]).await] {
+        owner.say(stream, "一切正常").await;
+        owner.say(stream, "有故障").await;
+        assert_eq!(phone.rings("有故障").await["sequence_id"], format!("c{stream}"));
+    }
+}

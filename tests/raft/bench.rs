@@ -95,7 +95,7 @@ async fn a_company_plays_its_day_on_a_server_a_pair_and_a_cluster() {
         let day = &report["company"]["large"];
         let costs = day["costs"].as_array().unwrap().iter().filter(|cost| cost["bytes"].as_f64() > Some(0.0));
         let periods: Vec<_> = costs.map(|cost| &cost["period"]).filter(|period| *period != "silence").collect();
-        assert_eq!(periods, ["start", "work", "announcement", "failover"], "{report}");
+        assert_eq!(periods, ["start", "work", "announcement", "poll", "failover"], "{report}");
         assert!(report["acknowledged"] == sends && (shape.is_empty() || day["refetches"] == 0), "{report}");
     }
 }

@@ -169,6 +169,14 @@ impl Crowd {
                 self.unique += 1;
                 return vec![super::scheduled::command(step, (actor, pick(&self.channels, step.a)), self.unique, view)];
             }
+            5 | 6 if step.b & 12 == 12 => {
+                return super::polls::commands(
+                    step,
+                    (actor, pick(&self.channels, step.a)),
+                    sixteen(self.fresh()),
+                    view,
+                );
+            }
             43..=45 if step.c & 7 == 7 => {
                 let about = (pick(&self.users, step.b), pick(&self.channels, step.a));
                 return super::assistants::commands(step, actor, about, sixteen(self.fresh()), view);

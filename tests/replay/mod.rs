@@ -17,6 +17,7 @@ mod node;
 mod notices;
 mod outgoing;
 mod payloads;
+mod polls;
 mod properties;
 mod safety;
 mod scheduled;

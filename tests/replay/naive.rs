@@ -101,6 +101,16 @@ impl Naive {
                 self.read.entry((c.thread, who)).or_insert(last);
             }
             (Command::FollowThread(c), _) => drop(self.read.remove(&(c.thread, who))),
+            (Command::FollowForKeyword(c), _) => {
+                let channel = ChannelId(self.roots[&c.thread].0);
+                for user in c
+                    .users
+                    .iter()
+                    .filter(|user| view.row::<rows::Member>(Key::Member(channel, UserId(**user))).unwrap().is_some())
+                {
+                    self.read.entry((c.thread, *user)).or_insert(c.seq - 1);
+                }
+            }
             (Command::MarkRead(c), _) => {
                 for mark in &c.marks {
                     let seq = mark.seq.min(self.last(mark.channel));

@@ -199,6 +199,7 @@ fn put_off_samples() -> Vec<Command> {
     ]
     .into_iter()
     .chain(crate::replay::scheduled::samples(ID, OTHER))
+    .chain(crate::replay::polls::samples(ID))
     .collect()
 }
 

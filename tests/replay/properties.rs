@@ -118,6 +118,9 @@ impl Watched {
             Command::PinMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::SaveMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::ConfirmMessage(c) => hides(&mut c.channel, &hidden_channel),
+            Command::CastVote(c) => hides(&mut c.channel, &hidden_channel),
+            Command::ClosePoll(c) => hides(&mut c.channel, &hidden_channel),
+            Command::CloseConversation(c) => hides(&mut c.channel, &hidden_channel),
             Command::SaveDraft(c) => hides(&mut c.channel, &hidden_stream),
             Command::FollowThread(c) => hides(&mut c.thread, &hidden_stream),
             Command::Plan(c) => hides(&mut c.channel, &hidden_channel),
@@ -357,6 +360,7 @@ impl Authority<'_> {
             }
             Key::Reactor(_, user) => assert!(user.0 == self.actor.user || deletes, "somebody else's reaction changed"),
             Key::Confirmed(_, user) => assert!(user.0 == self.actor.user || deletes, "somebody else's receipt changed"),
+            Key::Vote(_, user) => assert!(user.0 == self.actor.user || deletes, "somebody else's vote changed"),
             Key::Draft(user, _) | Key::Planned(user, _) => assert_eq!(user.0, self.actor.user),
             Key::Saved(user, _) | Key::SavedCount(user) => assert_eq!(user.0, self.actor.user),
             _ => {}
@@ -640,6 +644,8 @@ fn indexes_agree(node: &Node, state: &State) {
     crate::replay::sign_in::expect(node, &mut expected);
     super::assistants::expect(&node.view, &mut expected);
     let reference = |(key, value): (&Key, &Value)| match value {
+        // `polls::check` has the first, and the second is a number of messages.
+        _ if matches!(key, Key::VoteOrder(..) | Key::ClosedConversation(..)) => None,
         // These two are log positions, not entries of an index.
         Value::Reference(row) if !matches!(key, Key::FilePurge | Key::SyslogDelivered) => Some((*key, row.id)),
         _ => None,
@@ -694,8 +700,11 @@ proptest! {
 fn random_people_give_every_command() {
     let mut random = crate::replay::Random(20_261_217);
     let (mut given, mut taken) = (BTreeSet::new(), BTreeSet::new());
-    for _ in 0..40 {
+    for round in 0..40 {
         let mut node = Node::default();
+        if round % 2 == 1 {
+            node.begin_epoch();
+        }
         let mut order = |node: &mut Node, envelope: Envelope| {
             let name = name(envelope.command.as_ref().unwrap());
             given.insert(name);

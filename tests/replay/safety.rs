@@ -49,6 +49,7 @@ pub(crate) fn new_fields(id: u64) -> [(&'static str, Command); 2] {
         pin: Some(Pin { seq: 3, user: id, at_ms: 4 }),
         versions: vec![RestoredVersion { version: 1, body: "before".into(), at_ms: 4 }],
         transcript: None,
+        votes: Vec::new(),
     };
     let messages = vec![RestoredMessage { seq: 3, id, body: String::new(), content: Some(content) }];
     [

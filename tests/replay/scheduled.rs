@@ -38,7 +38,7 @@ pub(crate) fn samples(plan: u64, channel: u64) -> Vec<Command> {
 }
 
 /// One of the members of a channel, or of a thread's channel.
-fn member(view: &dyn View, stream: u64, which: u8) -> Option<Actor> {
+pub(super) fn member(view: &dyn View, stream: u64, which: u8) -> Option<Actor> {
     let id = ChannelId(holdfast::core::access::stream(view, ChannelId(stream)).ok()?.channel.id);
     let all = view.scan(Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX)), Direction::Up, 256).unwrap();
     let (Key::Member(_, user), _) = all.get(usize::from(which).checked_rem(all.len())?)? else { return None };

@@ -80,6 +80,8 @@ async fn messages_come_back_with_everything_that_they_had() {
     let thread = owner.thread(&channel, 2).await;
     let reply = send_file(&member, &thread, "contract.txt", b"signed in March").await;
     owner.api.put(&format!("/channels/{thread}/pins/1"), json!({})).await.expect(204);
+    let poll = owner.simple_poll(&thread).await;
+    member.vote(&poll, &[1]).await;
     let lists = async || {
         let earlier = member.api.get(&at("messages/2/earlier")).await.expect(200);
         let mentions = member.api.get("/mentions").await.expect(200)["items"].as_array().unwrap().len();
@@ -89,6 +91,8 @@ async fn messages_come_back_with_everything_that_they_had() {
             earlier,
             member.api.get(&at("pins")).await.expect(200)["items"].as_array().unwrap().len(),
             mentions,
+            member.api.get(&format!("{poll}/votes")).await.expect(200),
+            member.poll_counts(&poll).await,
             member.api.get("/files/usage").await.expect(200),
         )
     };
@@ -99,14 +103,14 @@ async fn messages_come_back_with_everything_that_they_had() {
     let predicted = restore(&owner, (&channel, moment), true).await;
     assert!(!stored_at(server.data(), &picture).exists(), "a dry run stores nothing");
     assert_eq!(restore(&owner, (&channel, moment), false).await, predicted);
-    assert_eq!((&predicted["restored"], &predicted["problems"]), (&json!(5), &json!([])));
+    assert_eq!((&predicted["restored"], &predicted["problems"]), (&json!(6), &json!([])));
     assert_eq!(lists().await, before);
     assert_eq!(read(&member.api, &thread, &reply).await.text(), "signed in March");
     until("the search finds the file", async || {
         member.api.get("/search?q=March").await.text().contains("contract.txt").then_some(())
     })
     .await;
-    assert_eq!(restore(&owner, (&channel, moment), false).await["unchanged"], 5);
+    assert_eq!(restore(&owner, (&channel, moment), false).await["unchanged"], 6);
     server.stop().await;
 }
 

@@ -9,6 +9,7 @@ mod clients;
 mod faults;
 mod gateways;
 mod large;
+mod office;
 mod rebuild;
 mod risk;
 mod shapes;

@@ -19,6 +19,7 @@ pub(crate) mod long_log;
 pub(crate) mod pair;
 pub(crate) mod people;
 pub(crate) mod pictures;
+mod polls;
 pub(crate) mod positions;
 pub(crate) mod raft;
 pub(crate) mod random;

@@ -176,6 +176,7 @@ const ACTS: Known = &[
             "user.change_password",
         ],
     ),
+    ("0.3", &["message.close_poll"]),
 ];
 
 /// Acts that have a name although nothing writes them yet.

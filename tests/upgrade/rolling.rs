@@ -163,6 +163,14 @@ async fn sites_are_upgraded_one_by_one() {
     let ends = [old.linked("Guangzhou").await, old.linked("Shanghai").await];
     let people = [ends[0].sign_in(&owner).await, ends[1].sign_in(&owner).await, owner.clone()];
     let hook = owner.api.post(&format!("/channels/{channel}/webhooks"), json!({"name": "alerts"})).await.expect(201);
+    let poll = people[0].simple_poll(&channel).await;
+    people[0].api.put("/me/keywords", json!({"keywords": ["故障"]})).await.expect(200);
+    people[0].vote(&poll, &[1]).await;
+    let counted = async |person: &Person| {
+        let has_keywords = person.api.get("/me/keywords").await.text().contains("故障");
+        (has_keywords && person.poll_counts(&poll).await == json!([0, 1])).then_some(())
+    };
+    until("the released site has relayed the vote", async || counted(&people[1]).await).await;
     for round in 1..=2 {
         for (site, person) in ends.iter().zip(&people) {
             old.sync(site).await;
@@ -177,13 +185,14 @@ async fn sites_are_upgraded_one_by_one() {
             person.say(&channel, "hello").await;
         }
         for (site, person) in ends.iter().chain([&old]).zip(&people) {
-            assert_eq!(texts(person, &channel, 3 * round).await.len(), 3 * round);
+            assert_eq!(texts(person, &channel, 3 * round + 1).await.len(), 3 * round + 1);
             site.run(&["verify"]).await.expect(0);
             assert_eq!(site.status().await.unwrap()["site"]["conflicts"], 0);
         }
         update(&mut old.server).await;
     }
     for person in &people {
+        until("the vote is counted", async || counted(person).await).await;
         let copies = async || person.api.get("/audit?site=Guangzhou&action=webhook.").await.expect(200);
         until("the audit records are there", async || (copies().await["items"].as_array()?.len() == 2).then_some(()))
             .await;

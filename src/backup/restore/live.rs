@@ -249,7 +249,7 @@ impl Comparison<'_, '_> {
         let mut message = RestoredMessage { seq, id: old.id, body: old.body.clone(), content };
         if restores::size_of_message(&message) > limits::RESTORE_MESSAGES_BYTES_MAX {
             message.content.iter_mut().for_each(|content| content.versions.clear());
-            problem.get_or_insert(("too_large", "its edit history or its reactions are too large".to_owned()));
+            problem.get_or_insert(("too_large", "its edit history, reactions or votes are too large".to_owned()));
         }
         let restored = restores::is_restorable(&message) && !matches!(problem, Some(("upgrade_pending", _)));
         self.report.failed += u64::from(!restored);

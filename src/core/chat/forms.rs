@@ -125,6 +125,24 @@ pub fn section(text: &str) -> Result<String, FormError> {
         .ok_or(FormError { code: "invalid_section", expected: "at most 40 characters on one line" })
 }
 
+/// An option of a poll.
+///
+/// # Errors
+/// `invalid_option` unless it has 1 to 60 characters on one line.
+pub fn poll_option(text: &str) -> Result<String, FormError> {
+    line(text, 1..=limits::POLL_OPTION_CHARS_MAX)
+        .ok_or(FormError { code: "invalid_option", expected: "1 to 60 characters on one line" })
+}
+
+/// A note in a sign-up list.
+///
+/// # Errors
+/// `invalid_note` unless it has at most 200 characters on one line.
+pub fn poll_note(text: &str) -> Result<String, FormError> {
+    line(&text.replace('\t', " "), 0..=limits::POLL_NOTE_CHARS_MAX)
+        .ok_or(FormError { code: "invalid_note", expected: "at most 200 characters on one line" })
+}
+
 /// What somebody says of what it does just now.
 ///
 /// # Errors

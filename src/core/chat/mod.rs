@@ -22,6 +22,7 @@ pub mod habits;
 pub mod hearing;
 pub mod imports;
 pub mod invites;
+pub(crate) mod keywords;
 pub mod links;
 pub mod marks;
 pub mod messages;
@@ -31,6 +32,7 @@ pub mod parts;
 pub mod pictures;
 pub mod pins;
 pub mod planned;
+pub mod polls;
 pub mod reactions;
 pub mod receipt_requests;
 pub mod receipts;
@@ -183,6 +185,11 @@ impl Context<'_> {
     /// they forbid from the moment its active node is upgraded.
     pub(crate) fn has_third_rules(&self) -> Ruled<bool> {
         Ok(self.index == Self::UNLOGGED || super::machine::rules_in_force(&self.changes)? >= 3)
+    }
+
+    /// Refuses a feature of version 0.3 until its rules are in force.
+    pub(crate) fn require_fourth_rules(&self) -> Ruled<()> {
+        if crate::machine::has_fourth_rules(&self.changes)? { Ok(()) } else { Err(RefusalCode::UpgradePending.into()) }
     }
 
     /// Whether a reply can be pinned or marked as unread. Older rules refuse both, and so would a standby that runs them.

@@ -2,7 +2,7 @@
 //! [`MessageContent`] without `..`, so a new part does not compile until all of them handle it.
 
 use super::{Context, Ruled, earlier, extras, files, marks, pins, transcripts};
-use crate::command::{RestoredReaction, RestoredReceipt, RestoredVersion};
+use crate::command::{RestoredReaction, RestoredReceipt, RestoredVersion, RestoredVote};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::rows::{self, TypedRow};
@@ -31,6 +31,8 @@ pub struct MessageContent {
     pub pin: Option<rows::Pin>,
     /// Its edit history, the oldest first.
     pub versions: Vec<RestoredVersion>,
+    /// The votes in its poll.
+    pub votes: Vec<RestoredVote>,
 }
 
 fn owned<R: TypedRow + Clone>(view: &(impl View + ?Sized), key: Key) -> Result<Option<R>, ViewError> {
@@ -65,6 +67,7 @@ impl MessageContent {
             receipts: Vec::new(),
             pin: None,
             versions: Vec::new(),
+            votes: Vec::new(),
         })
     }
 
@@ -84,6 +87,10 @@ impl MessageContent {
             let receipt = |user, row: &rows::Confirmed| RestoredReceipt { user, at_ms: row.at_ms };
             content.receipts = by_user(view, |user| Key::Confirmed(message.id, user), receipt)?;
         }
+        if content.extras.is_some() && view.get(&Key::Tally(id, seq))?.is_some() {
+            let vote = |user, row: &rows::Vote| RestoredVote { user, vote: row.clone() };
+            content.votes = by_user(view, |user| Key::Vote(message.id, user), vote)?;
+        }
         if message.edits > 0 {
             for (version, row) in earlier::of_message(view, message.id)? {
                 content.versions.push(RestoredVersion { version, body: row.body.clone(), at_ms: row.at_ms });
@@ -101,12 +108,15 @@ impl MessageContent {
     /// The same for a site, which sets the files by itself.
     pub(crate) fn remove_except_files(ctx: &mut Context<'_>, (id, seq): Place, message: &rows::Message) -> Ruled<()> {
         // A notice of an addition cannot be deleted.
-        let Self { files: _, extras, transcript, addition: _, emoji, reactions, receipts, pin, versions } =
+        let Self { files: _, extras, transcript, addition: _, emoji, reactions, receipts, pin, versions, votes } =
             Self::read(&ctx.changes, (id, seq), message)?;
         let keys = (versions.iter().map(|old| Key::Earlier(message.id, old.version)))
             .chain(emoji.iter().map(|_| Key::Reactions(id, seq)))
             .chain(reactions.iter().map(|reaction| Key::Reactor(message.id, UserId(reaction.user))))
             .chain(receipts.iter().map(|receipt| Key::Confirmed(message.id, UserId(receipt.user))))
+            .chain(votes.first().map(|_| Key::Tally(id, seq)))
+            .chain(votes.iter().map(|one| Key::Vote(message.id, UserId(one.user))))
+            .chain(votes.iter().filter(|one| one.vote.order != 0).map(|one| Key::VoteOrder(message.id, one.vote.order)))
             .chain(transcript.iter().map(|_| Key::Transcript(id, seq)));
         for key in keys {
             ctx.changes.delete(key)?;

@@ -281,6 +281,12 @@ impl Command {
             Self::OpenBot(super::OpenBot { user, open: _ }) => facts("open_bot", 5, moot(Kind::Other, *user, RefusalCode::UserNotFound)),
             Self::Feed(c) => facts("feed", c.level(), Late::Overruled("the change feed of the active node stands")),
             Self::RaiseRules(super::RaiseRules { rules: _ }) => facts("raise_rules", 5, Late::Overruled("the rules in force are those of the active")),
+            Self::CastVote(super::CastVote { channel, seq: _, choices: _, note: _ }) => facts("cast_vote", 6, Late::Gone).at(*channel),
+            Self::ClosePoll(super::ClosePoll { channel, seq: _ }) => facts("close_poll", 6, Late::Gone).at(*channel),
+            Self::SetKeywords(crate::rows::Keywords { words: _ }) => facts("set_keywords", 6, Late::Gone),
+            Self::FollowForKeyword(super::FollowForKeyword { thread: _, seq: _, users: _ }) =>
+                facts("follow_for_keyword", 6, Late::Overruled("the active node checks the reply when it is merged")),
+            Self::CloseConversation(super::CloseConversation { channel, last_seq: _ }) => facts("close_conversation", 6, Late::Gone).at(*channel),
         }
     }
 }

@@ -75,6 +75,8 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         | Command::PinMessage(_)
         | Command::SaveMessage(_)
         | Command::ConfirmMessage(_)
+        | Command::CastVote(_)
+        | Command::ClosePoll(_)
         | Command::ReportMessage(_)
         | Command::MarkUnread(_) => put_on(machine, ctx, (item, command.clone())),
         Command::FollowThread(c) => {

@@ -145,6 +145,7 @@ pub(super) fn target(command: &mut Command) -> Option<(&mut u64, Option<&mut u64
         Command::DeleteMessage(c) => (&mut c.channel, Some(&mut c.seq)),
         Command::Plan(c) => (&mut c.channel, Some(&mut c.seq)),
         Command::SaveDraft(c) => (&mut c.channel, None),
+        Command::CloseConversation(c) => (&mut c.channel, None),
         Command::RemoveMember(c) => (&mut c.channel, None),
         Command::Assistant(c) => match &mut c.action {
             Some(assistants::commands::Action::AllowAi(c)) => (&mut c.channel, None),

@@ -10,7 +10,7 @@ use super::mutation::Mutation;
 use super::name::{Home, Kind, Name, ORGANISATION};
 use super::row::Site;
 use super::values::{self, MessageValue, PlanValue};
-use super::{Read, audit_copies, cells, fields, index, superseded, zones};
+use super::{Read, audit_copies, cells, fields, index, preferences, superseded, zones};
 use crate::access::is_open;
 use crate::chat::{emoji, files};
 use crate::ids::{ChannelId, UserId, WebhookId};
@@ -122,6 +122,9 @@ impl Branch<'_> {
     }
 
     fn is_in_scope(&self, name: &Name) -> Read<bool> {
+        if preferences::is_named(name) {
+            return Ok(has_fourth_rules(self.view)? && self.holds(name.scope)?);
+        }
         let has_text = name.kind() == Kind::Reaction;
         let fits = match name.kind().home() {
             Home::Everywhere => name.scope == ORGANISATION,
@@ -171,6 +174,7 @@ impl Branch<'_> {
         let is_member = || self.has_member(name.scope, name.user);
         let is_known = || Read::Ok(self.created(name.id) || cells::exists(self.view, name)?);
         Ok(match name.kind() {
+            _ if preferences::is_named(name) => self.has(name.user)?,
             Kind::DisplayName
             | Kind::Locale
             | Kind::SignOut

@@ -20,7 +20,7 @@ use crate::view::{Direction, View, ViewExt, Write};
 /// Exports the writes of a local command. `before` is the state without them.
 pub(crate) fn export(ctx: &mut Context<'_>, before: &dyn View) -> Ruled<()> {
     let is_shared = |write: &&Write| match write.key {
-        Key::Reactions(..) => true,
+        Key::Reactions(..) | Key::Tally(..) => true,
         key => !matches!(fields::sharing(&key), Sharing::Local(_) | Sharing::Derived),
     };
     let mut writes: Vec<Write> = ctx.changes.writes().iter().filter(is_shared).cloned().collect();
@@ -71,7 +71,7 @@ pub(crate) fn export(ctx: &mut Context<'_>, before: &dyn View) -> Ruled<()> {
 fn changes(ledger: &Ledger<'_, '_>, before: &dyn View, writes: &[Write]) -> Read<BTreeMap<(Kind, Name), Bytes>> {
     let (after, mut changed, mut places) = (ledger.view(), BTreeMap::new(), BTreeMap::new());
     for write in writes {
-        if let Key::Reactions(id, seq) | Key::Extras(id, seq) = write.key {
+        if let Key::Reactions(id, seq) | Key::Extras(id, seq) | Key::Tally(id, seq) = write.key {
             places.insert(index::id_at(after, (id, seq))?, (id, seq));
         }
     }
@@ -80,7 +80,7 @@ fn changes(ledger: &Ledger<'_, '_>, before: &dyn View, writes: &[Write]) -> Read
             (_, Some(Value::Membership(old)), Some(Value::Membership(new))) if old.notify == new.notify => {
                 Ok(Vec::new())
             }
-            (Key::Reactor(message, user) | Key::Confirmed(message, user), ..) => {
+            (Key::Reactor(message, user) | Key::Confirmed(message, user) | Key::Vote(message, user), ..) => {
                 places.get(&message).map_or(Ok(Vec::new()), |place| fields::of_user_on_message(view, *place, user))
             }
             (key, ..) if matches!(fields::sharing(&key), Sharing::Shared(_)) => fields::of(view, key),
@@ -133,9 +133,15 @@ fn moved_read_mark(ledger: &Ledger<'_, '_>, write: &Write, all: &[Write]) -> Rea
 /// Writes a changed cell, unless it is a side effect that does not travel.
 fn write(ledger: &mut Ledger<'_, '_>, name: &Name, value: Bytes) -> Ruled<()> {
     let kind = name.kind();
-    if (kind.home() == Home::User || kind == Kind::Channel) && !value.is_empty() && !ledger.holds(name.scope)? {
+    if (kind.home() == Home::User || super::preferences::is_named(name) || kind == Kind::Channel)
+        && !value.is_empty()
+        && !ledger.holds(name.scope)?
+    {
         let is_of_branch = kind == Kind::Channel && ledger.site.is_branch(ledger.site.number);
         return Err(if is_of_branch { RefusalCode::NotAtBranch } else { RefusalCode::OutsideZone }.into());
+    }
+    if super::preferences::is_named(name) && !super::profile::accepts_annexes(ledger.view(), &ledger.site)? {
+        return Err(RefusalCode::UpgradePending.into());
     }
     let stays = match kind {
         // They went with their message.
@@ -155,8 +161,8 @@ pub(super) fn index_existing(ledger: &mut Ledger<'_, '_>, count: usize) -> Ruled
     let Some(progress) = ledger.view().row::<SiteIndexing>(Key::SiteIndexing)? else { return Ok(()) };
     let is_wanted = |key: &Key| match key {
         Key::Message(..) => !progress.messages_done,
-        Key::Reactions(..) | Key::Extras(..) => progress.messages_done,
-        Key::Reactor(..) | Key::Confirmed(..) => false,
+        Key::Reactions(..) | Key::Extras(..) | Key::Tally(..) => progress.messages_done,
+        Key::Reactor(..) | Key::Confirmed(..) | Key::Vote(..) => false,
         _ => progress.messages_done && matches!(fields::sharing(key), Sharing::Shared(_)),
     };
     let (after, mut found) = (Key::decode(&progress.after), Vec::new());
@@ -189,6 +195,7 @@ fn index_row(ledger: &mut Ledger<'_, '_>, key: Key, value: &Value) -> Ruled<()> 
         }
         (Key::Reactions(id, seq), _) => of_users(view, id, seq, Key::Reactor)?,
         (Key::Extras(id, seq), Value::Extras(row)) if row.confirmed > 0 => of_users(view, id, seq, Key::Confirmed)?,
+        (Key::Tally(id, seq), _) => of_users(view, id, seq, Key::Vote)?,
         (Key::Extras(..), _) => Vec::new(),
         _ => fields::of(view, key)?,
     };

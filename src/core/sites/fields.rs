@@ -69,7 +69,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Following(..) => Shared(&[C::Following, C::Read]),
         K::UnreadFrom(..) => Shared(&[C::Unread]),
         K::CopiedTo(..) => Shared(&[C::Copy]),
-        K::Reactor(..) => Shared(&[C::Reaction]),
+        K::Reactor(..) | K::Vote(..) => Shared(&[C::Reaction]),
+        K::Keywords(_) | K::ClosedConversation(..) => Shared(&[super::name::ANNEX]),
         K::Confirmed(..) => Shared(&[C::Confirmation]),
         K::Saved(..) => Shared(&[C::Saved]),
         K::Planned(..) | K::PlanContent(..) => Shared(&[C::Plan]),
@@ -81,7 +82,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::ReceiptRequest(..) | K::WebhookToken(_) | K::ChannelWebhook(..) | K::OpenReport(_) | K::SuspendedFrom(..)
         | K::Identity(_) | K::NameAtSuspension(..) | K::CopyOf(..) | K::PinnedThread(..) | K::SiteScope(_)
         | K::MessageAnchor(..) | K::StrayMessage(..) | K::SiteConflict(..) | K::NameClash(_) | K::AwaitedFile(_)
-        | K::SiteCell(..) | K::QueuedCase(..) | K::AuditCopy(..) | K::ZoneExit(..) | K::SiteUpgrade(_) => Sharing::Derived,
+        | K::SiteCell(..) | K::QueuedCase(..) | K::AuditCopy(..) | K::ZoneExit(..) | K::SiteUpgrade(_)
+        | K::Tally(..) | K::VoteOrder(..) => Sharing::Derived,
 
         K::MailRules => Local(Compares(Function::Email)), K::PhoneRules => Local(Compares(Function::Phones)),
         K::Backups => Local(Compares(Function::Backups)), K::Feed => Local(Compares(Function::Feed)),
@@ -117,6 +119,7 @@ pub(super) fn of(view: &dyn View, key: Key) -> Read<Fields> {
     fields.extend(of_account(view, key, &value)?);
     fields.extend(of_channel(view, key, &value)?);
     fields.extend(of_stream(view, key, &value)?);
+    fields.extend(super::preferences::fields(key, &value));
     fields.retain(|(_, value)| !value.is_empty());
     debug_assert!(
         fields.iter().all(|(name, _)| matches!(sharing(&key), Sharing::Shared(kinds) if kinds.contains(&name.kind())))
@@ -324,7 +327,7 @@ pub(super) fn bare_emoji(emoji: &str) -> String {
     emoji.replace('\u{fe0f}', "")
 }
 
-/// A user's reactions to a message and confirmation of it. Their keys do not say where the message is.
+/// A user's reactions, vote and confirmation on a message. Their keys do not say where the message is.
 pub(super) fn of_user_on_message(view: &dyn View, place: Place, user: UserId) -> Read<Fields> {
     let name = Name { user: user.0, ..on_message(view, Kind::Reaction, place)? };
     let all = view.row::<rows::Reactions>(Key::Reactions(place.0, place.1))?.unwrap_or_default();
@@ -332,6 +335,7 @@ pub(super) fn of_user_on_message(view: &dyn View, place: Place, user: UserId) ->
     let chosen = reactions::chosen(&all, &own);
     let mut fields: Fields =
         chosen.iter().map(|emoji| (Name { text: bare_emoji(emoji), ..name.clone() }, json(emoji))).collect();
+    fields.extend(super::votes::field(view, &name)?);
     let confirmed = view.row::<rows::Confirmed>(Key::Confirmed(name.id, user))?;
     fields.extend(confirmed.map(|row| (name.with_kind(Kind::Confirmation), encode(&*row))));
     Ok(fields)

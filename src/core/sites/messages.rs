@@ -44,7 +44,7 @@ pub(super) fn value(view: &dyn View, (id, seq): Place, row: &rows::Message, plai
     if plain {
         return Ok(value);
     }
-    // Reactions, confirmations and pins are cells of their own, and each site derives the edit history.
+    // Reactions, votes, confirmations and pins are cells of their own, and each site derives the edit history.
     let MessageContent {
         files,
         extras,
@@ -55,6 +55,7 @@ pub(super) fn value(view: &dyn View, (id, seq): Place, row: &rows::Message, plai
         receipts: _,
         pin: _,
         versions: _,
+        votes: _,
     } = MessageContent::read_sent(view, (id, seq))?;
     (value.files, value.transcript, value.addition) = (files, transcript, addition);
     if let Some(extras) = extras {

@@ -24,6 +24,7 @@ pub mod one_way;
 pub mod pack;
 pub mod packet;
 pub mod paths;
+mod preferences;
 pub mod profile;
 pub mod receive;
 pub mod restored;
@@ -40,6 +41,7 @@ pub mod takeover;
 pub mod upgrade;
 mod values;
 pub mod verify;
+mod votes;
 pub mod zones;
 
 pub(crate) use admin::run;

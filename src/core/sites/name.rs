@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The scope of the cells that every site holds. Every other scope is the ID of a channel or a user.
 pub const ORGANISATION: u64 = 0;
 
-/// The kind of the cells that carry audit records and superseded texts, told apart by their `text`. Version 0.2 stores and relays them unseen.
+/// The kind of the cells that carry audit records, superseded texts and preferences, told apart by their `text`. Version 0.2 stores and relays them unseen.
 pub(super) const ANNEX: Kind = Kind::DrillAnswer;
 
 /// The two queues of a journal.

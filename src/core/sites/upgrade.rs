@@ -1,9 +1,9 @@
-//! One pass over what a site stored before it had the fourth rules, or before it was a site: audit records, their copies, and split records.
+//! One pass over what a site stored before it had the fourth rules, or before it was a site: audit records, their copies, split records, votes and preferences.
 
 use super::ledger::Ledger;
-use super::name::Kind;
+use super::name::{ANNEX, Kind};
 use super::row::Site;
-use super::{Read, audit_copies, cells, conflicts, profile, show, split, verify};
+use super::{Read, audit_copies, cells, conflicts, preferences, profile, show, split, verify, votes};
 use crate::chat::Ruled;
 use crate::keys::Key;
 use crate::limits::PAGE_CHUNK_ROWS;
@@ -13,7 +13,7 @@ use crate::view::{Direction, View, ViewExt};
 /// Does some work from a position on, and returns the next position.
 type Step = fn(&mut Ledger<'_, '_>, u64) -> Ruled<Option<u64>>;
 
-const STEPS: [Step; 3] = [show_fields, index_copies, share_records];
+const STEPS: [Step; 4] = [show_fields, index_copies, share_records, show_votes_and_preferences];
 const DONE: u64 = u64::MAX;
 
 fn next(view: &dyn View) -> Read<Option<(Key, Step, u64)>> {
@@ -72,4 +72,20 @@ fn share_records(ledger: &mut Ledger<'_, '_>, first: u64) -> Ruled<Option<u64>> 
         next = Some(index + 1);
     }
     Ok(next.filter(|_| page.len() == PAGE_CHUNK_ROWS))
+}
+
+fn show_votes_and_preferences(ledger: &mut Ledger<'_, '_>, mut first: u64) -> Ruled<Option<u64>> {
+    let mut read = 0;
+    while read < PAGE_CHUNK_ROWS {
+        let Some(scope) = verify::next_scope(ledger.view(), first)? else { return Ok(None) };
+        (first, read) = (scope + 1, read + 1);
+        for kind in [Kind::Reaction, ANNEX].into_iter().filter(|_| scope != audit_copies::SCOPE) {
+            let rows = cells::of_kind(ledger.view(), scope, kind)?;
+            read += rows.len();
+            for row in rows.iter().filter(|row| votes::is_named(&row.name) || preferences::is_named(&row.name)) {
+                show::cell(ledger, &row.name)?;
+            }
+        }
+    }
+    Ok(Some(first))
 }

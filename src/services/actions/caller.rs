@@ -66,6 +66,7 @@ impl Caller {
                 | Command::SendTranscript(_)
                 | Command::SendAndCopy(_)
                 | Command::EditMessage(_)
+                | Command::CastVote(_)
                 | Command::MarkRead(_)
                 | Command::SaveDraft(_)
                 | Command::UpdateMembership(_)

@@ -189,7 +189,7 @@ impl Feed {
     /// What is behind the mark; and learns what the phone may show from before.
     fn catch_up(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
         let (sources, mut missed) = (Sources::of(view, &self.by.hub, self.ear.user, now_ms)?, Vec::new());
-        let loud = sources.subscriptions.iter().filter(|own| own.every.is_some());
+        let loud = sources.subscriptions.iter().filter(|own| own.every.is_some() || own.keywords.is_some());
         self.by.phones.hear(self.ear.user, loud.map(|own| own.stream.id));
         // Also those of a muted channel: no event names them when it is muted no more.
         self.by.phones.hear(self.ear.user, followed(view, self.ear.user)?);

@@ -5,6 +5,7 @@
 //! - A topic is a secret that may only listen. It is in no log line.
 
 mod feed;
+pub mod keywords;
 mod letter;
 pub mod line;
 pub mod mail;

@@ -78,6 +78,10 @@ fn announce(view: &dyn View, hub: &Hub, change: Change) -> Result<(), ViewError>
     };
     match change {
         Change::Plan { user, id, at_ms } => send(user, Note::find(view, hub, user, (Source::Plan(id), at_ms))?),
+        Change::Followed { user, id, seq } => send(
+            user,
+            Note::find(view, hub, user, (Source::Stream(id), seq))?.filter(|note| note.reason == Reason::Keyword),
+        ),
         Change::Message { id, seq } => {
             let Some((stream, message)) = Stream::find(view, id)?.zip(Facts::of(view, hub, id, seq)?) else {
                 return Ok(());

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use holdfast_base::clock::now_ms;
 use holdfast_core::event::{Event, Message};
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
-use holdfast_core::rows::NotifyLevel;
 use holdfast_store::node::Published;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -131,15 +130,21 @@ impl State {
                 self.has_read(*user_id, *channel_id, *at_ms);
             }
             Event::MemberRemoved { channel_id, user_id } => self.tell(*user_id, *channel_id, None),
-            Event::ChannelCreated { user, entry }
-                if entry.member.as_ref().is_some_and(|own| own.notify == NotifyLevel::All) =>
-            {
-                self.hear(*user, entry.channel.id);
+            // Any of its messages may have a keyword.
+            Event::ChannelCreated { user, entry } => self.hear(*user, entry.channel.id),
+            Event::KeywordsUpdated { user } => {
+                for ear in self.people.get(user).into_iter().flat_map(|person| &person.ears) {
+                    ear.news.lock().is_flood = true;
+                    ear.bell.rings.notify_one();
+                }
             }
             Event::FollowingUpdated { user, thread_id: talk, .. }
             | Event::MembershipUpdated { user, channel_id: talk, .. } => {
                 self.hear(*user, *talk);
                 self.tell(*user, *talk, None);
+                if let Event::FollowingUpdated { read_seq: Some(read), quiet: true, .. } = event {
+                    self.tell(*user, *talk, Some(read + 1));
+                }
             }
             Event::SessionEnded { user, session } => {
                 let ears = self.people.get(user).into_iter().flat_map(|person| &person.ears);

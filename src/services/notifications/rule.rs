@@ -1,14 +1,16 @@
 //! The one rule that decides whether a message notifies a user. Pages, phones and email ask here and decide nothing themselves.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use holdfast_core::access;
 use holdfast_core::chat::{copies, extras, receipts};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Everybody, NotifyLevel};
+use holdfast_core::text::search_form;
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
+use super::keywords::Matcher;
 use crate::realtime::{Hub, Reason};
 
 /// A channel or a thread.
@@ -38,6 +40,8 @@ pub(super) struct Facts {
     /// Of a reply: the `seq` of its copy in the channel.
     pub(super) copy_seq: Option<u64>,
     extras: Arc<rows::Extras>,
+    /// The text in search form, once a reader has keywords.
+    text: OnceLock<String>,
     /// The author of the message that it quotes.
     quoted: Option<u64>,
     request: Option<receipts::Request>,
@@ -64,7 +68,7 @@ impl Facts {
             }
         }
         let copy_seq = copies::copy(view, (id, seq))?.map(|(_, seq)| seq);
-        Ok(Some(Self { seq, row, copy_seq, extras, quoted, request, online, original }))
+        Ok(Some(Self { seq, row, copy_seq, extras, text: OnceLock::new(), quoted, request, online, original }))
     }
 }
 
@@ -78,6 +82,7 @@ pub(super) struct Subscription {
     /// `u64::MAX` in a thread that the user does not follow: nothing is unread there.
     pub(super) read_seq: u64,
     channel_read_seq: u64,
+    pub(super) keywords: Option<Matcher>,
 }
 
 impl Subscription {
@@ -106,7 +111,8 @@ impl Subscription {
             let reason = if stream.channel.is_group() { Reason::Direct } else { Reason::Channel };
             ((own.notify() == NotifyLevel::All).then_some(reason), own.read_seq)
         };
-        Ok(Some(Self { stream: stream.clone(), user, every, read_seq, channel_read_seq: own.read_seq }))
+        let keywords = if every == Some(Reason::Direct) { None } else { Matcher::of(view, user)? };
+        Ok(Some(Self { stream: stream.clone(), user, every, keywords, read_seq, channel_read_seq: own.read_seq }))
     }
 
     pub(super) fn has_not_read(&self, message: &Facts) -> bool {
@@ -123,6 +129,12 @@ impl Subscription {
             Some(Reason::Confirm)
         } else if extras.calls.as_ref().is_some_and(mentions) {
             Some(Reason::Mention)
+        } else if self
+            .keywords
+            .as_ref()
+            .is_some_and(|own| own.matches(message.text.get_or_init(|| search_form(&row.body))))
+        {
+            Some(Reason::Keyword)
         } else if *quoted == Some(self.user.0) && self.every != Some(Reason::Direct) {
             Some(Reason::Reply)
         } else {
@@ -134,6 +146,8 @@ impl Subscription {
     fn is_told_by_original(&self, view: &dyn View, message: &Facts) -> Result<bool, ViewError> {
         let Some((thread, reply)) = message.original.as_deref() else { return Ok(false) };
         let Some(there) = Self::of(view, self.user, thread)? else { return Ok(false) };
-        Ok(there.reason(view, reply)?.is_some_and(|reason| reason == Reason::Confirm || there.read_seq < u64::MAX))
+        Ok(there
+            .reason(view, reply)?
+            .is_some_and(|reason| matches!(reason, Reason::Confirm | Reason::Keyword) || there.read_seq < u64::MAX))
     }
 }

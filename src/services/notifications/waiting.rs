@@ -220,6 +220,9 @@ impl Sources {
         let range = (after.saturating_add(1), head.last_seq);
         let mut personal = personal(view, own, range)?;
         personal.extend(self.requests.get(&id).into_iter().flatten());
+        if let Some(keywords) = &own.keywords {
+            personal.extend(keywords.find(view, id, range)?);
+        }
         let mut places = personal.clone();
         if own.every.is_some() {
             places.extend((range.0..=range.1).rev().take(PAGE_CHUNK_ROWS));

@@ -10,11 +10,19 @@ use crate::limits::NOTIFICATION_QUEUE_MAX;
 pub(crate) enum Change {
     /// A message was sent or edited.
     Message { id: ChannelId, seq: u64 },
+    /// A user has begun to follow a thread quietly, perhaps for a keyword in this reply.
+    Followed { user: UserId, id: ChannelId, seq: u64 },
     /// A reminder is due, or a scheduled message was refused.
     Plan { user: UserId, id: u64, at_ms: u64 },
 }
 
 impl Change {
+    /// A reply in a thread was sent or edited.
+    pub(super) fn of_reply(event: &Event) -> Option<Self> {
+        let (Event::MessageCreated { message } | Event::MessageUpdated { message }) = event else { return None };
+        message.root.as_ref().and_then(|_| Self::of(event))
+    }
+
     pub(super) fn of(event: &Event) -> Option<Self> {
         match event {
             Event::MessageCreated { message } | Event::MessageUpdated { message } if message.deleted_ms.is_none() => {
@@ -22,6 +30,9 @@ impl Change {
             }
             Event::PlannedUpdated { user, planned, ended: false } if planned.due => {
                 Some(Self::Plan { user: *user, id: planned.id.parse().ok()?, at_ms: planned.at_ms })
+            }
+            Event::FollowingUpdated { user, thread_id, read_seq: Some(read), quiet: true } => {
+                Some(Self::Followed { user: *user, id: *thread_id, seq: read + 1 })
             }
             _ => None,
         }

@@ -1,10 +1,10 @@
-//! Reactions, confirmations and changes of members in large channels. Sent one by one, their cost grows with the square of the members,
+//! Reactions, votes, confirmations and changes of members in large channels. Sent one by one, their cost grows with the square of the members,
 //! so selective sessions get a summary at intervals.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use holdfast_core::event::Event;
+use holdfast_core::event::{Event, PollResults};
 use holdfast_core::ids::{ChannelId, UserId};
 
 use super::events::{PassingEvent, ReactionCount, encode};
@@ -16,6 +16,7 @@ type Place = (ChannelId, ChannelId, u64);
 struct Counts {
     reactions: Vec<ReactionCount>,
     confirmed: Option<u32>,
+    poll: Option<PollResults>,
 }
 
 /// The counts that have changed since they were last sent.
@@ -41,7 +42,7 @@ impl PendingCounts {
                 self.messages.remove(&(message.heard_in(), message.channel_id, message.seq));
                 return None;
             }
-            _ => return self.hold_count(event, is_large).map(|(channel, actor)| (channel, Some(actor))),
+            _ => return self.hold_count(event, is_large),
         };
         is_large(channel).then(|| {
             self.members.insert(channel);
@@ -49,15 +50,21 @@ impl PendingCounts {
         })
     }
 
-    /// The same for a reaction or confirmation. A count that waits also holds back later ones if the channel has shrunk: it would
+    /// The same for a reaction, vote or confirmation. A count that waits also holds back later ones if the channel has shrunk: it would
     /// overwrite them.
-    fn hold_count(&mut self, event: &Event, is_large: impl Fn(ChannelId) -> bool) -> Option<(ChannelId, UserId)> {
-        let (Event::MessageReacted { heard_in, channel_id, seq, user_id, .. }
-        | Event::MessageConfirmed { heard_in, channel_id, seq, user_id, .. }) = *event
-        else {
-            return None;
+    fn hold_count(
+        &mut self,
+        event: &Event,
+        is_large: impl Fn(ChannelId) -> bool,
+    ) -> Option<(ChannelId, Option<UserId>)> {
+        let (place @ (heard_in, ..), actor) = match *event {
+            Event::MessageReacted { heard_in, channel_id, seq, user_id, .. }
+            | Event::MessageConfirmed { heard_in, channel_id, seq, user_id, .. } => {
+                ((heard_in, channel_id, seq), Some(user_id))
+            }
+            Event::PollUpdated { heard_in, channel_id, seq, .. } => ((heard_in, channel_id, seq), None),
+            _ => return None,
         };
-        let place = (heard_in, channel_id, seq);
         let counts =
             if is_large(heard_in) { self.messages.entry(place).or_default() } else { self.messages.get_mut(&place)? };
         match event {
@@ -68,17 +75,19 @@ impl PendingCounts {
                 }
             }
             Event::MessageConfirmed { confirmed, .. } => counts.confirmed = Some(*confirmed),
+            Event::PollUpdated { results, .. } => counts.poll = Some(results.clone()),
             _ => {}
         }
-        Some((heard_in, user_id))
+        Some((heard_in, actor))
     }
 
     /// The summaries, each with the channel whose members get it.
     pub(super) fn take(&mut self) -> impl Iterator<Item = (ChannelId, Bytes)> + use<> {
         let Self { messages, members } = std::mem::take(self);
-        let counts = messages.into_iter().map(|((heard_in, channel_id, seq), Counts { reactions, confirmed })| {
-            (heard_in, encode(&PassingEvent::Counts { channel_id, seq, reactions, confirmed }))
-        });
+        let counts =
+            messages.into_iter().map(|((heard_in, channel_id, seq), Counts { reactions, confirmed, poll })| {
+                (heard_in, encode(&PassingEvent::Counts { channel_id, seq, reactions, confirmed, poll }))
+            });
         counts.chain(members.into_iter().map(|id| (id, encode(&PassingEvent::MembersChanged { channel_id: id }))))
     }
 }

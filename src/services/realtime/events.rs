@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use bytes::{Buf as _, Bytes};
 use holdfast_base::websocket_frame;
-use holdfast_core::event::{Event, Status, User};
+use holdfast_core::event::{Event, PollResults, Status, User};
 use holdfast_core::ids::{ChannelId, UserId};
 use serde::Serialize;
 use utoipa::openapi::schema::{OneOfBuilder, Schema};
@@ -113,6 +113,10 @@ pub(super) enum PassingEvent {
         reactions: Vec<ReactionCount>,
         /// How many people have confirmed it; null: unchanged.
         confirmed: Option<u32>,
+        /// The results of its poll; absent: unchanged.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schema(required = false)]
+        poll: Option<PollResults>,
     },
     /// People have joined or left a large channel. Sent only to a connection that was opened with `?selective=true`.
     #[serde(rename = "members.changed")]

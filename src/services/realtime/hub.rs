@@ -85,6 +85,8 @@ struct State {
     /// How many sessions get `notification` events.
     notified: usize,
     changes: Changes,
+    /// The replies that have not been checked for keywords.
+    replies: Changes,
     online_mentions: OnlineMentions,
 }
 
@@ -97,6 +99,7 @@ pub struct Hub {
     histories: Arc<OnceLock<Histories>>,
     /// Wakes whoever waits in [`Hub::next_changes`].
     changed: Arc<Notify>,
+    replied: Arc<Notify>,
     /// Wakes [`Hub::flush_deferred`].
     flush_due: Arc<Notify>,
     /// How many messages each person may send a minute; 0: as the configuration says.
@@ -326,6 +329,12 @@ impl Hub {
             self.online_here().into_iter().for_each(|user| self.send_notification(user, &frame));
         }
         changes.unwrap_or_default()
+    }
+
+    /// Waits for new or edited replies.
+    pub(crate) async fn next_replies(&self) -> Vec<Change> {
+        self.replied.notified().await;
+        self.state.lock().replies.take().unwrap_or_default()
     }
 
     /// The members of a channel who have a session that gets `notification` events.

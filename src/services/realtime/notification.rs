@@ -14,6 +14,8 @@ pub enum Reason {
     Confirm,
     /// It mentions the user, a group of the user, or everyone.
     Mention,
+    /// It has one of the user's keywords.
+    Keyword,
     /// It quotes the user, or is in a thread that the user follows.
     Reply,
     /// It is in a direct or group conversation.

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use holdfast_core::event::{Audience, Event};
+use holdfast_core::event::{Audience, Event, PollResults};
 use holdfast_core::ids::{ChannelId, UserId};
 
 use super::events::{PassingEvent, ReactionCount};
@@ -23,6 +23,7 @@ pub(super) enum Lane {
 enum Topic {
     Reaction(ChannelId, u64, String),
     Confirmations(ChannelId, u64),
+    Poll(ChannelId, u64),
     Members(ChannelId),
 }
 
@@ -32,6 +33,7 @@ pub(super) struct Interest {
     topic: Option<Topic>,
     /// The topic's count after the event, if it has one.
     count: u32,
+    poll: Option<PollResults>,
     /// This person always needs it.
     owner: Option<UserId>,
 }
@@ -46,8 +48,9 @@ impl Interest {
                 (*id, *seq, vec![ReactionCount { emoji: emoji.clone(), count: self.count }], None)
             }
             Topic::Confirmations(id, seq) => (*id, *seq, Vec::new(), Some(self.count)),
+            Topic::Poll(id, seq) => (*id, *seq, Vec::new(), None),
         };
-        Some(PassingEvent::Counts { channel_id, seq, reactions, confirmed })
+        Some(PassingEvent::Counts { channel_id, seq, reactions, confirmed, poll: self.poll.clone() })
     }
 }
 
@@ -60,6 +63,7 @@ pub(super) fn classify(event: &Event) -> (Lane, Option<Box<Interest>>) {
         Event::MessageConfirmed { channel_id, seq, user_id, .. } => {
             (Lane::Plain, Some(Topic::Confirmations(*channel_id, *seq)), Some(*user_id))
         }
+        Event::PollUpdated { channel_id, seq, .. } => (Lane::Plain, Some(Topic::Poll(*channel_id, *seq)), None),
         Event::MemberAdded { channel_id, .. } | Event::MemberRemoved { channel_id, .. } => {
             (Lane::Plain, Some(Topic::Members(*channel_id)), None)
         }
@@ -71,7 +75,8 @@ pub(super) fn classify(event: &Event) -> (Lane, Option<Box<Interest>>) {
         Event::MessageReacted { count, .. } | Event::MessageConfirmed { confirmed: count, .. } => *count,
         _ => 0,
     };
-    (lane, Some(Box::new(Interest { topic, count, owner })))
+    let poll = if let Event::PollUpdated { results, .. } = event { Some(results.clone()) } else { None };
+    (lane, Some(Box::new(Interest { topic, count, poll, owner })))
 }
 
 /// The numbers of the ring's events that selective sessions need outside their lanes.
@@ -126,6 +131,7 @@ mod tests {
         let interest = |number: usize| Interest {
             topic: Some(Topic::Confirmations(ChannelId(1), number as u64 % 2)),
             count: 1,
+            poll: None,
             owner: Some(UserId(number as u64 % 4)),
         };
         (0..10).for_each(|number| index.insert(number, channel, &interest(number)));

@@ -24,6 +24,10 @@ const EVENTS: &[(&str, Audience)] = &[
     ("message.updated", Insiders),
     ("message.reacted", Insiders),
     ("message.confirmed", Insiders),
+    ("poll.updated", Insiders),
+    ("poll.voted", Insiders),
+    ("conversation.closed", Insiders),
+    ("keywords.updated", Insiders),
     ("message.pinned", Insiders),
     ("reply.pinned", Insiders),
     ("replies.updated", Insiders),
@@ -107,6 +111,9 @@ async fn cause_all(world: &World) {
     colleague.say(&world.direct, "zqsecret-direct").await;
     insider.api.post(&format!("/channels/{}/read", world.direct), json!({"seq": 2})).await.expect(202);
     colleague.api.delete_version(&world.at(&format!("messages/{seq}")), 1).await.expect(200);
+    insider.vote(&world.at("messages/4/poll"), &[]).await;
+    insider.api.put("/me/keywords", json!({"keywords": []})).await.expect(200);
+    insider.api.put(&format!("/channels/{}/closed", world.direct), json!({"last_seq": 2})).await.expect(204);
     colleague.api.post(&world.at("typing"), json!({})).await.expect(204);
     insider.api.post(&world.at("messages/2/report"), json!({"reason": "spam"})).await.expect(204);
     colleague.channel("private", &[insider]).await;

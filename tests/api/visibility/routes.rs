@@ -40,6 +40,8 @@ const ROUTES: &[(&str, Access)] = &[
     ("/me/sessions", SignedIn),
     ("/me/sidebar", SignedIn),
     ("/me/sign-in", SignedIn),
+    ("/me/keywords", Own),
+    ("/me/closed-conversations", SignedIn),
     ("/me/unread", SignedIn),
     ("/commands", SignedIn),
     ("/files/ticket", SignedIn),
@@ -103,6 +105,9 @@ const ROUTES: &[(&str, Access)] = &[
     ("/channels/{channel_id}/messages/{seq}/reactions", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/messages/{seq}/receipts", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/messages/{seq}/receipt", Insiders { has_secrets: false }),
+    ("/channels/{channel_id}/messages/{seq}/poll", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages/{seq}/poll/votes", Insiders { has_secrets: true }),
+    ("/channels/{channel_id}/messages/{seq}/poll/export", Insiders { has_secrets: true }),
     ("/channels/{channel_id}/replies", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/read-marks", Insiders { has_secrets: false }),
     ("/channels/{channel_id}/suspensions", Insiders { has_secrets: false }),
@@ -210,6 +215,7 @@ fn address(world: &World, route: &str) -> String {
             "file_id" => world.first["files"][0]["id"].as_str().unwrap(),
             "seq" if route.ends_with("/receipts") => "2",
             "seq" if route.ends_with("/transcript") => "3",
+            "seq" if route.contains("/poll") => "4",
             _ => "1",
         };
         path = path.replace(&format!("{{{name}}}"), value);

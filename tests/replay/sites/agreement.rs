@@ -71,6 +71,10 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
             scope(stream),
             format!("pins {:?}", row.pins.iter().map(|pin| id(stream, pin.seq)).collect::<BTreeSet<_>>()),
         ),
+        (Key::Tally(stream, seq), Value::Tally(row)) => {
+            (scope(stream), format!("{:?} {:?}", id(stream, *seq), row.counts))
+        }
+        (Key::Keywords(user) | Key::ClosedConversation(user, _), _) => (user.0, format!("{key:?} {value:?}")),
         (_, Value::Saved(row)) => (scope(&ChannelId(row.channel)), format!("{key:?}")),
         (_, Value::Planned(row)) => (scope(&ChannelId(row.channel)), format!("{key:?} {} {}", row.body, row.at_ms)),
         (_, Value::Report(row)) => (row.channel, format!("{:?}", rows::Report { seq: 0, ..(**row).clone() })),
@@ -80,6 +84,7 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
 
 /// Two linked sites have the same cells and rows in the scopes that both hold.
 pub(super) fn agree(one: &Site, other: &Site, branch_has_two_links: bool) {
+    crate::replay::polls::check(&one.node.view);
     let own = one.own();
     // Trusted sites that only a branch connects do not get each other's changes.
     let is_connected = |scope| {

@@ -7,6 +7,7 @@ mod levels;
 mod model;
 mod oracle;
 mod parts;
+mod polls;
 mod revocations;
 mod traps;
 mod world;

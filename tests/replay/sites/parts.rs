@@ -9,7 +9,7 @@ use holdfast::core::{merge, rows};
 use super::traps::three;
 use super::world::{Site, by, settle, sixteen};
 
-/// Sends a message with a file and a confirmation request, forwards it as a transcript, and puts everything on the first.
+/// Sends a message with a file and a confirmation request, forwards it as a transcript, and puts everything on the first. The third is a poll.
 fn send_all_parts(site: &mut Site, channel: u64) {
     let (owner, mia, seq) = (site.node.crowd.founder(), by(site.user_id("mia")), 1);
     let empty = |client| c::SendMessage { channel, client_id: sixteen(client), ..c::SendMessage::default() };
@@ -26,6 +26,8 @@ fn send_all_parts(site: &mut Site, channel: u64) {
         site.ok(owner.clone(), command);
     }
     site.ok(mia.clone(), Command::React(c::React { channel, seq, emoji: "👍".into(), back: false }));
+    site.ok(owner, crate::replay::polls::create(channel, sixteen(3)));
+    site.ok(mia.clone(), crate::replay::polls::vote((channel, 3), 0b101));
     site.ok(mia, Command::ConfirmMessage(c::ConfirmMessage { channel, seq }));
 }
 
@@ -56,9 +58,19 @@ fn every_part_is_shared_merged_deleted_and_restored() {
     send_all_parts(&mut sites[0], channel);
     let sent = contents(&sites[0], channel);
     // Only the notice in a group has an addition.
-    let MessageContent { files, extras, transcript: _, addition: _, emoji, reactions, receipts, pin, versions } =
-        &sent[0];
-    assert_eq!([files.len(), reactions.len(), receipts.len(), versions.len()], [1; 4]);
+    let MessageContent {
+        files,
+        extras,
+        transcript: _,
+        addition: _,
+        emoji,
+        reactions,
+        receipts,
+        pin,
+        versions,
+        votes: _,
+    } = &sent[0];
+    assert_eq!([files.len(), reactions.len(), receipts.len(), versions.len(), sent[2].votes.len()], [1; 5]);
     assert!(extras.is_some() && emoji.is_some() && pin.is_some() && sent[1].transcript.is_some());
 
     for item in merge::salvage(&fork.node.view, &sites[0].log[fork.log.len()..]).unwrap().items {
@@ -77,7 +89,7 @@ fn every_part_is_shared_merged_deleted_and_restored() {
     }
     settle(&mut sites, &[(0, 1)]);
     for site in &sites[..2] {
-        assert_eq!(contents(site, channel), vec![MessageContent::default(); 2]);
+        assert_eq!(contents(site, channel), vec![MessageContent::default(); 3]);
     }
     sites[0].admin(Command::RestoreMessages(c::RestoreMessages { channel, messages, ..c::RestoreMessages::default() }));
     assert_eq!(contents(&sites[0], channel), sent);

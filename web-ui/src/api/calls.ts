@@ -70,6 +70,7 @@ export const channels = async () => {
 };
 export const sidebar = () => unwrap(http.GET(`${V1}/me/sidebar`));
 export const unread = () => unwrap(http.GET(`${V1}/me/unread`));
+export const closed = () => unwrap(http.GET(`${V1}/me/closed-conversations`));
 export const browseChannels = (query: string, cursor?: string) =>
   unwrap(
     http.GET(`${V1}/channels/browse`, {

@@ -2327,6 +2327,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/closed": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Takes a direct or group conversation off the caller's list until its next message. Nothing is deleted or marked as read. */
+        put: operations["close_conversation"];
+        post?: never;
+        /** Puts a closed conversation back on the caller's list. */
+        delete: operations["reopen_conversation"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/commands": {
         parameters: {
             query?: never;
@@ -2599,6 +2617,92 @@ export interface paths {
          *     `preview_encrypted`, `preview_damaged`, `preview_too_large` or `preview_unsupported`.
          */
         get: operations["get_message_file_preview"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/messages/{seq}/poll": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The results of a poll, and the caller's answer. */
+        get: operations["get_poll"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/messages/{seq}/poll/close": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Closes a poll for good. Its author may, and whoever may delete its message. */
+        post: operations["close_poll"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/messages/{seq}/poll/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Exports a poll: a row per voter, or for a closed anonymous poll a row per option. Guests get only the latter. */
+        get: operations["export_poll"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/messages/{seq}/poll/vote": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Casts or replaces the caller's vote, or joins a sign-up list. */
+        put: operations["cast_vote"];
+        post?: never;
+        /** Withdraws the caller's vote, or leaves a sign-up list. */
+        delete: operations["withdraw_vote"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/messages/{seq}/poll/votes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Who has answered, in the order of their first answers. Refused for an anonymous poll. */
+        get: operations["list_votes"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3456,6 +3560,41 @@ export interface paths {
         get: operations["get_my_away_reply"];
         /** Set the away reply of the current status. */
         put: operations["set_my_away_reply"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/closed-conversations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The conversations that the caller has closed and that have no newer message. */
+        get: operations["list_my_closed_conversations"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/keywords": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The caller's keywords. */
+        get: operations["get_my_keywords"];
+        /** Replaces the caller's keywords. */
+        put: operations["set_my_keywords"];
         post?: never;
         delete?: never;
         options?: never;
@@ -4941,6 +5080,11 @@ export interface components {
             /** @description What is wrong, in a sentence. */
             text: string;
         };
+        /** @description A user's keyword alerts. */
+        AlertKeywords: {
+            /** @description Up to 50 words or phrases of up to 40 characters. Empty and repeated ones are dropped. */
+            keywords: string[];
+        };
         /**
          * @description How an answer ended.
          * @enum {string}
@@ -6315,6 +6459,16 @@ export interface components {
             /** @description The start of its current text, or the passage of the file that fits the answer best. */
             text: string;
         };
+        /** @description A conversation that the caller has closed. */
+        ClosedConversation: {
+            /** @description The conversation. */
+            channel_id: string;
+            /**
+             * Format: int64
+             * @description A message after this one reopens it.
+             */
+            last_seq: number;
+        };
         /**
          * @description The state of a cluster in one word.
          * @enum {string}
@@ -6651,6 +6805,31 @@ export interface components {
          * @enum {string}
          */
         ConflictState: "open" | "kept" | "taken" | "merged";
+        /** @description A request to close a conversation. */
+        ConversationClose: {
+            /**
+             * Format: int64
+             * @description The newest message that the caller knows. If there is a newer one, the conversation stays open.
+             */
+            last_seq: number;
+        };
+        /** @description The user has closed or reopened a direct or group conversation. */
+        ConversationClosedEvent: {
+            /** @description The conversation. */
+            channel_id: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "conversation.closed";
+            /**
+             * Format: int64
+             * @description A message after this one reopens it; null: it is open.
+             */
+            last_seq?: number | null;
+            /** @description The position to resume from. */
+            pos: string;
+        };
         /** @description The thread reply that a channel message is a copy of. The copy's `quote` is the thread's root. */
         CopyOf: {
             /** @description The thread. */
@@ -7153,7 +7332,7 @@ export interface components {
             took_ms: number;
         };
         /** @description What happened. The JSON form is what a WebSocket carries, with the log position added. */
-        DurableEvent: components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        DurableEvent: components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
         /** @description What a message said before it was edited. */
         EarlierText: {
             /** @description Markdown. */
@@ -7978,6 +8157,16 @@ export interface components {
             /** @description The reply, in Markdown. */
             reply: string;
         };
+        /** @description The user's keywords have changed, and with them the inbox. */
+        KeywordsUpdatedEvent: {
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "keywords.updated";
+            /** @description The position to resume from. */
+            pos: string;
+        };
         /** @description A channel that an admin has named for knowledge or embeddings. */
         KnowledgeChannel: {
             /** @description False if it is closed to AI, or the admin who named it no longer manages it. */
@@ -8191,6 +8380,19 @@ export interface components {
                 sender_name: string;
                 /** @description The start of its current text, or the passage of the file that fits the answer best. */
                 text: string;
+            }[];
+        };
+        /** @description A whole list. */
+        List_ClosedConversation: {
+            /** @description The items. */
+            items: {
+                /** @description The conversation. */
+                channel_id: string;
+                /**
+                 * Format: int64
+                 * @description A message after this one reopens it.
+                 */
+                last_seq: number;
             }[];
         };
         /** @description A whole list. */
@@ -8859,6 +9061,43 @@ export interface components {
          *       "user_id": "1764314100000002048"
          *     }
          * @example {
+         *       "channel_id": "1764316800000001024",
+         *       "event": "poll.voted",
+         *       "pos": "4734",
+         *       "seq": 3,
+         *       "vote": {
+         *         "at_ms": 1764316900000,
+         *         "note": "",
+         *         "options": [
+         *           1
+         *         ]
+         *       }
+         *     }
+         * @example {
+         *       "channel_id": "1764316800000001024",
+         *       "event": "poll.updated",
+         *       "pos": "4735",
+         *       "results": {
+         *         "counts": [
+         *           0,
+         *           1
+         *         ],
+         *         "version": 4735,
+         *         "voters": 1
+         *       },
+         *       "seq": 3
+         *     }
+         * @example {
+         *       "channel_id": "1764316800000001024",
+         *       "event": "conversation.closed",
+         *       "last_seq": 3,
+         *       "pos": "4736"
+         *     }
+         * @example {
+         *       "event": "keywords.updated",
+         *       "pos": "4737"
+         *     }
+         * @example {
          *       "event": "chat_rules.updated",
          *       "pos": "4734",
          *       "rules": {
@@ -8997,7 +9236,7 @@ export interface components {
          *       "history": "13907095858110791681"
          *     }
          */
-        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
         /** @description The last reading of the whole log that somebody asked for. */
         LogCheck: {
             /**
@@ -9552,6 +9791,7 @@ export interface components {
              * @enum {string}
              */
             event: "message.counts";
+            poll?: null | components["schemas"]["PollResults"];
             /** @description The reactions whose count has changed. */
             reactions: components["schemas"]["ReactionCount"][];
             /**
@@ -9580,6 +9820,7 @@ export interface components {
             forward?: null | components["schemas"]["ForwardedPlace"];
             /** @description The people whom the writer chose for names in the text. Other names are looked up. */
             mentions?: components["schemas"]["ChosenMention"][];
+            poll?: null | components["schemas"]["Poll"];
             /** @description The ID that the quoted message must have. */
             quote_id?: string | null;
             /**
@@ -10101,7 +10342,7 @@ export interface components {
          * @description Why a user is notified. If several apply, it is the first.
          * @enum {string}
          */
-        NotificationReason: "confirm" | "mention" | "reply" | "direct" | "channel" | "reminder" | "unsent";
+        NotificationReason: "confirm" | "mention" | "keyword" | "reply" | "direct" | "channel" | "reminder" | "unsent";
         /** @description What waits for a user. */
         Notifications: {
             /** @description The newest first, up to 500. Beyond that, ordinary messages of channels and direct conversations are left out first. */
@@ -10918,6 +11159,18 @@ export interface components {
             next_cursor?: string | null;
         };
         /** @description One page of a list. */
+        Page_Voter: {
+            /** @description The items. */
+            items: {
+                /** @description The user. */
+                user_id: string;
+                /** @description The answer. */
+                vote: components["schemas"]["PollVote"];
+            }[];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+        };
+        /** @description One page of a list. */
         Page_Webhook: {
             /** @description The items. */
             items: {
@@ -11516,6 +11769,99 @@ export interface components {
             planned: components["schemas"]["Planned"];
             /** @description The position to resume from. */
             pos: string;
+        };
+        /** @description A poll or a sign-up list. The text of its message is the question. */
+        Poll: {
+            /** @description Voters are never listed, and the counts appear when it closes. Not for a sign-up list. */
+            anonymous?: boolean;
+            /** @description It was closed by hand. */
+            closed?: boolean;
+            /**
+             * Format: int64
+             * @description When it closes, in Unix milliseconds.
+             */
+            deadline_ms?: number | null;
+            /** @description How people answer. */
+            kind: components["schemas"]["PollKind"];
+            /** @description 2 to 20 different options of up to 60 characters. A sign-up list has none. */
+            options?: string[];
+        };
+        /**
+         * @description How people answer.
+         * @enum {string}
+         */
+        PollKind: "single" | "multiple" | "sign_up";
+        /** @description The results of a poll so far. */
+        PollResults: {
+            /** @description The votes for each option; null while an anonymous poll is open. */
+            counts?: number[] | null;
+            /**
+             * Format: int64
+             * @description Of two results from one site, the newer has a version that is at least as high.
+             */
+            version: number;
+            /**
+             * Format: int32
+             * @description How many users have answered.
+             */
+            voters: number;
+        };
+        /** @description A poll as the caller sees it. */
+        PollState: {
+            /** @description It was closed, or its deadline has passed. */
+            closed: boolean;
+            /** @description The results so far. */
+            results: components["schemas"]["PollResults"];
+            vote?: null | components["schemas"]["PollVote"];
+        };
+        /** @description The results of a poll have changed. */
+        PollUpdatedEvent: {
+            /** @description The channel or thread. */
+            channel_id: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "poll.updated";
+            /** @description The position to resume from. */
+            pos: string;
+            /** @description The results now. */
+            results: components["schemas"]["PollResults"];
+            /**
+             * Format: int64
+             * @description The poll's message.
+             */
+            seq: number;
+        };
+        /** @description One user's answer. */
+        PollVote: {
+            /**
+             * Format: int64
+             * @description The last change, in Unix milliseconds.
+             */
+            at_ms: number;
+            /** @description The note in a sign-up list. */
+            note: string;
+            /** @description The chosen options, numbered from 0. */
+            options: number[];
+        };
+        /** @description The user's own answer to a poll has changed. */
+        PollVotedEvent: {
+            /** @description The channel or thread. */
+            channel_id: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "poll.voted";
+            /** @description The position to resume from. */
+            pos: string;
+            /**
+             * Format: int64
+             * @description The poll's message.
+             */
+            seq: number;
+            vote?: null | components["schemas"]["PollVote"];
         };
         /** @description Who is online. */
         Presence: {
@@ -14013,6 +14359,20 @@ export interface components {
             pos: string;
             /** @description The user as it is now. */
             user: components["schemas"]["User"];
+        };
+        /** @description An answer to a poll. */
+        VoteRequest: {
+            /** @description In a sign-up list: up to 200 characters on one line. */
+            note?: string;
+            /** @description The chosen options, numbered from 0. None in a sign-up list. */
+            options?: number[];
+        };
+        /** @description A user who has answered a poll. */
+        Voter: {
+            /** @description The user. */
+            user_id: string;
+            /** @description The answer. */
+            vote: components["schemas"]["PollVote"];
         };
         /** @description The presence and status of the people that a `watch` request has named. */
         WatchedEvent: {
@@ -18898,6 +19258,54 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    close_conversation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ConversationClose"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    reopen_conversation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     run_command: {
         parameters: {
             query?: never;
@@ -19516,6 +19924,179 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["DocumentPreview"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_poll: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PollState"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    close_poll: {
+        parameters: {
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PollState"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    export_poll: {
+        parameters: {
+            query?: {
+                /** @description `comma` (the default) or `semicolon`. */
+                separator?: string;
+                /** @description The language of the headings: `en` (the default) or `zh-CN`. */
+                locale?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/csv": string;
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    cast_vote: {
+        parameters: {
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["VoteRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PollState"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    withdraw_vote: {
+        parameters: {
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PollState"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_votes: {
+        parameters: {
+            query?: {
+                /** @description How many items, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended: its `next_cursor`. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Voter"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -21275,6 +21856,76 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_my_closed_conversations: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_ClosedConversation"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_my_keywords: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertKeywords"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    set_my_keywords: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AlertKeywords"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertKeywords"];
+                };
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];

@@ -21,9 +21,13 @@ export type ChannelEntry = Schemas["ChannelEntry"] & {
   member: OwnMember;
   /** From where on one wants to read again, as long as the read mark has not moved since. */
   unread_from?: Schemas["UnreadFrom"] | undefined;
+  /** The user closed it when this was its newest message. */
+  closed_seq?: number | undefined;
 };
 /** How one arranges the list of conversations. */
 export type Sidebar = Schemas["Sidebar"];
+export type Poll = Schemas["Poll"] & { options: string[] };
+export type PollState = Schemas["PollState"];
 export type Member = Schemas["Member"];
 export type May = Schemas["May"];
 export type Message = Schemas["Message"];

@@ -13,6 +13,7 @@ import { useFiles } from "../files/load";
 import { number } from "../i18n/format";
 import { useMarks } from "../marks/load";
 import { usePlanned } from "../planned/load";
+import { PollButton } from "../polls/PollButton";
 import { heldSites } from "../sites/load";
 import { isSlashed, loadSlash, useSlash } from "../slash/load";
 import { loadDraft, saveDraft } from "../store/keep";
@@ -148,7 +149,10 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
       />
       {writing ? <writing.Paste area={area} value={text} /> : null}
       <div className="ch-tools" data-error={tooLong || wait > 0 || undefined}>
-        <div className="ch-attach">{files ? <files.Choose channelId={channelId} area={area} /> : null}</div>
+        <div className="ch-attach">
+          {files ? <files.Choose channelId={channelId} area={area} /> : null}
+          {isEmbedded ? null : <PollButton channelId={channelId} />}
+        </div>
         {writing ? <writing.Tools area={area} channelId={channelId} /> : null}
         {assistants ? <assistants.TranslateDraft streamId={channelId} text={text} area={area} /> : null}
         <span className="ch-hint" id="composer-hint" aria-live="polite" data-error={tooLong || wait > 0 || undefined}>

@@ -12,8 +12,10 @@ import { useHighlighter } from "../highlight/load";
 import { fullDate, shortDate, timeOfDay } from "../i18n/format";
 import { useLinks } from "../links/load";
 import { useMarks } from "../marks/load";
+import { usePolls } from "../polls/load";
 import { heldSites } from "../sites/load";
 import { useLive, useStore } from "../store/live";
+import { pollOf } from "../store/polls";
 import { useThreads } from "../threads/load";
 import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
@@ -51,6 +53,8 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
   const marks = useMarks();
   const links = useLinks();
   const forward = useForward();
+  const poll = pollOf(message);
+  const polls = usePolls(poll !== null);
   const assistants = useAssistants(automatic != null);
   useEffect(() => {
     if (heldSites()?.resumesEdit(message.id)) onEdit(message.seq);
@@ -97,6 +101,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
         {links && !deleted && !editing && !content ? (
           <links.Linked body={automatic?.kind === "ai" ? automatic.links.join("\n") : message.body} />
         ) : null}
+        {poll && polls ? <polls.PollCard message={message} poll={poll} /> : null}
         {message.files && files && !content ? <files.MessageFiles message={message} /> : null}
         {message.thread && threads ? <threads.Told message={message} /> : null}
         {message.late ? (

@@ -37,6 +37,12 @@ export function arranged(held: readonly Held[] = []): Held[] {
 
 export const isLoud = (entry: ChannelEntry) => entry.member.notify !== "muted" && unreadCount(entry) > 0;
 
+/** The user has closed it, and nothing has happened there since. */
+export const isClosed = (entry: ChannelEntry) => (entry.closed_seq ?? -1) >= entry.channel.last_seq && !isLoud(entry);
+
+const listed = (entries: readonly ChannelEntry[], order: Order) =>
+  entries.filter((entry) => !isClosed(entry) || entry.channel.id === order.open?.id || callCount(order, entry) > 0);
+
 /** What calls the reader first, then the latest. */
 const pressing =
   (notifications: LiveState["notifications"]) =>
@@ -54,7 +60,7 @@ export function listRows(entries: readonly ChannelEntry[], order: Order): Row[] 
   const sections = arranged(order.sections);
   const inside = new Map(sections.map((held) => [held, [] as ChannelEntry[]]));
   const places = new Map(sections.flatMap((held) => held.channel_ids.map((id) => [id, held] as const)));
-  for (const entry of entries) {
+  for (const entry of listed(entries, order)) {
     const { id } = entry.channel;
     const home = isAmongPeople(entry) ? "direct" : "channels";
     const place = places.get(id) ?? sections.find((held) => held.kind === home);
@@ -106,7 +112,7 @@ export function listByTime(entries: readonly ChannelEntry[], order: Order): Row[
     if (entry.channel.archived) return 3;
     return isAmongPeople(entry) || entry.channel.last_seq > 0 ? 1 : 2;
   };
-  return [...entries]
+  return listed(entries, order)
     .sort((a, b) => rank(a) - rank(b) || (rank(a) === 0 ? pressing(order.notifications)(a, b) : latest(b) - latest(a)))
     .map(
       (entry): Row => ({

@@ -28,6 +28,7 @@ import type overview from "./locales/en.overview.json";
 import type pairing from "./locales/en.pairing.json";
 import type phones from "./locales/en.phones.json";
 import type planned from "./locales/en.planned.json";
+import type polls from "./locales/en.polls.json";
 import type programs from "./locales/en.programs.json";
 import type reach from "./locales/en.reach.json";
 import type replies from "./locales/en.replies.json";
@@ -63,6 +64,7 @@ declare module "i18next" {
         typeof factor &
         typeof files &
         typeof forward &
+        typeof polls &
         typeof helpdesk &
         typeof listed &
         typeof marks &

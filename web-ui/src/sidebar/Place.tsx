@@ -1,4 +1,6 @@
 // The section of a conversation, in its details: for phones, where the list has no sections to drag to.
+
+import { Button } from "@mantine/core";
 import { useId, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
@@ -8,6 +10,7 @@ import { isAmongPeople } from "../store/state";
 import { ErrorNote } from "../ui/feedback";
 import { arrange } from "./arrange";
 import { put } from "./change";
+import { useCloseAction } from "./close";
 
 export function Place({ entry }: { entry: ChannelEntry }) {
   const { t } = useTranslation();
@@ -15,6 +18,7 @@ export function Place({ entry }: { entry: ChannelEntry }) {
   const store = useStore();
   const sections = arranged(useLive((state) => state.sidebar.sections));
   const [error, setError] = useState<unknown>(null);
+  const closing = useCloseAction(entry);
   const home = isAmongPeople(entry) ? "direct" : "channels";
   const choices = sections.filter((section) => ["favourites", "own", home].includes(section.kind));
   const held = choices.find((section) => section.channel_ids.includes(entry.channel.id));
@@ -38,6 +42,11 @@ export function Place({ entry }: { entry: ChannelEntry }) {
           </option>
         ))}
       </select>
+      {closing ? (
+        <Button variant="default" size="compact-sm" mt="sm" onClick={() => void closing.run().catch(setError)}>
+          {closing.label}
+        </Button>
+      ) : null}
       <ErrorNote error={error} />
     </section>
   );

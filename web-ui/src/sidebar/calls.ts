@@ -17,3 +17,7 @@ export const markUnread = (channel_id: string, seq: number, messageId?: string) 
   );
 export const forgetUnread = (channel_id: string) =>
   unwrap(http.DELETE(`${V1}/channels/{channel_id}/unread`, { params: { path: { channel_id } } }));
+export const close = (channel_id: string, last_seq: number) =>
+  unwrap(http.PUT(`${V1}/channels/{channel_id}/closed`, { params: { path: { channel_id } }, body: { last_seq } }));
+export const reopen = (channel_id: string) =>
+  unwrap(http.DELETE(`${V1}/channels/{channel_id}/closed`, { params: { path: { channel_id } } }));

@@ -3,7 +3,7 @@
 
 export const PARTS = import.meta.glob([
   "../{assistants,drafts,emoji,entry,factor,files,forward,links,marks,moderation,people,phones,pictures}/index.ts",
-  "../{highlight,planned,screenshot,sidebar,slash,staff,threads,voice,webhooks,writing}/index.ts",
+  "../{highlight,planned,polls,screenshot,sidebar,slash,staff,threads,voice,webhooks,writing}/index.ts",
   "../files/{lists,preview}/index.ts",
   "../slash/held.ts",
   "../chat/Aspects.tsx",

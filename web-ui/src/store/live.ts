@@ -7,7 +7,7 @@ import { toApiError } from "../api/errors";
 import { refreshServerInfo } from "../api/server-info";
 import { getToken, setToken } from "../api/session";
 import { currentSite, isThisSite } from "../api/site";
-import type { Me, Message, MessagePage } from "../api/types";
+import type { Me, Message, MessagePage, PollState } from "../api/types";
 import { loadAssistants, notifyAssistants, refreshAssistants, resetAssistants } from "../assistants/load";
 import { useIsAssistant } from "../assistants/overview";
 import { loadDrafts } from "../drafts/load";
@@ -19,6 +19,7 @@ import { loadMarks } from "../marks/load";
 import { loadModeration } from "../moderation/load";
 import { loadPeople } from "../people/load";
 import { loadPlanned } from "../planned/load";
+import { loadPolls } from "../polls/load";
 import { eventPos } from "../realtime/events";
 import { Hub } from "../realtime/hub";
 import { loadSidebar } from "../sidebar/load";
@@ -33,6 +34,7 @@ import { expireLabels, forgetLabels } from "./namesakes";
 import { NotificationFeed } from "./notification-feed";
 import { endsByReading } from "./notifications";
 import { People } from "./people";
+import { pollOf, putPoll } from "./polls";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
 import { fetchSnapshot, putSnapshot } from "./snapshot";
@@ -266,6 +268,7 @@ export class LiveStore {
     if (page.items.some((message) => message.files)) await loadFiles().catch(() => undefined);
     if (page.items.some((message) => message.transcript || message.added)) await loadForward().catch(() => undefined);
     if (page.items.some((message) => message.automatic)) await loadAssistants();
+    if (page.items.some(pollOf)) await loadPolls().catch(() => undefined);
     if (page.items.some((message) => message.thread)) await loadThreads().catch(() => undefined);
     if (page.items.some(({ body }) => body.includes("/c/")))
       await loadLinks()
@@ -468,6 +471,11 @@ export class LiveStore {
   private needThread(id: string): void {
     if (this.state.threads[id]?.read_seq != null) return;
     void this.fetcher.inBackground(`thread ${id}`, () => this.fetchThread(() => calls.thread(id)));
+  }
+
+  /** Takes over the state of a poll that a request gives. Throws ApiError. */
+  fetchPoll(message: Message, request: () => Promise<PollState>): Promise<PollState> {
+    return this.fetcher.fetch(request, (state, poll) => putPoll(state, message, poll));
   }
 
   /** Takes over the thread that a request gives. Throws ApiError. */

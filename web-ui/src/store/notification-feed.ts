@@ -10,7 +10,12 @@ import type { LiveState } from "./state";
 const REMEMBERED_MAX = 2_000;
 const RETRY_MS = 5_000;
 /** After these events, messages that are already there may notify or not any more. */
-const CHANGES_SETTINGS = new Set<LiveEvent["event"]>(["membership.updated", "following.updated", "channel.created"]);
+const CHANGES_SETTINGS = new Set<LiveEvent["event"]>([
+  "membership.updated",
+  "following.updated",
+  "channel.created",
+  "keywords.updated",
+]);
 
 /** A snoozed reminder comes again with another time. */
 const keyOf = ({ id, at_ms }: Notification) => `${id} ${at_ms}`;

@@ -8,6 +8,7 @@ import { isReadBySending } from "./client-id";
 import { updateQuotes, withMessage } from "./copies";
 import { reduceMarks } from "./marks";
 import { notificationsRead } from "./notifications";
+import { reducePolls } from "./polls";
 import { entryOf, isWrittenBy, type LiveState, type OutboxItem, type Thread } from "./state";
 import { addCreated, applyUpdated, type Merge, mergePage, type Timeline } from "./timeline";
 
@@ -63,6 +64,8 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
         ...entry,
         member: { ...event.member, read_seq: Math.max(event.member.read_seq, entry.member.read_seq) },
       }));
+    case "conversation.closed":
+      return putClosed(state, event.channel_id, event.last_seq ?? undefined);
     case "unread.marked":
       return putUnreadMark(state, event.channel_id, event.from ?? undefined);
     case "user.created":
@@ -82,7 +85,7 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
       return presenceChanged(putUsers(state, changed), those(true), those(false));
     }
     default:
-      return reduceMarks(state, event);
+      return reduceMarks(reducePolls(state, event), event);
   }
 }
 
@@ -186,13 +189,22 @@ export function setChannels(state: LiveState, entries: readonly ChannelEntry[]):
 }
 
 /** How one arranges the list, and what is marked as unread, as fetched. */
-export function setSidebar(state: LiveState, sidebar: Sidebar, unread: { items: readonly Marked[] }): LiveState {
+export function setSidebar(
+  state: LiveState,
+  sidebar: Sidebar,
+  unread: { items: readonly Marked[] },
+  closed: readonly { channel_id: string; last_seq: number }[] = [],
+): LiveState {
+  const closedAt = new Map(closed.map((one) => [one.channel_id, one.last_seq]));
   const channels = Object.entries(state.channels).map(([id, entry]) => {
     const from = unread.items.find((mark) => mark.channel_id === id);
-    return [id, { ...entry, unread_from: from }] as const;
+    return [id, { ...entry, unread_from: from, closed_seq: closedAt.get(id) }] as const;
   });
   return { ...state, sidebar, channels: Object.fromEntries(channels) };
 }
+
+export const putClosed = (state: LiveState, id: string, closed_seq: number | undefined): LiveState =>
+  withEntry(state, id, (entry) => ({ ...entry, closed_seq }));
 
 export function putEntry(state: LiveState, entry: ChannelEntry): LiveState {
   const id = entry.channel.id;
@@ -201,7 +213,7 @@ export function putEntry(state: LiveState, entry: ChannelEntry): LiveState {
 
 function mergeEntry(held: ChannelEntry | undefined, entry: ChannelEntry): ChannelEntry {
   if (!held) return entry;
-  const { unread_from } = { ...held, ...entry };
+  const { unread_from, closed_seq } = { ...held, ...entry };
   const channel = entry.channel.version < held.channel.version ? held.channel : entry.channel;
   return {
     channel: {
@@ -212,6 +224,7 @@ function mergeEntry(held: ChannelEntry | undefined, entry: ChannelEntry): Channe
     member: { ...entry.member, read_seq: Math.max(held.member.read_seq, entry.member.read_seq) },
     may: entry.may,
     unread_from,
+    closed_seq,
     deleted_seqs: joinSeqs(held.deleted_seqs, entry.deleted_seqs),
     own_seqs: joinSeqs(held.own_seqs, entry.own_seqs),
   };

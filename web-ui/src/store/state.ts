@@ -1,9 +1,10 @@
 // The live state of one signed-in tab: plain immutable data, changed only by the pure functions beside this file.
 
-import type { ChannelEntry, May, Message, Notification, Settings, Sidebar, User } from "../api/types";
+import type { ChannelEntry, May, Message, Notification, Poll, PollState, Settings, Sidebar, User } from "../api/types";
 import type { LinkStatus } from "../realtime/socket";
 import type { ItemOrigin } from "../sites/refs";
 import { isPersonal, isPlan } from "./notifications";
+import { pollOf } from "./polls";
 import type { Timeline } from "./timeline";
 
 /** A file that somebody sends. */
@@ -55,6 +56,7 @@ export interface SentBeside {
   quote_seq?: number;
   quote_id?: string;
   receipt?: boolean;
+  poll?: Poll;
   remind?: { name: string; user_ids: string[] };
   /** The message that is forwarded: only in an outbox that an earlier version saved. */
   forward?: { channel_id: string; seq: number };
@@ -112,6 +114,8 @@ export interface LiveState {
   sidebar: Sidebar;
   users: Readonly<Record<string, User>>;
   timelines: Readonly<Record<string, Timeline>>;
+  /** By `pollKey`. */
+  polls: Readonly<Record<string, PollState>>;
   outbox: readonly OutboxItem[];
   /** channel id → files that wait for the message they go with. */
   trays: Readonly<Record<string, readonly Attachment[]>>;
@@ -143,6 +147,7 @@ export function initialState(me: User, settings: Settings): LiveState {
     threads: {},
     sidebar: { version: 0, sections: [] },
     users: { [me.id]: me },
+    polls: {},
     timelines: {},
     outbox: [],
     trays: {},
@@ -250,7 +255,7 @@ export const isWrittenBy = (message: Message, userId: string): boolean =>
 
 /** Whether this user wrote the message and it still has its text: forwarded messages and notices cannot be edited. */
 export const isEditable = (message: Message, meId: string): boolean =>
-  isWrittenBy(message, meId) && message.deleted_ms == null && !message.forwarded && !message.added;
+  isWrittenBy(message, meId) && message.deleted_ms == null && !message.forwarded && !message.added && !pollOf(message);
 
 export function isAdmin(user: User): boolean {
   return user.role === "admin" || user.role === "owner";

@@ -118,6 +118,7 @@ const ACTIONS: &[&str] = &[
     "member.remove",
     "member.suspend",
     "member.update",
+    "message.close_poll",
     "message.delete",
     "message.restore",
     "outgoing.create",

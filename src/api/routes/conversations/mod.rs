@@ -1,6 +1,7 @@
 //! Channels, their members, and the sidebar.
 
 pub mod channels;
+mod closed;
 pub(crate) mod groups;
 pub(crate) mod member_order;
 pub(crate) mod members;
@@ -25,6 +26,8 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(read_marks::list))
         .routes(routes!(sidebar::one, sidebar::arrange))
         .routes(routes!(sidebar::unread))
+        .routes(routes!(closed::list))
+        .routes(routes!(closed::close, closed::reopen))
         .routes(routes!(sidebar::mark_unread, sidebar::forget_unread))
         .routes(routes!(groups::open))
         .routes(routes!(groups::add))

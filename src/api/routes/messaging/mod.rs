@@ -7,6 +7,8 @@ pub(crate) mod linked;
 pub(crate) mod mentions;
 pub(crate) mod messages;
 pub(crate) mod pins;
+mod poll_export;
+mod polls;
 pub(crate) mod reactions;
 pub(crate) mod receipts;
 pub(crate) mod saved;
@@ -40,6 +42,11 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(reactions::add, reactions::remove))
         .routes(routes!(pins::list))
         .routes(routes!(pins::add, pins::remove))
+        .routes(routes!(polls::one))
+        .routes(routes!(polls::vote, polls::withdraw))
+        .routes(routes!(polls::close))
+        .routes(routes!(polls::voters))
+        .routes(routes!(poll_export::export))
         .routes(routes!(saved::list))
         .routes(routes!(saved::add, saved::remove))
         .routes(routes!(receipts::list))

@@ -4,6 +4,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use futures_util::FutureExt as _;
 use futures_util::future::{Either, ready};
+use holdfast_core::chat::polls::Poll;
 use holdfast_core::chat::{self, Reply};
 use holdfast_core::command::Command;
 use holdfast_core::event::Message;
@@ -16,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::messages::stored;
+use super::polls;
 use super::receipts::ReceiptReminder;
 use crate::extract::{Authed, Json, Place};
 use crate::page::List;
@@ -56,6 +58,8 @@ pub(crate) struct MessageCreate {
     also_to_channel: bool,
     /// A JSON object for programs, up to 4 KiB. People do not see it.
     data: Option<serde_json::Map<String, serde_json::Value>>,
+    /// Makes it a poll or a sign-up list, with `body` as the question. Messages show it as `data["holdfast.poll"]`.
+    poll: Option<Poll>,
 }
 
 /// The place of a message that is forwarded.
@@ -103,15 +107,20 @@ impl MessageCreate {
         if user.is_visiting && (self.quote_seq.is_some() || self.forward.is_some()) {
             return Err(refused(RefusalCode::WrongSite));
         }
-        let (client_id, data) = (messages::client_id(&self.client_id)?, messages::data(self.data.take())?);
+        let (client_id, mut data) = (messages::client_id(&self.client_id)?, messages::data(self.data.take())?);
+        let is_resend = || chat::messages::was_sent(app.node.projection(), user.id(), &client_id).unwrap_or(false);
+        if let Some(poll) = self.poll.take() {
+            if self.also_to_channel || self.forward.is_some() || !data.is_empty() {
+                return Err(polls::invalid_poll("A poll excludes `data`, `forward` and `also_to_channel`."));
+            }
+            data = polls::to_data(app, poll, is_resend)?;
+        }
         let quote = ((channel, self.quote_seq.unwrap_or(0)), self.quote_id);
         let sources = self.forward.map(ForwardedPlace::with_id).into_iter().chain([quote]);
         messages::require_source_ids(app.node.projection(), (user.id(), &client_id), sources)?;
         let files = match app.files.take(user.id(), &self.files).await {
             // A resend goes through even where its uploads are forgotten: its answer is the first message.
-            Err(_) if chat::messages::was_sent(app.node.projection(), user.id(), &client_id).unwrap_or(false) => {
-                Vec::new()
-            }
+            Err(_) if is_resend() => Vec::new(),
             taken => taken?,
         };
         let mut extras = self.extras(app, channel, user.id(), data);

@@ -1,6 +1,7 @@
 //! The inbox and mobile notifications.
 
 pub(crate) mod inbox;
+mod keywords;
 pub(crate) mod phones;
 pub(crate) mod topics;
 
@@ -12,6 +13,7 @@ use crate::{App, routes};
 pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(inbox::list))
+        .routes(routes!(keywords::list, keywords::replace))
         .routes(routes!(phones::own, phones::wish))
         .routes(routes!(phones::add))
         .routes(routes!(phones::download))

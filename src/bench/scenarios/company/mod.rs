@@ -1,4 +1,4 @@
-//! A company's day, with the requests of the web client: everybody starts, works, reads an announcement, rests, and returns after a
+//! A company's day, with the requests of the web client: everybody starts, works, reads an announcement, votes, rests, and returns after a
 //! failover. It is played with a tenth of the people and with all, because no cost per person may grow with the company.
 
 mod organisation;
@@ -48,6 +48,7 @@ const WORK: [(Act, usize); 6] = [
 /// Of ten people, how many read an announcement, and how many confirm it.
 const READERS_OF_TEN: usize = 8;
 const CONFIRMERS_OF_TEN: usize = 3;
+const POLL_OPTIONS: [&str; 4] = ["Monday", "Tuesday", "Wednesday", "Thursday"];
 /// The load below which the servers count as idle.
 const SETTLED_CORES: f64 = 0.3;
 /// After a period, the time for what the server sends at intervals: presence, read marks and counts.
@@ -144,6 +145,10 @@ impl Stage<'_, '_> {
         let mark = self.mark();
         self.announce(news, time / 3).await?;
         self.end(Period::Announcement, mark).await?;
+        let mark = self.mark();
+        let poll = self.poll(news, time / 3).await?;
+        self.end(Period::Poll, mark).await?;
+        self.count_votes(&poll).await?;
         let mark = self.mark();
         tokio::time::sleep(time / 6).await;
         self.end(Period::Silence, mark).await?;
@@ -263,6 +268,30 @@ impl Stage<'_, '_> {
             self.run.progress.say(|| format!("{at} of {} people have seen an announcement", self.pages.len()));
         }
         Ok(())
+    }
+
+    /// Everybody opens a poll and votes, evenly over `time`. Returns the poll's path.
+    async fn poll(&mut self, news: u64, time: Duration) -> Result<String, BenchError> {
+        let (mut question, path) = (message(), format!("/channels/{news}/messages"));
+        question["poll"] = json!({"kind": "single", "options": POLL_OPTIONS});
+        let mut http = self.run.target.http().await?;
+        let sent = http.call(Call::post(&format!("/api/v1{path}"), Some(&self.run.target.admin), question)).await?;
+        let (path, start) = (format!("{path}/{}/poll", sent["seq"]), Instant::now());
+        for (at, page) in self.pages.iter().enumerate() {
+            tokio::time::sleep_until((start + time * (at as u32 + 1) / self.pages.len() as u32).into()).await;
+            page.vote(path.clone(), at % POLL_OPTIONS.len());
+            self.run.progress.say(|| format!("{at} of {} people have voted", self.pages.len()));
+        }
+        Ok(path)
+    }
+
+    async fn count_votes(&mut self, poll: &str) -> Result<(), BenchError> {
+        let mut http = self.run.target.http().await?;
+        let state = http.call(Call::get(&format!("/api/v1{poll}"), &self.run.target.admin)).await?;
+        if state["results"]["voters"] == self.pages.len() {
+            return Ok(());
+        }
+        Err(BenchError::Protocol { op: format!("count {} votes", self.pages.len()), detail: state.to_string() })
     }
 
     /// Kills the single server and starts it again, or kills the active node or the leader until the period is over.

@@ -192,6 +192,22 @@ impl Page {
             .spawn(async move { page.over_http(async |http| page.call(http, method, &path).await.map(drop)).await });
     }
 
+    /// Fetches a poll, and votes for one option.
+    pub(super) fn vote(self: &Rc<Self>, poll: String, option: usize) {
+        let page = self.clone();
+        self.office.spawn(async move {
+            page.over_http(async |http| {
+                page.call(http, Method::GET, &poll).await?;
+                let path = format!("/api/v1{poll}/vote");
+                let call = Call { method: Method::PUT, ..Call::get(&path, &page.employee.person.token) };
+                let state = http.call_bytes(&call, &[], json!({"options": [option]}).to_string().into()).await?;
+                add(&page.office.bytes, state.len() as u64);
+                Ok(())
+            })
+            .await
+        });
+    }
+
     /// Queues a request for the WebSocket.
     pub(super) fn ask(&self, mut request: Value) {
         if request["id"].is_null() {

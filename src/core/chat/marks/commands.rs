@@ -1,6 +1,6 @@
 //! What people put on messages: reactions, pins, and the marks that are only for oneself.
 
-use crate::command::{Command, ConfirmMessage, MarkUnread, OpenThread, ReportMessage};
+use crate::command::{CastVote, ClosePoll, Command, ConfirmMessage, MarkUnread, OpenThread, ReportMessage};
 
 impl Command {
     /// Where the message is that it puts something on, if it does: on the other side of a fork that place may be another message's.
@@ -11,6 +11,8 @@ impl Command {
             | Self::PinMessage(PinMessage { channel, seq, .. })
             | Self::SaveMessage(SaveMessage { channel, seq, .. })
             | Self::ConfirmMessage(ConfirmMessage { channel, seq })
+            | Self::CastVote(CastVote { channel, seq, .. })
+            | Self::ClosePoll(ClosePoll { channel, seq })
             | Self::ReportMessage(ReportMessage { channel, seq, .. })
             | Self::MarkUnread(MarkUnread { channel, seq }) => Some((channel, seq)),
             _ => None,

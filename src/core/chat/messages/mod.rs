@@ -237,6 +237,11 @@ pub(crate) fn edit(ctx: &mut Context<'_>, command: &EditMessage) -> Ruled<Reply>
     {
         return Err(RefusalCode::Forbidden.into());
     }
+    if super::polls::of_message(&ctx.changes, (id, command.seq))?.is_some()
+        && crate::machine::has_fourth_rules(&ctx.changes)?
+    {
+        return Err(RefusalCode::PollNotEditable.into());
+    }
     let settings = ctx.changes.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
     let window_ms = settings.edit_window_seconds.saturating_mul(1_000);
     if window_ms > 0 && ctx.now_ms > message.created_ms.saturating_add(window_ms) {

@@ -1,9 +1,9 @@
 //! What a restore brings back of a message beside its text, and the checklist that a whole restore leaves. Shapes only.
 
 use crate::command::facts::{Facts, Late, calls, facts, file, highest};
-use crate::command::{NoteRestore, RestoreMessages, RestoredBy, RestoredMessage};
+use crate::command::{NoteRestore, RestoreMessages, RestoredBy, RestoredMessage, RestoredVote};
 use crate::ids::ChannelId;
-use crate::rows::{Extras, File, Pin, Reaction, Transcript};
+use crate::rows::{Extras, File, Pin, Reaction, Transcript, Vote};
 
 /// Everything that a message had beside its text.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -32,6 +32,9 @@ pub struct RestoredContent {
     /// The messages that it forwarded as one.
     #[prost(message, optional, tag = "11")]
     pub transcript: Option<Transcript>,
+    /// The votes in its poll. Level 6.
+    #[prost(message, repeated, tag = "12")]
+    pub votes: Vec<RestoredVote>,
 }
 
 /// The reactions of one user to a message.
@@ -119,7 +122,7 @@ pub(crate) fn messages(command: &RestoreMessages) -> Facts {
 }
 
 fn content(shape: &RestoredContent) -> u32 {
-    let RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript } = shape;
+    let RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript, votes } = shape;
     let parts = [
         highest(files, file),
         highest(
@@ -133,6 +136,7 @@ fn content(shape: &RestoredContent) -> u32 {
         highest(receipts, |RestoredReceipt { user: _, at_ms: _ }| 5),
         highest(pin, |Pin { seq: _, user: _, at_ms: _ }| 5),
         highest(versions, |RestoredVersion { version: _, body: _, at_ms: _ }| 5),
+        highest(votes, |RestoredVote { user: _, vote: Vote { choices: _, note: _, at_ms: _, order: _ } }| 6),
         highest(transcript, crate::chat::transcripts::commands::transcript),
     ];
     parts.into_iter().fold(5, u32::max)

@@ -160,10 +160,10 @@ pub fn content_of(
     let row = view.row::<rows::Message>(Key::Message(id, seq))?.filter(|row| row.id == message);
     let Some(row) = row else { return Ok(RestoredContent::default()) };
     // A notice of an addition cannot be deleted, so it is never restored.
-    let MessageContent { files, extras, transcript, addition: _, emoji, reactions, receipts, pin, versions } =
+    let MessageContent { files, extras, transcript, addition: _, emoji, reactions, receipts, pin, versions, votes } =
         MessageContent::read(view, (id, seq), &row)?.without_removed_files();
     let emoji = emoji.unwrap_or_default().emoji;
-    Ok(RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript })
+    Ok(RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript, votes })
 }
 
 fn check_form(command: &RestoreMessages) -> Ruled<()> {
@@ -207,7 +207,7 @@ fn restore(
     new.deleted_ms = 0;
     new.edited_ms = ctx.now_ms;
     let place = (id, wanted.seq);
-    let RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript } =
+    let RestoredContent { files, extras, emoji, reactions, receipts, pin, versions, transcript, votes } =
         wanted.content.clone().unwrap_or_default();
     let was_deleted = row.deleted_ms != 0;
     if was_deleted {
@@ -226,6 +226,7 @@ fn restore(
     ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &new)? });
     if was_deleted {
         restore_marks(ctx, (place, row.id), (&emoji, &reactions), pin)?;
+        super::polls::set_votes(ctx, place, row.id, votes.into_iter().map(|one| (UserId(one.user), one.vote)))?;
     }
     ctx.changes.replace(Key::Message(id, wanted.seq), Some(Value::Message(row)), new);
     Ok(())

@@ -3,6 +3,7 @@
 //! - What is in a section is a list of ids and nothing more: who may read what is asked where it is read.
 //! - The read mark never goes back. That somebody wants to read again lies beside it, and is over as soon as the mark moves.
 
+pub(crate) mod closed;
 pub(crate) mod commands;
 pub(crate) mod events;
 pub(crate) mod row;

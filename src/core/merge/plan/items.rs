@@ -144,7 +144,7 @@ impl Reading<'_> {
         place: (ChannelId, u64),
         message: SendMessage,
     ) -> Result<Command, ViewError> {
-        // Additions, reactions, confirmations and pins are items of their own. Earlier texts stay in quarantine.
+        // Additions, reactions, votes, confirmations and pins are items of their own. Earlier texts stay in quarantine.
         let MessageContent {
             files,
             extras,
@@ -155,6 +155,7 @@ impl Reading<'_> {
             receipts: _,
             pin: _,
             versions: _,
+            votes: _,
         } = MessageContent::read_sent(&self.end, place)?.without_removed_files();
         if let Some(quote) = extras.as_ref().map(|row| row.quote).filter(|quote| *quote > 0) {
             self.aims_at(item, (place.0, quote))?;

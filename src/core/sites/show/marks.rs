@@ -19,7 +19,7 @@ use crate::sites::{Read, cells, files};
 use crate::view::{View, ViewExt};
 
 /// The message of a cell, unless it has been deleted since the cell was written.
-fn live_message(view: &dyn View, name: &Name) -> Read<Option<Place>> {
+pub(in crate::sites) fn live_message(view: &dyn View, name: &Name) -> Read<Option<Place>> {
     let Some((place, row)) = index::message_of(view, name)? else { return Ok(None) };
     Ok((row.deleted_ms == 0 && cells::get(view, &name.message())?.life == name.life).then_some(place))
 }

@@ -116,6 +116,7 @@ fn set_content(
         receipts: _,
         pin: _,
         versions: _,
+        votes: _,
     } = content;
     if ledger.view().row::<rows::Files>(Key::Files(id, seq))?.unwrap_or_default().files != files {
         chat::files::detach(ledger.ctx, place, row)?;

@@ -8,9 +8,11 @@ pub(super) mod messages;
 mod names;
 mod profiles;
 
+pub(super) use marks::live_message;
+
 use super::ledger::Ledger;
 use super::name::{Kind, Name};
-use super::{Read, audit_copies, cells, settings, split};
+use super::{Read, audit_copies, cells, preferences, settings, split, votes};
 use crate::chat::Ruled;
 use crate::ids::UserId;
 use crate::keys::Key;
@@ -29,6 +31,8 @@ pub(super) fn cell(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
         _ if name.scope == audit_copies::SCOPE && has_fourth_rules(ledger.view())? => {
             Ok(audit_copies::show(ledger, name)?)
         }
+        _ if votes::is_named(name) && has_fourth_rules(ledger.view())? => votes::show(ledger, name),
+        _ if preferences::is_named(name) && has_fourth_rules(ledger.view())? => preferences::show(ledger, name),
         Kind::SiteRemoved | Kind::SiteLost => marks::adopt_plans(ledger),
         Kind::HomeSite | Kind::SiteProfile | Kind::DrillRequest | Kind::DrillAnswer => Ok(()),
         Kind::Site | Kind::Zone | Kind::Placement | Kind::Participants | Kind::ThreadId => Ok(()),

@@ -208,6 +208,10 @@ impl EventSink for Hub {
         let (mut count, mut has_changes, mut delivered) = (0, false, 0);
         for (at, published) in events.iter().enumerate() {
             let (event, frame) = (&published.event, wanted[at].then(|| frames.slice(at..at + 1)));
+            if let Some(reply) = Change::of_reply(event) {
+                state.replies.push(reply);
+                self.replied.notify_one();
+            }
             // Somebody may have come since, also by an event before this one.
             if frame.is_none() && !state.needs_frame(event) {
                 state.keep(published, Content::Message(Box::new((event.clone(), told_pos(events, at)))));

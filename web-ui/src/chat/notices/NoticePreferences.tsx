@@ -6,6 +6,7 @@ import { CertificateHelp } from "../../login/CertificateHelp";
 import { WayToPhones } from "../../phones/Way";
 import { useServer } from "../server";
 import { Check, Time } from "./fields";
+import { Keywords } from "./Keywords";
 import { askForPopups, type PopupState, playTone, popupState } from "./popups";
 import { changeNotices, useNoticeSettings } from "./settings";
 
@@ -72,6 +73,7 @@ export function NoticePreferences() {
         </div>
       ) : null}
       <span className="hf-dim">{t("notices.open_page")}</span>
+      <Keywords />
       <WayToPhones />
       {state === "allowed" ? null : <CertificateHelp server={server} />}
       <details className="lg-cert">

@@ -11,6 +11,7 @@ use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use futures_util::stream::try_unfold;
 use holdfast_api::audit_notes;
+use holdfast_api::csv::{BYTE_ORDER_MARK, Separator};
 use holdfast_api::extract::{Auditor, Params};
 use holdfast_api::{ApiError, App, Problem, serve_file};
 use holdfast_core::access::is_open;
@@ -37,17 +38,6 @@ enum Format {
     Csv,
     /// Programs.
     Json,
-}
-
-/// What stands between the cells of a CSV.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum Separator {
-    /// As most programs expect.
-    #[default]
-    Comma,
-    /// As Excel does where numbers have a comma: in most of Europe.
-    Semicolon,
 }
 
 /// Which acts, and in which form.
@@ -94,7 +84,7 @@ pub(crate) async fn whole(
     let settings = app.node.projection().row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
     let form = Form {
         format: format.unwrap_or_default(),
-        separator: if separator == Some(Separator::Semicolon) { ';' } else { ',' },
+        separator: separator.unwrap_or_default(),
         zone: TimeZone::get(&settings.time_zone).unwrap_or(TimeZone::UTC),
     };
     let today = Timestamp::now().to_zoned(form.zone.clone()).strftime("%Y-%m-%d").to_string();
@@ -125,7 +115,7 @@ fn disposition(organisation: &str, rest: &str) -> String {
 /// How acts are written down.
 struct Form {
     format: Format,
-    separator: char,
+    separator: Separator,
     /// The organisation's.
     zone: TimeZone,
 }
@@ -162,7 +152,7 @@ impl Form {
     /// What stands before the first act. The mark tells Excel that it is UTF-8.
     fn beginning(&self) -> String {
         match self.format {
-            Format::Csv => format!("\u{feff}{}", self.line(&COLUMNS)),
+            Format::Csv => format!("{BYTE_ORDER_MARK}{}", self.separator.line(COLUMNS)),
             Format::Json => "[".to_owned(),
         }
     }
@@ -191,8 +181,8 @@ impl Form {
             actor.as_ref().map_or(("", ""), |user| (user.username.as_str(), user.display_name.as_str()));
         let arrived = if row.late_ms > 0 { self.time(row.late_ms) } else { String::new() };
         let (target, index) = (row.target.to_string(), index.to_string());
-        Ok(self.line(&[
-            &at,
+        Ok(self.separator.line([
+            at.as_str(),
             username,
             name,
             &row.address,
@@ -205,21 +195,6 @@ impl Form {
             &arrived,
             &index,
         ]))
-    }
-
-    fn line(&self, cells: &[&str]) -> String {
-        let mut line = String::new();
-        for (at, cell) in cells.iter().enumerate() {
-            line.extend((at > 0).then_some(self.separator));
-            line.push('"');
-            // What somebody typed as a name must not become a formula on somebody else's computer.
-            let is_formula = cell.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
-            line.extend(is_formula.then_some('\''));
-            line.push_str(&cell.replace('"', "\"\""));
-            line.push('"');
-        }
-        line.push_str("\r\n");
-        line
     }
 }
 
@@ -352,7 +327,7 @@ mod tests {
             sites: Vec::new(),
             asked,
         };
-        let form = Form { format, separator: ';', zone: TimeZone::get("Asia/Shanghai").unwrap() };
+        let form = Form { format, separator: Separator::Semicolon, zone: TimeZone::get("Asia/Shanghai").unwrap() };
         let mut reading = Reading { filter, form, before: u64::MAX, place: Place::Beginning };
         let (mut all, mut longest) = (String::new(), 0);
         while reading.place != Place::End {

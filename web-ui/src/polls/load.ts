@@ -1,0 +1,3 @@
+import { later } from "../ui/later";
+
+export const [loadPolls, usePolls] = later(() => import("./index"));
