@@ -23,7 +23,7 @@ const button = (where, name) => where.getByRole("button", { name, exact: true })
 async function openForm(page, t, place, kind) {
   await button(place.pane(page), t.chat.new_poll).click();
   const form = page.getByRole("dialog", { name: t.chat.new_poll });
-  await form.getByLabel(t.polls.kinds[kind]).check();
+  await form.getByText(t.polls.kinds[kind], { exact: true }).click();
   return form;
 }
 

@@ -1,5 +1,5 @@
 // The form for a new poll or sign-up list. The result goes through the outbox like any message.
-import { Button, Checkbox, Group, Radio, Textarea, TextInput } from "@mantine/core";
+import { Button, Checkbox, SegmentedControl, Textarea, TextInput } from "@mantine/core";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Poll } from "../api/types";
@@ -57,17 +57,12 @@ export function PollForm({ channelId, onDone }: { channelId: string; onDone: () 
   };
   return (
     <form className="hf-stack" onSubmit={submit}>
-      <Radio.Group
-        label={t("polls.kind")}
+      <SegmentedControl
+        aria-label={t("polls.kind")}
         value={form.kind}
         onChange={(kind) => change({ kind: kind as Poll["kind"] })}
-      >
-        <Group mt={6}>
-          {KINDS.map((kind) => (
-            <Radio key={kind} value={kind} label={t(`polls.kinds.${kind}`)} />
-          ))}
-        </Group>
-      </Radio.Group>
+        data={KINDS.map((value) => ({ value, label: t(`polls.kinds.${value}`) }))}
+      />
       <Textarea
         label={t(isList ? "polls.subject" : "polls.question")}
         rows={2}
@@ -93,11 +88,11 @@ export function PollForm({ channelId, onDone }: { channelId: string; onDone: () 
           />
         </>
       )}
-      <Group grow align="start">
+      <div className="po-deadline">
         <TextInput type="date" label={t("polls.deadline")} error={errors?.deadline} {...field("day")} />
         <TextInput type="time" label={t("polls.time")} disabled={!form.day} {...field("time")} />
-      </Group>
-      <span className="hf-dim">{t("polls.final")}</span>
+      </div>
+      <small className="hf-dim">{t("polls.final")}</small>
       <Button type="submit">{t("polls.send")}</Button>
     </form>
   );
