@@ -81,6 +81,8 @@ async function join(machine, kind) {
   await setup.goto(`${machine.url}/setup`);
   await setup.getByLabel(en.setup.code, { exact: true }).fill(machine.setupCode());
   await press(en.common.next, setup);
+  await setup.getByRole("radio", { name: en.setup.purpose.join }).check();
+  await press(en.common.next, setup);
   await setup.getByRole("radio", { name: en.setup.purpose[kind] }).check();
   await press(en.common.next, setup);
   await setup.getByLabel(en.setup.join.invitation, { exact: true }).fill(invitation);

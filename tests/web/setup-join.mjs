@@ -93,6 +93,8 @@ async function join({ kind, machine, locale, width }) {
   await enter(t.setup.code, code.toLowerCase().replaceAll("-", " "));
   await seen(page.getByRole("heading", { name: t.setup.language_title }));
   await page.reload();
+  await page.getByRole("radio", { name: t.setup.purpose.join }).check();
+  await button(page, t.common.next).click();
   await page.getByRole("radio", { name: t.setup.purpose[kind] }).check();
   await look(page, "purpose");
   await button(page, t.common.next).click();

@@ -66,6 +66,8 @@ async function invite(name) {
 
 async function join({ page, t, press, field, upload }, machine, { file, passphrase }) {
   await page.goto(machine.setupLink());
+  await page.getByRole("radio", { name: t.setup.purpose.join }).check();
+  await press(t.common.next);
   await page.getByRole("radio", { name: t.setup.purpose.site }).check();
   await press(t.common.next);
   await upload(t.restore.from_file, file);

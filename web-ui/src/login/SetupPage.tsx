@@ -7,7 +7,7 @@ import * as calls from "../api/calls";
 import { type ApiError, toApiError } from "../api/errors";
 import * as session from "../api/session";
 import type { AddressCheck, ServerInfo, SignedIn } from "../api/types";
-import { currentLocale, LOCALES, setLocale } from "../i18n";
+import { currentLocale } from "../i18n";
 import { useErrorText } from "../ui/error-text";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
@@ -17,6 +17,7 @@ import { webAddress } from "./address";
 import { CaDownload, Fingerprint } from "./CertificateHelp";
 import { Frame } from "./Frame";
 import { errorField, useSubmit } from "./fields";
+import { type JoinKind, JoinKindPage, type Purpose, PurposeStep } from "./Purpose";
 import { stripPhotos } from "./photos";
 import { SetupCode } from "./SetupCode";
 import { storedTicket } from "./site/ticket";
@@ -31,8 +32,6 @@ const SiteJoinPage = lazyPart(async () => {
 });
 
 const STEPS = 4;
-const PURPOSES = ["new", "restore", "standby", "witness", "cluster", "site"] as const;
-type Purpose = (typeof PURPOSES)[number];
 
 interface Props {
   server: ServerInfo;
@@ -124,8 +123,7 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
   if (step > 0 && purpose !== "new") {
     const onBack = () => setStep(0);
     if (purpose === "restore") return <RestorePage token={token} onBack={onBack} />;
-    if (purpose === "site") return <SiteJoinPage token={token} onBack={onBack} />;
-    return <JoinPage token={token} kind={purpose} onBack={onBack} />;
+    return <Join token={token} onBack={onBack} />;
   }
   const titles = [
     t("setup.language_title"),
@@ -144,7 +142,7 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
           <li key={title} data-done={index <= step || undefined} />
         ))}
       </ol>
-      {step === 0 ? <FirstStep purpose={purpose} onPurpose={setPurpose} onNext={() => setStep(1)} /> : null}
+      {step === 0 ? <PurposeStep value={purpose} onChange={setPurpose} onNext={() => setStep(1)} /> : null}
       {step === 1 ? (
         <OrganisationStep
           token={token}
@@ -188,57 +186,12 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
   );
 }
 
-function FirstStep({
-  purpose,
-  onPurpose,
-  onNext,
-}: {
-  purpose: Purpose;
-  onPurpose: (purpose: Purpose) => void;
-  onNext: () => void;
-}) {
-  const { t } = useTranslation();
-  const id = useId();
-  return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        onNext();
-      }}
-    >
-      <div className="lg-langs" data-row role="radiogroup" aria-label={t("language.label")}>
-        {LOCALES.map((locale) => (
-          <label className="lg-lang" key={locale} lang={locale}>
-            <input
-              type="radio"
-              name="locale"
-              value={locale}
-              checked={currentLocale() === locale}
-              onChange={() => void setLocale(locale)}
-            />
-            {t(`language.${locale}`)}
-          </label>
-        ))}
-      </div>
-      <div className="lg-langs" role="radiogroup" aria-labelledby={id}>
-        <div className="lg-field-label" id={id}>
-          {t("setup.purpose_title")}
-        </div>
-        {PURPOSES.map((one) => (
-          <label className="lg-lang" key={one}>
-            <input type="radio" name="purpose" checked={purpose === one} onChange={() => onPurpose(one)} />
-            <span>
-              {t(`setup.purpose.${one}`)}
-              <small>{t(`setup.purpose_hint.${one}`)}</small>
-            </span>
-          </label>
-        ))}
-      </div>
-      <div className="hf-row" data-end>
-        <Button type="submit">{t("common.next")}</Button>
-      </div>
-    </form>
-  );
+function Join({ token, onBack }: { token: string; onBack: () => void }) {
+  const [kind, setKind] = useState<JoinKind>("standby");
+  const [isChosen, setChosen] = useState(false);
+  if (!isChosen) return <JoinKindPage value={kind} onChange={setKind} onNext={() => setChosen(true)} onBack={onBack} />;
+  const props = { token, onBack: () => setChosen(false) };
+  return kind === "site" ? <SiteJoinPage {...props} /> : <JoinPage {...props} kind={kind} />;
 }
 
 function OrganisationStep(props: {
