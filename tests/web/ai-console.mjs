@@ -9,6 +9,7 @@ import { after, before } from "node:test";
 import { CHAT_MODEL, DIMENSIONS, EMBEDDING_MODEL, FAILURES, ScriptedModel } from "../assistants/scripted-model.mjs";
 import { audit, fits } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
+import { openFromMenu } from "./console-menu.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
 
 const WAIT_MS = 60_000;
@@ -71,7 +72,7 @@ after(async () => {
 step("a mistyped address leads to the overview, whose navigation has the page", async () => {
   admin = await open(people.olivia, "/admin/assistant");
   await admin.getByRole("heading", { name: en.console.page.overview, level: 1 }).waitFor();
-  await admin.getByRole("link", { name: en.console.page.assistants, exact: true }).click();
+  await openFromMenu(admin, en.console.page.assistants);
 });
 
 step("an admin allows the model server's address with one click, and chooses a model from its list", async () => {

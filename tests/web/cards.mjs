@@ -58,7 +58,7 @@ after(async () => {
 });
 
 step("an administrator names a field in the console, and keeps another one", async () => {
-  const page = await open("olivia", "/admin/people");
+  const page = await open("olivia", "/admin/chat");
   const fields = page.getByRole("region", { name: en.staff.contact_fields });
   await fields.getByRole("button", { name: en.card.add_field }).click();
   await fields.getByRole("textbox", { name: en.card.field_name }).fill("Office");

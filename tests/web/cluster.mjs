@@ -14,6 +14,7 @@ import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { audit, fits } from "./audit.mjs";
 import { attach, fill, launch, patience, screen, steps, texts } from "./browser.mjs";
+import { openFromMenu } from "./console-menu.mjs";
 import { ask, call, http, signedIn } from "./people.mjs";
 
 const NODES = (process.env.HOLDFAST_URLS ?? "").split(" ");
@@ -135,7 +136,7 @@ test("the console shows a protected cluster, and nothing of a pair", async () =>
   assert.equal(await page.getByRole("dialog").count(), 0);
   for (const name of ["overview", "updates", "pair_cluster"]) {
     const title = en.console.page[name];
-    await page.getByRole("navigation").getByRole("link", { name: title, exact: true }).click();
+    await openFromMenu(page, title);
     await page.getByRole("heading", { name: title, level: 1 }).waitFor();
     await page.getByText(fill(en.cluster.sentence.protected_one, { voters: 3 })).waitFor();
     assert.doesNotMatch(await page.locator("body").innerText(), /standby|witness|\bpair\b|\bactive\b/i);

@@ -12,6 +12,7 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { audit as auditOf, fits } from "./audit.mjs";
 import { fill, launch, steps, WEB } from "./browser.mjs";
+import { openFromMenu } from "./console-menu.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
 
 const { HOLDFAST_PROGRAM: PROGRAM, HOLDFAST_SCRATCH: SCRATCH, HOLDFAST_PORTS = "" } = process.env;
@@ -94,7 +95,7 @@ async function openPage(name, locale, options = {}) {
 const seen = (locator) => locator.waitFor({ state: "visible" });
 const gone = (locator) => locator.waitFor({ state: "hidden" });
 const button = (where, name) => where.getByRole("button", { name, exact: true });
-const goTo = (name) => page.getByRole("navigation", { name: en.console.pages }).getByRole("link", { name, exact: true }).click();
+const goTo = (name) => openFromMenu(page, name);
 const call = (where, method, path, body) =>
   where.evaluate(
     async ([verb, at, what]) => {
@@ -107,6 +108,11 @@ const call = (where, method, path, body) =>
     },
     [method, path, body],
   );
+
+async function openUnused(name) {
+  await goTo(en.console.page.servers);
+  await page.getByRole("region", { name: en.console.page[name], exact: true }).getByRole("link").click();
+}
 
 /** The page is there with all that it reads, not only its frame. */
 async function settled(where) {
@@ -187,8 +193,7 @@ async function invite(kind, machine, command, flags) {
 }
 
 test("a second server joins with the line that the page shows, and the page says that the pair is protected", async () => {
-  await page.getByRole("link", { name: en.overview.step.standby.name }).click();
-  await button(page.getByRole("dialog"), en.common.cancel).click();
+  await openUnused("pair");
   const done = await invite("standby", second, "pair join", "--yes");
   // The page is older than the pair: it is loaded again by itself, so that it may speak to the other server too.
   await Promise.all([page.waitForEvent("load"), done.click()]);
@@ -250,7 +255,7 @@ test("the overview warns only of backups on the data disk, and what was done is 
   await page.locator(".ov-others").waitFor({ state: "hidden" });
   await seen(page.getByText(en.overview.protection.automatic.name, { exact: true }));
   const step = (name) => page.getByRole("listitem").filter({ hasText: en.overview.step[name].name });
-  for (const name of ["backup_target", "standby", "drill"]) await seen(step(name).getByText(en.overview.steps.ready));
+  for (const name of ["backup_target", "drill"]) await seen(step(name).getByText(en.overview.steps.ready));
 });
 
 test("somebody is invited without a mouse", async () => {
@@ -362,7 +367,7 @@ test("the active server dies, and the open console goes on at the other one", as
   const moved = fill(en.console.moved, { to: host(second), from: host(first), time: "\n" }).split("\n");
   await seen(page.getByRole("status").filter({ hasText: moved[0] }).filter({ hasText: moved[1] }));
   for (const name of PAGE_NAMES) {
-    await goTo(en.console.page[name]);
+    await (["sites", "feed"].includes(name) ? openUnused(name) : goTo(en.console.page[name]));
     await seen(page.getByRole("heading", { name: en.console.page[name], level: 1 }));
     await settled(page);
   }

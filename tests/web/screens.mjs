@@ -38,6 +38,8 @@ const PAGES = {
   "people-invite": "/people?do=invite",
   channels: "/channels",
   files: "/files",
+  chat: "/chat",
+  servers: "/servers",
   security: "/security",
   audit: "/audit",
   logs: "/logs",

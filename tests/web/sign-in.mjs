@@ -20,6 +20,7 @@ import { fileURLToPath } from "node:url";
 import { freePort } from "../support/ports.mjs";
 import { audit, fits } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
+import { openFromMenu } from "./console-menu.mjs";
 import { URL_BASE, ask, call, gather, http } from "./people.mjs";
 
 const WAIT_MS = 30_000;
@@ -95,7 +96,7 @@ const field = (where, name) => where.getByLabel(name, { exact: true }).and(where
 const card = (page, name) => page.getByRole("region", { name, exact: true });
 const dialog = (page) => page.getByRole("dialog");
 const says = (where, text) => where.getByText(text).filter({ visible: true }).first().waitFor();
-const goTo = (name) => desk.getByRole("navigation", { name: en.console.pages }).getByRole("link", { name, exact: true }).click();
+const goTo = (name) => openFromMenu(desk, name);
 const tokenOf = (page) => page.evaluate(() => localStorage.getItem("holdfast.token"));
 const inChat = () => phone.getByRole("button", { name: zh.nav.menu }).waitFor();
 

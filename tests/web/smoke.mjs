@@ -224,6 +224,13 @@ test("every page of the console opens", async () => {
     await seen(".ad-main h1");
     await healthy(path.slice(1).replaceAll("/", "-"));
   }
+  // The menu leaves these out while they are unused.
+  for (const name of ["sites", "feed"]) {
+    await open(`/admin/${name}`);
+    await seen(".ad-main h1");
+    await gone('.ad-main .hf-center[role="status"]');
+    await healthy(`admin-${name}`);
+  }
 });
 
 test("after a failover the page reconnects, and sends what was written meanwhile", async () => {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { fill } from "../browser.mjs";
+import { menuLink } from "../console-menu.mjs";
 import { http } from "../people.mjs";
 import {
   as, audited, button, choose, closed, counted, details, dialog, enter, escape, field, focused, gone, list, main,
@@ -79,7 +80,7 @@ piece("webhooks: a program gets an address, and writes", async () => {
 async function toConsole(name) {
   await use(page.locator(".ch-me"));
   await Promise.all([page.waitForEvent("load"), choose(t.nav.console)]);
-  await use(named("link", name, named("navigation", t.console.pages)));
+  await use(await menuLink(page, name, use));
   await shows(main.locator("h1"), name);
 }
 
@@ -167,7 +168,7 @@ piece("programs: a bot, a webhook that hears, and a command", async () => {
 });
 
 piece("rules: no reading marks, calls by managers only, a limit for each person, and a field on cards", async () => {
-  await toConsole(t.console.page.people);
+  await toConsole(t.console.page.chat);
   const fields = named("region", t.staff.contact_fields);
   await use(button(t.card.add_field, fields));
   await write(t.card.field_name, "工位", fields);

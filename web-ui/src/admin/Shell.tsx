@@ -9,10 +9,9 @@ import { LanguageChoice, ThemeChoice } from "../ui/choices";
 import { useFreshPage } from "../ui/fresh-page";
 import { useReloadGuard } from "../ui/new-version";
 import { useAccess } from "./access";
-import { PageLink } from "./address";
 import { Finder } from "./Finder";
 import { Notices } from "./Notices";
-import { PAGES, PLACES } from "./places";
+import { PageMenu } from "./PageMenu";
 import { Icon } from "./ui/icons";
 
 const UNSAVED = 'form, [role="dialog"]';
@@ -100,14 +99,7 @@ function Navigation({ onGo, onFind }: { onGo: () => void; onFind: () => void }) 
       >
         {t("console.search")}
       </Button>
-      <nav className="ad-nav" aria-label={t("console.pages")}>
-        {PAGES.map((name) => (
-          <PageLink key={name} to={name} className="ad-nav-link" onClick={onGo}>
-            <Icon name={PLACES[name].icon} />
-            <span>{t(`console.page.${name}`)}</span>
-          </PageLink>
-        ))}
-      </nav>
+      <PageMenu onGo={onGo} />
       <div className="ad-side-end">
         <a className="ad-nav-link" href="/">
           <Icon name="back" />

@@ -4,27 +4,16 @@ import { needTexts } from "../i18n";
 import type { ConsoleTexts } from "./texts";
 import type { IconName } from "./ui/icons";
 
-export const PAGES = [
-  "overview",
-  "pair",
-  "sites",
-  "backups",
-  "people",
-  "channels",
-  "files",
-  "phones",
-  "integrations",
-  "assistants",
-  "feed",
-  "directories",
-  "security",
-  "audit",
-  "logs",
-  "jobs",
-  "settings",
-  "updates",
-  "support",
-] as const;
+/** The groups of the menu. Pair, Sites and Change feed are listed only while in use (`in-use.ts`). */
+export const PAGE_GROUPS = {
+  organisation: ["people", "channels", "files", "chat"],
+  access: ["security", "directories", "audit"],
+  services: ["phones", "integrations", "assistants"],
+  operations: ["backups", "updates", "settings", "jobs", "logs", "support", "pair", "sites", "feed", "servers"],
+} as const;
+export type GroupName = keyof typeof PAGE_GROUPS;
+
+export const PAGES = ["overview", ...Object.values(PAGE_GROUPS).flat()] as const;
 export type PageName = (typeof PAGES)[number];
 
 interface Place {
@@ -50,6 +39,7 @@ export const PLACES: Record<PageName, Place> = {
   },
   people: { icon: "people", texts: ["staff", "security"], load: () => import("./screens/people/People") },
   channels: { icon: "hash", texts: ["staff", "security"], load: () => import("./screens/people/Channels") },
+  chat: { icon: "chat", texts: "staff", load: () => import("./screens/people/ChatSettings") },
   files: {
     icon: "file",
     texts: "system",
@@ -111,6 +101,7 @@ export const PLACES: Record<PageName, Place> = {
     // The server's own words are folded under a text of the set-up page.
     load: async () => (await Promise.all([import("./screens/update/Updates"), needTexts("setup")]))[0],
   },
+  servers: { icon: "plus", texts: [], load: () => import("./screens/system/MoreServers") },
   support: { icon: "help", texts: "system", load: () => import("./screens/system/Support") },
 };
 
@@ -135,5 +126,7 @@ export const ACTIONS = {
   mail: "phones",
   syslog: "audit",
   bundle: "support",
+  fields: "chat",
+  checklist: "overview",
 } as const satisfies Record<string, PageName>;
 export type ActionName = keyof typeof ACTIONS;

@@ -5,6 +5,7 @@ const ALL = {
   ...PATHS,
   home: "M4 11l8-7 8 7v9h-5v-6H9v6H4z",
   servers: "M4 4h16v6H4zM4 14h16v6H4zM7.5 7h.01M7.5 17h.01",
+  chat: "M4 5h16v11H9l-5 4z",
   globe: "M12 21a9 9 0 1 0 0-18 9 9 0 0 0 0 18zM3 12h18M12 3c-5 5-5 13 0 18M12 3c5 5 5 13 0 18",
   assistant: "M5 8h14v11H5zM12 8V4M9.5 12.5v2M14.5 12.5v2M2 12v3M22 12v3",
   feed: "M5 4a15 15 0 0 1 15 15M5 11a8 8 0 0 1 8 8M5.5 18.5h.01",

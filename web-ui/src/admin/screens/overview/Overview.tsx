@@ -21,7 +21,7 @@ export default function OverviewPage() {
         <>
           <Headline overview={reading.data} />
           {reading.data.findings.some(({ code }) => code.startsWith("restore_")) ? <RestoreChecklist /> : null}
-          <FirstSteps steps={reading.data.steps} />
+          <FirstSteps overview={reading.data} />
           <Tiles overview={reading.data} />
           <Charts />
         </>

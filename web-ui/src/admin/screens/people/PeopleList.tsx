@@ -1,57 +1,31 @@
-// Everybody who has an account, found by name, role and state.
-import { Button, NativeSelect } from "@mantine/core";
+// Everybody who has an account, found by name, department, role and state.
+import { Button, Checkbox } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import type { Role, User } from "../../../api/types";
+import { card } from "../../../people/calls";
 import { Icon } from "../../../ui/icons";
 import { useAccess } from "../../access";
 import { PageLink, useAddress } from "../../address";
 import { usePages } from "../../reading";
 import { Card, Page } from "../../ui/Page";
 import { type Column, Table } from "../../ui/Table";
-import { ChatRules } from "./ChatRules";
-import { ContactFields } from "./Contact";
-import * as calls from "./calls";
-import { AccountState, PersonText, useOnline, When } from "./parts";
-import { ROLES } from "./roles";
-import { Answer, SearchField, useTypedSearch } from "./searching";
+import { BulkBar } from "./bulk/BulkBar";
+import type { Selection } from "./bulk/selection";
+import { distinct, type ListedUser, listPeople } from "./listing";
+import { filterOf, isFiltered, PeopleFilters } from "./PeopleFilters";
+import { AccountState, nameOf, PersonText, useOnline, When } from "./parts";
+import { Answer, useTypedSearch } from "./searching";
 
-/** What the address calls a state, and what the server is asked. */
-const STATES = { active: false, disabled: true } as const;
-const isState = (text: string | undefined): text is keyof typeof STATES => text !== undefined && text in STATES;
-
-export function PeopleList() {
+export function PeopleList({ selection }: { selection: Selection }) {
   const { t } = useTranslation();
   const { canChange } = useAccess();
   const { params, change } = useAddress();
   const search = useTypedSearch();
-  const online = useOnline();
-  const role = ROLES.find((known) => known === params.role);
-  const state = isState(params.state) ? params.state : undefined;
-  const filter = { query: search.query, role, disabled: state && STATES[state] };
-  const found = usePages(["users", filter], (cursor) => calls.people(filter, cursor));
+  const filter = filterOf(params);
+  const found = usePages(["users", filter], (cursor) => listPeople(filter, cursor));
+  const rows = distinct(found.items);
   const current = search.settled && !found.isPlaceholderData;
-  const filtered = Boolean(search.query || role || state);
-  const columns: Column<User>[] = [
-    {
-      name: t("staff.person"),
-      cell: (user) => (
-        <PageLink to="people" params={{ ...params, person: user.id }} className="st-open">
-          <PersonText user={user} online={online(user.id)} />
-        </PageLink>
-      ),
-    },
-    { name: t("staff.role"), cell: (user) => t(`role.${user.role}`) },
-    { name: t("staff.account"), cell: (user) => <AccountState user={user} /> },
-    {
-      name: t("staff.presence"),
-      minor: true,
-      cell: (user) => {
-        const here = online(user.id);
-        return here === undefined ? "–" : t(here ? "nav.online" : "nav.offline");
-      },
-    },
-    { name: t("staff.since"), minor: true, cell: (user) => <When ms={user.created_ms} /> },
-  ];
+  const columns = useColumns(selection);
   return (
     <Page
       title={t("console.page.people")}
@@ -77,49 +51,77 @@ export function PeopleList() {
       }
     >
       <Card>
-        <div className="st-filters">
-          <SearchField label={t("staff.find_person")} search={search} busy={!current && !found.error} />
-          <NativeSelect
-            label={t("staff.role")}
-            value={role ?? ""}
-            onChange={(event) => change({ role: event.currentTarget.value })}
-          >
-            <option value="">{t("console.all")}</option>
-            {ROLES.map((option: Role) => (
-              <option key={option} value={option}>
-                {t(`role.${option}`)}
-              </option>
-            ))}
-          </NativeSelect>
-          <NativeSelect
-            label={t("staff.account")}
-            value={state ?? ""}
-            onChange={(event) => change({ state: event.currentTarget.value })}
-          >
-            <option value="">{t("console.all")}</option>
-            <option value="active">{t("staff.state.enabled")}</option>
-            <option value="disabled">{t("staff.state.disabled")}</option>
-          </NativeSelect>
-          {filtered ? (
-            <Button variant="subtle" onClick={() => change({ query: "", role: "", state: "" })}>
-              {t("console.clear")}
-            </Button>
-          ) : null}
-        </div>
+        <PeopleFilters search={search} busy={!current && !found.error} />
+        {canChange ? (
+          <BulkBar
+            selection={selection}
+            filter={filter}
+            rows={current && !found.error ? rows : []}
+            hasMore={found.hasNextPage}
+          />
+        ) : null}
         <Answer current={current || found.isPending || Boolean(found.error)}>
           <Table
             label={t("console.page.people")}
             columns={columns}
-            rows={found.items}
+            rows={rows}
             keyOf={(user) => user.id}
-            empty={filtered ? t("staff.nobody_found") : t("staff.nobody")}
+            empty={isFiltered(filter) ? t("staff.nobody_found") : t("staff.nobody")}
             reading={found}
             more={found}
           />
         </Answer>
       </Card>
-      <ContactFields />
-      <ChatRules />
     </Page>
   );
+}
+
+function useColumns(selection: Selection): Column<ListedUser>[] {
+  const { t } = useTranslation();
+  const { canChange } = useAccess();
+  const { params } = useAddress();
+  const online = useOnline();
+  return [
+    {
+      name: t("staff.person"),
+      cell: (user) => (
+        <div className="st-selectable">
+          {canChange ? (
+            <Checkbox
+              aria-label={t("staff.bulk.select", { name: nameOf(user), username: user.username })}
+              checked={selection.has(user)}
+              onChange={(event) => selection.toggle([user], event.currentTarget.checked)}
+            />
+          ) : null}
+          <PageLink to="people" params={{ ...params, person: user.id }} className="st-open">
+            <PersonText user={user} online={online(user.id)} />
+          </PageLink>
+        </div>
+      ),
+    },
+    { name: t("staff.department"), cell: (user) => user.department ?? <DepartmentOf id={user.id} /> },
+    { name: t("staff.role"), cell: (user) => t(`role.${user.role}`) },
+    { name: t("staff.account"), cell: (user) => <AccountState user={user} /> },
+    {
+      name: t("staff.presence"),
+      minor: true,
+      cell: (user) => {
+        const here = online(user.id);
+        return here === undefined ? "–" : t(here ? "nav.online" : "nav.offline");
+      },
+    },
+    { name: t("staff.since"), minor: true, cell: (user) => <When ms={user.created_ms} /> },
+  ];
+}
+
+/** Read per row, so the cost does not grow with the organisation, and disabled accounts have one too. */
+function DepartmentOf({ id }: { id: string }) {
+  const { t } = useTranslation();
+  const { data, error } = useQuery({
+    queryKey: ["users", "card", id],
+    queryFn: () => card(id),
+    refetchOnWindowFocus: false,
+  });
+  if (error) return t("console.unknown");
+  return data ? data.department || "–" : "…";
 }

@@ -15,7 +15,7 @@ export type ImportJob = Schemas["ImportJob"];
 
 const V1 = "/api/v1";
 /** Rows of a page of a list. */
-const ROWS = 50;
+export const ROWS = 50;
 /** Rows of which only few are shown. */
 export const ROWS_MAX = 200;
 
@@ -27,6 +27,8 @@ export interface PeopleFilter {
   query?: string | undefined;
   role?: Role | undefined;
   disabled?: boolean | undefined;
+  /** User IDs, separated by commas. */
+  ids?: string;
 }
 
 export const people = (filter: PeopleFilter, cursor: string | undefined, limit = ROWS) =>

@@ -1,7 +1,7 @@
 // Every setting in one list that can be searched: those of the organisation and those of each machine.
 import "./system.css";
 import { useTranslation } from "react-i18next";
-import { useAddress } from "../../address";
+import { PageLink, useAddress } from "../../address";
 import { Page } from "../../ui/Page";
 import { SearchField } from "../../ui/SearchField";
 import { MachineSettings, useMachineSettings } from "./MachineSettings";
@@ -18,7 +18,17 @@ export default function Settings() {
   const own = useOrganisationSettings(matches);
   const machines = useMachineSettings(matches);
   return (
-    <Page title={t("console.page.settings")}>
+    <Page
+      title={t("console.page.settings")}
+      intro={
+        <>
+          {t("console.chat_settings_hint")}{" "}
+          <PageLink to="chat" className="ad-open">
+            {t("console.page.chat")}
+          </PageLink>
+        </>
+      }
+    >
       <SearchField
         label={t("system.settings.search")}
         placeholder={t("system.settings.search_hint")}
