@@ -489,6 +489,11 @@ fn an_administrator_makes_a_pair_with_backups_in_the_browser() {
 }
 
 #[test]
+fn one_server_is_managed_in_the_console() {
+    with_a_server("single-server.mjs", &[]);
+}
+
+#[test]
 fn an_import_of_people_outlives_its_tab() {
     with_own_servers("import.mjs", 2);
 }
