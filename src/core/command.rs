@@ -82,7 +82,7 @@ use super::ids::UserId;
 ///   whole scheduled messages (`ScheduleMessage`, `UpdatePlan`, `SendPlan`); replies that are also sent to the channel (`SendAndCopy`);
 ///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`; `UpdateCluster`; `Site`; `Feed`;
 ///   `App`; `OpenBot`; `Extras::data`; `Assistant`; `Extras::automatic`.
-/// - 6: the fourth level of the rules; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
+/// - 6: the fourth level of the rules; `UserGroup`; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
 ///   `MailSettings::unencrypted`; polls, keywords and closed conversations (tags 172 to 176, `RestoredContent::votes`).
 pub const LEVEL: u32 = 6;
 
@@ -141,7 +141,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171, 172, 173, 174, 175, 176"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171, 172, 173, 174, 175, 176, 180"
     )]
     pub command: Option<Command>,
 }
@@ -435,6 +435,9 @@ pub enum Command {
     /// Allow all members of an announcement channel to reply in threads. Level 5.
     #[prost(message, tag = "165")]
     AllowReplies(AllowReplies),
+    /// Change a user group, or the membership rule of a channel. Level 6.
+    #[prost(message, tag = "180")]
+    UserGroup(Box<crate::chat::user_groups::commands::GroupCommand>),
     /// Change the layout or the rolling update of a cluster. Level 5.
     #[prost(message, tag = "166")]
     UpdateCluster(UpdateCluster),

@@ -97,6 +97,10 @@ id_type!(
     /// One of the company's directories.
     DirectoryId
 );
+id_type!(
+    /// A user group.
+    UserGroupId
+);
 
 /// A hybrid logical clock reading: 48 bits of Unix milliseconds, 16 bits of counter. Readings of one node only grow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]

@@ -90,6 +90,12 @@ pub const DEPARTMENT_MENTIONS_MAX: usize = 10;
 pub const DEPARTMENT_MENTION_PEOPLE_MAX: usize = 1_000;
 /// People whom any member may mention by department where only managers may mention everybody: a team.
 pub const DEPARTMENT_MENTION_UNRESTRICTED_MAX: usize = 20;
+/// User groups. Each `@` of a message is compared with all their names.
+pub const USER_GROUPS_MAX: usize = 500;
+/// Departments and user groups that one channel follows.
+pub const RULE_SOURCES_MAX: usize = 20;
+/// People whom one entry adds to, or removes from, a user group or a channel with a rule.
+pub const MEMBER_CHANGES_MAX: usize = 1_000;
 /// Messages of a channel to everybody that the list of mentions looks at.
 pub const CALLS_OF_ALL_LISTED: usize = 200;
 /// Characters of a quoted message that are told with the one that quotes it.

@@ -213,6 +213,7 @@ impl Machine {
             Command::SuspendMember(c) => suspensions::suspend(ctx, *c),
             Command::SetSlowMode(c) => slow_mode::set(ctx, *c),
             Command::AllowReplies(c) => super::chat::announcements::allow_replies(ctx, *c),
+            Command::UserGroup(c) => super::chat::user_groups::run(ctx, c),
             Command::SetOutgoing(c) => outgoing::set(ctx, c),
             Command::NoteDeliveries(c) => hearing::note(ctx, c),
             Command::SetSlash(c) => slash::set(ctx, c),

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use prost::Message as _;
 
 use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, KeywordReplies, Question};
+use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::keys::{KeyBytes, LookupHash, Part};
@@ -557,6 +558,20 @@ records! {
     179 Case(channel: ChannelId) => Case = 1, Small, "cases", since 4;
     /// The waiting and assigned cases of a desk.
     180 QueuedCase(desk: u64, channel: ChannelId) => Reference, Small, "queued_cases", since 4;
+    /// A user group.
+    190 UserGroup(id: u64) => UserGroup = 1, Long, "user_groups", since 5;
+    /// The LDAP group that a user group follows.
+    191 GroupLink(group: u64) => GroupLink = 1, Long, "user_group_links", since 5;
+    /// A member of a user group. It refers to the group, or to the user if they added themselves.
+    192 GroupMember(group: u64, user: UserId) => Reference, Small, "user_group_members", since 5;
+    /// What a channel's members follow.
+    193 MemberRule(channel: ChannelId) => MemberRule = 1, Long, "member_rules", since 5;
+    /// The source by which a person has matched a channel's rule.
+    194 RuleMember(channel: ChannelId, user: UserId) => Reference, Small, "rule_members", since 5;
+    /// When a user last edited their own department, in Unix milliseconds.
+    195 OwnDepartment(user: UserId) => Reference, Small, "own_departments", since 5;
+    /// Counts the changes of user groups and membership rules.
+    196 GroupsRevision => Reference, Small, "groups_revision", since 5;
     /// The slot of a copy of a site's audit record, by time.
     235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
     /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.

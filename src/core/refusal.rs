@@ -223,6 +223,14 @@ refusal_codes! {
     Suspended = "suspended", 403, "This user is suspended from the channel.";
     /// The channel has slow mode, and the person wrote just now.
     SlowMode = "slow_mode", 429, "Slow mode is on in this channel: wait before sending again.";
+    /// No such user group.
+    UserGroupNotFound = "user_group_not_found", 404, "User group not found.";
+    /// A mention could not tell the group from another, or from a person.
+    UserGroupNameTaken = "user_group_name_taken", 409, "This name already mentions a person, a department or a group.";
+    /// Members are added in the directory.
+    UserGroupSynced = "user_group_synced", 409, "This group gets its members from a directory.";
+    /// Only staff are in user groups.
+    NotStaff = "not_staff", 422, "Guests, bots and disabled accounts cannot be added to a user group.";
     /// No such directory.
     DirectoryNotFound = "directory_not_found", 404, "Directory not found.";
     /// There are as many directories as there may be.

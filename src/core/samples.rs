@@ -19,6 +19,7 @@ pub fn every_row() -> Vec<Sample> {
         samples_of_clusters(),
         samples_of_format_4(),
         crate::sites::samples::rows(),
+        crate::chat::user_groups::samples::rows(),
         crate::feed::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),

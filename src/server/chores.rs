@@ -25,6 +25,7 @@ pub(super) async fn chores(app: AdminState) {
         outgoing::keep(app.app.clone()),
         planned::keep(app.app.clone()),
         app.directories.keep(&app.group),
+        Box::pin(holdfast_services::user_groups::reconciler::run(&app.node, app.names.departments())),
         app.mailer.keep(&app.node, || app.notifier(None)),
         holdfast_services::notifications::pages::dispatch(app.node.clone(), app.hub.clone()),
         holdfast_services::notifications::keywords::watch_replies(app.node.clone(), app.hub.clone()),

@@ -80,6 +80,12 @@ fn with_parents(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').filter_map(|(at, _)| path.get(..at)).chain([path])
 }
 
+/// Whether the department field of a profile names this department, or one below it.
+pub(crate) fn includes(field: &str, path: &str) -> bool {
+    let wanted = fold(path);
+    parse_paths(field).iter().flat_map(|own| with_parents(own)).any(|own| fold(own) == wanted)
+}
+
 /// The names that mention a department, the shortest first: `华东区`, `销售部/华东区`, `/销售部/华东区`.
 fn mention_names(path: &str) -> impl Iterator<Item = String> {
     let tails = path.rmatch_indices('/').filter_map(|(at, _)| path.get(at + 1..)).chain([path]);
@@ -102,9 +108,10 @@ struct Tree {
     departments: BTreeMap<String, Department>,
     /// Folded paths by folded mention name.
     names: BTreeMap<String, BTreeSet<String>>,
+    revision: u64,
 }
 
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq)]
 struct Person {
     /// Neither a guest nor a bot, and not disabled.
     is_staff: bool,
@@ -131,6 +138,7 @@ impl Tree {
         let old = self.people.remove(&id).unwrap_or_default();
         let mut new = old.clone();
         change(&mut new);
+        self.revision += u64::from(new != old);
         for path in old.departments() {
             self.leave(id, &fold(path));
         }
@@ -195,6 +203,17 @@ impl Departments {
     #[must_use]
     pub fn get(&self, path: &str) -> Option<Department> {
         self.0.read().departments.get(&fold(path)).cloned()
+    }
+
+    /// Grows whenever somebody joins or leaves a department or the staff.
+    pub(crate) fn revision(&self) -> u64 {
+        self.0.read().revision
+    }
+
+    /// These users without guests, bots and disabled accounts.
+    pub(crate) fn staff_among(&self, users: impl Iterator<Item = UserId>) -> BTreeSet<UserId> {
+        let tree = self.0.read();
+        users.filter(|user| tree.people.get(user).is_some_and(|person| person.is_staff)).collect()
     }
 
     /// The departments at all levels.

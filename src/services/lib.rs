@@ -12,3 +12,4 @@ pub mod notifications;
 pub mod outgoing_webhooks;
 pub mod realtime;
 pub mod syslog;
+pub mod user_groups;

@@ -118,6 +118,7 @@ async fn unknown_ids_are_404() {
                 "webhook_id" => "webhook_not_found",
                 "command_id" => "command_not_found",
                 "directory_id" => "directory_not_found",
+                "group_id" => "user_group_not_found",
                 "conflict_id" => "conflict_not_found",
                 "number" if route.path.starts_with("/admin/policies/") => "policy_not_found",
                 "number" => "pair_member_not_found",

@@ -62,6 +62,7 @@ mod stored_files;
 mod thread_files;
 mod threads;
 mod tokens;
+mod user_groups;
 mod visibility;
 pub(crate) mod webhooks;
 mod websocket;

@@ -89,7 +89,7 @@ impl Places {
             // There is none without a fork: `conflicts.rs` makes one.
             "conflict_id" | "invitation_id" => "1".to_owned(),
             // `webhooks.rs` makes some.
-            "app_id" | "user" | "channel" | "webhook_id" | "command_id" | "directory_id" => "1".to_owned(),
+            "app_id" | "user" | "channel" | "webhook_id" | "command_id" | "directory_id" | "group_id" => "1".to_owned(),
             "number" | "plan_id" | "report_id" | "assistant_id" | "desk_id" | "question_id" => "77".to_owned(),
             // None is set up: `backups.rs` does.
             "target" | "backup" | "drill" | "upload_id" | "file_id" | "picture" => "none".to_owned(),
@@ -391,6 +391,10 @@ fn cards() -> Vec<Route> {
     let card = json!({"title": "Cook", "department": "", "phone": "", "time_zone": "", "more": []});
     let section = json!({"kind": "own", "name": "Ships", "folded": true, "channel_ids": []});
     let named = json!({"kept": ["title"], "more": [{"name": "Office", "kept": false}]});
+    let group =
+        json!({"name": "cooks", "description": "", "user_ids": [], "directory_id": null, "directory_group": null});
+    let change = json!({"name": "cooks", "description": "", "add": [], "remove": []});
+    let rule = json!({"departments": [], "group_ids": [], "approve": [], "remove": []});
     vec![
         route("GET", "/users/{user_id}/card", Guest),
         with_body("PATCH", "/users/{user_id}/card", Guest, card),
@@ -399,6 +403,14 @@ fn cards() -> Vec<Route> {
         route("GET", "/staff", Guest),
         route("GET", "/staff/departments", Guest),
         route("GET", "/staff/namesakes", Guest),
+        route("GET", "/user-groups", Guest),
+        with_body("POST", "/user-groups", Admin, group),
+        with_body("PATCH", "/user-groups/{group_id}", Admin, change),
+        route("DELETE", "/user-groups/{group_id}", Admin),
+        route("GET", "/user-groups/{group_id}/members", Who::Member),
+        route("GET", "/channels/{channel_id}/member-rule", Guest),
+        with_body("PUT", "/channels/{channel_id}/member-rule", Guest, rule.clone()),
+        with_body("POST", "/channels/{channel_id}/member-rule/preview", Guest, rule),
         with_body("POST", "/channels/{channel_id}/departments", Guest, json!({"path": "Galley"})),
         with_body("POST", "/channels/{channel_id}/mentions/check", Guest, json!({"body": "@cook", "mentions": []})),
         route("GET", "/statuses", Guest),

@@ -105,6 +105,10 @@ async fn groups_moderation_cards_and_bots_are_the_same_after_a_failover() {
     ] {
         assert!(answer.status < 300, "{answer}");
     }
+    let duty = owner.user_group(json!({"name": "duty", "user_ids": [mia.id]})).await;
+    let ruled = owner.channel("private", &[]).await;
+    owner.set_rule(&ruled, json!({"group_ids": [duty]})).await;
+    owner.until_with(&ruled, &[&mia]).await;
     let kept_out = format!("{hall}/suspensions");
     let mut before = Vec::new();
     for path in [&hall, &kept_out, &own, "/reports", "/statuses", "/me/sidebar", "/bots"] {
@@ -119,6 +123,8 @@ async fn groups_moderation_cards_and_bots_are_the_same_after_a_failover() {
     }
     assert_eq!(owner.api.post("/channels/group", three).await.expect(200)["channel"]["id"], group["channel"]["id"]);
     max.api.put(&format!("{hall}/members/{}", max.id), json!({})).await.expect(403);
+    owner.change_group(&duty, json!({"add": [max.id], "remove": [mia.id]})).await;
+    owner.until_with(&ruled, &[&max]).await;
     pair.nodes[active].start_again().await;
     pair.protected().await;
     pair.finish().await;

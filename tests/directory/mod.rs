@@ -11,3 +11,4 @@ mod provider;
 mod quirks;
 mod sick;
 mod sites;
+mod user_groups;

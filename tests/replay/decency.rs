@@ -104,6 +104,11 @@ pub(crate) fn expect(view: &MemoryView, expected: &mut BTreeMap<Key, u64>) {
                 assert_ne!(row.author, row.decider, "somebody decided about its own message");
             }
             (Key::LastRestore, rows::Value::Reference(row)) => drop(expected.insert(*key, row.id)),
+            (Key::GroupsRevision | Key::OwnDepartment(_), Value::Reference(row)) => drop(expected.insert(*key, row.id)),
+            (Key::GroupMember(group, user), Value::Reference(row)) => {
+                assert!(view.get(&Key::UserGroup(*group)).unwrap().is_some(), "a member of a deleted group");
+                expected.insert(*key, if row.id == user.0 { user.0 } else { *group });
+            }
             (Key::OpenBot(id), rows::Value::Reference(row)) => {
                 assert!(view.get(&Key::Bot(*id)).unwrap().is_some());
                 expected.insert(*key, row.id);

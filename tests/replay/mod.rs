@@ -24,6 +24,7 @@ mod scheduled;
 mod send_cache;
 mod sign_in;
 mod sites;
+mod user_groups;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

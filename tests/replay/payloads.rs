@@ -184,6 +184,7 @@ fn decency_samples() -> Vec<Command> {
         Command::SuspendMember(SuspendMember { channel: ID, user: OTHER, seconds: 3_600 }),
         Command::SetSlowMode(SetSlowMode { channel: ID, seconds: 30 }),
         super::apps::samples(ID)[0].clone(),
+        super::user_groups::samples(ID)[0].clone(),
         holdfast::core::assistants::samples::commands().remove(0).1,
         Command::OpenBot(holdfast::core::command::OpenBot { user: ID, open: true }),
         Command::AllowReplies(holdfast::core::command::AllowReplies { channel: ID, allowed: true }),
@@ -440,6 +441,7 @@ fn lines() -> Vec<(&'static str, Vec<u8>)> {
     lines.push(("with_calls", sealed(Command::EditMessage(edited))));
     lines.extend(with_departments().into_iter().chain(of_level_6()));
     lines.extend(actions::samples().into_iter().map(|(name, command)| (name, sealed(command))));
+    lines.extend(super::user_groups::samples(ID).into_iter().skip(1).map(|command| (name(&command), sealed(command))));
     let actions = "app_user app_channel app_member app_session app_ticket app_sign_out app_disable app_update app_key";
     lines.extend(actions.split(' ').zip(super::apps::samples(ID).map(sealed).into_iter().skip(1)));
     lines.extend(

@@ -25,7 +25,7 @@ use crate::support::pictures::{FACE, choose, look};
 use crate::support::server::program;
 use crate::support::{Api, Command, Finished, Options, PASSWORD, Pair, PairOptions, Person, Server, until};
 
-fn restore(repository: &Path, data: &Path) -> Command {
+pub(crate) fn restore(repository: &Path, data: &Path) -> Command {
     let (from, data) = (repository.display().to_string(), data.display().to_string());
     Command::new(&["restore", "--json", "--from", &from, "--data", &data])
 }

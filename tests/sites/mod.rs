@@ -15,4 +15,5 @@ mod risk;
 mod shapes;
 mod takeover;
 mod tools;
+mod user_groups;
 mod zones;

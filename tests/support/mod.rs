@@ -29,6 +29,7 @@ pub(crate) mod server;
 pub(crate) mod sites;
 pub(crate) mod small_disk;
 pub(crate) mod totp;
+pub(crate) mod user_groups;
 pub(crate) mod wait;
 pub(crate) mod ws;
 

@@ -176,7 +176,17 @@ const ACTS: Known = &[
             "user.change_password",
         ],
     ),
-    ("0.3", &["message.close_poll"]),
+    (
+        "0.3",
+        &[
+            "channel.member_rule",
+            "channel.sync_members",
+            "message.close_poll", "user_group.create",
+            "user_group.delete",
+            "user_group.sync",
+            "user_group.update",
+        ],
+    ),
 ];
 
 /// Acts that have a name although nothing writes them yet.

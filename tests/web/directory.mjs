@@ -17,7 +17,7 @@ import { PLACES, createPlace } from "./places.mjs";
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
 const locale = process.env.HOLDFAST_LANGUAGE ?? "en";
-const words = texts(locale, "chat", "cards", "contacts", "writing");
+const words = texts(locale, "chat", "cards", "contacts", "groups", "writing");
 const PROFILES = {
   zhangwei: { name: "张伟", title: "客户经理", department: "销售部/华东区", phone: "139 0000 4321" },
   zhangwei2: { name: "张伟", title: "高级工程师", department: "研发部", phone: "021-5550-1234" },
@@ -103,6 +103,34 @@ step("on a phone departments open level by level", () =>
   }),
 );
 
+step("an administrator creates a user group and changes its members by keyboard", async () => {
+  const said = words.user_groups;
+  await page.goto(`${URL_BASE}/directory`);
+  await button(said.title).press("Enter");
+  await button(said.new).press("Enter");
+  await page.getByRole("textbox", { name: said.name, exact: true }).fill("on-call");
+  await audit(page, "group-new", until);
+  await page.keyboard.press("Enter");
+  const members = page.getByRole("region", { name: said.members });
+  for (const who of ["zhangwei2", "lina"]) {
+    await page.getByPlaceholder(said.add).fill(who);
+    await page.keyboard.press("Enter");
+    await members.getByText(who).waitFor();
+  }
+  await audit(page, "group-members", until);
+  const remove = button(fill(said.remove, { name: "李娜" }));
+  await remove.press("Enter");
+  await page.getByText(fill(said.remove_hint, { name: "李娜" })).waitFor();
+  await remove.press("Enter");
+  await members.getByText(fill(said.count_one, { count: 1 })).waitFor();
+  await button(words.common.back, page.getByRole("dialog")).press("Enter");
+  await page.getByRole("button", { name: "@on-call" }).waitFor();
+  await page.getByText(fill(said.count_one, { count: 1 }), { exact: true }).waitFor();
+  await audit(page, "group-list", until);
+  await page.keyboard.press("Escape");
+  await button(said.title).and(page.locator(":focus")).waitFor();
+});
+
 for (const kind of PLACES) {
   let place;
   const note = (text) => place.pane(page).locator(".wr-unreached").getByText(text);
@@ -160,6 +188,14 @@ for (const kind of PLACES) {
     assert.equal((await ask(people.zhangwei.token, "GET", "/mentions")).items[0].body, `@销售部 news ${kind}`);
   });
 
+  step(`${kind}: so is a user group`, async () => {
+    await place.field(page).fill("@on-c");
+    await option("on-call").click();
+    await send(`outage ${kind}`);
+    await place.row(page, "outage").locator("mark").getByText("@on-call").waitFor();
+    assert.equal((await ask(people.zhangwei2.token, "GET", "/mentions")).items[0].body, `@on-call outage ${kind}`);
+  });
+
   step(`${kind}: the writer is told of a mention of somebody outside, and adds them`, async () => {
     const name = "Ben Carter";
     await place.field(page).fill("@cart");
@@ -194,4 +230,43 @@ step("a department is added to a channel after a look at its people", async () =
   await audit(page, "add-department", until);
   await button(fill(words.contacts.add_confirm_other, { count: 2 })).click();
   for (const name of ["李娜", EAST]) await button(name, page.locator(".ch-members")).waitFor();
+});
+
+step("on a phone, a channel syncs with a department and a group after a preview", async () => {
+  const said = words.member_rule;
+  const { channel } = await createPlace("channel", people.olivia.token, { name: "deals" });
+  await call(people.olivia.token, "PUT", `/channels/${channel}/members/${id("ben")}`, {});
+  await page.goto(`${URL_BASE}/c/${channel}?panel=details`);
+  await button(said.title).click();
+  for (const name of ["销售部", "@on-call"]) await option(name).click();
+  await audit(page, "rule-sources", until);
+  await button(said.preview).click();
+  const list = (name, number) => page.getByRole("region", { name: fill(said[name], { number }) });
+  await list("joining", 1).getByText("zhangwei2").waitFor();
+  await list("unverified", 2).getByRole("checkbox", { name: "李娜" }).check();
+  await list("others", 1).getByRole("checkbox", { name: "Ben Carter" }).check();
+  await audit(page, "rule-preview", until);
+  await button(fill(said.save_and_remove_one, { count: 1 })).click();
+  const member = (name) => button(name, page.locator(".ch-members"));
+  for (const name of ["李娜", ENGINEER]) await member(name).waitFor();
+  await member("Ben Carter").waitFor({ state: "detached" });
+  await page.getByText(fill(said.waiting_one, { count: 1 })).waitFor();
+  // axe-core counts a control that has scrolled under the panel's header as too small.
+  await page.reload();
+  await page.getByText(fill(said.waiting_one, { count: 1 })).waitFor();
+  await member("李娜").waitFor();
+  await audit(page, "rule-details", until);
+  await call(people.olivia.token, "PATCH", `/users/${id("lina")}/card`, { department: "Facilities" });
+  await member("李娜").waitFor({ state: "detached" });
+});
+
+step("a user group is deleted after a question", async () => {
+  const said = words.user_groups;
+  await page.goto(`${URL_BASE}/directory`);
+  await button(said.title).click();
+  await page.getByRole("dialog").getByRole("button", { name: "@on-call" }).click();
+  await button(said.delete).click();
+  await page.getByText(said.delete_hint).waitFor();
+  await button(said.delete).click();
+  await page.getByText(said.none).waitFor();
 });

@@ -22,6 +22,7 @@ const NAMES: &[(&str, &str)] = &[
     ("POST channels/{}/commands", "run_command"),
     ("POST channels/{}/departments", "add_department"),
     ("POST channels/{}/group-members", "add_group_members"),
+    ("POST channels/{}/member-rule/preview", "preview_channel_member_rule"),
     ("POST channels/{}/planned", "schedule_message"),
     ("POST channels/{}/transcripts", "send_transcript"),
     ("POST channels/{}/messages/{}/thread", "open_thread"),

@@ -50,6 +50,7 @@ pub mod statuses;
 pub mod suspensions;
 pub mod threads;
 pub mod transcripts;
+pub mod user_groups;
 pub mod users;
 pub mod webhooks;
 pub mod welcome;

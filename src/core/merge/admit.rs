@@ -98,6 +98,7 @@ impl<V: View> Admission<'_, V> {
         let keys = [
             Key::User(UserId(id)),
             Key::Session(SessionId(id)),
+            Key::UserGroup(id),
             Key::Invite(InviteId(id)),
             Key::Channel(ChannelId(id)),
             Key::ChannelAlias(ChannelId(id)),

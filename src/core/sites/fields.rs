@@ -51,6 +51,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Case(_) => Shared(&[C::Case]),
         K::AwayReply(_) => Shared(&[C::AwayReply]),
         K::Link(_) => Shared(&[C::DirectoryLink]),
+        K::UserGroup(_) | K::GroupLink(_) | K::GroupMember(..) | K::MemberRule(_) | K::RuleMember(..)
+        | K::OwnDepartment(_) => Shared(&[C::Setting]),
         K::Directory(_) => Shared(&[C::Directory]),
         K::Slash(_) => Shared(&[C::SlashCommand]),
         K::Card(_) => Shared(&[C::Profile]),
@@ -96,7 +98,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
         | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..)
         | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
-        | K::NewestQuestion | K::AiUsage(_) => Local(Drill::NotNeeded),
+        | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision => Local(Drill::NotNeeded),
         #[cfg(any(test, feature = "test-support"))]
         K::Probe(_) => Local(Drill::NotNeeded),
     }
@@ -117,6 +119,7 @@ pub(super) fn of(view: &dyn View, key: Key) -> Read<Fields> {
     let Some(value) = view.get(&key)? else { return Ok(Vec::new()) };
     let mut fields = settings::fields(&value);
     fields.extend(of_account(view, key, &value)?);
+    fields.extend(super::groups::field(key, &value));
     fields.extend(of_channel(view, key, &value)?);
     fields.extend(of_stream(view, key, &value)?);
     fields.extend(super::preferences::fields(key, &value));

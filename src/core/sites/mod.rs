@@ -12,6 +12,7 @@ pub mod conflicts;
 mod export;
 mod fields;
 pub mod files;
+pub(crate) mod groups;
 mod ids;
 mod index;
 pub mod journal;

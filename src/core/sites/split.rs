@@ -107,10 +107,11 @@ pub(super) fn whole_of(name: &Name) -> Option<Name> {
     Some(Name { text: String::new(), ..name.with_kind(*kind) })
 }
 
-/// Whether admins see the changes and conflicts of this cell. Always true for one that is no field.
+/// Whether admins see the changes and conflicts of this cell. Those of user groups have audit records of their own.
 pub(super) fn is_listed(name: &Name) -> bool {
-    whole_of(name)
-        .is_none_or(|whole| !matches!(whole.kind(), Kind::DirectoryLink | Kind::OpenBot | Kind::Notifications))
+    super::groups::key_of(name).is_none()
+        && whole_of(name)
+            .is_none_or(|whole| !matches!(whole.kind(), Kind::DirectoryLink | Kind::OpenBot | Kind::Notifications))
 }
 
 /// Whether a whole value was written together with its fields.

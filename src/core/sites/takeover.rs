@@ -100,6 +100,13 @@ pub fn is_responsible(view: &dyn View, id: u64) -> Read<bool> {
         .map_or(Ok(true), |site| Ok(!site.catching_up && falls_here(view, &site, Some(site.origin_of(id)), u64::MAX)?))
 }
 
+/// The same for a record of a channel, among the trusted sites that hold the channel.
+pub fn is_responsible_in(view: &dyn View, channel: u64, id: u64) -> Read<bool> {
+    let Some(site) = own(view)? else { return Ok(true) };
+    let among = zones::holders(view, &site, channel)? & !site.branches;
+    Ok(!site.catching_up && falls_here(view, &site, Some(site.origin_of(id)), among)?)
+}
+
 /// The home site that an admin has set, or else the site of a session.
 fn home(view: &dyn View, site: &Site, user: UserId, session: Option<u64>) -> Read<Option<u32>> {
     let set: Option<u32> = cells::json(view, &Name::of_user(Kind::HomeSite, user.0))?;

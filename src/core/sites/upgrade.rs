@@ -45,6 +45,11 @@ fn show_fields(ledger: &mut Ledger<'_, '_>, mut first: u64) -> Ruled<Option<u64>
     for _ in 0..PAGE_CHUNK_ROWS {
         let Some(scope) = verify::next_scope(ledger.view(), first)? else { return Ok(None) };
         for field in cells::of_kind(ledger.view(), scope, Kind::Setting)? {
+            if super::groups::key_of(&field.name).is_some() {
+                super::groups::show(ledger, &field.name)?;
+                let (slot, _) = cells::locate(ledger.view(), &field.name)?;
+                conflicts::update(ledger, &field.name, slot, &field.cell)?;
+            }
             let Some(whole) = split::whole_of(&field.name) else { continue };
             show::cell(ledger, &whole)?;
             for name in [&field.name, &whole] {

@@ -130,6 +130,7 @@ pub(super) fn shown(name: &Name, cell: &Cell) -> Bytes {
         // An admin's reset beats the user's own change.
         Kind::Password => cell.ranked(|version| version.user != name.user),
         Kind::Zone => json(&values.fold(u64::MAX, |sites, value| sites & parse::<u64>(value))),
+        Kind::Setting if super::groups::key_of(name).is_some() => cell.ranked(|version| version.value.is_empty()),
         Kind::Setting if name.text == "two_factor/roles" => {
             json(&values.flat_map(|value| parse::<Vec<i32>>(value)).collect::<BTreeSet<_>>())
         }

@@ -1,6 +1,7 @@
 //! Resolves the mentions in a text before it is logged, and says which of them reach nobody.
 //!
-//! - The longest name after an `@` counts. At equal length the order is: everybody, a chosen person, a person, a department.
+//! - The longest name after an `@` counts. At equal length the order is: everybody, a chosen person, a user group, a person, a department.
+//!   So nobody takes over a group's mentions by changing their own name.
 //! - A name that several members of the channel share mentions none of them, unless the writer chose one.
 
 use std::collections::HashSet;
@@ -22,6 +23,7 @@ use utoipa::ToSchema;
 use crate::auth::names::{SignInNames, Who};
 use crate::departments::Department;
 use crate::limits;
+use crate::user_groups::as_department;
 
 /// The level of programs that understand mentions of departments.
 pub const DEPARTMENTS_LEVEL: u32 = 5;
@@ -66,7 +68,7 @@ pub enum UnreachedReason {
     AmbiguousPerson,
     /// Several departments have this name.
     AmbiguousDepartment,
-    /// Nobody else in the channel is in the department.
+    /// Nobody else in the channel is in the department or user group.
     EmptyDepartment,
     /// Only managers may mention that many members of this channel.
     ManagersOnly,
@@ -113,6 +115,7 @@ pub fn resolve(names: &SignInNames, node: &Node, text: Text<'_>) -> Result<Resol
             Target::Everybody(which) => resolver.add_everybody(name, which)?,
             Target::Chosen(users) => users.into_iter().try_for_each(|user| resolver.add_one_of(name, &[user]))?,
             Target::OneOf(users) => resolver.add_one_of(name, &users)?,
+            Target::Group(id) => resolver.add_group(name, id)?,
             Target::Department(Some(department)) => resolver.add_department(name, &department)?,
             Target::Department(None) => resolver.skip(name, UnreachedReason::AmbiguousDepartment, Vec::new()),
         }
@@ -124,6 +127,7 @@ pub fn resolve(names: &SignInNames, node: &Node, text: Text<'_>) -> Result<Resol
 enum Target {
     Everybody(Everybody),
     Chosen(Vec<UserId>),
+    Group(u64),
     /// The people who have it.
     OneOf(Vec<UserId>),
     /// `None`: several have it.
@@ -149,13 +153,16 @@ impl Resolver<'_> {
         });
         let department = self.names.departments().longest(rest).filter(|_| self.node.level() >= DEPARTMENTS_LEVEL);
         let department = department.map(|(name, department)| (name, Target::Department(department)));
+        let group =
+            self.names.groups.longest(self.node.projection(), rest)?.map(|(name, id)| (name, Target::Group(id)));
         let rank = |target: &Target| match target {
             Target::Department(_) => 0,
             Target::OneOf(_) => 1,
-            Target::Chosen(_) => 2,
-            Target::Everybody(_) => 3,
+            Target::Group(_) => 2,
+            Target::Chosen(_) => 3,
+            Target::Everybody(_) => 4,
         };
-        let all = [named, self.chosen(rest), department].into_iter().flatten();
+        let all = [named, self.chosen(rest), department, group].into_iter().flatten();
         Ok(all.max_by_key(|(name, target)| (name.len(), rank(target))))
     }
 
@@ -222,6 +229,15 @@ impl Resolver<'_> {
             Some(_) => self.skip(name, UnreachedReason::TooMany, inside),
         }
         Ok(())
+    }
+
+    /// A user group is stored and limited like a department.
+    fn add_group(&mut self, name: &str, id: u64) -> Result<(), ViewError> {
+        if self.departments >= DEPARTMENT_MENTIONS_MAX {
+            self.skip(name, UnreachedReason::TooMany, Vec::new());
+            return Ok(());
+        }
+        self.add_department(name, &as_department(self.node.projection(), self.names.departments(), id)?)
     }
 
     fn add_department(&mut self, name: &str, department: &Department) -> Result<(), ViewError> {

@@ -24,6 +24,7 @@ use parking_lot::RwLock;
 
 use crate::departments::{Department, Departments};
 use crate::limits;
+use crate::user_groups::GroupNames;
 
 /// The sign-in names that a look at the state does not find by their key. Clones share them.
 #[derive(Clone, Default)]
@@ -31,6 +32,7 @@ pub struct SignInNames {
     unlike: Arc<RwLock<HashMap<String, Vec<UserId>>>>,
     shown: Arc<RwLock<Shown>>,
     departments: Departments,
+    pub(crate) groups: GroupNames,
     /// Held while an account is made: two at once could get one name.
     making: Arc<tokio::sync::Mutex<()>>,
 }
@@ -140,11 +142,22 @@ impl SignInNames {
     /// A failing state.
     pub fn mention_of(&self, view: &impl View, department: &Department) -> Result<String, ViewError> {
         for name in self.departments.unique_names(department) {
-            if self.longest(view, &name)?.is_none_or(|(other, _)| other.len() < name.len()) {
+            if self.longest(view, &name)?.is_none_or(|(other, _)| other.len() < name.len())
+                && self.groups.longest(view, &name)?.is_none_or(|(other, _)| other.len() < name.len())
+            {
                 return Ok(name);
             }
         }
         Ok(format!("/{}", department.path))
+    }
+
+    /// Whether a name mentions everybody, a person or a department.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn is_mention(&self, view: &impl View, name: &str) -> Result<bool, ViewError> {
+        Ok(self.longest(view, name)?.is_some_and(|(found, _)| found == name)
+            || self.departments.longest(name).is_some_and(|(found, _)| found == name))
     }
 
     /// The other users with this user's display name.

@@ -41,6 +41,8 @@ pub(super) struct Group {
 pub(super) enum Purpose {
     /// Groups are read only if the settings name one.
     Sync,
+    /// Groups are read, because user groups follow some.
+    SyncWithGroups,
     /// All groups are read, and more is checked.
     Test,
 }
@@ -198,7 +200,7 @@ async fn read_whole(directory: &Directory, links: &[&Link], purpose: Purpose) ->
     let (settings, mut reading) = (&directory.settings, Reading::default());
     let mut wire = Wire::open(directory, limits::DIRECTORY_READ_BYTES_MAX).await?;
     let mut memberships = Memberships::default();
-    if purpose == Purpose::Test || named_groups(settings).next().is_some() {
+    if purpose != Purpose::Sync || named_groups(settings).next().is_some() {
         memberships = read_groups(&mut wire, settings, &mut reading).await?;
     }
     let linked: HashSet<&Bytes> = links.iter().map(|link| &link.person).collect();

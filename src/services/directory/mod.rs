@@ -20,6 +20,7 @@ pub mod settings;
 pub(crate) mod sign_in;
 mod sync;
 mod trouble;
+mod user_groups;
 mod warning;
 mod watch;
 mod wire;

@@ -25,7 +25,7 @@ use super::plan::{Known, plan};
 use super::trouble::Denial;
 use super::watch::Watch;
 use super::wire::Wire;
-use super::{Candidate, DirectoryState, Person, Trouble, provider_check};
+use super::{Candidate, DirectoryState, Person, Trouble, provider_check, user_groups};
 use crate::actions::ApiError;
 use crate::auth::names::SignInNames;
 use crate::auth::tries::Tries;
@@ -227,13 +227,15 @@ impl Directories {
         missing: BTreeSet<UserId>,
         confirmed: Option<usize>,
     ) -> Result<(DirectoryState, BTreeSet<UserId>), ApiError> {
-        let (mut links, mut reading) = self.read(directory, Purpose::Sync).await?;
+        let groups = user_groups::linked(self.node.projection(), directory.id)?;
+        let purpose = if groups.is_empty() { Purpose::Sync } else { Purpose::SyncWithGroups };
+        let (mut links, mut reading) = self.read(directory, purpose).await?;
         let updated = match &reading {
             Ok(reading) => self.follow_groups(directory, reading).await,
             Err(_) => None,
         };
         if let Some(updated) = &updated {
-            (links, reading) = self.read(updated, Purpose::Sync).await?;
+            (links, reading) = self.read(updated, purpose).await?;
         }
         let directory = updated.as_deref().unwrap_or(directory);
         let reading = reading.unwrap_or_else(|trouble| Reading { doubt: Some(trouble), ..Reading::default() });
@@ -241,6 +243,8 @@ impl Directories {
         let think = move |this: &Self| {
             let mut plan = plan(&settings, &reading, &Known { links: &links, missing: &missing, confirmed });
             plan.changes = this.possible(plan.changes)?;
+            let trusted = if plan.is_held { &Reading::default() } else { &reading };
+            let group_changes = user_groups::changes(this.node.projection(), &groups, trusted, &links)?;
             let state = DirectoryState {
                 people: reading.people.len(),
                 trouble: reading.doubt,
@@ -249,12 +253,16 @@ impl Directories {
                 moved: this.usernames(std::mem::take(&mut plan.moved))?,
                 ..DirectoryState::default()
             };
-            Ok((state, plan))
+            Ok((state, plan, group_changes))
         };
-        let (state, plan) = self.aside(think).await?;
+        let (state, plan, group_changes) = self.aside(think).await?;
         // What was read by settings that an admin has taken back does not count.
         if directories::one(self.node.projection(), directory.id)?.version == directory.version {
             self.tell(directory.id, &plan.changes).await?;
+            for command in group_changes {
+                // The group may have been deleted meanwhile.
+                self.propose(command).await.or_else(|error| if error.is_refusal() { Ok(()) } else { Err(error) })?;
+            }
         }
         Ok((state, plan.missing))
     }
@@ -340,6 +348,10 @@ impl Directories {
             told: self.understood(told),
         }))
         .await?;
+        if !user_groups::linked(view, directory.id)?.is_empty() {
+            self.sync_early(directory.id);
+            self.gossip.tell(|| Message::DirectoryChanged(directory.id));
+        }
         links::account(view, directory.id, &person.id)?.ok_or_else(ApiError::login_failed)
     }
 }

@@ -94,6 +94,23 @@ fn a_message_that_the_tail_deleted_keeps_its_replies_and_its_report() {
 }
 
 #[test]
+fn a_user_group_and_a_rule_that_names_it_are_merged() {
+    use crate::replay::user_groups::command;
+    use holdfast::core::chat::user_groups::commands::{Action, GroupChange, SetRule};
+    let mut old = Side::founded();
+    let (mut active, base, view) = (old.fork(2), old.log.len(), old.node.view.clone());
+    let (kind, name) = (rows::ChannelKind::Private.into(), "duty".to_owned());
+    let change =
+        GroupChange { name: Some(name.clone()), add: vec![old.node.crowd.founder().user], ..Default::default() };
+    let group = old.by_founder(command(0, Action::Create(change)));
+    let channel = old.by_founder(Command::CreateChannel(CreateChannel { kind, name, ..Default::default() }));
+    old.by_founder(command(channel, Action::SetRule(SetRule { groups: vec![group], ..Default::default() })));
+    propose(&mut active, &old.plan(&view, base));
+    assert_eq!(comparable(&active), comparable(&old));
+    assert!(active.node.view.iter().any(|(key, _)| *key == Key::MemberRule(ChannelId(channel))));
+}
+
+#[test]
 fn reminders_and_drafts_follow_their_conversation_and_ended_sessions_stay_ended() {
     let mut old = Side::founded();
     let founder = old.node.crowd.founder().user;

@@ -34,6 +34,7 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
             (row.id, format!("{key:?} {}", site.user(row.id).unwrap().password_hash))
         }
         (_, Value::Settings(row)) => (0, format!("{:?}", rows::Settings { version: 0, ..(**row).clone() })),
+        (Key::UserGroup(_) | Key::GroupMember(..) | Key::OwnDepartment(_), _) => (0, format!("{key:?} {value:?}")),
         (_, Value::Assistant(row)) => (0, format!("{:?}", Assistant { version: 0, ..(**row).clone() })),
         (Key::Status(_) | Key::App(_) | Key::OpenBot(_), _) => (0, format!("{key:?} {value:?}")),
         // The crowd reuses a few tokens, which are random in a real server.

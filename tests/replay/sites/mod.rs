@@ -10,6 +10,7 @@ mod parts;
 mod polls;
 mod revocations;
 mod traps;
+mod user_groups;
 mod world;
 
 use std::collections::BTreeSet;

@@ -38,6 +38,19 @@ def groups(team: Team) -> Steps:
     user.delete(f"channels/{channel}/members/{user.id}")
 
 
+def user_groups(team: Team) -> Steps:
+    # Both are members already, so nothing changes in the background.
+    group = team.owner.post("user-groups", name=team.name("duty"), user_ids=[team.ann.id])["id"]
+    rule = f"channels/{team.add_channel()}/member-rule"
+    team.owner.post(f"{rule}/preview", group_ids=[group])
+    team.owner.put(rule, group_ids=[group])
+    yield
+    team.owner.patch(f"user-groups/{group}", add=[team.bob.id])
+    yield
+    team.owner.put(rule, group_ids=[])
+    team.owner.delete(f"user-groups/{group}")
+
+
 def suspensions(team: Team) -> Steps:
     channel = team.add_channel()
     for hours in (5, 10):
@@ -76,4 +89,4 @@ def sidebar(team: Team) -> Steps:
     team.ann.put("me/sidebar", sections=standard)
 
 
-FEATURES = [archiving, membership, groups, suspensions, switches, keyword_replies, sidebar]
+FEATURES = [archiving, membership, groups, user_groups, suspensions, switches, keyword_replies, sidebar]

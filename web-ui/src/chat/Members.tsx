@@ -6,6 +6,7 @@ import { useEffect, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import type { ChannelEntry, Member, User } from "../api/types";
+import { ChannelRule } from "../groups/load";
 import { useModeration } from "../moderation/load";
 import { useStaff } from "../staff/load";
 import { useLive, useOnline, useStore } from "../store/live";
@@ -81,6 +82,7 @@ export function Members({ entry, manage, onRemove, onSuspend }: Props) {
         ) : null}
       </div>
       {adding ? <AddPeople entry={entry} onAdded={() => void found.refetch()} /> : null}
+      <ChannelRule entry={entry} />
       {entry.channel.member_count >= SEARCH_FROM ? (
         <TextInput
           type="search"

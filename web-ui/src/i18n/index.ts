@@ -18,6 +18,7 @@ import type factor from "./locales/en.factor.json";
 import type feed from "./locales/en.feed.json";
 import type files from "./locales/en.files.json";
 import type forward from "./locales/en.forward.json";
+import type groups from "./locales/en.groups.json";
 import type helpdesk from "./locales/en.helpdesk.json";
 import type start from "./locales/en.json";
 import type listed from "./locales/en.listed.json";
@@ -58,6 +59,7 @@ declare module "i18next" {
         typeof chat &
         typeof cards &
         typeof contacts &
+        typeof groups &
         typeof directories &
         typeof embed &
         typeof entry &

@@ -2,7 +2,7 @@
 // They are imported and not just fetched, because browsers cache nothing from a server whose certificate they do not trust.
 
 export const PARTS = import.meta.glob([
-  "../{assistants,drafts,emoji,entry,factor,files,forward,links,marks,moderation,people,phones,pictures}/index.ts",
+  "../{assistants,drafts,emoji,entry,factor,files,forward,groups,links,marks,moderation,people,phones,pictures}/index.ts",
   "../{highlight,planned,polls,screenshot,sidebar,slash,staff,threads,voice,webhooks,writing}/index.ts",
   "../files/{lists,preview}/index.ts",
   "../slash/held.ts",
@@ -10,7 +10,7 @@ export const PARTS = import.meta.glob([
   "../chat/dialogs/{BrowseChannels,CreateChannel,Invite,NewDirect,Preferences}.tsx",
   "../login/PasswordGate.tsx",
   "../i18n/locales/{en,zh-CN}.json",
-  "../i18n/locales/*.{cards,chat,contacts,entry,factor,files,forward,helpdesk,listed,marks,moderation,phones}.json",
+  "../i18n/locales/*.{cards,chat,contacts,entry,factor,files,forward,groups,helpdesk,listed,marks,moderation,phones}.json",
   "../i18n/locales/*.{planned,replies,search,sidebar,slash,threads,webhooks,writing}.json",
 ]);
 

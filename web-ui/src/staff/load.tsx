@@ -3,6 +3,7 @@ import { UnstyledButton } from "@mantine/core";
 import { useNavigate, useRouterState } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { BackButton } from "../chat/Welcome";
+import { UserGroupsButton } from "../groups/load";
 import { Icon } from "../ui/icons";
 import { later } from "../ui/later";
 import { partOf } from "../ui/part";
@@ -39,6 +40,7 @@ export function DirectoryPage() {
       <header className="ch-header">
         <BackButton />
         <h1>{t("nav.directory")}</h1>
+        <UserGroupsButton />
       </header>
       {part ? <part.Directory /> : until}
     </main>

@@ -1,8 +1,9 @@
-// What is offered for what somebody types: emoji for ":smi", people and departments of the conversation for "@zw", commands for "/de".
+// What is offered for what somebody types: emoji for ":smi", people, groups and departments of the conversation for "@zw", commands for "/de".
 import { type ReactNode, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { members, users } from "../api/calls";
 import type { User } from "../api/types";
+import { userGroups } from "../groups/calls";
 import { currentLocale } from "../i18n";
 import type { SlashCommand } from "../slash/calls";
 import { type Department, departments } from "../staff/calls";
@@ -92,10 +93,23 @@ function useEmoji(wanted: boolean): Emoji | null {
   return emoji;
 }
 
+type Mentionable = Pick<Department, "path" | "mention" | "count">;
+
+/** The user groups and departments with members in a channel. The other node of a pair may have an older version, without them. */
+async function findGroups(word: string, channelId: string): Promise<Mentionable[]> {
+  const query = { query: word, channel_id: channelId, limit: DEPARTMENTS_MAX };
+  const [groups, units] = await Promise.all([
+    userGroups(query).catch(() => null),
+    departments(query).catch(() => null),
+  ]);
+  const named = (groups?.items ?? []).map(({ id, name, count }) => ({ path: `/${id}`, mention: name, count }));
+  return [...named, ...(units?.items ?? [])].slice(0, DEPARTMENTS_MAX + 1);
+}
+
 interface Found {
   word: string;
   people: readonly User[];
-  departments: readonly Department[];
+  departments: readonly Mentionable[];
   /** No member has such a name: the people are colleagues who are not in the conversation. */
   outside?: boolean;
 }
@@ -109,12 +123,9 @@ function useFoundPeople(word: string | null, channelId: string): Found & { direc
     if (word === null) return;
     let wanted = true;
     const ask = () => {
-      const query = { query: word, channel_id: id, limit: DEPARTMENTS_MAX };
-      // The other node of a pair may have an older version, without departments.
-      const groups = word === "" || direct ? null : departments(query).catch(() => null);
-      Promise.all([members(id, undefined, word), groups])
-        .then(async ([{ items }, page]) => {
-          const inside = { word, people: items.map((item) => item.person), departments: page?.items ?? [] };
+      Promise.all([members(id, undefined, word), word === "" || direct ? [] : findGroups(word, id)])
+        .then(async ([{ items }, groups]) => {
+          const inside = { word, people: items.map((item) => item.person), departments: groups };
           const isEverybody = [...ALL, ...ONLINE].some((name) => name.startsWith(word.toLowerCase()));
           if (direct || isEverybody || items.length + inside.departments.length > 0) return inside;
           return { ...inside, people: (await users(word, undefined, OFFERED_MAX, id)).items, outside: true };

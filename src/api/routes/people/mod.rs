@@ -4,11 +4,13 @@ pub(crate) mod account;
 pub(crate) mod departments;
 pub(crate) mod invites;
 pub mod login;
+pub(crate) mod member_rules;
 pub(crate) mod mention_check;
 pub mod profiles;
 pub(crate) mod staff;
 pub(crate) mod statuses;
 pub mod two_factor;
+pub(crate) mod user_groups;
 pub mod users;
 
 use utoipa_axum::router::OpenApiRouter;
@@ -49,6 +51,11 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(staff::namesakes))
         .routes(routes!(departments::list))
         .routes(routes!(departments::add_to_channel))
+        .routes(routes!(user_groups::list, user_groups::create))
+        .routes(routes!(user_groups::update, user_groups::delete))
+        .routes(routes!(user_groups::members))
+        .routes(routes!(member_rules::get, member_rules::set))
+        .routes(routes!(member_rules::preview))
         .routes(routes!(mention_check::check))
         .routes(routes!(statuses::list))
         .routes(routes!(statuses::set))

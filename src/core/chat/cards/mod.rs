@@ -74,6 +74,9 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateCard) -> Ruled<Reply
         if let Some(old) = write(&mut card, (*field, text), (ctx.now_ms, ctx.late_ms > 0)) {
             before.insert(field.to_string(), old.into());
             after.insert(field.to_string(), text.as_str().into());
+            if own && *field == CardField::Department as u32 {
+                super::user_groups::member_rules::note_own_department(ctx)?;
+            }
         }
     }
     let view = event::Card::of(id, &card, &rules);

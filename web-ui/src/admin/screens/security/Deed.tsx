@@ -21,6 +21,7 @@ export function Deed({ act }: { act: Act }) {
   const person = usePerson(text(record, "user_id") || text(record, "sender_id") || targetOf("user"));
   const inChannel =
     group === "member" ||
+    ["channel.member_rule", "channel.sync_members"].includes(act.action) ||
     ["message.restore", "channel.slow_mode", "channel.replies", "channel.ai", "channel.keyword_replies"].includes(
       act.action,
     );

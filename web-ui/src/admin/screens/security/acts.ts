@@ -5,6 +5,7 @@ import type { Act, Fields } from "./calls";
 export const ACTS = {
   user: ["create", "import", "update", "set_password", "change_password", "set_picture", "update_card"],
   session: ["create", "revoke", "failed", "locked_out"],
+  user_group: ["create", "update", "sync", "delete"],
   directory: ["create", "update", "remove", "enter", "sync", "link", "unlink"],
   second_factor: ["enrol", "new_codes", "remove", "reset", "recover", "rules"],
   invite: ["create", "accept", "revoke"],
@@ -32,7 +33,18 @@ export const ACTS = {
   assistant: ["create", "update"],
   desk: ["create", "update"],
   case: ["take"],
-  channel: ["create", "update", "set_manager", "set_picture", "slow_mode", "replies", "ai", "keyword_replies"],
+  channel: [
+    "create",
+    "update",
+    "set_manager",
+    "set_picture",
+    "slow_mode",
+    "replies",
+    "ai",
+    "keyword_replies",
+    "member_rule",
+    "sync_members",
+  ],
   member: ["add", "join", "leave", "update", "remove", "suspend", "readmit"],
   message: ["delete", "restore"],
   report: ["create", "decide"],
@@ -95,6 +107,7 @@ export const GROUPS = Object.keys(ACTS) as Group[];
 /** What something can be done to. */
 export const KINDS = [
   "user",
+  "user_group",
   "session",
   "directory",
   "invite",

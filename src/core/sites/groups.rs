@@ -1,0 +1,66 @@
+//! User groups and membership rules as cells: one `Setting` per row, which version 0.2 stores and relays without showing.
+
+use bytes::Bytes;
+
+use super::ledger::Ledger;
+use super::name::{Kind, Name, ORGANISATION};
+use super::values::{decode, encode};
+use super::{Read, cells, own};
+use crate::chat::user_groups::raise_revision;
+use crate::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::rows::{CardText, Reference, Value};
+use crate::view::View;
+
+const PREFIX: &str = "groups/";
+
+/// The cell of a row, if it is one of these.
+pub(super) fn field(key: Key, value: &Value) -> Option<(Name, Bytes)> {
+    let (text, scope, id, user, value) = match (key, value) {
+        (Key::UserGroup(id), Value::UserGroup(row)) => ("group", ORGANISATION, id, 0, encode(&**row)),
+        (Key::GroupLink(id), Value::GroupLink(row)) => ("link", ORGANISATION, id, 0, encode(&**row)),
+        (Key::GroupMember(id, user), Value::Reference(row)) => ("member", ORGANISATION, id, user.0, encode(&**row)),
+        (Key::MemberRule(channel), Value::MemberRule(row)) => ("rule", channel.0, 0, 0, encode(&**row)),
+        (Key::RuleMember(channel, user), Value::Reference(row)) => ("match", channel.0, 0, user.0, encode(&**row)),
+        (Key::OwnDepartment(user), Value::Reference(row)) => {
+            ("own_department", ORGANISATION, 0, user.0, encode(&**row))
+        }
+        _ => return None,
+    };
+    Some((Name { text: format!("{PREFIX}{text}"), id, user, ..Name::new(Kind::Setting, scope) }, value))
+}
+
+/// The row of a cell, if it is one of these.
+pub(super) fn key_of(name: &Name) -> Option<Key> {
+    let (channel, user) = (ChannelId(name.scope), UserId(name.user));
+    Some(match name.text.strip_prefix(PREFIX).filter(|_| name.kind() == Kind::Setting)? {
+        "group" => Key::UserGroup(name.id),
+        "link" => Key::GroupLink(name.id),
+        "member" => Key::GroupMember(name.id, user),
+        "rule" => Key::MemberRule(channel),
+        "match" => Key::RuleMember(channel, user),
+        "own_department" => Key::OwnDepartment(user),
+        _ => return None,
+    })
+}
+
+/// Sets the row of a cell, if it is one of these.
+pub(super) fn show(ledger: &mut Ledger<'_, '_>, name: &Name) -> Read<()> {
+    let Some(key) = key_of(name) else { return Ok(()) };
+    let value = cells::value(ledger.view(), name)?;
+    let row = match key {
+        Key::UserGroup(_) => decode::<UserGroup>(&value).map(Value::from),
+        Key::GroupLink(_) => decode::<GroupLink>(&value).map(Value::from),
+        Key::MemberRule(_) => decode::<MemberRule>(&value).map(Value::from),
+        _ => decode::<Reference>(&value).map(Value::from),
+    };
+    if ledger.set(key, row)? { raise_revision(ledger.ctx) } else { Ok(()) }
+}
+
+/// Whether a profile field was written by its user, or at a branch, which could name any author.
+pub(crate) fn is_own_field(view: &dyn View, user: UserId, field: &CardText) -> Read<bool> {
+    let Some(site) = own(view)? else { return Ok(false) };
+    let cell = cells::get(view, &Name { id: field.field.into(), ..Name::of_user(Kind::Profile, user.0) })?;
+    Ok(cell.versions.last().is_some_and(|version| version.user == user.0 || site.is_branch(version.stamp.site)))
+}

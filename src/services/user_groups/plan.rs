@@ -1,0 +1,113 @@
+//! What a membership rule would change in a channel. The preview and the reconciler share it. Must never change anything.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use holdfast_core::access::is_open;
+use holdfast_core::chat::user_groups::{commands::Match, member_rules};
+use holdfast_core::chat::{links, suspensions};
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, CardField};
+use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
+
+use super::sources::{Source, SourceKind};
+use crate::limits::RULE_REMOVALS_UNREVIEWED_MAX;
+
+/// The differences between a channel and its rule.
+#[derive(Default)]
+pub struct Plan {
+    /// People who match for the first time, or by another source than before.
+    pub admit: Vec<Match>,
+    /// Those of them who join the channel.
+    pub joining: Vec<UserId>,
+    /// People who put themselves into a source of a private channel. A manager has to approve them.
+    pub unverified: Vec<Match>,
+    /// People who no longer match.
+    pub leaving: Vec<UserId>,
+    /// Members who no longer match, perhaps by mistake. A manager has to decide.
+    pub held: Vec<UserId>,
+    /// Members who were added by hand and do not match.
+    pub others: Vec<UserId>,
+}
+
+/// Compares a channel with the sources of a rule. Reads all its members.
+///
+/// # Errors
+/// A failing state.
+pub fn plan(view: &dyn View, channel: &rows::Channel, sources: &[Source]) -> Result<Plan, ViewError> {
+    let (inside, matched) = (insiders(view, channel)?, member_rules::matched(view, ChannelId(channel.id))?);
+    let wanted: BTreeSet<UserId> = sources.iter().flat_map(|source| source.people.iter().copied()).collect();
+    let mut plan = Plan::default();
+    for user in wanted.iter().copied() {
+        let own: Vec<&Source> = sources.iter().filter(|source| source.people.contains(&user)).collect();
+        let before = matched.get(&user);
+        let joins = before.is_none() && !inside.contains(&user);
+        if own.iter().any(|source| Some(&source.id) == before) || joins && channel.archived {
+            continue;
+        }
+        let Some(found) = own.first().map(|source| Match { user: user.0, source: source.id }) else { continue };
+        let mut is_allowed = !joins || is_open(channel.kind());
+        for source in own {
+            is_allowed = is_allowed || source.vouches_for(view, user)?;
+        }
+        if is_allowed {
+            plan.admit.push(found);
+            plan.joining.extend(joins.then_some(user));
+        } else {
+            plan.unverified.push(found);
+        }
+    }
+    let mut gone: BTreeMap<u64, Vec<UserId>> = BTreeMap::new();
+    for (user, source) in matched.iter().filter(|(user, _)| !wanted.contains(user)) {
+        gone.entry(*source).or_default().push(*user);
+    }
+    for (id, users) in gone {
+        let source = sources.iter().find(|source| source.id == id);
+        for user in &users {
+            let is_held =
+                inside.contains(user) && is_doubtful(view, source, users.len(), (ChannelId(channel.id), *user))?;
+            if is_held { &mut plan.held } else { &mut plan.leaving }.push(*user);
+        }
+    }
+    plan.others = inside.into_iter().filter(|user| !wanted.contains(user) && !matched.contains_key(user)).collect();
+    Ok(plan)
+}
+
+/// The members, and those who come back by themselves after a suspension.
+fn insiders(view: &dyn View, channel: &rows::Channel) -> Result<BTreeSet<UserId>, ViewError> {
+    let id = ChannelId(channel.id);
+    let members =
+        view.scan(Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX)), Direction::Up, usize::MAX)?;
+    let suspended = suspensions::of_channel(view, id)?.into_iter().map(|(user, _)| user);
+    Ok(members.iter().map(|(key, _)| UserId(key.rank() as u64)).chain(suspended).collect())
+}
+
+/// Whether a rename or a faulty directory could explain why a user, one of `gone`, has left a source.
+fn is_doubtful(
+    view: &dyn View,
+    source: Option<&Source>,
+    gone: usize,
+    (channel, user): (ChannelId, UserId),
+) -> Result<bool, ViewError> {
+    let Some(source) = source else { return Ok(true) };
+    let is_most = gone > RULE_REMOVALS_UNREVIEWED_MAX.max(source.people.len());
+    Ok(match source.kind {
+        SourceKind::DeletedGroup => true,
+        SourceKind::Group => false,
+        SourceKind::DirectoryGroup => is_most,
+        SourceKind::Department(_) => {
+            // One last person has more likely moved, but a manager is needed to repair the rule.
+            let member = view.row::<rows::Member>(Key::Member(channel, user))?;
+            let is_manager = member.is_some_and(|row| row.role() == rows::MemberRole::Manager);
+            source.people.is_empty() && (gone > 1 || is_manager) || is_most || has_empty_answer(view, user)?
+        }
+    })
+}
+
+/// Whether a user has no department because the directory reports none, as it does when the attribute is hidden.
+fn has_empty_answer(view: &dyn View, user: UserId) -> Result<bool, ViewError> {
+    let card = view.row::<rows::Card>(Key::Card(user))?.unwrap_or_default();
+    Ok(card.text(CardField::Department as u32).is_empty()
+        && links::of(view, user)?.is_some_and(|link| link.told.department.is_empty())
+        && !links::is_of_provider(view, user)?)
+}
