@@ -202,7 +202,10 @@ for (const kind of PLACES) {
     await desk.keyboard.press("Enter");
     await row("Welcome aboard", phone).getByText(t.chat.edited).waitFor();
     await row("Welcome aboard").hover();
-    await button(row("Welcome aboard"), t.chat.delete).click();
+    await button(row("Welcome aboard"), t.marks.more).waitFor();
+    assert.ok((await row("Welcome aboard").getByRole("toolbar").getByRole("button").count()) <= 6);
+    await button(row("Welcome aboard"), t.marks.more).click();
+    await item(desk, t.chat.delete).click();
     const question = desk.getByRole("dialog", { name: t.chat.delete_title });
     await question.getByText(t.chat.delete_hint).waitFor();
     await button(question, t.chat.delete).click();
@@ -253,7 +256,7 @@ for (const kind of PLACES) {
 step("on a phone the list of conversations has targets of 44 px", async () => {
   await phone.goto(URL_BASE);
   await phone.locator("[data-row]").first().waitFor();
-  await assertTargets(phone.locator(".ch-side"));
+  await assertTargets(phone.getByRole("main"));
   await picture(phone, "list");
 });
 

@@ -81,7 +81,7 @@ step("the initials of a name are enough to call somebody, who finds it in a list
   await list.getByText("please look").waitFor();
   await audit(xiaoyu, "answers-mentions", until);
   await screen(xiaoyu, "answers-mentions");
-  await xiaoyu.keyboard.press("Escape");
+  await list.getByRole("button").first().press("Escape");
   await list.waitFor({ state: "detached" });
 });
 

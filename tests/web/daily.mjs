@@ -86,8 +86,8 @@ test("a dialog that fails to load leaves the chat alone, and loads when the netw
 });
 
 test("a large request is exported with every name, and reminds only those who have not confirmed", async () => {
-  const rows = Array.from({ length: 210 }, (_, at) => `p${at},Person ${at}`);
-  const file = Buffer.from(["Username,Name", ...rows].join("\n")).toString("base64");
+  const rows = Array.from({ length: 210 }, (_, at) => `p${at},Person ${at},${at < 200 ? "Plant" : "Sales/East"}`);
+  const file = Buffer.from(["Username,Name,Department", ...rows].join("\n")).toString("base64");
   await call(olivia.token, "POST", "/admin/people/import/job", { name: "staff.csv", file, dry_run: false, role: "member", channel_ids: [finance] });
   await patience(300_000)("the import", async () => (await ask(olivia.token, "GET", `/channels/${finance}`)).channel.member_count === 213);
   const { seq } = await say(olivia.token, finance, "safety rules", { receipt: true });
@@ -95,12 +95,26 @@ test("a large request is exported with every name, and reminds only those who ha
   await page.goto(`${URL_BASE}/c/${finance}`);
   await page.locator(".mk-receipt .mk-told").click();
   await page.getByRole("dialog").getByText("Person 1", { exact: true }).waitFor();
+  const dialog = page.getByRole("dialog");
+  const tab = (text, total) => dialog.getByRole("tab", { name: fill(text, { total }), exact: true });
+  const { y, height } = await dialog.getByRole("button", { name: en.marks.remind }).boundingBox();
+  assert.ok(y + height < page.viewportSize().height, "the buttons are in view");
+  await tab(en.marks.tab_confirmed, 1).click();
+  await dialog.getByText("Ben", { exact: true }).waitFor();
+  await dialog.getByRole("combobox", { name: en.marks.department }).selectOption("Sales");
+  await tab(en.marks.tab_missing, 10).click();
+  await dialog.getByRole("searchbox").fill("person 209");
+  await tab(en.marks.tab_missing, 1).waitFor();
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: en.marks.export }).click()]);
-  assert.equal(readFileSync(await download.path(), "utf8").match(/Person (\d+),p\1,/g).length, 210);
+  assert.equal(readFileSync(await download.path(), "utf8").match(/Person (\d+),p\1,,(Plant|Sales\/East)/g).length, 210);
   await page.getByRole("button", { name: en.marks.remind }).click();
   await row(en.marks.reminder).locator("mark").waitFor();
   const mentions = async ({ token }) => (await ask(token, "GET", "/mentions")).items.length;
   assert.deepEqual([await mentions(ben), await mentions(tom)], [0, 1]);
+  await page.locator(".mk-receipt .mk-told").click();
+  await tab(en.marks.tab_confirmed, 1).waitFor();
+  await call(tom.token, "PUT", `/channels/${finance}/messages/${seq}/receipt`);
+  await tab(en.marks.tab_confirmed, 2).waitFor();
 });
 
 test("a disabled account is marked wherever it is named", async () => {

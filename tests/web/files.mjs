@@ -151,7 +151,8 @@ test("a message can be files alone, keeps them when its text goes, and loses the
   await until("no text", async () => (await sent(channel))[0].body === "");
   assert.equal((await sent(channel))[0].files.length, 2);
   await rows(page).getByText("a.txt").hover();
-  await page.getByRole("button", { name: en.chat.delete, exact: true }).click();
+  await rows(page).getByRole("toolbar").getByRole("button").last().click();
+  await page.getByRole("menuitem", { name: en.chat.delete, exact: true }).click();
   await page.getByRole("dialog").getByRole("button", { name: en.chat.delete, exact: true }).click();
   await rows(page).getByText(en.chat.deleted).waitFor();
   assert.equal(await rows(page).getByText("a.txt").count(), 0);

@@ -243,10 +243,10 @@ test("who is in a channel is not offered again, however many there are", async (
   await details.getByRole("button", { name: t.details.add }).click();
   await seen(details.getByText(t.details.all_inside));
   assert.equal(await page.getByRole("listbox").getByRole("option").count(), 0);
-  // What one may want to do with a channel stands above everybody who is in it.
+  // The members come first.
   const leave = await details.getByRole("button", { name: t.details.leave }).boundingBox();
   const first = await details.getByRole("listitem").first().boundingBox();
-  assert.ok(leave.y < first.y);
+  assert.ok(first.y < leave.y);
   await page.unroute("**/members?limit=100*");
 });
 

@@ -33,7 +33,7 @@ async function popsUp(text) {
 
 async function visit(path) {
   await page.goto(`${URL_BASE}${path}`);
-  await page.getByRole("button", { name: en.nav.menu }).getByText(en.nav.online).waitFor();
+  await page.getByRole("button", { name: en.nav.menu }).locator("[data-online]").waitFor();
 }
 
 const step = steps(() => screen(page, "inbox-failed"));
@@ -137,7 +137,6 @@ step("the inbox fits a desk and a phone in both languages, and marks all as read
       await openInbox(page, words[locale]);
       await entries(page, words[locale]).nth(2).waitFor();
       await fits(page, "the inbox", until);
-      await until("the dialog", () => page.evaluate(() => document.getAnimations().length === 0));
       await screen(page, `inbox.${locale}.${width}`);
     }
   }
@@ -148,6 +147,36 @@ step("the inbox fits a desk and a phone in both languages, and marks all as read
     return items.map(({ reason }) => reason).join() === "confirm";
   });
   assert.equal(await entries().count(), 1);
+});
+
+step("the inbox stays open beside its messages, and on a phone leaves the hidden conversation unread", async () => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await visit(`${lobby.path}?dialog=inbox`);
+  const { seq } = await lobby.say(olivia.token, "@xiaoyu behind the pane");
+  await popsUp("@xiaoyu behind the pane");
+  await places.channel.say(olivia.token, "@xiaoyu the next one");
+  await entries().getByText("the next one").waitFor();
+  const readSeq = async () => (await ask(xiaoyu.token, "GET", `/channels/${lobby.id}`)).member.read_seq;
+  assert.equal(await page.getByRole("log").count(), 0);
+  assert.ok((await readSeq()) < seq);
+  await audit(page, "inbox-phone", until);
+  await entries().getByText("travel policy").click();
+  await places.thread.row(page, "travel policy").waitFor();
+  await page.goBack();
+  await entries().getByText("behind the pane").waitFor();
+
+  await page.setViewportSize({ width: 1280, height: 844 });
+  await until("the visible conversation is read", async () => (await readSeq()) === seq);
+  for (const [place, text] of [[places.channel, "the next one"], [places.thread, "travel policy"]]) {
+    await entries().getByText(text).click();
+    await place.row(page, text).waitFor();
+  }
+  await screen(page, "inbox-thread");
+  await page.getByRole("tab", { name: en.inbox.tabs.mentions }).click();
+  const mentions = page.getByRole("list", { name: en.nav.mentions });
+  await mentions.getByText("the next one").waitFor();
+  await lobby.say(olivia.token, "@xiaoyu one more");
+  await mentions.getByText("one more").waitFor();
 });
 
 step("@all in a thread says that it reaches the followers", async () => {

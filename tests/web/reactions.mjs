@@ -137,7 +137,8 @@ for (const kind of PLACES) {
     await olivia.keyboard.press("Enter");
     await olivia.getByRole("textbox", { name: en.composer.edit_label }).fill("Lunch at one?");
     await row(xiaoyu, "Lunch").hover();
-    await row(xiaoyu, "Lunch").getByRole("button", { name: fill(zh.marks.react_with, { emoji: "👍" }) }).click();
+    await row(xiaoyu, "Lunch").getByRole("toolbar").getByRole("button", { name: zh.marks.react, exact: true }).click();
+    await xiaoyu.getByRole("dialog").getByRole("button", { name: fill(zh.marks.react_with, { emoji: "👍" }) }).click();
     await place.pane(olivia).getByRole("button", { name: fill(en.marks.chip_one, { emoji: "👍", count: 1 }) }).waitFor();
     await olivia.keyboard.press("Enter");
     await row(olivia, "Lunch at one?").waitFor();
@@ -147,12 +148,12 @@ for (const kind of PLACES) {
 
   step(`${kind}: a pinned message is found in the details, and only who may can pin`, async () => {
     await enter(olivia, "menu");
-    await tabTo(olivia, en.marks.pin);
-    await olivia.keyboard.press("Enter");
+    await olivia.keyboard.press("p");
     await row(xiaoyu, "menu").getByText(zh.marks.pinned, { exact: true }).waitFor();
     await row(xiaoyu, "menu").hover();
-    await row(xiaoyu, "menu").getByRole("button", { name: zh.marks.save }).waitFor();
-    assert.equal(await row(xiaoyu, "menu").getByRole("button", { name: zh.marks.unpin }).count(), 0);
+    await row(xiaoyu, "menu").getByRole("button", { name: zh.marks.more }).click();
+    await xiaoyu.getByRole("menuitem", { name: zh.marks.save }).waitFor();
+    assert.equal(await xiaoyu.getByRole("menuitem", { name: zh.marks.unpin }).count(), 0);
     await xiaoyu.getByRole("button", { name: zh.chat.details }).click();
     await xiaoyu.getByRole("tab", { name: zh.marks.pins }).click();
     const list = xiaoyu.getByRole("list", { name: zh.marks.pins });
@@ -166,8 +167,7 @@ for (const kind of PLACES) {
     const second = await open("xiaoyu", { locale: "zh-CN", hasTouch: true, isMobile: true, viewport: { width: 390, height: 800 } });
     await place.open(second);
     await enter(xiaoyu, "Lunch");
-    await tabTo(xiaoyu, zh.marks.save);
-    await xiaoyu.keyboard.press("Enter");
+    await xiaoyu.keyboard.press("s");
     await row(second, "Lunch").getByText(zh.marks.saved, { exact: true }).waitFor();
     assert.equal(await row(olivia, "Lunch").getByText(en.marks.saved, { exact: true }).count(), 0);
     await place.audit(second, "reactions-phone", until);

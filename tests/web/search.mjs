@@ -39,7 +39,8 @@ async function openChannel(page, name) {
   await page.locator(".ch-composer textarea").waitFor();
 }
 
-const field = (page) => page.getByRole("dialog").getByRole("combobox");
+const field = (page) => page.locator(".se-box").getByRole("combobox");
+const pane = (page) => page.getByRole("complementary", { name: en.nav.search });
 const chips = (page) => page.locator(".se-chip");
 const hits = (page) => page.locator('.se-row[data-kind="hit"]');
 const marked = (page) => page.locator('.se-row[aria-selected="true"]');
@@ -103,7 +104,7 @@ test("names are there while one types, also by pinyin, and Enter goes to them", 
   await page.context().close();
 });
 
-test("messages are found in both languages, opened in their place, and the results stay one step back", async () => {
+test("messages are found in both languages, opened in their place, and the results stay beside them", async () => {
   const page = await signedIn();
   await openChannel(page, "general");
   await search(page);
@@ -137,19 +138,27 @@ test("messages are found in both languages, opened in their place, and the resul
       await until("the focus on the button", () => older.evaluate((button) => button === document.activeElement));
   }
   assert.match(page.url(), new RegExp(channels["quality team"]));
-  await page.getByRole("button", { name: en.search.back, exact: true }).click();
-  await field(page).waitFor();
-  assert.equal(await field(page).inputValue(), "deliv");
-  await marked(page).getByText("delivery 3 has arrived").waitFor();
+  assert.equal(await pane(page).getByRole("combobox").inputValue(), "deliv");
+  await marked(page).getByText("delivery of samples").waitFor();
+  await hits(page).filter({ hasText: "delivery 3 has" }).click();
+  await shown(page).getByText("delivery 3 has arrived").waitFor();
   await until("it in view", () =>
     marked(page).evaluate((row) => {
       const { top, bottom } = row.getBoundingClientRect();
       return top > 0 && bottom < window.innerHeight;
     }),
   );
-  await page.keyboard.press("Escape");
-  await page.getByRole("dialog").waitFor({ state: "detached" });
-  assert.equal(page.url(), `${URL_BASE}/c/${channels.general}`);
+  await screen(page, "search-pane");
+  await call(olivia, "DELETE", `/channels/${channels.general}/messages/2`, undefined, { "if-match": '"1"' });
+  await hits(page).filter({ hasText: "delivery 2 has" }).waitFor({ state: "detached" });
+  // Another search replaces the query of the open pane.
+  await page.getByRole("button", { name: en.nav.find }).click();
+  await chips(page).getByText("general").waitFor();
+  await page.reload();
+  await chips(page).getByText("general").waitFor();
+  await field(page).press("Escape");
+  await pane(page).waitFor({ state: "detached" });
+  assert.equal(page.url(), `${URL_BASE}/c/${channels.general}?m=3`);
   await page.context().close();
 });
 

@@ -11,7 +11,7 @@ import { after, before } from "node:test";
 import { audit } from "./audit.mjs";
 import { fill, launch, patience, screen, steps, texts } from "./browser.mjs";
 import { URL_BASE, ask, call, gather, http, signedIn } from "./people.mjs";
-import { PLACES, createPlace } from "./places.mjs";
+import { PLACES, createPlace, say } from "./places.mjs";
 
 const WAIT_MS = 30_000;
 const until = patience(WAIT_MS);
@@ -36,7 +36,7 @@ const shown = (page) =>
   page.locator(".ch-rows li").evaluateAll((items) =>
     items
       .sort((a, b) => a.getBoundingClientRect().top - b.getBoundingClientRect().top)
-      .map((item) => (item.querySelector("h2") ?? item.querySelector(".ch-row-name") ?? item).textContent),
+      .map((item) => (item.querySelector("h2") ?? item.querySelector(".ch-row-name > span") ?? item).textContent),
   );
 const both = (what, wanted) =>
   until(what, async () => {
@@ -137,6 +137,21 @@ for (const kind of PLACES) {
     await place.unread(laptop).waitFor({ state: "detached" });
   });
 }
+
+step("a row shows the last message and its time, and its menu mutes it", async () => {
+  await say(people.xiaoyu.token, channels.harbour, "船到了");
+  await desk.reload();
+  for (const page of [desk, laptop]) await row(page, "harbour").getByText("林晓雨: 船到了").waitFor();
+  await row(desk, "harbour").locator("time").waitFor();
+  const level = async () => (await ask(people.olivia.token, "GET", `/channels/${channels.harbour}`)).member.notify;
+  const usual = await level();
+  for (const [item, state] of [[en.sidebar.mute, "attached"], [en.sidebar.unmute, "detached"]]) {
+    await row(desk, "harbour").click({ button: "right" });
+    await choose(desk, item);
+    for (const page of [desk, laptop]) await row(page, "harbour").getByText(en.nav.muted).waitFor({ state });
+  }
+  assert.equal(await level(), usual);
+});
 
 step("on a phone the section is chosen in the details", async () => {
   const phone = await open(`/c/${channels["潮汐"]}?panel=details`, PHONE);

@@ -31,7 +31,7 @@ async function withHeld(held, steps) {
   const released = new Promise((resolve) => (release = resolve));
   await page.route(held, (route) => released.then(() => route.continue()).catch(() => undefined));
   await page.goto(`${URL_BASE}/c/${thread.channel}`, { waitUntil: "commit" });
-  await page.getByText("Channel message 4").waitFor();
+  await page.getByRole("log").getByText("Channel message 4").waitFor();
   await until("the focus in the message box", () => hasFocus(box(page)));
   await steps(page, release);
   const { items } = await ask(olivia, "GET", `/channels/${thread.channel}/messages`);

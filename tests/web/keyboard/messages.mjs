@@ -31,7 +31,7 @@ pieceInPlaces("quotes: an answer leads back to its message, and an edit keeps wh
   await shows(earlier, /^Soup$/);
   await place.audited("earlier");
   await escape(earlier, answer);
-  await act(answer, t.chat.delete);
+  await more(answer, t.chat.delete);
   const asked = await opened(t.chat.delete_title);
   await picture("delete");
   await use(button(t.chat.delete, asked));
@@ -108,7 +108,9 @@ piece("mentions: by initials, and the list of one's own", async () => {
   const channel = await room("hall");
   await say("wei", channel, "@olivia 样张在你桌上。");
   await visit("hall");
-  await type("@zw");
+  await use(button(t.writing.mention, main));
+  await main.getByRole("option").first().waitFor();
+  await type("zw");
   await shows(main.getByRole("option", { selected: true }), "张伟");
   await picture("mention");
   await press("Enter");
@@ -117,9 +119,12 @@ piece("mentions: by initials, and the list of one's own", async () => {
   await message("谢谢").waitFor();
   assert.equal((await as("wei", "GET", "/mentions")).items[0].body, "@张伟 谢谢");
   const mentions = await inbox(t.inbox.tabs.mentions);
-  await picture("mentions");
+  await picture("mentions", "address");
   await use(mentions.getByRole("button", { name: "样张" }));
-  await closed(mentions, message("样张"));
+  await focused(message("样张"));
+  await press("F6");
+  await focused(mentions.getByRole("button", { name: "样张" }));
+  await escape(mentions, message("样张"));
   await until("the index has it", async () => (await as("olivia", "GET", "/search?q=is:mentioned 样张")).items.length > 0);
   const found = await search("is:mentioned ");
   await shows(found.getByRole("option"), "样张");
@@ -128,6 +133,7 @@ piece("mentions: by initials, and the list of one's own", async () => {
   await type("@onl");
   await shows(main.getByRole("option", { selected: true }), t.writing.call_online_hint);
   await press("Enter");
+  await until("the completed mention", async () => (await field().inputValue()).endsWith(" "));
   await enter("茶好了");
   await message("茶好了").locator("mark").waitFor();
 });
@@ -188,7 +194,7 @@ piece("later: a draft, a scheduled message and a reminder", async () => {
   await closed(remind, message("发票"));
   const planned = await inbox(t.inbox.tabs.planned);
   await shows(planned, fill(t.planned.reminder_of, { text: "别忘了发票" }));
-  await audited("planned");
+  await audited("planned", "address");
   const scheduled = planned.locator("li", { hasText: "早上好" });
   await use(button(t.planned.delete, scheduled));
   await use(button(t.planned.delete, await opened(t.planned.delete_title)));

@@ -12,9 +12,9 @@ pieceInPlaces("keeping: pinned and saved messages lead back to their place", asy
   await say("wei", place.id, "门禁密码每月更换。The door code changes monthly.");
   await place.enter();
   const row = message("door code", place.pane);
-  await act(row, t.marks.save);
+  await more(row, t.marks.save);
   await shows(row, t.marks.saved);
-  await act(row, t.marks.pin);
+  await more(row, t.marks.pin);
   await shows(row, t.marks.pinned);
   await use(button(counted(t.marks, "pin_count", 1), main));
   await focused(panel);
@@ -31,7 +31,7 @@ pieceInPlaces("keeping: pinned and saved messages lead back to their place", asy
   await picture("search");
   await escape(found, row);
   const saved = await inbox(t.inbox.tabs.saved);
-  await picture("saved");
+  await picture("saved", "address");
   await use(button(t.marks.unsave, saved));
   await shows(saved, t.marks.no_saved);
   await focused(saved);

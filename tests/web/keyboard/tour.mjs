@@ -148,7 +148,7 @@ export const inboxRow = page.locator(".ib-top .ch-row").first();
 /** Opens the inbox and goes to one of its tabs. */
 export async function inbox(name) {
   await use(inboxRow);
-  const box = await opened(t.nav.inbox);
+  const box = named("complementary", t.nav.inbox);
   await focused(box.getByRole("tab", { selected: true }));
   for (const next of Object.values(t.inbox.tabs).slice(1)) {
     await press("ArrowRight");

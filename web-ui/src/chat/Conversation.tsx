@@ -16,6 +16,7 @@ import { useForward } from "../forward/load";
 import { useSubmit } from "../login/fields";
 import { useMarks } from "../marks/load";
 import { usePlanned } from "../planned/load";
+import { useFind } from "../search/find";
 import { ShownHit } from "../search/ShownHit";
 import { useMemberCount } from "../store/hooks";
 import { useLive, useOnline, useStore } from "../store/live";
@@ -166,6 +167,7 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
   const peer = directPeer(entry, me.id);
   const online = useOnline(peer);
   const marks = useMarks();
+  const find = useFind();
   const memberCount = useMemberCount(entry.channel.id);
   const shown = panel !== undefined && !panel.startsWith("thread-");
   const toggle = () => go.panel(shown ? undefined : isEmbedded ? "files" : "details");
@@ -209,7 +211,7 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
             className="ch-icon"
             size="lg"
             aria-label={t("nav.find")}
-            onClick={() => go.dialog("find", { q: undefined })}
+            onClick={find}
           >
             <Icon name="search" />
           </ActionIcon>

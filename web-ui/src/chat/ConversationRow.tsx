@@ -1,6 +1,7 @@
-// One conversation in the list: who or what it is, what is unread, and on small screens what was said last.
+// One conversation in the list: who or what it is, what is unread, and what was said last.
 import { VisuallyHidden } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
+import { useId } from "react";
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { lately, number } from "../i18n/format";
@@ -10,9 +11,12 @@ import { useLive, useOnline } from "../store/live";
 import { callCount, directPeer, isAmongPeople, unreadCount } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { Icon } from "../ui/icons";
+import { useToday } from "../ui/today";
 import { Avatar } from "./Avatar";
 import { excerpt, lineOf } from "./excerpt";
 import { channelIcon, useNames } from "./names";
+import { useNav } from "./nav";
+import { keptPane } from "./panes";
 
 const BADGE_MAX = 99;
 export const badge = (count: number): string => (count > BADGE_MAX ? `${BADGE_MAX}+` : number(count));
@@ -21,14 +25,18 @@ interface Props {
   entry: ChannelEntry;
   title: string;
   active: boolean;
-  /** Two lines, for a list that is a page of its own. */
+  /** With the last message and its time. */
   tall: boolean;
+  /** Only a row in view fetches its last message. */
+  inView: boolean;
   /** Tab stops here; all other rows are reached with the arrow keys. */
   tabbed: boolean;
 }
 
-export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
+export function ConversationRow({ entry, title, active, tall, inView, tabbed }: Props) {
   const { t } = useTranslation();
+  const { narrow } = useNav();
+  const id = useId();
   const meId = useLive((state) => state.me.id);
   const peer = entry.channel.kind === "direct" ? directPeer(entry, meId) : null;
   const isOnline = useOnline(peer);
@@ -36,6 +44,7 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
   const calls = useLive((state) => callCount(state, entry));
   const among = isAmongPeople(entry);
   const mentions = among ? 0 : calls;
+  useToday();
   const people = usePeople();
   const muted = entry.member.notify === "muted";
   const unread = unreadCount(entry);
@@ -45,8 +54,8 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
     <Link
       to="/c/$channelId"
       params={{ channelId: entry.channel.id }}
-      search={{}}
-      state={{ fromList: tall }}
+      search={keptPane}
+      state={{ fromList: narrow }}
       className="ch-row"
       data-row={entry.channel.id}
       data-tall={tall || undefined}
@@ -54,31 +63,45 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
       data-active={active || undefined}
       data-unread={(unread > 0 && !muted) || undefined}
       data-dim={muted || entry.channel.archived || undefined}
+      aria-describedby={tall ? `${id}-line ${id}-time` : undefined}
       aria-current={active ? "page" : undefined}
     >
       {peer === null ? (
         <span className="ch-row-icon">
-          <Icon name={entry.channel.archived ? "archive" : channelIcon(entry)} size={tall ? 22 : 16} />
+          <Icon name={entry.channel.archived ? "archive" : channelIcon(entry)} size={narrow ? 22 : 16} />
           <Picture {...entry.channel} />
         </span>
       ) : (
-        <Avatar id={peer} name={title} size={tall ? 42 : 22} {...(online === undefined ? {} : { online })} />
+        <Avatar
+          id={peer}
+          name={title}
+          size={narrow ? 42 : tall ? 34 : 22}
+          {...(online === undefined ? {} : { online })}
+        />
       )}
       <span className="ch-row-name">
-        {title}
-        {tall && draft ? (
-          <small>
-            <span className="ch-draft">{t("nav.draft")}</span> {excerpt(draft)}
+        <span>{title}</span>
+        {tall ? (
+          <small id={`${id}-line`} aria-hidden="true">
+            {draft ? (
+              <>
+                <span className="ch-draft">{t("nav.draft")}</span> {excerpt(draft)}
+              </>
+            ) : (
+              <LastLine entry={entry} active={active} inView={inView} />
+            )}
           </small>
-        ) : tall ? (
-          <LastLine entry={entry} />
         ) : null}
       </span>
       {people && peer !== null ? <people.StatusSign id={peer} /> : null}
       {online ? <VisuallyHidden>{t("nav.online")}</VisuallyHidden> : null}
       <span className="ch-row-end">
         {draft && !tall ? <span className="ch-draft">{t("nav.draft")}</span> : null}
-        {tall && entry.channel.last_ms > 0 ? <time>{lately(entry.channel.last_ms, Date.now())}</time> : null}
+        {tall && entry.channel.last_ms > 0 ? (
+          <time id={`${id}-time`} aria-hidden="true">
+            {lately(entry.channel.last_ms, Date.now())}
+          </time>
+        ) : null}
         {muted ? (
           <span className="ch-row-icon">
             <Icon name="mute" size={14} />
@@ -109,14 +132,18 @@ export function ConversationRow({ entry, title, active, tall, tabbed }: Props) {
 }
 
 /** What was said last, and by whom. */
-function LastLine({ entry }: { entry: ChannelEntry }) {
+function LastLine({ entry, active, inView }: Pick<Props, "entry" | "active" | "inView">) {
   const { t } = useTranslation();
   const names = useNames();
   const { id, last_seq: lastSeq, kind } = entry.channel;
-  const message = useNewest(id);
+  const loaded = useLive((state) => state.timelines[id]?.messages.at(-1));
+  const last = loaded?.seq === lastSeq ? loaded : undefined;
+  // The open conversation is about to load its messages anyway.
+  const fetched = useNewest(id, inView && !last && !(active && !loaded));
+  const message = last ?? fetched;
   const meId = useLive((state) => state.me.id);
-  if (!message) return <small>{lastSeq === 0 ? t("nav.nothing_yet") : "\u00a0"}</small>;
+  if (!message) return lastSeq === 0 ? t("nav.nothing_yet") : "\u00a0";
   const text = message.deleted_ms == null ? lineOf(message, t) : t("chat.deleted");
   const named = kind !== "direct" || message.sender_id === meId;
-  return <small>{named ? t("nav.last_line", { name: names(message.sender_id), text }) : text}</small>;
+  return named ? t("nav.last_line", { name: names(message.sender_id), text }) : text;
 }

@@ -59,18 +59,30 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
     <div className="ch-details-body">
       <section>
         <div className="ch-tag">{t(`kind.${group ? "group" : channel.kind}`)}</div>
-        {manage && !direct && !channel.archived && pictures ? (
-          <pictures.Choose of={{ channel_id: channel.id }} picture={channel.picture}>
-            <Icon name={channelIcon(entry)} size={32} />
-          </pictures.Choose>
-        ) : null}
         {direct ? null : (
           <About channel={channel} title={title} editable={(manage || group) && !channel.archived} onSaved={took} />
         )}
       </section>
+      {direct ? null : (
+        <Members
+          entry={entry}
+          manage={manage}
+          onRemove={(userId) => setAsking({ what: "remove", userId })}
+          onSuspend={(userId) => setAsking({ what: "suspend", userId })}
+        />
+      )}
       {forward && (group || channel.direct_user_ids.length > 1) ? <forward.AddPeople entry={entry} /> : null}
       <NotifyChoice entry={entry} />
       {sidebar ? <sidebar.Place entry={entry} /> : null}
+      {manage && !direct && !channel.archived && pictures ? (
+        <pictures.Choose of={{ channel_id: channel.id }} picture={channel.picture}>
+          <Icon name={channelIcon(entry)} size={32} />
+        </pictures.Choose>
+      ) : null}
+      {manage && !direct ? <Webhooks entry={entry} /> : null}
+      {manage || direct || group ? <Readers channelId={channel.id} showEmpty={!direct && !group} /> : null}
+      {manage && moderation ? <moderation.OfChannel channel={channel} onChanged={took} /> : null}
+      {assistants ? <assistants.ChannelSettings entry={entry} /> : null}
       {direct ? null : (
         <section className="ch-details-actions">
           <Button variant="subtle" color="red" size="compact-sm" onClick={() => setAsking({ what: "leave" })}>
@@ -86,18 +98,6 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
             )
           ) : null}
         </section>
-      )}
-      {manage && !direct ? <Webhooks entry={entry} /> : null}
-      {manage || direct || group ? <Readers channelId={channel.id} showEmpty={!direct && !group} /> : null}
-      {manage && moderation ? <moderation.OfChannel channel={channel} onChanged={took} /> : null}
-      {assistants ? <assistants.ChannelSettings entry={entry} /> : null}
-      {direct ? null : (
-        <Members
-          entry={entry}
-          manage={manage}
-          onRemove={(userId) => setAsking({ what: "remove", userId })}
-          onSuspend={(userId) => setAsking({ what: "suspend", userId })}
-        />
       )}
       {asking?.what === "suspend" && moderation ? (
         <moderation.Suspend

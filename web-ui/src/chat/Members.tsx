@@ -95,19 +95,21 @@ export function Members({ entry, manage, onRemove, onSuspend }: Props) {
         />
       ) : null}
       {found.isSuccess && members.length === 0 ? <div className="hf-empty">{t("people.empty")}</div> : null}
-      <ul className="ch-members">
-        {members.map((member) => (
-          <MemberLine
-            key={member.user_id}
-            entry={entry}
-            member={member}
-            manage={manage}
-            onRemove={onRemove}
-            onSuspend={onSuspend}
-          />
-        ))}
-      </ul>
-      <More found={found} />
+      <div className="ch-members-scroll">
+        <ul className="ch-members">
+          {members.map((member) => (
+            <MemberLine
+              key={member.user_id}
+              entry={entry}
+              member={member}
+              manage={manage}
+              onRemove={onRemove}
+              onSuspend={onSuspend}
+            />
+          ))}
+        </ul>
+        <More found={found} />
+      </div>
     </section>
   );
 }
@@ -167,11 +169,6 @@ function MemberLine({ entry, member, manage, onRemove, onSuspend }: Props & { me
   );
 }
 
-/** It opens at the lower end of the details, where whoever is found would be out of sight. */
-function intoView(box: HTMLElement | null): void {
-  box?.scrollIntoView({ block: "center" });
-}
-
 function AddPeople({ entry, onAdded }: { entry: ChannelEntry; onAdded: () => void }) {
   const { t } = useTranslation();
   const store = useStore();
@@ -194,7 +191,7 @@ function AddPeople({ entry, onAdded }: { entry: ChannelEntry; onAdded: () => voi
   const name = usePersonName(asked ?? undefined);
   const staff = useStaff();
   return (
-    <div className="ch-add" ref={intoView}>
+    <div className="ch-add">
       <PickList
         autoFocus
         label={t("people.search")}

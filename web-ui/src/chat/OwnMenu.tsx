@@ -25,11 +25,13 @@ export function OwnMenu() {
   const [asking, setAsking] = useState(false);
   return (
     <>
-      <Menu position={narrow ? "bottom-end" : "top-start"} width={250}>
+      <Menu position={narrow ? "top-end" : "top-start"} width={250}>
         <Menu.Target>
           <UnstyledButton className="ch-me">
-            <Avatar id={me.id} name={name} size={32} online={online} />
-            {narrow ? null : (
+            <Avatar id={me.id} name={name} size={narrow ? 24 : 32} online={online} />
+            {narrow ? (
+              t("nav.me")
+            ) : (
               <>
                 <span className="hf-pick-text">
                   <span className="ch-me-name">{name}</span>

@@ -4,8 +4,10 @@
 import { Outlet, useRouterState } from "@tanstack/react-router";
 import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
+import { useFind } from "../search/find";
 import { Trail } from "../search/Trail";
 import { heldSites } from "../sites/load";
+import { BottomBar } from "./BottomBar";
 import { ConversationKeys } from "./ConversationKeys";
 import { useChannelLinks } from "./channel-links";
 import { Dialogs } from "./dialogs/Dialogs";
@@ -14,14 +16,16 @@ import { LinkBanner } from "./LinkBanner";
 import { NavContext } from "./nav";
 import { useBadges } from "./notices/badges";
 import { useNotices } from "./notices/notices";
+import { Pane } from "./Pane";
 import { usePage } from "./page";
+import { isInboxTab } from "./panes";
 import { useGo, useView } from "./router";
 import { Sidebar } from "./Sidebar";
 
 export function Shell() {
   const { t } = useTranslation();
-  const home = useRouterState({ select: (state) => state.location.pathname === "/" });
-  const { q, dialog } = useView();
+  const path = useRouterState({ select: (state) => state.location.pathname });
+  const { q, dialog, pane } = useView();
   const nav = usePage();
   const { narrow } = nav;
   const sites = heldSites();
@@ -29,14 +33,16 @@ export function Shell() {
   useNotices();
   useChannelLinks(useGo().channel);
   useGlobalKeys();
-  if (narrow && home) {
+  // A conversation behind a pane is not rendered, so nothing marks it as read.
+  if (narrow && (pane || path === "/")) {
     return (
       <NavContext value={nav}>
-        <ConversationKeys />
+        {pane ? null : <ConversationKeys />}
         <main className="ch-main ch-first">
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}
-          <Sidebar />
+          {pane ? <Pane name={pane} /> : <Sidebar />}
+          <BottomBar current={isInboxTab(pane) ? "inbox" : "list"} />
         </main>
         <Dialogs />
       </NavContext>
@@ -48,13 +54,15 @@ export function Shell() {
       <a className="ch-skip" href="#messages">
         {t("nav.skip")}
       </a>
-      <div className="ch-shell">
+      <div className="ch-shell" data-with-pane={pane}>
         {narrow ? null : <Sidebar />}
+        {pane ? <Pane name={pane} /> : null}
         <div className="ch-main">
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}
           {q && !dialog ? <Trail question={q} /> : null}
           <Outlet />
+          {narrow && path === "/directory" ? <BottomBar current="directory" /> : null}
         </div>
       </div>
       <Dialogs />
@@ -64,19 +72,24 @@ export function Shell() {
 
 function useGlobalKeys(): void {
   const go = useGo();
+  const find = useFind();
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const act = event.isComposing ? undefined : keyIn("anywhere", event);
       const isOpen = document.querySelector('[role="dialog"]') !== null;
       // The browser would find only what is on the page. Pressed again, the key is the browser's. A Mac has another use for Ctrl+F.
       const other =
-        isOpen || !document.querySelector('[role="log"]') || (navigator.platform.startsWith("Mac") && !event.metaKey);
+        isOpen ||
+        document.activeElement?.closest('[data-pane="search"]') ||
+        !document.querySelector('[role="log"]') ||
+        (navigator.platform.startsWith("Mac") && !event.metaKey);
       const typed = isOpen || (event.target as Element).matches?.("input, textarea, select, [contenteditable]");
       if (!act || (act === "find" && other) || (act === "keys" && typed)) return;
       event.preventDefault();
-      go.dialog(act, { q: undefined });
+      if (act === "find") find();
+      else go.dialog(act, { q: undefined });
     };
     window.addEventListener("keydown", onKey);
     return () => window.removeEventListener("keydown", onKey);
-  }, [go]);
+  }, [go, find]);
 }

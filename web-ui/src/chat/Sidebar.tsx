@@ -1,5 +1,5 @@
-// The list of conversations: what is unread, people, channels. On small screens it is a page of its own, one list by time
-// with the last line of each. Rows are virtual, so that thousands of channels cost no more than the ones in view.
+// The list of conversations: what is unread, people, channels. On small screens it is a page of its own, one list by time.
+// Rows are virtual, so that thousands of channels cost no more than the ones in view.
 
 import { ActionIcon, Menu, Tooltip, UnstyledButton } from "@mantine/core";
 import { useParams } from "@tanstack/react-router";
@@ -29,8 +29,8 @@ import { isLoud, keyOf, listByTime, listRows, type Order, type Row, unreadOutsid
 import { ThreadsRow } from "./ThreadsRow";
 import { Begin } from "./Welcome";
 
-const ROW_PX = { comfortable: 34, compact: 28 };
-const HEADING_PX = 42;
+const ROW_PX = { comfortable: 50, compact: 28 };
+const OTHER_ROW_PX = { heading: 42, empty: 34, more: 34 };
 /** Two lines, and room for a finger. */
 const TALL_ROW_PX = 66;
 const DIRECT_ROWS = 8;
@@ -50,7 +50,6 @@ export function Sidebar() {
         <header className="ch-top">
           <h1 className="ch-org">{organisation}</h1>
           <AddMenu everything />
-          <OwnMenu />
         </header>
       ) : (
         <div className="ch-org" title={organisation}>
@@ -62,9 +61,9 @@ export function Sidebar() {
         <span>{t("nav.search_hint")}</span>
         {narrow ? null : <kbd>{navigator.platform.startsWith("Mac") ? "⌘K" : "Ctrl K"}</kbd>}
       </UnstyledButton>
-      <InboxRow />
+      {narrow ? null : <InboxRow />}
       <ThreadsRow />
-      <DirectoryRow />
+      {narrow ? null : <DirectoryRow />}
       {assistants ? <assistants.SidebarRows /> : null}
       {moderation ? <moderation.NewsRow /> : null}
       {narrow && none ? (
@@ -116,7 +115,10 @@ function Rows({ narrow }: { narrow: boolean }) {
   const virtual = useVirtualizer({
     count: rows.length,
     getScrollElement: () => scroller.current,
-    estimateSize: (index) => (narrow ? TALL_ROW_PX : rows[index]?.type === "heading" ? HEADING_PX : ROW_PX[density]),
+    estimateSize: (index) => {
+      const type = rows[index]?.type ?? "entry";
+      return narrow ? TALL_ROW_PX : type === "entry" ? ROW_PX[density] : OTHER_ROW_PX[type];
+    },
     getItemKey: (index) => rows[index]?.key ?? index,
     initialOffset: narrow ? leftAt : 0,
     overscan: narrow ? 4 : 12,
@@ -176,7 +178,8 @@ function Rows({ narrow }: { narrow: boolean }) {
                     entry={row.entry}
                     title={titles(row.entry)}
                     active={row.entry.channel.id === channelId}
-                    tall={narrow}
+                    tall={narrow || density !== "compact"}
+                    inView={item.index >= range.startIndex && item.index <= range.endIndex}
                     tabbed={stop === row.key}
                   />
                 ) : null}

@@ -33,7 +33,7 @@ export const KEYS = {
   offers: { up: "ArrowUp", down: "ArrowDown", take: "Enter", complete: "Tab", close: "Escape" },
   rows: { up: "ArrowUp", down: "ArrowDown", first: "Home", last: "End" },
   list: { menu: "Shift+F10" },
-  panel: { close: "Escape" },
+  panel: { close: "Escape", pane: "F6" },
   picture: { previous: "ArrowLeft", next: "ArrowRight", closer: "+ =", farther: "-", whole: "0" },
 } as const;
 

@@ -1,6 +1,8 @@
 // Whether the screen is narrow: then the list of conversations and a conversation are two pages, not one beside the other.
 import { createContext, useContext } from "react";
 
+export const NARROW = "(max-width: 767px)";
+
 interface Nav {
   narrow: boolean;
 }

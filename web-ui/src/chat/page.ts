@@ -12,6 +12,7 @@ import { isAdmin } from "../store/state";
 import { keepFocus } from "../ui/focus";
 import { useFreshPage } from "../ui/fresh-page";
 import { expectNewVersion, useReloadGuard } from "../ui/new-version";
+import { NARROW } from "./nav";
 import { useServer } from "./server";
 
 const UNSAVED = '.ch-edit, [role="dialog"], [data-unkept]';
@@ -28,7 +29,7 @@ function isBusy(isUrgent: boolean): boolean {
 
 /** Returns the value for `NavContext`. */
 export function usePage() {
-  const narrow = useMediaQuery("(max-width: 767px)", false, { getInitialValueInEffect: false }) ?? false;
+  const narrow = useMediaQuery(NARROW, false, { getInitialValueInEffect: false }) ?? false;
   useAccountLanguage();
   useFreshOverview(useLive((state) => isAdmin(state.me)));
   useEffect(keepFocus, []);

@@ -26,9 +26,10 @@ import { DirectoryPage } from "../staff/load";
 import { type Place, threadPanel, viewOf } from "../store/place";
 import { Failure } from "../ui/failure";
 import { Conversation } from "./Conversation";
+import { isPaneBeside, keptPane, type PaneName, type PaneSearch, readPane, withInboxAsPane } from "./panes";
 import { Shell } from "./Shell";
 import { validAt, withSite } from "./site-search";
-import { keepKeysForDialog } from "./type-ahead";
+import { keepKeys, keepKeysForDialog } from "./type-ahead";
 import { Welcome } from "./Welcome";
 
 export const DIALOGS = [
@@ -39,10 +40,6 @@ export const DIALOGS = [
   "preferences",
   "files",
   "threads",
-  "inbox",
-  "saved",
-  "mentions",
-  "planned",
   "moderation",
   "search",
   "find",
@@ -56,7 +53,7 @@ export type DialogName = (typeof DIALOGS)[number];
 /** Screens that have room for the panel beside the conversation. */
 export const BESIDE = "(min-width: 1100px)";
 
-export interface ViewSearch {
+export interface ViewSearch extends PaneSearch {
   /** The sequence number of the message to show. */
   m?: number;
   /** In a link from an installation with sites: `STREAM-MESSAGE` by ID. It is replaced by this site's numbers. */
@@ -85,6 +82,7 @@ function readSearch(raw: Record<string, unknown>): ViewSearch {
     ...(/^\d+-\d+$/.test(String(raw.id)) ? { id: String(raw.id) } : {}),
     ...(raw.panel ? { panel: String(raw.panel) } : {}),
     ...(DIALOGS.includes(raw.dialog as DialogName) ? { dialog: raw.dialog as DialogName } : {}),
+    ...readPane(raw),
     ...(raw.q ? { q: String(raw.q) } : {}),
     ...(/^\d+(-\d+)+$/.test(String(raw.picture)) ? { picture: String(raw.picture) } : {}),
     ...(raw.department ? { department: String(raw.department) } : {}),
@@ -130,7 +128,7 @@ export function createChatRouter() {
     routeTree: root.addChildren([home, conversation, phones, directory]),
     defaultErrorComponent: Failure,
     history,
-    parseSearch: (text) => validAt(defaultParseSearch(text), currentSite()),
+    parseSearch: (text) => validAt(withInboxAsPane(defaultParseSearch(text)), currentSite()),
     stringifySearch: (search) => defaultStringifySearch(withSite(search, currentSite())),
   });
 }
@@ -207,7 +205,7 @@ export function useGo() {
         void navigate({
           to: "/c/$channelId",
           params: { channelId },
-          search: m ? { m } : {},
+          search: { ...keptPane(search), ...(m ? { m } : {}) },
           replace: inDialog && state.opened === true,
           state: { fromList: pathname === "/" },
         });
@@ -215,10 +213,12 @@ export function useGo() {
       /** To the answers to a message, beside its conversation. */
       thread: ({ channel_id, seq }: { channel_id: string; seq: number }, at?: number) => {
         const panel = threadPanel(seq, at);
+        const search: ViewSearch = held().search;
+        const kept = keptPane(search);
         if (held().pathname !== `/c/${channel_id}`) {
-          void navigate({ to: "/c/$channelId", params: { channelId: channel_id }, search: { m: seq, panel } });
-        } else if ((held().search as ViewSearch).panel !== panel || isOver(held().search)) {
-          open({ panel, dialog: undefined, picture: undefined }, window.matchMedia(BESIDE).matches);
+          void navigate({ to: "/c/$channelId", params: { channelId: channel_id }, search: { ...kept, m: seq, panel } });
+        } else if (search.panel !== panel || search.pane !== kept.pane || isOver(search)) {
+          open({ ...kept, panel, dialog: undefined, picture: undefined }, window.matchMedia(BESIDE).matches);
         }
       },
       /** To a message: in its conversation, or in its thread. */
@@ -236,6 +236,12 @@ export function useGo() {
         dialog
           ? open({ dialog, person: undefined, ...more }, isOver(held().search))
           : close({ dialog: undefined, q: undefined }),
+      /** Opens the inbox or the search results, and gives them the focus. */
+      pane: (pane: PaneName, query?: string) => {
+        keepKeys({ layer: () => document.querySelector(`[data-pane="${pane}"]`) });
+        open({ pane, query, dialog: undefined }, isPaneBeside() || (held().search as ViewSearch).pane !== undefined);
+      },
+      closePane: () => open({ pane: undefined, query: undefined, q: undefined }, true),
       /** Beside the conversation where there is room, else over it. From one panel to the next is no step back. */
       panel: (panel: string | undefined) =>
         panel

@@ -7,7 +7,7 @@ import type { Attachment } from "../store/state";
 import { useErrorText } from "../ui/error-text";
 import { FileName } from "./FileName";
 import { Icon } from "./icons";
-import { endOf } from "./kinds";
+import { endOf, familyOf } from "./kinds";
 import { pictureOf } from "./uploads";
 
 export function Sending({
@@ -87,7 +87,7 @@ export function Sign({ name, picture }: { name: string; picture?: string | undef
   const [broken, setBroken] = useState(false);
   const end = endOf(name);
   return (
-    <span className="fi-sign" aria-hidden="true">
+    <span className="fi-sign" data-family={familyOf(name)} aria-hidden="true">
       {picture && !broken ? (
         <img src={picture} alt="" decoding="async" onError={() => setBroken(true)} />
       ) : end ? (

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hasPreview, isLong } from "./kinds";
+import { familyOf, hasPreview, isLong } from "./kinds";
 
 const file = (name: string, media_type: string) => ({ id: "", name, media_type, bytes: 1 });
 
@@ -22,4 +22,9 @@ test("texts and office files have previews, also under the media type that an ea
 
 test("a phone's ordinary screenshot is not long", () => {
   expect([2_400, 3_240].map((height) => isLong({ width: 1_080, height }))).toEqual([false, true]);
+});
+
+test("each kind of office file has its own tile", () => {
+  const names = ["合同.DOCX", "报价.et", "plan.v2.pptx", "scan.pdf", "report.docx.exe"];
+  expect(names.map(familyOf)).toEqual(["document", "spreadsheet", "slides", "pdf", undefined]);
 });

@@ -46,6 +46,17 @@ export function endOf(name: string): string {
   return /[^.]\.([\p{L}\p{N}]{1,4})$/u.exec(name)?.[1]?.toUpperCase() ?? "";
 }
 
+const FAMILIES = {
+  document: /^(DO[CT][XM]?|ODT|RTF|WPS)$/,
+  spreadsheet: /^(XL[ST][XMB]?|ODS|[CT]SV|ET)$/,
+  slides: /^(PP[TS][XM]?|ODP|DPS)$/,
+  pdf: /^(PDF|OFD)$/,
+};
+
+/** The kind of office file, which gives its tile a colour. */
+export const familyOf = (name: string): string | undefined =>
+  Object.entries(FAMILIES).find(([, extensions]) => extensions.test(endOf(name)))?.[0];
+
 /** The largest size in a box, never larger than it is. */
 export function sizeIn(picture: Size, box: Size) {
   const scale = Math.min(1, box.width / picture.width, box.height / picture.height);

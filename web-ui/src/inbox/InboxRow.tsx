@@ -3,21 +3,28 @@ import "./row.css";
 import { UnstyledButton, VisuallyHidden } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { badge } from "../chat/ConversationRow";
-import { useGo } from "../chat/router";
+import { isInboxTab } from "../chat/panes";
+import { useGo, useView } from "../chat/router";
 import { useLive } from "../store/live";
 import { inboxCount } from "../store/notifications";
 import { Drawing, Icon } from "../ui/icons";
 
-const INBOX = "M4 13l2.5-8h11L20 13v6H4zM4 13h5l1 2.5h4l1-2.5h5";
+export const INBOX = "M4 13l2.5-8h11L20 13v6H4zM4 13h5l1 2.5h4l1-2.5h5";
 const BOOKMARK = "M7 4h10v16l-5-3.5L7 20z";
 
 export function InboxRow() {
   const { t } = useTranslation();
   const go = useGo();
+  const isOpen = isInboxTab(useView().pane);
   const count = useLive(inboxCount);
   return (
     <div className="ib-top">
-      <UnstyledButton className="ch-row" data-unread={count > 0 || undefined} onClick={() => go.dialog("inbox")}>
+      <UnstyledButton
+        className="ch-row"
+        data-active={isOpen || undefined}
+        data-unread={count > 0 || undefined}
+        onClick={() => go.pane("inbox")}
+      >
         <span className="ch-row-icon">
           <Drawing path={INBOX} size={16} />
         </span>
@@ -35,7 +42,7 @@ export function InboxRow() {
         className="ch-row ib-beside"
         aria-label={t("nav.saved")}
         title={t("nav.saved")}
-        onClick={() => go.dialog("saved")}
+        onClick={() => go.pane("saved")}
       >
         <Drawing path={BOOKMARK} size={16} />
       </UnstyledButton>
@@ -43,7 +50,7 @@ export function InboxRow() {
         className="ch-row ib-beside"
         aria-label={t("nav.planned")}
         title={t("nav.planned")}
-        onClick={() => go.dialog("planned")}
+        onClick={() => go.pane("planned")}
       >
         <Icon name="clock" size={16} />
       </UnstyledButton>

@@ -87,7 +87,7 @@ function Row({ entry, onDismiss }: { entry: InboxEntry; onDismiss: (item: Notifi
       <button
         type="button"
         className="ib-entry"
-        onClick={() => (newest.reason === "unsent" || !channel ? go.dialog("planned") : show(oldest))}
+        onClick={() => (newest.reason === "unsent" || !channel ? go.pane("planned") : show(oldest))}
       >
         <Avatar id={newest.sender_id} name={name} size={32} />
         <span className="ib-about">

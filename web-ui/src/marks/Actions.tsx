@@ -9,7 +9,7 @@ import { Choose } from "./Choose";
 import { favourites } from "./emoji";
 import { MoreActions } from "./MoreActions";
 
-const FAVOURITES = 3;
+const FAVOURITES = 1;
 
 /** What is open above a message. On a touch screen the sheet stands for both `react` and `menu`. */
 export type Overlay = "react" | "menu" | DialogName;

@@ -1,10 +1,11 @@
 // The messages that one has saved, and those that call one by name, from all conversations that one is in.
-import { useInfiniteQuery } from "@tanstack/react-query";
-import { useState } from "react";
+import { useInfiniteQuery, useQueryClient } from "@tanstack/react-query";
+import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { useTitles } from "../chat/names";
 import { useLive } from "../store/live";
+import { inboxCount } from "../store/notifications";
 import { channelOf } from "../store/place";
 import { ErrorNote } from "../ui/feedback";
 import { More } from "../ui/More";
@@ -37,6 +38,10 @@ export function Saved() {
 
 export function Mentions() {
   const { t } = useTranslation();
+  const queries = useQueryClient();
+  const waiting = useLive(inboxCount);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a new mention changes the count
+  useEffect(() => void queries.invalidateQueries({ queryKey: ["mentions"] }), [waiting]);
   return <List name={t("nav.mentions")} empty={t("marks.no_mentions")} what="mentions" ask={calls.mentions} />;
 }
 

@@ -93,14 +93,12 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
       label: t(message.saved ? "marks.unsave" : "marks.save"),
       icon: <Icon name="save" />,
       key: "save",
-      inToolbar: true,
       run: marking.save,
     },
     mayPin(entry) && {
       label: t(message.pinned ? "marks.unpin" : "marks.pin"),
       icon: <Icon name="pin" />,
       key: "pin",
-      inToolbar: true,
       run: marking.pin,
     },
     isEditable(message, meId) &&
@@ -129,7 +127,6 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
       label: t("chat.delete"),
       icon: icon("trash"),
       key: "delete",
-      inToolbar: own,
       destructive: true,
       run: onDelete,
     },

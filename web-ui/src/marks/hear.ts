@@ -8,7 +8,8 @@ import { revise } from "./revisions";
 export function hear(event: LiveEvent): void {
   if (event.event === "message.pinned" || event.event === "reply.pinned") revise("pins", channelOf(event));
   if (event.event === "replies.updated") revise("replies", event.channel_id);
-  if (event.event === "message.saved" || event.event === "message.updated") changed();
+  if (event.event === "message.saved") changed();
+  if (event.event === "message.updated") changed(event.message.id);
   if (event.event === "read_by") hasRead(event.channel_id, event.user_id, event.read_seq);
   if (event.event === "message.created") hasWritten(event.message);
   if (event.event === "message.updated" && event.message.deleted_ms != null) revise("pins", channelOf(event.message));

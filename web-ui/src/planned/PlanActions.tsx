@@ -59,7 +59,8 @@ export function PlanActions({ plan }: { plan: Plan }) {
       onClick={({ currentTarget: pressed }) => {
         opener.current = pressed;
         heir.current =
-          pressed.closest(".ch-bottom")?.querySelector("textarea") ?? pressed.closest('[role="dialog"], main');
+          pressed.closest(".ch-bottom")?.querySelector("textarea") ??
+          pressed.closest('[role="dialog"], [data-pane], main');
         if (!busy) act();
       }}
     >

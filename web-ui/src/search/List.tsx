@@ -16,6 +16,8 @@ interface Props {
   id: string;
   groups: readonly Group[];
   marked: Option | undefined;
+  /** The message that is open beside the list. */
+  shownId: string | undefined;
   /** Somebody went to the marked row by keyboard: it has to be in view. */
   isMoved: boolean;
   onMark: (id: string) => void;
@@ -24,7 +26,7 @@ interface Props {
   children: ReactNode;
 }
 
-export function List({ id, groups, marked, isMoved, onMark, onPick, results, children }: Props) {
+export function List({ id, groups, marked, shownId, isMoved, onMark, onPick, results, children }: Props) {
   const { t } = useTranslation();
   const box = useRef<HTMLDivElement>(null);
   const end = useRef<HTMLDivElement>(null);
@@ -71,6 +73,7 @@ export function List({ id, groups, marked, isMoved, onMark, onPick, results, chi
                   role="option"
                   tabIndex={-1}
                   aria-selected={option === marked}
+                  aria-current={option.id === shownId || undefined}
                   onMouseMove={() => {
                     pointed.current = option.id;
                     if (option !== marked) onMark(option.id);

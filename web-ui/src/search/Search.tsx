@@ -1,27 +1,30 @@
 // One search for people, channels, messages and their files. Names are there while one types, messages after a pause or at once by
 // Enter. The address holds what is asked, so that the results are there again when one comes back from a message.
 import "./search.css";
-import { useNavigate, useParams, useRouter } from "@tanstack/react-router";
+import { useNavigate } from "@tanstack/react-router";
 import { useCallback, useEffect, useId, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { useOpenDirect } from "../chat/join";
 import type { Act } from "../chat/keys";
 import { useTitles } from "../chat/names";
-import { useGo, useView, type ViewSearch } from "../chat/router";
+import { isPaneBeside } from "../chat/panes";
+import { useGo, useView } from "../chat/router";
 import { useLive } from "../store/live";
 import { channelOf, viewOf } from "../store/place";
-import { directPeer } from "../store/state";
 import { ErrorNote } from "../ui/feedback";
+import { useQueryInAddress } from "./address";
 import { useAsked } from "./asked";
 import { Box } from "./Box";
 import type { Hit } from "./calls";
 import { Filters, ScopeChoice } from "./Filters";
+import { useConversationQuery } from "./find";
 import { List } from "./List";
 import { type Asked, type Key, read } from "./language";
 import { Outcome, Warnings } from "./Notes";
 import { useNames } from "./names";
 import type { Option } from "./Row";
 import { useResults } from "./results";
+import { useShownIndex } from "./shown";
 import { useValues } from "./values";
 
 /** So many names stand above the messages; all when nothing else is looked for. */
@@ -31,13 +34,13 @@ const RECENT_ROWS = 50;
 /** The message that was opened last: one comes back to the same place in the list. */
 let opened: string | null = null;
 
-export function Search() {
+export function Search({ inPane = false }: { inPane?: boolean }) {
   const { t } = useTranslation();
   const go = useGo();
   const openDirect = useOpenDirect();
   const field = useRef<HTMLInputElement>(null);
   const id = useId();
-  const asking = useAsked(useBeginning(), useKnownNames());
+  const asking = useAsked(useBeginning(inPane), useKnownNames());
   const { draft, filters, text, question } = asking;
   const results = useResults(question);
   const values = useValues(draft);
@@ -47,7 +50,7 @@ export function Search() {
   const [at, setAt] = useState<string | null>(opened);
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<unknown>(null);
-  useKeptQuestion(question);
+  useQueryInAddress(asking, inPane);
 
   const names = useMemo((): Option[] => {
     if (draft || filters.length > 0) return [];
@@ -74,6 +77,11 @@ export function Search() {
     setAt(null);
     setAllNames(false);
   }, [typedNow]);
+
+  const shownId = results.hits[useShownIndex(results.hits)]?.message.id;
+  useEffect(() => {
+    if (inPane && shownId) setAt(shownId);
+  }, [inPane, shownId]);
 
   const openHit = useOpenHit(question);
   const pick = (option: Option) => {
@@ -140,6 +148,7 @@ export function Search() {
               ]
         }
         marked={marked}
+        shownId={inPane ? shownId : undefined}
         isMoved={at !== null}
         onMark={setAt}
         onPick={pick}
@@ -160,20 +169,10 @@ export function Search() {
 }
 
 /** What is asked at first: what the address says, or the open conversation when somebody searches in it. */
-function useBeginning(): Asked {
-  const { dialog, q } = useView();
-  const { channelId } = useParams({ strict: false });
-  const entry = useLive((state) => state.channels[channelId ?? ""]);
-  const users = useLive((state) => state.users);
-  const meId = useLive((state) => state.me.id);
-  const [beginning] = useState((): Asked => {
-    if (q !== undefined) return read(q);
-    if (dialog !== "find" || !entry) return { filters: [], text: "" };
-    const peer = users[directPeer(entry, meId)];
-    const value = entry.channel.kind === "direct" ? peer?.username : entry.channel.name;
-    return { filters: value ? [{ key: "in", value }] : [], text: "" };
-  });
-  return beginning;
+function useBeginning(inPane: boolean): Asked {
+  const { dialog, q, query } = useView();
+  const inConversation = useConversationQuery();
+  return read(inPane ? (query ?? "") : (q ?? (dialog === "find" ? inConversation : "")));
 }
 
 /** Names with blanks in them, so that a blank does not end them. */
@@ -192,26 +191,7 @@ function useKnownNames(): (key: Key) => readonly string[] {
   );
 }
 
-/** Keeps what is asked in the address. */
-function useKeptQuestion(question: string): void {
-  const navigate = useNavigate();
-  const router = useRouter();
-  const { q } = useView();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the address may have lost it
-  useEffect(() => {
-    const search = router.state.location.search as ViewSearch;
-    // While the search fades out, the address is already that of the page below.
-    if (!search.dialog || (search.q ?? "") === question) return;
-    void navigate({
-      to: ".",
-      search: (held: ViewSearch) => ({ ...held, q: question || undefined }),
-      replace: true,
-      state: true,
-    });
-  }, [question, q, navigate, router]);
-}
-
-/** Opens a message in its place. The search stays one step back. */
+/** Opens a message in its place. The results stay beside it, or on a phone one step back. */
 export function useOpenHit(question: string, replace = false): (hit: Hit) => void {
   const navigate = useNavigate();
   return useCallback(
@@ -219,7 +199,7 @@ export function useOpenHit(question: string, replace = false): (hit: Hit) => voi
       void navigate({
         to: "/c/$channelId",
         params: { channelId: channelOf(message) },
-        search: { ...viewOf(message), q: question },
+        search: { ...viewOf(message), q: question, ...(isPaneBeside() ? { pane: "search", query: question } : {}) },
         replace,
         state: replace ? true : { fromSearch: true },
       }),

@@ -3,6 +3,7 @@ import "./trail.css";
 import { useNavigate, useParams, useRouter } from "@tanstack/react-router";
 import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
+import { isPaneBeside } from "../chat/panes";
 import { useGo, useView, type ViewSearch } from "../chat/router";
 import { number } from "../i18n/format";
 import { useLive } from "../store/live";
@@ -58,7 +59,8 @@ export function Trail({ question }: { question: string }) {
   const back = () => {
     const { fromSearch, opened } = router.state.location.state;
     // What was opened over the message is a step of its own.
-    if (fromSearch && !opened) router.history.back();
+    if (isPaneBeside()) go.pane("search", question);
+    else if (fromSearch && !opened) router.history.back();
     else go.dialog("search");
   };
   const end = () =>
@@ -70,10 +72,12 @@ export function Trail({ question }: { question: string }) {
     });
   return (
     <nav className="se-trail" aria-label={t("search.results")}>
-      <button type="button" className="se-back" onClick={back}>
-        <Icon name="back" size={17} />
-        {t("search.back")}
-      </button>
+      {view.pane === "search" ? null : (
+        <button type="button" className="se-back" onClick={back}>
+          <Icon name="back" size={17} />
+          {t("search.back")}
+        </button>
+      )}
       <span className="se-asked" dir="auto">
         {[...filters.map(labels.whole), text].filter(Boolean).join(" · ")}
       </span>
@@ -84,7 +88,12 @@ export function Trail({ question }: { question: string }) {
       ) : null}
       {at >= 0 ? step("up", t("search.newer"), at - 1) : null}
       {at >= 0 ? step("down", t("search.older"), at + 1) : null}
-      <button type="button" aria-label={t("search.end")} title={t("search.end")} onClick={end}>
+      <button
+        type="button"
+        aria-label={t("search.end")}
+        title={t("search.end")}
+        onClick={view.pane === "search" ? go.closePane : end}
+      >
         <Icon name="close" size={17} />
       </button>
     </nav>

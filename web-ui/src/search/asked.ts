@@ -19,6 +19,7 @@ export interface Asking extends Typed {
   add: (filter: Filter) => void;
   remove: (index: number) => void;
   clear: () => void;
+  reset: (asked: Asked) => void;
   /** Asks without waiting for a pause. */
   hurry: () => void;
 }
@@ -61,6 +62,11 @@ export function useAsked(begin: Asked, namesOf: NamesOf): Asking {
     },
     remove: (index) => setFilters(filters.filter((_, at) => at !== index)),
     clear: () => setFilters([]),
+    reset: (asked) => {
+      setFilters(asked.filters);
+      setTyped(asked.text);
+      setQuestion(write(asked));
+    },
     hurry: () => setQuestion(wanted),
   };
 }

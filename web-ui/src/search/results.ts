@@ -2,6 +2,7 @@
 import { keepPreviousData, useInfiniteQuery } from "@tanstack/react-query";
 import { useEffect, useMemo } from "react";
 import { NETWORK_ERROR, toApiError } from "../api/errors";
+import { useNews } from "../marks/news";
 import { useStore } from "../store/live";
 import { type Answer, type Hit, search } from "./calls";
 import { useScope } from "./scope";
@@ -50,6 +51,10 @@ export function useResults(asked: string): Results {
   const pages = asked === "" ? undefined : found.data?.pages;
   const hits = useMemo(() => unique(pages?.flatMap((page) => page.items) ?? []), [pages]);
   useEffect(() => store.needUsers(hits.map((hit) => hit.message.sender_id)), [store, hits]);
+  useNews(
+    refetch,
+    hits.map((hit) => hit.message.id),
+  );
   return {
     hits,
     first: pages?.[0],

@@ -13,6 +13,7 @@ import { Icon } from "../ui/icons";
 import { arrange } from "./arrange";
 import { add, type Change, fold, move, put, remove, rename } from "./change";
 import { useDragging } from "./dragging";
+import { toggleMute } from "./mute";
 import { markUnread } from "./unread";
 
 /** What a menu is for, and where it opens. */
@@ -152,6 +153,9 @@ function OfConversation(props: {
       ) : null}
       <Item act={() => change(put(id, favourite ? home : "favourites"))}>
         {t(favourite ? "sidebar.no_favourite" : "sidebar.favourite")}
+      </Item>
+      <Item act={() => void toggleMute(store, entry).catch(props.onError)}>
+        {t(entry.member.notify === "muted" ? "sidebar.unmute" : "sidebar.mute")}
       </Item>
       <Menu.Divider />
       <Menu.Label>{t("sidebar.move")}</Menu.Label>

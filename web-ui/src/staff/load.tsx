@@ -2,7 +2,6 @@
 import { UnstyledButton } from "@mantine/core";
 import { useNavigate, useRouterState } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import { BackButton } from "../chat/Welcome";
 import { UserGroupsButton } from "../groups/load";
 import { Icon } from "../ui/icons";
 import { later } from "../ui/later";
@@ -22,7 +21,7 @@ export function DirectoryRow() {
       className="ch-row ch-threads"
       data-active={path === "/directory" || undefined}
       aria-current={path === "/directory" ? "page" : undefined}
-      onClick={() => void navigate({ to: "/directory", search: {}, state: { fromList: path === "/" } })}
+      onClick={() => void navigate({ to: "/directory", search: {} })}
     >
       <span className="ch-row-icon">
         <Icon name="people" size={16} />
@@ -38,7 +37,6 @@ export function DirectoryPage() {
   return (
     <main className="ch-page" id="messages" tabIndex={-1}>
       <header className="ch-header">
-        <BackButton />
         <h1>{t("nav.directory")}</h1>
         <UserGroupsButton />
       </header>

@@ -12,12 +12,12 @@ export function useMemberCount(channelId: string): number {
   return useLive((state) => state.channels[channelId]?.channel.member_count ?? 0);
 }
 
-export function useNewest(channelId: string): Message | undefined {
+export function useNewest(channelId: string, isNeeded = true): Message | undefined {
   const store = useStore();
   const message = useLive((state) => state.newest[channelId]);
   const lastSeq = useLive((state) => state.channels[channelId]?.channel.last_seq ?? 0);
   useEffect(() => {
-    if ((message?.seq ?? 0) < lastSeq) store.needNewest(channelId);
-  }, [store, channelId, lastSeq, message]);
+    if (isNeeded && (message?.seq ?? 0) < lastSeq) store.needNewest(channelId);
+  }, [store, channelId, lastSeq, message, isNeeded]);
   return message;
 }

@@ -1,4 +1,4 @@
-// The buttons below the text: emoji, formatting, and a preview.
+// The buttons below the text: emoji, mentions, formatting, a preview, and the request to confirm.
 import { Popover } from "@mantine/core";
 import { type RefObject, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -14,6 +14,7 @@ const FORMATS: readonly (Format & IconName)[] = ["bold", "italic", "code", "list
 /** A phone needs their room for what cannot be typed: the preview, and sending later. */
 const WIDE: readonly Format[] = ["italic", "quote", "link"];
 const FACE = "M12 21a9 9 0 1 0 0-18 9 9 0 0 0 0 18zM8 14a4.7 4.7 0 0 0 8 0M9 9.5h.01M15 9.5h.01";
+const AT = "M16 12a4 4 0 1 0-8 0 4 4 0 0 0 8 0zM16 8v5a2.5 2.5 0 0 0 5 0v-1a9 9 0 1 0-3.6 7.2";
 const EYE = "M2 12s3.6-6.5 10-6.5S22 12 22 12s-3.6 6.5-10 6.5S2 12 2 12zM12 15a3 3 0 1 0 0-6 3 3 0 0 0 0 6z";
 
 type Area = RefObject<HTMLTextAreaElement | null>;
@@ -24,6 +25,15 @@ export function Tools({ area, channelId }: { area: Area; channelId?: string }) {
   return (
     <>
       <Emoji area={area} />
+      <button
+        type="button"
+        className="wr-emoji"
+        aria-label={t("writing.mention")}
+        title={t("writing.mention")}
+        onClick={() => area.current && startMention(area.current)}
+      >
+        <Drawing path={AT} size={18} />
+      </button>
       <div role="toolbar" aria-label={t("composer.format")} className="ch-format">
         {FORMATS.map((format) => (
           <button
@@ -49,10 +59,15 @@ export function Tools({ area, channelId }: { area: Area; channelId?: string }) {
         >
           <Drawing path={EYE} size={17} />
         </button>
-        {channelId ? <Receipt area={area} channelId={channelId} /> : null}
       </div>
+      {channelId ? <Receipt area={area} channelId={channelId} /> : null}
     </>
   );
+}
+
+/** Directly after a word, the sign would be read as part of an email address. */
+function startMention(area: HTMLTextAreaElement): void {
+  typeText(area, /\S/.test(area.value.charAt(area.selectionStart - 1)) ? " @" : "@");
 }
 
 /** Asks everybody to confirm the message. */
@@ -66,15 +81,15 @@ function Receipt({ area, channelId }: { area: Area; channelId: string }) {
   return (
     <button
       type="button"
-      aria-label={t("writing.receipt")}
-      title={t("writing.receipt")}
+      className="wr-receipt"
       aria-pressed={asks}
       onClick={() => {
         store.accompany(channelId, { receipt: !asks });
         area.current?.focus();
       }}
     >
-      <Icon name="check" size={17} />
+      <Icon name="check" size={15} />
+      {t("writing.receipt")}
     </button>
   );
 }

@@ -6,7 +6,6 @@ import { type ComponentType, useLayoutEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { AssistantsDialog, QueueDialog } from "../../assistants/pages";
 import { OwnFiles } from "../../files/lists/load";
-import { Inbox } from "../../inbox/Inbox";
 import { Moderation } from "../../moderation/dialog";
 import { useModeration } from "../../moderation/load";
 import { OwnStatus } from "../../people/dialog";
@@ -28,13 +27,9 @@ const CONTENT: Record<DialogName, ComponentType<{ onClose: () => void }>> = {
   preferences: lazyPart(() => import("./Preferences")),
   files: OwnFiles,
   threads: Followed,
-  inbox: Inbox,
-  saved: Inbox,
-  mentions: Inbox,
-  planned: Inbox,
   moderation: Moderation,
-  search: Search,
-  find: Search,
+  search: () => <Search />,
+  find: () => <Search />,
   keys: Shortcuts,
   status: OwnStatus,
   assistants: AssistantsDialog,
@@ -58,10 +53,6 @@ export function Dialogs() {
     preferences: t("prefs.title"),
     files: t("nav.files"),
     threads: t("nav.threads"),
-    inbox: t("nav.inbox"),
-    saved: t("nav.inbox"),
-    mentions: t("nav.inbox"),
-    planned: t("nav.inbox"),
     // Its texts come with it.
     moderation: useModeration() ? t("moderation.title") : "",
     search: t("nav.search"),
@@ -73,7 +64,6 @@ export function Dialogs() {
   };
   const Content = name ? CONTENT[name] : null;
   const wide =
-    Content === Inbox ||
     name === "search" ||
     name === "find" ||
     name === "files" ||

@@ -77,7 +77,7 @@ export function useNotices(): void {
       const notice = new Notification(isPlan(item) ? t(`inbox.reasons.${item.reason}`) : from, options);
       notice.onclick = () => {
         window.focus();
-        if (item.reason === "unsent") latest.current.go.dialog("planned");
+        if (item.reason === "unsent") latest.current.go.pane("planned");
         else latest.current.go.place(item);
         notice.close();
       };

@@ -1,4 +1,5 @@
 // The way from a file to its message in the conversation.
+import { useParams } from "@tanstack/react-router";
 import { useCallback } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../../api/types";
@@ -11,15 +12,16 @@ import { Icon } from "../icons";
 export function useShow(): (place: Place) => void {
   const go = useGo();
   const { dialog, picture } = useView();
+  const { channelId } = useParams({ strict: false });
   const stays = !dialog && !picture;
   return useCallback(
     ({ channel_id, seq, root }) => {
       if (root) go.thread(root, seq);
-      else if (stays && window.matchMedia(BESIDE).matches) go.message(seq);
+      else if (stays && channel_id === channelId && window.matchMedia(BESIDE).matches) go.message(seq);
       else go.channel(channel_id, seq);
       whenMarked(seq, (row, busy) => busy || row.focus(), root ? ".th-page" : "#messages");
     },
-    [go, stays],
+    [go, stays, channelId],
   );
 }
 
