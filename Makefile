@@ -258,6 +258,9 @@ screens: build chromium ## Save screenshots of all pages, in both languages and 
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/screens.mjs
 	HOLDFAST_PROGRAM=$(BINARY) HOLDFAST_SCREENS=$(TARGET_DIR)/screens node tests/web/chat-screens.mjs
 
+readme-pictures: build chromium ## Remake the README's screenshots in docs/images (needs python3-pil)
+	HOLDFAST_PROGRAM=$(BINARY) python3 tests/web/readme-pictures.py
+
 models: model-servers ## Run llama.cpp and Ollama on 127.0.0.1 with two small models (needs micromamba; takes 3 GB)
 	HOLDFAST_MODELS=$(TARGET_PATH)/models node tests/assistants/models/serve.mjs
 

@@ -2,7 +2,7 @@
 //
 // HOLDFAST_PROGRAM   the program
 // HOLDFAST_SCREENS   where the pictures go
-// HOLDFAST_ONLY      part of the names of those wanted, such as `thread.en` (default: all)
+// HOLDFAST_ONLY      a regular expression for the names of those wanted, such as `thread.en` (default: all)
 // HOLDFAST_CLIENT    a built client, such as web-ui/dist, in place of the program's own (default: none)
 // HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
 //
@@ -18,6 +18,8 @@ const { HOLDFAST_PROGRAM, HOLDFAST_SCREENS = "target/screens", HOLDFAST_ONLY = "
 const LOOKS = ["en", "zh-CN"].flatMap((locale) =>
   ["light", "dark"].flatMap((theme) => [1280, 390].map((width) => ({ locale, theme, width }))),
 );
+/** The time zone in which it is now between 11 and 12 o'clock. */
+const MORNING_ZONE = `Etc/GMT+${new Date().getUTCHours() - 11}`.replace("+-", "-");
 const PEOPLE = [
   ["olivia", "Olivia Stone"],
   ["tom", "Tom Becker"],
@@ -37,6 +39,7 @@ const browser = await launch();
 
 /** A print shop on a Friday. Gives everybody's session, and the places that are shown. */
 async function furnish({ ask, call, gather }) {
+  const { post } = await import("./uploads.mjs");
   const people = await gather("", PEOPLE);
   const as = (who) => people[who].token;
   const ids = Object.fromEntries(Object.entries(people).map(([name, { user }]) => [name, user.id]));
@@ -77,11 +80,17 @@ async function furnish({ ask, call, gather }) {
   await say("priya", root.thread.id, "Matt or glossy?");
   await say("olivia", root.thread.id, "Matt, as last year.");
   await say("tom", root.thread.id, "And 170 grams, please.");
+  for (const [who, title, department, phone] of [["tom", "Account manager", "Sales", "8021"], ["priya", "Printer", "Plant", "8034"], ["wanglei", "司机", "Plant/物流", "138 0000 0100"]])
+    await call(as("olivia"), "PATCH", `/users/${ids[who]}/card`, { title, department, phone });
+  await say("olivia", deliveries, "From Monday, vans load at gate 2.", { receipt: true });
+  const names = ["Contract.docx", "Routes.xlsx", "Plan.pptx", "Permit.pdf", "Labels.zip"];
+  await post(as("tom"), deliveries, "", names.map((name) => ({ name, buffer: Buffer.from(name) })));
+  await say("tom", deliveries, "Please read these before Monday.", { receipt: true });
   await say("priya", deliveries, "The van is back at three.");
   await say("wanglei", machines, "二号机今晚换滚筒，九点以后可以用。");
   const { channel } = await ask(as("tom"), "POST", "/channels/direct", { user_id: ids.olivia });
   await say("tom", channel.id, "Do you have a minute after lunch?");
-  return { token: as("olivia"), orders, thread: root.thread.id };
+  return { token: as("olivia"), orders, deliveries };
 }
 
 /** What is done on a page before the picture. */
@@ -94,7 +103,12 @@ const shows = {
   "chat-search": async (page) => {
     await page.keyboard.press("Control+k");
     await page.getByRole("dialog").getByRole("combobox").fill("tuesday");
-    await page.getByRole("option").nth(2).waitFor();
+    await page.getByRole("option").nth(2).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+  },
+  "chat-confirmations": async (page) => {
+    await page.locator(".mk-receipt .mk-told").first().click();
+    await page.getByRole("dialog").getByRole("combobox").waitFor();
   },
 };
 
@@ -113,13 +127,17 @@ try {
   process.env.HOLDFAST_URL = machine.url;
   process.env.HOLDFAST_SETUP_LINK = machine.setupLink();
   const people = await import("./people.mjs");
-  const { token, orders } = await furnish(people);
+  const { token, orders, deliveries } = await furnish(people);
   const pages = {
     "chat-list": "/",
+    "chat-inbox": "/?pane=inbox",
     chat: `/c/${orders}`,
     "chat-thread": `/c/${orders}`,
     "chat-details": `/c/${orders}`,
     "chat-search": `/c/${orders}`,
+    "chat-files": `/c/${deliveries}`,
+    "chat-confirmations": `/c/${deliveries}`,
+    "chat-directory": "/directory",
   };
   mkdirSync(HOLDFAST_SCREENS, { recursive: true });
   let count = 0;
@@ -129,18 +147,21 @@ try {
       colorScheme: theme,
       reducedMotion: "reduce",
       viewport: { width, height: 800 },
+      timezoneId: MORNING_ZONE,
       patienceMs: 30_000,
     };
     const context = await people.signedIn(browser, token, look);
     for (const [kind, path] of Object.entries(pages)) {
       const name = `${kind}.${locale}.${theme}.${width}`;
-      if (!name.includes(HOLDFAST_ONLY)) continue;
+      if (!name.match(HOLDFAST_ONLY)) continue;
       const page = await context.newPage();
       if (HOLDFAST_CLIENT) await replaceClient(page, HOLDFAST_CLIENT);
       await page.goto(`${machine.url}${path}`);
-      await page.getByText("Tom Becker").first().waitFor();
-      if (path !== "/") await page.locator("article[data-seq]").filter({ hasText: "样张" }).waitFor();
+      await page.getByText("Tom Becker").filter({ visible: true }).first().waitFor();
+      if (path.includes(orders)) await page.locator("article[data-seq]").filter({ hasText: "样张" }).waitFor();
       await shows[kind]?.(page);
+      await page.waitForLoadState("networkidle");
+      await page.mouse.move(0, 0);
       await calm(page, name);
       await page.screenshot({ path: `${HOLDFAST_SCREENS}/${name}.png` });
       await page.close();

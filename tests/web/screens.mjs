@@ -4,7 +4,7 @@
 // HOLDFAST_PROGRAM   the program
 // HOLDFAST_SCREENS   where the pictures go
 // HOLDFAST_PORTS     five free ports of 127.0.0.1 (default: any)
-// HOLDFAST_ONLY      part of the names of those wanted, such as `pair.en` (default: all)
+// HOLDFAST_ONLY      a regular expression for the names of those wanted, such as `pair.en` (default: all)
 // HOLDFAST_CLIENT    a built client, such as web-ui/dist, in place of the program's own (default: none)
 // HOLDFAST_CHROMIUM  the browser (default /usr/bin/chromium-headless-shell)
 //
@@ -74,6 +74,8 @@ const CHANNELS = [
 const SAYINGS = ["Line 3 runs again since 06:40.", "收到，早班照常。", "The delivery from Suzhou comes at two.", "样品已经送到实验室了。"];
 
 const scratch = mkdtempSync(`${tmpdir()}/holdfast-screens-`);
+// On the file system of the data, the overview would warn about them.
+const backups = mkdtempSync("/dev/shm/holdfast-screens-");
 const machine = (name, port, pairPort) =>
   new Machine({ folder: `${scratch}/${name}`, program: HOLDFAST_PROGRAM, port, pairPort });
 const first = machine("chat-1", PORTS[0], PORTS[1]).configure();
@@ -152,7 +154,7 @@ async function furnish(page) {
   await joined(3);
 
   for (const name of ["nas", "office"]) {
-    const path = `${scratch}/${name}`;
+    const path = `${backups}/${name}`;
     mkdirSync(path);
     const target = { append_only: false, keep_days: 0, enabled: true, place: { kind: "directory", path } };
     await call("PUT", `/admin/backups/targets/${name}`, target);
@@ -196,7 +198,7 @@ try {
   for (const { locale, theme, width } of LOOKS) {
     const wanted = Object.entries(PAGES)
       .map(([page, path]) => [`${page}.${locale}.${theme}.${width}`, path])
-      .filter(([name]) => name.includes(HOLDFAST_ONLY));
+      .filter(([name]) => name.match(HOLDFAST_ONLY));
     if (wanted.length === 0) continue;
     const viewport = { width, height: width < 500 ? 844 : 900 };
     const context = await browser.newContext({
@@ -218,5 +220,5 @@ try {
 } finally {
   await browser.close();
   stopAll();
-  rmSync(scratch, { recursive: true, force: true });
+  for (const folder of [scratch, backups]) rmSync(folder, { recursive: true, force: true });
 }
