@@ -181,7 +181,8 @@ const ACTS: Known = &[
         &[
             "channel.member_rule",
             "channel.sync_members",
-            "message.close_poll", "user_group.create",
+            "message.close_poll",
+            "user_group.create",
             "user_group.delete",
             "user_group.sync",
             "user_group.update",

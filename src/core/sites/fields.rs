@@ -7,7 +7,7 @@ use holdfast_cells::Cell;
 use super::ids::DERIVED;
 use super::index::{self, Place, id_at, name_in};
 use super::local::{Drill, Function};
-use super::name::{Kind, Name, hash, hash_numbers};
+use super::name::{ANNEX, Kind, Name, hash, hash_numbers};
 use super::values::{PasswordValue, PlanValue, SessionValue, UnreadValue, encode, json};
 use super::{Read, cells, settings};
 use crate::chat::{channels, reactions};
@@ -41,9 +41,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::SignOut(_) => Shared(&[C::SignOut]),
         K::Factor(_) => Shared(&[C::FactorStep, C::RecoveryCode, C::Factor]),
         K::Bot(_) => Shared(&[C::Bot]),
-        K::App(_) => Shared(&[C::App]),
-        K::AppKey(_) => Shared(&[C::AppKey]),
-        K::AppRecord(_) => Shared(&[C::AppRecord]),
+        K::App(_) => Shared(&[C::App]), K::AppKey(_) => Shared(&[C::AppKey]), K::AppRecord(_) => Shared(&[C::AppRecord]),
         K::OpenBot(_) => Shared(&[C::OpenBot]),
         K::Assistant(_) => Shared(&[C::Assistant]),
         K::ClosedToAi(_) => Shared(&[C::ClosedToAi]),
@@ -72,7 +70,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::UnreadFrom(..) => Shared(&[C::Unread]),
         K::CopiedTo(..) => Shared(&[C::Copy]),
         K::Reactor(..) | K::Vote(..) => Shared(&[C::Reaction]),
-        K::Keywords(_) | K::ClosedConversation(..) => Shared(&[super::name::ANNEX]),
+        K::Keywords(_) | K::ClosedConversation(..) => Shared(&[ANNEX]),
         K::Confirmed(..) => Shared(&[C::Confirmation]),
         K::Saved(..) => Shared(&[C::Saved]),
         K::Planned(..) | K::PlanContent(..) => Shared(&[C::Plan]),

@@ -2465,6 +2465,41 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/member-rule": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The membership rule of a channel that one manages. */
+        get: operations["get_channel_member_rule"];
+        /** Sets or ends a channel's membership rule. `approve` and `remove` apply at once; other people join in the background. */
+        put: operations["set_channel_member_rule"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/member-rule/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Shows who would join under a rule, and which members do not match it. Changes nothing, and ignores `approve` and `remove`. */
+        post: operations["preview_channel_member_rule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/members": {
         parameters: {
             query?: never;
@@ -4703,6 +4738,59 @@ export interface paths {
         };
         /** The server's own CA certificate, to be trusted by the people's devices. */
         get: operations["get_tls_ca_pem"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/user-groups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The user groups, by name. For a guest the list is empty without `channel_id`. */
+        get: operations["list_user_groups"];
+        put?: never;
+        /** Creates a user group. */
+        post: operations["create_user_group"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/user-groups/{group_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Deletes a user group. Channels that follow it keep their members. */
+        delete: operations["delete_user_group"];
+        options?: never;
+        head?: never;
+        /** Changes a user group and its members, all at once. */
+        patch: operations["update_user_group"];
+        trace?: never;
+    };
+    "/api/v1/user-groups/{group_id}/members": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The members of a user group, including disabled accounts. Not for guests. */
+        get: operations["list_user_group_members"];
         put?: never;
         post?: never;
         delete?: never;
@@ -7731,6 +7819,20 @@ export interface components {
             thread_id: string;
             unread_from?: null | components["schemas"]["UnreadFrom"];
         };
+        /** @description A department in a rule. */
+        FollowedDepartment: {
+            /** @description Nobody is in it, as after a rename. */
+            missing: boolean;
+            /** @description Its path. */
+            path: string;
+        };
+        /** @description A user group in a rule. */
+        FollowedGroup: {
+            /** @description Its ID. */
+            id: string;
+            /** @description Its name; null if it was deleted. */
+            name?: string | null;
+        };
         /** @description The threads that one follows. */
         FollowedThreads: {
             /** @description Those with the latest answers first, up to 2,000. */
@@ -9581,6 +9683,39 @@ export interface components {
          * @enum {string}
          */
         MemberRole: "member" | "manager";
+        /** @description What a channel follows. Both lists are empty if it has no rule. */
+        MemberRule: {
+            /** @description The departments. */
+            departments: components["schemas"]["FollowedDepartment"][];
+            /** @description The user groups. */
+            groups: components["schemas"]["FollowedGroup"][];
+            /** @description How many members no longer match, and stay until a manager decides. */
+            held: number;
+            /** @description How many people wait for a manager's approval. */
+            unverified: number;
+        };
+        /** @description What a rule would change. */
+        MemberRulePreview: {
+            /** @description Members who matched before and do not now, without the caller. */
+            held: components["schemas"]["PreviewPeople"];
+            /** @description People who would join. */
+            joining: components["schemas"]["PreviewPeople"];
+            /** @description Members who were added by hand and do not match, without the caller. */
+            others: components["schemas"]["PreviewPeople"];
+            /** @description People who put themselves into the department or group. They join a private channel only if approved. */
+            unverified: components["schemas"]["PreviewPeople"];
+        };
+        /** @description A rule, with the manager's decisions. Without departments and groups, the channel has no rule. */
+        MemberRuleRequest: {
+            /** @description Those of the preview's `unverified` who join. */
+            approve?: string[];
+            /** @description Paths of departments. Each includes its sub-departments. */
+            departments?: string[];
+            /** @description User groups. */
+            group_ids?: string[];
+            /** @description Those of the preview's `held` and `others` who leave. The rest stay, as if added by hand. */
+            remove?: string[];
+        };
         /** @description A member's role changed. */
         MemberUpdatedEvent: {
             /** @description Where. */
@@ -10153,6 +10288,19 @@ export interface components {
             label: string;
             /** @description Who. */
             user_id: string;
+        };
+        /** @description A new user group. */
+        NewUserGroup: {
+            /** @description Up to 250 characters. */
+            description?: string;
+            /** @description The distinguished name of the group there. */
+            directory_group?: string | null;
+            /** @description The LDAP directory that supplies the members instead. */
+            directory_id?: string | null;
+            /** @description Its name, in the form of a username. */
+            name: string;
+            /** @description Its first members, up to 1,000. */
+            user_ids?: string[];
         };
         /** @description What a node is. */
         NodeInfo: {
@@ -11159,6 +11307,26 @@ export interface components {
             next_cursor?: string | null;
         };
         /** @description One page of a list. */
+        Page_UserGroup: {
+            /** @description The items. */
+            items: {
+                /** @description How many active members it has. */
+                count: number;
+                /** @description What it is for. */
+                description: string;
+                /** @description The distinguished name of the LDAP group that it follows. Only for admins. */
+                directory_group?: string | null;
+                /** @description Its ID. */
+                id: string;
+                /** @description What to write after `@` to mention it. */
+                name: string;
+                /** @description Whether the last sync found that group with members; null if it follows none. */
+                synced?: boolean | null;
+            }[];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+        };
+        /** @description One page of a list. */
         Page_Voter: {
             /** @description The items. */
             items: {
@@ -11932,6 +12100,13 @@ export interface components {
             marker?: string | null;
             /** @description Its text. */
             runs: components["schemas"]["PreviewRun"][];
+        };
+        /** @description Some people in a preview. */
+        PreviewPeople: {
+            /** @description How many they are. */
+            count: number;
+            /** @description The first 1,000. */
+            users: components["schemas"]["User"][];
         };
         /** @description A row of a sheet. */
         PreviewRow: {
@@ -14314,6 +14489,32 @@ export interface components {
             pos: string;
             /** @description The user. */
             user: components["schemas"]["User"];
+        };
+        /** @description A user group. */
+        UserGroup: {
+            /** @description How many active members it has. */
+            count: number;
+            /** @description What it is for. */
+            description: string;
+            /** @description The distinguished name of the LDAP group that it follows. Only for admins. */
+            directory_group?: string | null;
+            /** @description Its ID. */
+            id: string;
+            /** @description What to write after `@` to mention it. */
+            name: string;
+            /** @description Whether the last sync found that group with members; null if it follows none. */
+            synced?: boolean | null;
+        };
+        /** @description Changes of a user group; what is absent stays. */
+        UserGroupUpdate: {
+            /** @description New members, up to 1,000. */
+            add?: string[];
+            /** @description Its description. */
+            description?: string | null;
+            /** @description Its name. */
+            name?: string | null;
+            /** @description Members who leave, up to 1,000. They also leave the channels that follow the group. */
+            remove?: string[];
         };
         /** @description A site that accepts the caller's session. */
         UserSite: {
@@ -19528,6 +19729,84 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    get_channel_member_rule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MemberRule"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    set_channel_member_rule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MemberRuleRequest"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    preview_channel_member_rule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MemberRuleRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MemberRulePreview"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     list_channel_members: {
         parameters: {
             query?: {
@@ -23864,6 +24143,142 @@ export interface operations {
                 };
                 content: {
                     "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_user_groups: {
+        parameters: {
+            query?: {
+                /** @description Part of a name, also in pinyin. */
+                query?: string;
+                /** @description Count only the members of this channel, and leave out groups without any. */
+                channel_id?: string;
+                /** @description How many, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_UserGroup"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    create_user_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewUserGroup"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UserGroup"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    delete_user_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    update_user_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["UserGroupUpdate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UserGroup"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_user_group_members: {
+        parameters: {
+            query?: {
+                /** @description How many items, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended: its `next_cursor`. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_User"];
                 };
             };
             "4XX": components["responses"]["Problem"];

@@ -12,6 +12,7 @@ import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import { arrange } from "./arrange";
 import { add, type Change, fold, move, put, remove, rename } from "./change";
+import { useCloseAction } from "./close";
 import { useDragging } from "./dragging";
 import { toggleMute } from "./mute";
 import { markUnread } from "./unread";
@@ -138,6 +139,7 @@ function OfConversation(props: {
   const store = useStore();
   const entry = useLive((state) => state.channels[id]);
   const sections = arranged(useLive((state) => state.sidebar.sections));
+  const closing = useCloseAction(entry);
   if (!entry) return null;
   const { last_seq: last } = entry.channel;
   const isIn = (key: string) => sections.some((one) => keyOf(one) === key && one.channel_ids.includes(id));
@@ -157,6 +159,7 @@ function OfConversation(props: {
       <Item act={() => void toggleMute(store, entry).catch(props.onError)}>
         {t(entry.member.notify === "muted" ? "sidebar.unmute" : "sidebar.mute")}
       </Item>
+      {closing ? <Item act={() => void closing.run().catch(props.onError)}>{closing.label}</Item> : null}
       <Menu.Divider />
       <Menu.Label>{t("sidebar.move")}</Menu.Label>
       {own.map((section) => {
