@@ -260,10 +260,12 @@ pub const NAMESAKES_COMPARED_MAX: usize = 100;
 pub const DEPARTMENT_LEVELS_MAX: usize = 15;
 /// When more people than this, and more than half, leave a department or LDAP group at once, a channel's manager has to confirm it.
 pub const RULE_REMOVALS_UNREVIEWED_MAX: usize = 5;
-/// How often membership rules are checked without a known change, or while changes keep coming.
+/// How often membership rules are checked without a known change.
 pub const RULE_CHECK_SECONDS: u64 = 30;
 /// How often that includes channels whose sources are unchanged: another site may have changed their members.
 pub const RULE_FULL_CHECK_SECONDS: u64 = 600;
+/// How long that waits while changes keep coming. A check in the middle of a rename would remove those who were renamed first.
+pub const RULE_WAIT_SECONDS_MAX: u64 = 300;
 /// Bytes that a directory account's channels (16 each) and profile fields may take in its link, a row that must stay below 4,000 bytes.
 pub const DIRECTORY_LINK_EXTRA_BYTES_MAX: usize = 2_000;
 /// What a card says in one field.

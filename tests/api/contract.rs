@@ -389,6 +389,10 @@ async fn queries_are_read_strictly() {
             continue;
         }
         let path = places.fill(path.trim_start_matches("/api/v1"), None);
+        let path = match path.ends_with("/poll/votes") {
+            true => format!("/api/v1{}/votes", owner.simple_poll(&owner.channel("private", &[]).await).await),
+            false => path,
+        };
         // These routes were released without a query, and ignore what they do not know.
         if names == ["message_id"] {
             owner.api.send(Call::new(&method, &format!("{path}?message_id=x"))).await.refused(400, "invalid_query");

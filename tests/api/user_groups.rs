@@ -62,9 +62,12 @@ async fn a_person_who_leaves_the_department_leaves_its_channel() {
     head.until_with(&channel, &[&advisor, &clerk, &quitter]).await;
 
     quitter.api.delete(&at(&format!("members/{}", quitter.id))).await.expect(204);
+    change(&owner, &quitter, json!({"disabled": true})).await;
     owner.assign(&suspended, "Sales").await;
     owner.assign(&head, "Sales").await;
     advisor.until_with(&channel, &[&clerk]).await;
+    change(&owner, &quitter, json!({"disabled": false})).await;
+    advisor.until_with(&channel, &[&clerk, &owner.hire_into("Finance").await]).await;
     head.api.get(&at("messages")).await.refused(404, "channel_not_found");
     let returning = advisor.api.get(&at("suspensions")).await.expect(200);
     assert_eq!(returning["items"], json!([]), "the advisor manages it now, and the suspension is no way back");
@@ -101,6 +104,14 @@ async fn nobody_lets_themselves_into_a_private_channel() {
     head.set_rule(&private, rule).await;
     change(&owner, &clerk, json!({"role": "guest"})).await;
     head.until_with(&private, &[&curious]).await;
+    assert_eq!(head.rule(&private).await["held"], 0);
+    curious.assign(&curious, "Finance").await;
+    assert_eq!(head.rule(&private).await["held"], 1, "an own edit could hide a move to another department");
+    let shared = curious.channel("private", &[&clerk]).await;
+    curious.api.put(&format!("/channels/{shared}/members/{}", head.id), json!({})).await.expect(200);
+    curious.api.delete(&format!("/channels/{shared}/members/{}", curious.id)).await.expect(204);
+    let entry = head.api.get(&format!("/channels/{shared}")).await.expect(200);
+    assert_eq!(entry["member"]["role"], "manager", "not the guest who joined earlier");
     let (lawyer, legal) = (owner.hire_into("Legal").await, head.channel("private", &[]).await);
     head.set_rule(&legal, json!({"departments": ["Legal"]})).await;
     head.until_with(&legal, &[&lawyer]).await;

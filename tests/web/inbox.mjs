@@ -185,3 +185,16 @@ step("@all in a thread says that it reaches the followers", async () => {
   await page.keyboard.press("Enter");
   await page.getByRole("dialog").getByText(en.composer.thread_all_text).waitFor();
 });
+
+step("going to the newest mention leaves an earlier one waiting", async () => {
+  const place = await createPlace("channel", olivia.token, { name: "backlog", member_ids: [xiaoyu.user.id] });
+  for (const body of ["@xiaoyu earliest", ...Array(12).fill("a\nb\nc\nd"), "@xiaoyu latest"]) await place.say(olivia.token, body);
+  await page.bringToFront();
+  await page.goto(`${URL_BASE}${lobby.path}?pane=inbox`);
+  await page.getByRole("listitem").filter({ has: page.locator(".ib-reason") }).getByText("latest").click();
+  await place.row(page, "latest").waitFor();
+  await page.locator(".ch-newest").waitFor();
+  assert.equal(await page.getByRole("listitem").filter({ hasText: "earliest" }).count(), 1);
+  await page.locator(".ch-newest").click();
+  await page.getByRole("listitem").filter({ hasText: "earliest" }).waitFor({ state: "detached" });
+});

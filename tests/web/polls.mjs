@@ -77,6 +77,27 @@ for (const kind of PLACES) {
   });
 }
 
+test("what arrives behind a dialog stays unread, and Escape does not discard a draft", async () => {
+  const place = await createPlace("channel", olivia.token, { name: "covered", member_ids: [li.user.id] });
+  await place.open(desk);
+  const form = await openForm(desk, en, place, "single");
+  await form.getByLabel(en.polls.question).fill("Half a question");
+  await place.say(li.token, "behind the form");
+  await place.row(desk, "behind the form").waitFor();
+  await desk.keyboard.press("Escape");
+  await form.getByText(en.chat.unsaved).waitFor();
+  assert.equal(await place.unread(desk).count(), 1);
+  await button(form, en.chat.discard_unsaved).click();
+  await place.unread(desk).waitFor({ state: "detached" });
+
+  const request = new Promise((resolve) => desk.route("**/poll/votes?*", resolve, { times: 1 }));
+  await place.say(li.token, "A slow list", { poll: { kind: "sign_up" } });
+  const held = await request;
+  assert.equal(await place.unread(desk).count(), 1, "its height is not known yet");
+  await held.continue();
+  await place.unread(desk).waitFor({ state: "detached" });
+});
+
 test("a closed conversation stays away until its next message", async () => {
   const { id } = (await ask(olivia.token, "POST", "/channels/direct", { user_id: li.user.id })).channel;
   const row = desk.locator(`[data-row="${id}"]`);

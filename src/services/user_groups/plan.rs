@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_core::access::is_open;
-use holdfast_core::chat::user_groups::{commands::Match, member_rules};
+use holdfast_core::chat::user_groups::{commands::Match, member_rules, row::MemberRule};
 use holdfast_core::chat::{links, suspensions};
-use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::ids::{ChannelId, UserId, first_id_at};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, CardField};
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
@@ -41,6 +41,10 @@ pub fn plan(view: &dyn View, channel: &rows::Channel, sources: &[Source]) -> Res
     for user in wanted.iter().copied() {
         let own: Vec<&Source> = sources.iter().filter(|source| source.people.contains(&user)).collect();
         let before = matched.get(&user);
+        if before.is_some() && inside.contains(&user) && stays_by_own_edit(view, channel, user, &own)? {
+            plan.held.push(user);
+            continue;
+        }
         let joins = before.is_none() && !inside.contains(&user);
         if own.iter().any(|source| Some(&source.id) == before) || joins && channel.archived {
             continue;
@@ -59,7 +63,10 @@ pub fn plan(view: &dyn View, channel: &rows::Channel, sources: &[Source]) -> Res
     }
     let mut gone: BTreeMap<u64, Vec<UserId>> = BTreeMap::new();
     for (user, source) in matched.iter().filter(|(user, _)| !wanted.contains(user)) {
-        gone.entry(*source).or_default().push(*user);
+        // The row of a disabled user who is no member stays, or enabling the account would undo a manager's removal.
+        if inside.contains(user) || view.row::<rows::User>(Key::User(*user))?.is_none_or(|row| !row.disabled) {
+            gone.entry(*source).or_default().push(*user);
+        }
     }
     for (id, users) in gone {
         let source = sources.iter().find(|source| source.id == id);
@@ -71,6 +78,27 @@ pub fn plan(view: &dyn View, channel: &rows::Channel, sources: &[Source]) -> Res
     }
     plan.others = inside.into_iter().filter(|user| !wanted.contains(user) && !matched.contains_key(user)).collect();
     Ok(plan)
+}
+
+/// Whether a member of a private channel matches only by a department that they entered after a manager last saved the rule.
+fn stays_by_own_edit(
+    view: &dyn View,
+    channel: &rows::Channel,
+    user: UserId,
+    own: &[&Source],
+) -> Result<bool, ViewError> {
+    if is_open(channel.kind())
+        || own.iter().any(|source| !matches!(source.kind, SourceKind::Department(_)))
+        || member_rules::verified_department(view, user)?.is_some()
+    {
+        return Ok(false);
+    }
+    let rule = view.row::<MemberRule>(Key::MemberRule(ChannelId(channel.id)))?.unwrap_or_default();
+    let card = view.row::<rows::Card>(Key::Card(user))?.unwrap_or_default();
+    Ok(card
+        .texts
+        .iter()
+        .any(|text| text.field == CardField::Department as u32 && first_id_at(text.changed_ms) > rule.id))
 }
 
 /// The members, and those who come back by themselves after a suspension.

@@ -15,14 +15,14 @@ use holdfast_store::node::{Node, ProposeError};
 use super::plan::{Plan, plan};
 use super::sources::{Sources, digest};
 use crate::departments::Departments;
-use crate::limits::{DIRECTORY_CHANGES_MAX, RULE_CHECK_SECONDS, RULE_FULL_CHECK_SECONDS};
+use crate::limits::{DIRECTORY_CHANGES_MAX, RULE_CHECK_SECONDS, RULE_FULL_CHECK_SECONDS, RULE_WAIT_SECONDS_MAX};
 
 /// The channels that had nothing left to do, each with a digest of its rule and sources at that time.
 type Settled = HashMap<ChannelId, u64>;
 
 /// Reconciles after each change of a department, group or rule, for ever.
 pub async fn run(node: &Node, departments: &Departments) {
-    let (mut settled, mut previous, mut done) = (Settled::new(), None, None);
+    let (mut settled, mut previous, mut done, mut checked) = (Settled::new(), None, None, 0);
     for second in 1_u64.. {
         tokio::time::sleep(Duration::from_secs(1)).await;
         if !node.leads() || second.is_multiple_of(RULE_FULL_CHECK_SECONDS) {
@@ -34,8 +34,9 @@ pub async fn run(node: &Node, departments: &Departments) {
         let current = Some((revision, departments.revision()));
         // A quiet second lets a sync or a script finish, so that a rename is seen whole.
         let is_quiet = std::mem::replace(&mut previous, current) == current;
-        if is_quiet && done != current || second.is_multiple_of(RULE_CHECK_SECONDS) {
-            done = current;
+        let is_due = done != current || second.is_multiple_of(RULE_CHECK_SECONDS);
+        if is_quiet && is_due || second - checked > RULE_WAIT_SECONDS_MAX {
+            (done, checked) = (current, second);
             if let Err(error) = reconcile(node, departments, &mut settled).await {
                 tracing::warn!(?error, "channels could not follow their membership rules");
             }

@@ -51,6 +51,13 @@ def user_groups(team: Team) -> Steps:
     team.owner.delete(f"user-groups/{group}")
 
 
+def closing(team: Team) -> Steps:
+    channel = team.ann.post("channels/direct", user_id=team.bob.id)["channel"]["id"]
+    team.ann.put(f"channels/{channel}/closed", last_seq=0)
+    yield
+    team.ann.delete(f"channels/{channel}/closed")
+
+
 def suspensions(team: Team) -> Steps:
     channel = team.add_channel()
     for hours in (5, 10):
@@ -89,4 +96,4 @@ def sidebar(team: Team) -> Steps:
     team.ann.put("me/sidebar", sections=standard)
 
 
-FEATURES = [archiving, membership, groups, user_groups, suspensions, switches, keyword_replies, sidebar]
+FEATURES = [archiving, membership, groups, user_groups, closing, suspensions, switches, keyword_replies, sidebar]

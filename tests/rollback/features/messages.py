@@ -128,6 +128,16 @@ def delivery(team: Team) -> Steps:
     until("the scheduled message is sent", lambda: require(not team.bob.get("planned")["items"], "it waits"))
 
 
+def polls(team: Team) -> Steps:
+    team.ann.put("me/keywords", keywords=[team.name("word")])
+    poll = team.ann.send(team.lobby, poll={"kind": "single", "options": ["a", "b"]})["path"] + "/poll"
+    for user in (team.ann, team.bob):
+        user.put(f"{poll}/vote", options=[1])
+    yield
+    team.bob.delete(f"{poll}/vote")
+    team.ann.post(f"{poll}/close")
+
+
 def reports(team: Team) -> Steps:
     channel = team.add_channel("public")
     for _ in range(2):
@@ -140,4 +150,4 @@ def reports(team: Team) -> Steps:
     team.ann.delete(f"reports/{second}")
 
 
-FEATURES = [editing, extras, marks, reading, forwarding, threads, drafts, schedules, delivery, reports]
+FEATURES = [editing, extras, marks, reading, forwarding, threads, drafts, schedules, delivery, polls, reports]

@@ -101,7 +101,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
         {links && !deleted && !editing && !content ? (
           <links.Linked body={automatic?.kind === "ai" ? automatic.links.join("\n") : message.body} />
         ) : null}
-        {poll && polls ? <polls.PollCard message={message} poll={poll} /> : null}
+        {poll && (polls ? <polls.PollCard message={message} poll={poll} /> : <div className="ch-growing" />)}
         {message.files && files && !content ? <files.MessageFiles message={message} /> : null}
         {message.thread && threads ? <threads.Told message={message} /> : null}
         {message.late ? (

@@ -24,12 +24,14 @@ import { useIsAssistant } from "../assistants/overview";
 import { isEmbedded } from "../embed/mode";
 import { dayName, dayNumber } from "../i18n/format";
 import { useLive, useStore } from "../store/live";
+import { endsByReading, isPersonal } from "../store/notifications";
 import { directPeer, entryOf, firstUnread, isAmongPeople, isWrittenBy, unreadCount } from "../store/state";
 import { firstSeq, lastSeq } from "../store/timeline";
 import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import { useToday } from "../ui/today";
 import { isWatched, useReturn } from "./attention";
+import { useBehindModal } from "./behind-modal";
 import { keyIn } from "./keys";
 import { MessageRow } from "./MessageRow";
 import { useOnScreen } from "./notices/reading";
@@ -94,11 +96,12 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     return left && (line === null || left.seq < line) ? left : undefined;
   });
   const isBeside = useMediaQuery(BESIDE, true, { getInitialValueInEffect: false });
-  const isCovered = Boolean(view.dialog || view.picture || (view.panel && !isThread && !isBeside));
+  const scroller = useRef<HTMLDivElement>(null);
+  const isCovered =
+    useBehindModal(scroller) || Boolean(view.dialog || view.picture || (view.panel && !isThread && !isBeside));
   useOnScreen(store.get().me.id, id, atBottom && !isCovered && timeline !== undefined);
   const caughtUp = useRef(line === null);
   const [fetched, setFetched] = useState(0);
-  const scroller = useRef<HTMLDivElement>(null);
   const content = useRef<HTMLDivElement>(null);
   const aim = useRef<Aim>(
     m !== undefined
@@ -110,17 +113,22 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
           : BOTTOM,
   );
   const landed = useRef(false);
+  /** The user came by a link to one message, and has not asked for the newest since. */
+  const jumped = useRef(m !== undefined);
+  const [hasSkipped, setSkipped] = useState(false);
   const stick = useRef(m === undefined && line === null && !place);
   const anchor = useRef<{ seq: number; top: number } | null>(null);
   const shown = useRef<number | null>(null);
   /** The height to which the scroll position belongs. */
   const height = useRef(0);
+  const contentHeight = useRef(0);
 
   const open = useCallback(
     (seq: number | null, mark: boolean) => {
       setFailure(null);
       aim.current = seq === null ? BOTTOM : { to: "row", seq, mark };
       stick.current = seq === null;
+      jumped.current ||= mark;
       landed.current = false;
       store.openAt(id, seq).then(
         () => {
@@ -169,9 +177,17 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     const [held, now] = [store.get().timelines[id], entryOf(store.get(), id)];
     if (!box || !held || !now || aim.current.to !== "stay" || isCovered || !isWatched()) return;
     // Between what was read and what is held are messages that nobody saw. Only going to the newest passes them over.
-    if (firstSeq(held) > now.member.read_seq + 1 && !stick.current) return;
-    const edge = box.scrollTop + box.clientHeight + EDGE_PX;
+    const hasGap = firstSeq(held) > now.member.read_seq + 1;
     const rows = [...box.querySelectorAll<HTMLElement>(ROWS)];
+    const topSeq = Number(rows.find((row) => row.offsetTop + row.offsetHeight > box.scrollTop)?.dataset.seq);
+    const above = store.get().notifications.filter((item) => item.channel_id === id && item.seq < topSeq);
+    const skips = jumped.current && (hasGap || above.some((item) => isPersonal(item) && endsByReading(item)));
+    jumped.current = skips || (jumped.current && !landed.current);
+    setSkipped(skips);
+    if (skips || (hasGap && !stick.current)) return;
+    // A row that is still loading may push itself and later rows off the screen.
+    const growing = rows.find((row) => row.querySelector(".ch-growing"));
+    const edge = Math.min(box.scrollTop + box.clientHeight, growing?.offsetTop ?? Infinity) + EDGE_PX;
     const last = rows.findLast((row) => row.offsetTop + row.offsetHeight <= edge);
     if (last) store.markRead(id, Number(last.dataset.seq));
   }, [store, id, isCovered]);
@@ -182,8 +198,9 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     const held = store.get().timelines[id];
     if (!box || !held) return;
     const below = box.scrollHeight - box.scrollTop - box.clientHeight;
-    // While the composer grows nobody has scrolled away: the place follows in a moment.
-    const resized = stick.current && box.clientHeight !== height.current;
+    // While the composer or a row grows, nobody has scrolled away: the place follows in a moment.
+    const resized =
+      stick.current && (box.clientHeight !== height.current || box.scrollHeight !== contentHeight.current);
     stick.current = (below <= BOTTOM_PX || resized) && !held.hasAfter;
     setAtBottom(stick.current);
     anchor.current = findAnchor(box);
@@ -213,7 +230,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
       }
     } else if (goal.to === "bottom" || stick.current) {
       const now = entryOf(store.get(), id);
-      const unseen = now && !isWatched() ? firstUnread(now) : null;
+      const unseen = now && (isCovered || !isWatched()) ? firstUnread(now) : null;
       const row = unseen === null ? null : rowOf(box, unseen);
       // While nobody is there, what arrives does not push the first of it out of view.
       box.scrollTop = row ? Math.min(box.scrollHeight, row.offsetTop - ABOVE_PX) : box.scrollHeight;
@@ -224,6 +241,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
       if (!row) return open(anchor.current.seq, false);
       box.scrollTop = row.offsetTop - anchor.current.top;
     }
+    contentHeight.current = box.scrollHeight;
     settle();
     const now = entryOf(store.get(), id);
     const first = now ? firstUnread(now) : null;
@@ -246,6 +264,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     if (!box || !inner) return;
     const observer = new ResizeObserver(() => {
       height.current = box.clientHeight;
+      contentHeight.current = box.scrollHeight;
       if (stick.current) {
         box.scrollTop = box.scrollHeight;
         // What is being changed stays in view, wherever the newest is.
@@ -261,6 +280,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
   const toNewest = useCallback(() => {
     if (m !== undefined && !isThread) go.message(undefined);
     setMarked(null);
+    jumped.current = false;
     const box = scroller.current;
     const held = store.get().timelines[id];
     if (!held || held.hasAfter) open(null, false);
@@ -337,7 +357,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
           )}
         </div>
       </div>
-      {timeline && !atBottom ? (
+      {timeline && (!atBottom || (hasSkipped && newCount > 0)) ? (
         <Button
           className="ch-newest"
           radius="xl"

@@ -131,7 +131,12 @@ function Wizard({ server, token, onDone }: Props & { token: string }) {
     t("setup.owner_title"),
     t("setup.ready", { organisation: organisation.trim() }),
   ];
-  const hints = [t("setup.language_hint"), undefined, t("setup.owner_hint"), t("setup.ready_hint")];
+  const hints = [
+    t("setup.language_hint"),
+    undefined,
+    t("setup.owner_hint"),
+    server.ca_fingerprint ? t("setup.ready_hint") : undefined,
+  ];
   return (
     <Frame title={titles[step] ?? ""} subtitle={hints[step]}>
       <div ref={heading} tabIndex={-1} role="status" className="hf-dim" style={{ marginTop: 14, fontSize: 13 }}>

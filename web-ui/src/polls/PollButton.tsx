@@ -1,7 +1,8 @@
 // The composer's button for a new poll, and the frame of its form.
-import { Modal } from "@mantine/core";
+
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
+import { DraftModal } from "../ui/DraftModal";
 import { Icon } from "../ui/icons";
 import { partOf } from "../ui/part";
 import { loadPolls } from "./load";
@@ -22,15 +23,9 @@ export function PollButton({ channelId }: { channelId: string }) {
       <button type="button" aria-label={label} title={label} onClick={() => setOpen(true)}>
         <Icon name="poll" size={18} />
       </button>
-      <Modal
-        opened={isOpen}
-        title={label}
-        onClose={() => setOpen(false)}
-        closeOnClickOutside={false}
-        closeButtonProps={{ "aria-label": t("common.cancel") }}
-      >
+      <DraftModal opened={isOpen} title={label} onClose={() => setOpen(false)}>
         <Content channelId={channelId} onDone={() => setOpen(false)} />
-      </Modal>
+      </DraftModal>
     </>
   );
 }

@@ -55,6 +55,7 @@ export function PollCard({ message, poll }: Props) {
         ) : null}
         {state ? <Actions message={message} poll={poll} state={state} isOpen={isOpen} /> : null}
       </div>
+      {state || error ? null : <div className="ch-growing" />}
       <ErrorNote error={error} />
     </fieldset>
   );

@@ -56,7 +56,7 @@ export function PollForm({ channelId, onDone }: { channelId: string; onDone: () 
     onDone();
   };
   return (
-    <form className="hf-stack" onSubmit={submit}>
+    <form className="hf-stack" data-unsaved={form.question || form.lines ? "" : undefined} onSubmit={submit}>
       <SegmentedControl
         aria-label={t("polls.kind")}
         value={form.kind}

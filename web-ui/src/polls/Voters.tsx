@@ -44,6 +44,7 @@ export function FirstVoters({ message, poll, state: { results, vote } }: Props &
   return (
     <>
       <List poll={poll} voters={found.data?.items ?? []} />
+      {found.isPending ? <div className="ch-growing" /> : null}
       {rest > 0 ? <p className="hf-dim">{t("polls.more", { count: rest })}</p> : null}
       <ErrorNote error={found.error} onRetry={() => void found.refetch()} />
     </>

@@ -59,7 +59,7 @@ function Loaded({ image, file, onDone }: Props & { image: HTMLImageElement }) {
     onDone(await canvasFile(canvas, file.name.replace(/\.\w+$/, ""), file.type));
   });
   return (
-    <div className="hf-stack">
+    <div className="hf-stack" data-unsaved={all.length > 0 || undefined}>
       <div className="sc-buttons">
         {TOOLS.map((one) => (
           <Button

@@ -11,7 +11,7 @@ export const PARTS = import.meta.glob([
   "../login/PasswordGate.tsx",
   "../i18n/locales/{en,zh-CN}.json",
   "../i18n/locales/*.{cards,chat,contacts,entry,factor,files,forward,groups,helpdesk,listed,marks,moderation,phones}.json",
-  "../i18n/locales/*.{planned,replies,search,sidebar,slash,threads,webhooks,writing}.json",
+  "../i18n/locales/*.{planned,polls,replies,search,sidebar,slash,threads,webhooks,writing}.json",
 ]);
 
 /** One at a time, which leaves the connection to the chat. */

@@ -78,7 +78,7 @@ function Take({ channelId, onClose, onAgain }: Props & { onAgain: () => void }) 
   });
   const status = seconds === null ? t("capture.allow") : t("capture.recording", { seconds, max: SECONDS_MAX });
   return (
-    <div className="hf-stack vo-recorder">
+    <div className="hf-stack vo-recorder" data-unsaved={(seconds !== null && !outcome?.error) || undefined}>
       {outcome ? null : (
         <label>
           {status}

@@ -406,8 +406,8 @@ mod tests {
                 acts_in(&path, found);
                 continue;
             }
-            // Events have names of the same form.
-            if path.file_stem().is_some_and(|name| name == "event") {
+            // Events and the data key of polls have names of the same form.
+            if path.file_stem().is_some_and(|name| name == "event") || path.ends_with("polls/definition.rs") {
                 continue;
             }
             let source = std::fs::read_to_string(&path).unwrap();

@@ -341,7 +341,7 @@ pub(crate) fn take_out(
 }
 
 /// A private channel has always a manager, as nobody outside could name one: when the last one goes, the member who has
-/// been there longest takes over.
+/// been there longest takes over. Guests, bots and disabled accounts come last.
 fn hand_over(ctx: &mut Context<'_>, id: ChannelId, gone: UserId) -> Ruled<()> {
     let range = Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX));
     let mut members = Vec::new();
@@ -360,7 +360,13 @@ fn hand_over(ctx: &mut Context<'_>, id: ChannelId, gone: UserId) -> Ruled<()> {
     if others.clone().any(|(_, row)| row.role() == MemberRole::Manager) {
         return Ok(());
     }
-    let Some((heir, row)) = others.min_by_key(|(user, row)| (row.joined_ms, *user)) else { return Ok(()) };
+    let (prefers_staff, mut ranked) = (crate::machine::has_fourth_rules(&ctx.changes)?, Vec::new());
+    for (user, row) in others {
+        let account = ctx.changes.row::<rows::User>(Key::User(user))?.unwrap_or_default();
+        let is_last_resort = prefers_staff && (account.disabled || matches!(account.role(), Role::Guest | Role::Bot));
+        ranked.push(((is_last_resort, row.joined_ms, user), row));
+    }
+    let Some(((.., heir), row)) = ranked.into_iter().min_by_key(|(rank, _)| *rank) else { return Ok(()) };
     let new = rows::Member { role: MemberRole::Manager.into(), ..(**row).clone() };
     let view = event::Member::of(heir, &new);
     ctx.changes.put(Key::Member(id, heir), new)?;

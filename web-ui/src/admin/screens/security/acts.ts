@@ -46,7 +46,7 @@ export const ACTS = {
     "sync_members",
   ],
   member: ["add", "join", "leave", "update", "remove", "suspend", "readmit"],
-  message: ["delete", "restore"],
+  message: ["close_poll", "delete", "restore"],
   report: ["create", "decide"],
   settings: ["update"],
   welcome: ["update"],

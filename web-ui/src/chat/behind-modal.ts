@@ -1,0 +1,17 @@
+// Whether a modal dialog covers an element. Many dialogs are not part of the address, so the document is observed.
+import { type RefObject, useEffect, useState } from "react";
+
+export function useBehindModal(element: RefObject<HTMLElement | null>): boolean {
+  const [isBehind, setBehind] = useState(false);
+  useEffect(() => {
+    const check = () =>
+      setBehind(
+        [...document.querySelectorAll('[aria-modal="true"]')].some((modal) => !modal.contains(element.current)),
+      );
+    const observer = new MutationObserver(check);
+    observer.observe(document.body, { childList: true, subtree: true });
+    check();
+    return () => observer.disconnect();
+  }, [element]);
+  return isBehind;
+}
