@@ -389,9 +389,14 @@ async fn queries_are_read_strictly() {
             continue;
         }
         let path = places.fill(path.trim_start_matches("/api/v1"), None);
-        let path = match path.ends_with("/poll/votes") {
-            true => format!("/api/v1{}/votes", owner.simple_poll(&owner.channel("private", &[]).await).await),
-            false => path,
+        let path = match path {
+            _ if path.contains("/user-groups/") => {
+                format!("/api/v1/user-groups/{}/members", owner.user_group(json!({"name": "duty"})).await)
+            }
+            _ if path.ends_with("/poll/votes") => {
+                format!("/api/v1{}/votes", owner.simple_poll(&owner.channel("private", &[]).await).await)
+            }
+            _ => path,
         };
         // These routes were released without a query, and ignore what they do not know.
         if names == ["message_id"] {

@@ -394,7 +394,7 @@ fn cards() -> Vec<Route> {
     let group =
         json!({"name": "cooks", "description": "", "user_ids": [], "directory_id": null, "directory_group": null});
     let change = json!({"name": "cooks", "description": "", "add": [], "remove": []});
-    let rule = json!({"departments": [], "group_ids": [], "approve": [], "remove": []});
+    let rule = json!({"departments": [], "group_ids": [], "approve": [], "remove": [], "reviewed": []});
     vec![
         route("GET", "/users/{user_id}/card", Guest),
         with_body("PATCH", "/users/{user_id}/card", Guest, card),

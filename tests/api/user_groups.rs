@@ -107,6 +107,8 @@ async fn nobody_lets_themselves_into_a_private_channel() {
     assert_eq!(head.rule(&private).await["held"], 0);
     curious.assign(&curious, "Finance").await;
     assert_eq!(head.rule(&private).await["held"], 1, "an own edit could hide a move to another department");
+    head.set_rule(&private, json!({"group_ids": [group], "reviewed": []})).await;
+    assert_eq!(head.rule(&private).await["held"], 1, "the manager has not seen that");
     let shared = curious.channel("private", &[&clerk]).await;
     curious.api.put(&format!("/channels/{shared}/members/{}", head.id), json!({})).await.expect(200);
     curious.api.delete(&format!("/channels/{shared}/members/{}", curious.id)).await.expect(204);

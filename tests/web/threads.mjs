@@ -154,8 +154,10 @@ step("a phone shows the thread as a page, and the browser's way back leads to th
   await inChannel(page, "tea").getByRole("button", { name: replies(zh, 3) }).click();
   const pane = page.getByRole("dialog", { name: zh.chat.thread });
   await pane.locator("article[data-seq]").filter({ hasText: "还有杯子" }).waitFor();
-  const box = await pane.getByRole("textbox").boundingBox();
-  assert.ok(box && box.y + box.height <= 844 && box.x >= 0 && box.x + box.width <= 390, JSON.stringify(box));
+  await until("the message box has slid into view", async () => {
+    const box = await pane.getByRole("textbox").boundingBox();
+    return box && box.y + box.height <= 844 && box.x >= 0 && box.x + box.width <= 390;
+  });
   await audit(page, "threads-phone", until);
   await page.goBack();
   await until("the conversation again", async () => (await pane.count()) === 0);

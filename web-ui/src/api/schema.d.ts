@@ -9715,6 +9715,8 @@ export interface components {
             group_ids?: string[];
             /** @description Those of the preview's `held` and `others` who leave. The rest stay, as if added by hand. */
             remove?: string[];
+            /** @description The preview's `held`. Anybody who has been held since then stays held. Absent: all are decided. */
+            reviewed?: string[] | null;
         };
         /** @description A member's role changed. */
         MemberUpdatedEvent: {

@@ -151,7 +151,7 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
       <div className="ch-tools" data-error={tooLong || wait > 0 || undefined}>
         <div className="ch-attach">
           {files ? <files.Choose channelId={channelId} area={area} /> : null}
-          {isEmbedded ? null : <PollButton channelId={channelId} />}
+          {isEmbedded || !files ? null : <PollButton channelId={channelId} />}
         </div>
         {writing ? <writing.Tools area={area} channelId={channelId} /> : null}
         {assistants ? <assistants.TranslateDraft streamId={channelId} text={text} area={area} /> : null}

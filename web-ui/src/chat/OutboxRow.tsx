@@ -27,6 +27,11 @@ export function OutboxRow({ item }: { item: OutboxItem }) {
       <MessageHead id={me.id} name={name} atMs={item.created_ms} grouped={false}>
         {kind ? <span className="hf-dim">{t(`chat.unsent_${kind}`)}</span> : null}
         <Body message={{ body: item.body, edited_ms: null }} />
+        {item.beside?.poll?.options.map((option) => (
+          <div key={option} className="hf-dim" dir="auto">
+            {option}
+          </div>
+        ))}
         {item.files && files ? <files.OutboxFiles item={item} /> : null}
         <div className="ch-mark" data-failed={failed || undefined}>
           <Icon name={failed ? "alert" : "clock"} size={14} />

@@ -122,6 +122,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
   /** The height to which the scroll position belongs. */
   const height = useRef(0);
   const contentHeight = useRef(0);
+  const isGrowing = useRef(false);
 
   const open = useCallback(
     (seq: number | null, mark: boolean) => {
@@ -187,29 +188,34 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     if (skips || (hasGap && !stick.current)) return;
     // A row that is still loading may push itself and later rows off the screen.
     const growing = rows.find((row) => row.querySelector(".ch-growing"));
+    isGrowing.current = growing !== undefined;
     const edge = Math.min(box.scrollTop + box.clientHeight, growing?.offsetTop ?? Infinity) + EDGE_PX;
     const last = rows.findLast((row) => row.offsetTop + row.offsetHeight <= edge);
     if (last) store.markRead(id, Number(last.dataset.seq));
   }, [store, id, isCovered]);
   useReturn(see);
 
-  const settle = useCallback(() => {
-    const box = scroller.current;
-    const held = store.get().timelines[id];
-    if (!box || !held) return;
-    const below = box.scrollHeight - box.scrollTop - box.clientHeight;
-    // While the composer or a row grows, nobody has scrolled away: the place follows in a moment.
-    const resized =
-      stick.current && (box.clientHeight !== height.current || box.scrollHeight !== contentHeight.current);
-    stick.current = (below <= BOTTOM_PX || resized) && !held.hasAfter;
-    setAtBottom(stick.current);
-    anchor.current = findAnchor(box);
-    if (anchor.current && !stick.current) store.places.set(id, anchor.current);
-    else store.places.delete(id);
-    if (box.scrollTop < NEAR_PX && held.hasBefore) store.extend(id, "before").catch(() => undefined);
-    if (below < NEAR_PX && held.hasAfter) store.extend(id, "after").catch(() => undefined);
-    see();
-  }, [store, id, see]);
+  const settle = useCallback(
+    (event?: { isTrusted: boolean }) => {
+      const box = scroller.current;
+      const held = store.get().timelines[id];
+      if (!box || !held) return;
+      const below = box.scrollHeight - box.scrollTop - box.clientHeight;
+      // `Fold` sends an event of its own, to stay at a message that the user has expanded.
+      const hasGrown = event?.isTrusted === true && box.scrollHeight !== contentHeight.current;
+      // While the composer or a row grows, nobody has scrolled away: the place follows in a moment.
+      const resized = stick.current && (box.clientHeight !== height.current || hasGrown);
+      stick.current = (below <= BOTTOM_PX || resized) && !held.hasAfter;
+      setAtBottom(stick.current);
+      anchor.current = findAnchor(box);
+      if (anchor.current && !stick.current) store.places.set(id, anchor.current);
+      else store.places.delete(id);
+      if (box.scrollTop < NEAR_PX && held.hasBefore) store.extend(id, "before").catch(() => undefined);
+      if (below < NEAR_PX && held.hasAfter) store.extend(id, "after").catch(() => undefined);
+      see();
+    },
+    [store, id, see],
+  );
 
   // After every change of the rows: go where an opening wants to, else stay at the bottom, else keep the reader's place.
   // biome-ignore lint/correctness/useExhaustiveDependencies: exactly these change the rows
@@ -241,7 +247,6 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
       if (!row) return open(anchor.current.seq, false);
       box.scrollTop = row.offsetTop - anchor.current.top;
     }
-    contentHeight.current = box.scrollHeight;
     settle();
     const now = entryOf(store.get(), id);
     const first = now ? firstUnread(now) : null;
@@ -274,7 +279,13 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     });
     observer.observe(box);
     observer.observe(inner);
-    return () => observer.disconnect();
+    // A short conversation keeps its size when a row has loaded.
+    const changes = new MutationObserver(() => isGrowing.current && see());
+    changes.observe(inner, { childList: true, subtree: true });
+    return () => {
+      observer.disconnect();
+      changes.disconnect();
+    };
   }, [see]);
 
   const toNewest = useCallback(() => {

@@ -32,7 +32,14 @@ export function RulePreview({ channelId, request, onBack, onSaved }: Props) {
   const [selected, setSelected] = useState<Partial<Record<List, string[]>>>({});
   const remove = [...(selected.held ?? []), ...(selected.others ?? [])];
   const { busy, error, submit } = useSubmit(() =>
-    calls.setRule(channelId, { ...request, remove, approve: selected.unverified ?? [] }).then(onSaved),
+    calls
+      .setRule(channelId, {
+        ...request,
+        remove,
+        approve: selected.unverified ?? [],
+        reviewed: data?.held.users.map(({ id }) => id) ?? [],
+      })
+      .then(onSaved),
   );
   const lists = LISTS.filter((list) => data?.[list].count);
   return (

@@ -23,7 +23,7 @@ interface Props {
 
 export function PollCard({ message, poll }: Props) {
   const { t } = useTranslation();
-  const { state, vote, isSending, answer, error } = usePoll(message, poll);
+  const { state, vote, isSending, isUnsaved, answer, error } = usePoll(message, poll);
   const isArchived = useLive(({ channels }) => channels[channelOf(message)]?.channel.archived ?? true);
   const isClosed = poll.closed || state?.closed;
   const isOpen = state !== undefined && !isClosed && !isArchived;
@@ -56,7 +56,13 @@ export function PollCard({ message, poll }: Props) {
         {state ? <Actions message={message} poll={poll} state={state} isOpen={isOpen} /> : null}
       </div>
       {state || error ? null : <div className="ch-growing" />}
-      <ErrorNote error={error} />
+      {isUnsaved ? (
+        <div className="hf-note" data-tone="danger" role="alert">
+          {t("polls.unsaved")}
+        </div>
+      ) : (
+        <ErrorNote error={error} />
+      )}
     </fieldset>
   );
 }

@@ -47,6 +47,7 @@ export function usePoll(message: Message, { deadline_ms }: Poll) {
     vote: pending ? pending.answer : state?.vote,
     isSending: pending !== null,
     answer,
+    isUnsaved: error !== null && toApiError(error).retryable,
     error: error ?? loading.error,
   };
 }

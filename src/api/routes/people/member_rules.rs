@@ -75,6 +75,9 @@ pub(crate) struct MemberRuleRequest {
     #[serde(default)]
     #[schema(value_type = Vec<String>)]
     remove: BTreeSet<UserId>,
+    /// The preview's `held`. Anybody who has been held since then stays held. Absent: all are decided.
+    #[schema(value_type = Option<Vec<String>>)]
+    reviewed: Option<BTreeSet<UserId>>,
 }
 
 /// Some people in a preview.
@@ -204,6 +207,7 @@ pub(crate) async fn set(
         let leaves = |user: &&UserId| body.remove.contains(*user) && **user != own;
         // Those whom the preview could not list stay held.
         let listed = plan.held.iter().filter(|user| **user != own).take(MEMBER_CHANGES_MAX);
+        let listed = listed.filter(|user| body.reviewed.as_ref().is_none_or(|reviewed| reviewed.contains(*user)));
         let decided = listed.chain(plan.held.iter().filter(|user| **user == own));
         let changes = MemberChanges {
             admit: plan.unverified.iter().filter(|one| body.approve.contains(&UserId(one.user))).copied().collect(),
