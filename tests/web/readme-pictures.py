@@ -41,5 +41,5 @@ for locale, suffix in [("en", ""), ("zh-CN", ".zh-CN")]:
     phone = [f"{page}.{locale}.dark.390" for page in ["chat-list", "chat", "chat-thread"]]
     save(side_by_side(capture("chat-screens.mjs", phone)), f"phone{suffix}")
     console = capture("screens.mjs", [f"{page}.{locale}.light.1440" for page in ["overview", "pair"]])
-    for name, page in zip(["console", "pair"], console):
+    for name, page in zip(["console", "pair"], console, strict=True):
         save(page.crop((0, 0, page.width, CONSOLE_HEIGHT)), f"{name}{suffix}")
