@@ -22,7 +22,7 @@ pub const HTTP_REQUEST_SECONDS_MAX: u64 = 60;
 pub const STAFF_QUERY_CHARS_MAX: usize = 80;
 /// Users whose labels one request asks for: their IDs fit into a URL.
 pub const NAMESAKE_IDS_MAX: usize = 80;
-/// People of a department who are added to a channel at the same time, so that they share a few syncs of the log.
+/// People of a department who are changed or added to a channel at the same time, so that they share a few syncs of the log.
 pub const DEPARTMENT_ADDS_AT_ONCE: usize = 32;
 /// Items of a page when the client does not say.
 pub const PAGE_ITEMS_DEFAULT: usize = 50;

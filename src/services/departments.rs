@@ -235,9 +235,13 @@ impl Departments {
     /// The name of a user's main department, which is the first in the profile.
     #[must_use]
     pub fn main_of(&self, user: UserId) -> Option<String> {
+        self.main_path_of(user)?.rsplit('/').next().map(str::to_owned)
+    }
+
+    pub(crate) fn main_path_of(&self, user: UserId) -> Option<String> {
         let tree = self.0.read();
         let person = tree.people.get(&user).filter(|person| person.is_staff)?;
-        person.paths.first()?.rsplit('/').next().map(str::to_owned)
+        person.paths.first().map(ToString::to_string)
     }
 
     /// The names that mention this department and no other, the shortest first.

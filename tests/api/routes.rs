@@ -402,6 +402,7 @@ fn cards() -> Vec<Route> {
         versioned(with_body("PATCH", "/settings/cards", Admin, named)),
         route("GET", "/staff", Guest),
         route("GET", "/staff/departments", Guest),
+        with_body("PUT", "/staff/departments", Admin, json!({"department": "", "user_ids": []})),
         route("GET", "/staff/namesakes", Guest),
         route("GET", "/user-groups", Guest),
         with_body("POST", "/user-groups", Admin, group),

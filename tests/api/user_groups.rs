@@ -76,6 +76,27 @@ async fn a_person_who_leaves_the_department_leaves_its_channel() {
     server.stop().await;
 }
 
+#[tokio::test]
+async fn an_unfinished_rename_removes_nobody_but_a_move_does() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (people, channel) = (hire::<19>(&owner, "Plant").await, owner.channel("private", &[]).await);
+    owner.hire_into("Sales").await;
+    owner.set_rule(&channel, json!({"departments": ["Plant"]})).await;
+    owner.until_with(&channel, &people.each_ref()).await;
+    let assign = async |department: &str, some: &[Person]| {
+        let ids = Vec::from_iter(some.iter().map(|person| person.id.as_str()).chain(["7"]));
+        let done = owner.api.put("/staff/departments", json!({"department": department, "user_ids": ids})).await;
+        assert_eq!(done.expect(200), json!({"failed_user_ids": ["7"]}));
+    };
+    assign("Sales", &people[..6]).await;
+    owner.until_with(&channel, &people.each_ref()[6..]).await;
+    assign("Factory", &people[6..12]).await;
+    let newcomer = owner.hire_into("Plant").await;
+    owner.until_with(&channel, &Vec::from_iter(people[6..].iter().chain([&newcomer]))).await;
+    assert_eq!(owner.rule(&channel).await["held"], 6);
+    server.stop().await;
+}
+
 async fn hire<const N: usize>(owner: &Person, department: &str) -> [Person; N] {
     let mut people = Vec::new();
     for _ in 0..N {

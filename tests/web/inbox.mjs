@@ -198,3 +198,16 @@ step("going to the newest mention leaves an earlier one waiting", async () => {
   await page.locator(".ch-newest").click();
   await page.getByRole("listitem").filter({ hasText: "earliest" }).waitFor({ state: "detached" });
 });
+
+step("a link to a later message leaves a mention waiting, although the inbox loads late", async () => {
+  const place = await createPlace("channel", olivia.token, { name: "linked", member_ids: [xiaoyu.user.id] });
+  for (const body of ["@xiaoyu above", ...Array(12).fill("a\nb\nc\nd"), "linked to"]) await place.say(olivia.token, body);
+  await page.route("**/api/v1/notifications", async (route) => {
+    await place.row(page, "linked to").waitFor();
+    await route.continue();
+  });
+  await page.goto(`${URL_BASE}${place.path}?m=14&pane=inbox`);
+  await page.locator(".ch-newest").waitFor();
+  await page.getByRole("listitem").filter({ hasText: "above" }).waitFor();
+  await page.unrouteAll({ behavior: "wait" });
+});

@@ -21,6 +21,7 @@ const NAMES: &[(&str, &str)] = &[
     ("POST channels/{}/typing", "send_typing"),
     ("POST channels/{}/commands", "run_command"),
     ("POST channels/{}/departments", "add_department"),
+    ("PUT staff/departments", "assign_department"),
     ("POST channels/{}/group-members", "add_group_members"),
     ("POST channels/{}/member-rule/preview", "preview_channel_member_rule"),
     ("POST channels/{}/planned", "schedule_message"),

@@ -15,6 +15,7 @@ use holdfast_core::view::{View, ViewError, ViewExt as _};
 use serde_json::{Value, json};
 
 use super::Notifier;
+use super::keywords::Matcher;
 use super::phones::{Bell, Ear};
 use super::rule::Stream;
 use super::waiting::{Note, Source, Sources, followed, is_resting};
@@ -188,6 +189,7 @@ impl Feed {
 
     /// What is behind the mark; and learns what the phone may show from before.
     fn catch_up(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
+        self.by.phones.set_has_keywords(self.ear.user, Matcher::of(view, self.ear.user)?.is_some());
         let (sources, mut missed) = (Sources::of(view, &self.by.hub, self.ear.user, now_ms)?, Vec::new());
         let loud = sources.subscriptions.iter().filter(|own| own.every.is_some() || own.keywords.is_some());
         self.by.phones.hear(self.ear.user, loud.map(|own| own.stream.id));

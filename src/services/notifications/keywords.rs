@@ -1,5 +1,7 @@
 //! Matches messages against users' keywords, and makes users follow the threads in which theirs appear.
 
+use std::sync::{Arc, OnceLock};
+
 use holdfast_base::clock::now_ms;
 use holdfast_core::command::{Actor, Command, Envelope, FollowForKeyword};
 use holdfast_core::ids::{ChannelId, UserId};
@@ -13,9 +15,13 @@ use super::rule::{Stream, Subscription};
 use crate::limits::{NOTICE_AGE_MS_MAX, PAGE_CHUNK_ROWS};
 use crate::realtime::{Change, Hub};
 
-/// A user's keywords in search form.
+/// A user's keywords.
 #[derive(Clone)]
-pub(super) struct Matcher(Vec<String>);
+pub(super) struct Matcher {
+    row: Arc<rows::Keywords>,
+    /// In search form. Most conversations have nothing unread, and never need it.
+    words: OnceLock<Vec<String>>,
+}
 
 /// A letter or digit of a script that separates words by spaces. Thai and the scripts after it mostly do not.
 fn is_word_part(c: char) -> bool {
@@ -27,19 +33,20 @@ fn joins(left: &str, right: &str) -> bool {
 }
 
 impl Matcher {
-    fn new(words: &[String]) -> Self {
-        Self(words.iter().map(|word| search_form(word)).filter(|word| !word.is_empty()).collect())
+    const fn new(row: Arc<rows::Keywords>) -> Self {
+        Self { row, words: OnceLock::new() }
     }
 
     /// `None`: the user has no keywords.
     pub(super) fn of(view: &dyn View, user: UserId) -> Result<Option<Self>, ViewError> {
-        Ok(view.row::<rows::Keywords>(Key::Keywords(user))?.map(|row| Self::new(&row.words)))
+        Ok(view.row::<rows::Keywords>(Key::Keywords(user))?.map(Self::new))
     }
 
     /// Whether a text in search form has a keyword, other than inside a longer word.
     pub(super) fn matches(&self, text: &str) -> bool {
         let is_whole = |(at, word): (usize, &str)| !joins(&text[..at], word) && !joins(word, &text[at + word.len()..]);
-        self.0.iter().any(|word| text.match_indices(word.as_str()).any(is_whole))
+        let words = self.words.get_or_init(|| self.row.words.iter().map(|word| search_form(word)).collect());
+        words.iter().any(|word| !word.is_empty() && text.match_indices(word.as_str()).any(is_whole))
     }
 
     /// The messages with a keyword among the newest of a range.
@@ -112,7 +119,8 @@ mod tests {
 
     #[test]
     fn a_keyword_matches_whole_words_and_any_part_of_chinese_text() {
-        let matcher = Matcher::new(&["DB".into(), "故障".into(), "C++".into(), "café menu".into(), "\u{200b}".into()]);
+        let words = ["DB", "故障", "C++", "café menu", "\u{200b}"].map(String::from).into();
+        let matcher = Matcher::new(Arc::new(rows::Keywords { words }));
         for text in ["the db is down", "ＤＢ挂了", "主DB。", "feedback on **DB**", "有故障吗", "c++20", "Cafe\nmenu"]
         {
             assert!(matcher.matches(&search_form(text)), "{text}");

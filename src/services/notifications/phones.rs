@@ -7,6 +7,7 @@ use std::sync::Arc;
 use holdfast_base::clock::now_ms;
 use holdfast_core::event::{Event, Message};
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
+use holdfast_core::rows::NotifyLevel;
 use holdfast_store::node::Published;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -46,6 +47,8 @@ struct Person {
     ears: Vec<Arc<Ear>>,
     /// The conversations of which every message may notify.
     loud: BTreeSet<ChannelId>,
+    /// Known to have no keywords.
+    lacks_keywords: bool,
     /// When the person last read or wrote.
     active_ms: u64,
 }
@@ -130,8 +133,12 @@ impl State {
                 self.has_read(*user_id, *channel_id, *at_ms);
             }
             Event::MemberRemoved { channel_id, user_id } => self.tell(*user_id, *channel_id, None),
-            // Any of its messages may have a keyword.
-            Event::ChannelCreated { user, entry } => self.hear(*user, entry.channel.id),
+            Event::ChannelCreated { user, entry }
+                if entry.member.as_ref().is_some_and(|own| own.notify == NotifyLevel::All)
+                    || self.people.get(user).is_some_and(|person| !person.lacks_keywords) =>
+            {
+                self.hear(*user, entry.channel.id);
+            }
             Event::KeywordsUpdated { user } => {
                 for ear in self.people.get(user).into_iter().flat_map(|person| &person.ears) {
                     ear.news.lock().is_flood = true;
@@ -179,6 +186,11 @@ impl Phones {
     pub(super) fn hear(&self, user: UserId, talks: impl Iterator<Item = ChannelId>) {
         let mut state = self.0.lock();
         talks.for_each(|talk| state.hear(user, talk));
+    }
+
+    /// Records whether any message of a new channel may notify a user.
+    pub(super) fn set_has_keywords(&self, user: UserId, has_keywords: bool) {
+        self.0.lock().people.entry(user).and_modify(|person| person.lacks_keywords = !has_keywords);
     }
 
     pub(super) fn leave(&self, ear: &Arc<Ear>) {

@@ -54,10 +54,10 @@ impl Changes {
         }
     }
 
-    /// Empties it. `None`: some changes were lost.
-    pub(super) fn take(&mut self) -> Option<Vec<Change>> {
+    /// Empties it, and says whether later changes were lost.
+    pub(super) fn take(&mut self) -> (Vec<Change>, bool) {
         let Self { queued, overflowed } = std::mem::take(self);
-        (!overflowed).then_some(queued)
+        (queued, overflowed)
     }
 }
 
@@ -69,8 +69,8 @@ mod tests {
     fn an_overflow_is_reported_once_and_the_queue_works_again() {
         let (mut changes, change) = (Changes::default(), Change::Message { id: ChannelId(1), seq: 1 });
         (0..=NOTIFICATION_QUEUE_MAX).for_each(|_| changes.push(change));
-        assert_eq!(changes.take(), None);
+        assert_eq!(changes.take(), (vec![change; NOTIFICATION_QUEUE_MAX], true));
         changes.push(change);
-        assert_eq!(changes.take(), Some(vec![change]));
+        assert_eq!(changes.take(), (vec![change], false));
     }
 }

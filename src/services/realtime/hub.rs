@@ -323,18 +323,23 @@ impl Hub {
     /// Waits for changes that may notify somebody.
     pub(crate) async fn next_changes(&self) -> Vec<Change> {
         self.changed.notified().await;
-        let changes = self.state.lock().changes.take();
-        if changes.is_none() {
+        let (changes, overflowed) = self.state.lock().changes.take();
+        if overflowed {
             let frame = encode(&PassingEvent::Notification { notification: None, quiet: false });
             self.online_here().into_iter().for_each(|user| self.send_notification(user, &frame));
+            return Vec::new();
         }
-        changes.unwrap_or_default()
+        changes
     }
 
     /// Waits for new or edited replies.
     pub(crate) async fn next_replies(&self) -> Vec<Change> {
         self.replied.notified().await;
-        self.state.lock().replies.take().unwrap_or_default()
+        let (replies, overflowed) = self.state.lock().replies.take();
+        if overflowed {
+            tracing::warn!(checked = replies.len(), "too many replies at once: the rest are not checked for keywords");
+        }
+        replies
     }
 
     /// The members of a channel who have a session that gets `notification` events.

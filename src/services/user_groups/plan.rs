@@ -11,6 +11,7 @@ use holdfast_core::rows::{self, CardField};
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
 
 use super::sources::{Source, SourceKind};
+use crate::departments::Departments;
 use crate::limits::RULE_REMOVALS_UNREVIEWED_MAX;
 
 /// The differences between a channel and its rule.
@@ -34,7 +35,12 @@ pub struct Plan {
 ///
 /// # Errors
 /// A failing state.
-pub fn plan(view: &dyn View, channel: &rows::Channel, sources: &[Source]) -> Result<Plan, ViewError> {
+pub fn plan(
+    view: &dyn View,
+    departments: &Departments,
+    channel: &rows::Channel,
+    sources: &[Source],
+) -> Result<Plan, ViewError> {
     let (inside, matched) = (insiders(view, channel)?, member_rules::matched(view, ChannelId(channel.id))?);
     let wanted: BTreeSet<UserId> = sources.iter().flat_map(|source| source.people.iter().copied()).collect();
     let mut plan = Plan::default();
@@ -70,9 +76,11 @@ pub fn plan(view: &dyn View, channel: &rows::Channel, sources: &[Source]) -> Res
     }
     for (id, users) in gone {
         let source = sources.iter().find(|source| source.id == id);
+        let is_department = source.is_some_and(|source| matches!(source.kind, SourceKind::Department(_)));
+        let renamed = if is_department { perhaps_renamed(departments, &users) } else { BTreeSet::new() };
         for user in &users {
-            let is_held =
-                inside.contains(user) && is_doubtful(view, source, users.len(), (ChannelId(channel.id), *user))?;
+            let is_held = inside.contains(user)
+                && (renamed.contains(user) || is_doubtful(view, source, users.len(), (ChannelId(channel.id), *user))?);
             if is_held { &mut plan.held } else { &mut plan.leaving }.push(*user);
         }
     }
@@ -108,6 +116,18 @@ fn insiders(view: &dyn View, channel: &rows::Channel) -> Result<BTreeSet<UserId>
         view.scan(Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX)), Direction::Up, usize::MAX)?;
     let suspended = suspensions::of_channel(view, id)?.into_iter().map(|(user, _)| user);
     Ok(members.iter().map(|(key, _)| UserId(key.rank() as u64)).chain(suspended).collect())
+}
+
+/// Those of a department's former people, given in order, who make up a new department by themselves, as in an unfinished rename.
+fn perhaps_renamed(departments: &Departments, gone: &[UserId]) -> BTreeSet<UserId> {
+    let paths: BTreeSet<String> = gone.iter().filter_map(|user| departments.main_path_of(*user)).collect();
+    let mut renamed = BTreeSet::new();
+    for new in paths.iter().filter_map(|path| departments.get(path)) {
+        if new.people.iter().all(|user| gone.binary_search(user).is_ok()) {
+            renamed.extend(new.people.iter());
+        }
+    }
+    if renamed.len() > RULE_REMOVALS_UNREVIEWED_MAX { renamed } else { BTreeSet::new() }
 }
 
 /// Whether a rename or a faulty directory could explain why a user, one of `gone`, has left a source.

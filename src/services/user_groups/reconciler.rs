@@ -74,7 +74,11 @@ fn find_changes(
         }
         let sources = all_sources.of(&rule)?;
         let state = digest(&(rule.id, channel.archived, Vec::from_iter(sources.iter().map(|one| one.digest))));
-        let plan = if before.get(&id) == Some(&state) { Plan::default() } else { plan(view, &channel, &sources)? };
+        let plan = if before.get(&id) == Some(&state) {
+            Plan::default()
+        } else {
+            plan(view, departments, &channel, &sources)?
+        };
         if plan.admit.is_empty() && plan.leaving.is_empty() && plan.unverified.is_empty() && plan.held.is_empty() {
             settled.insert(id, state);
         }

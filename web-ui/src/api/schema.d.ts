@@ -4618,7 +4618,8 @@ export interface paths {
         };
         /** The departments below one, or those with a name, with their head counts. */
         get: operations["list_staff_departments"];
-        put?: never;
+        /** Sets the department of several people without a pause, so that synced channels can tell a rename from a move. */
+        put: operations["assign_department"];
         post?: never;
         delete?: never;
         options?: never;
@@ -6952,6 +6953,18 @@ export interface components {
         DepartmentAdded: {
             /** @description How many people were added. */
             added: number;
+        };
+        /** @description The result of setting a department. */
+        DepartmentAssigned: {
+            /** @description Those whose change was refused or not confirmed. */
+            failed_user_ids: string[];
+        };
+        /** @description A department for several people. */
+        DepartmentAssignment: {
+            /** @description The new value of their profiles' field. */
+            department: string;
+            /** @description Up to 1,000 people. */
+            user_ids: string[];
         };
         /** @description A department. */
         DepartmentEntry: {
@@ -23946,6 +23959,32 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Page_DepartmentEntry"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    assign_department: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DepartmentAssignment"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DepartmentAssigned"];
                 };
             };
             "4XX": components["responses"]["Problem"];

@@ -173,6 +173,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     if (isOnline && failure && missing) open(m ?? firstUnread(entry), m !== undefined);
   }, [isOnline]);
 
+  const hasInbox = useLive(() => store.notifications.loaded);
   const see = useCallback(() => {
     const box = scroller.current;
     const [held, now] = [store.get().timelines[id], entryOf(store.get(), id)];
@@ -181,6 +182,8 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     const hasGap = firstSeq(held) > now.member.read_seq + 1;
     const rows = [...box.querySelectorAll<HTMLElement>(ROWS)];
     const topSeq = Number(rows.find((row) => row.offsetTop + row.offsetHeight > box.scrollTop)?.dataset.seq);
+    // Until the inbox has loaded, any unread message above may be meant for the user.
+    if (jumped.current && !hasInbox && topSeq > now.member.read_seq + 1) return;
     const above = store.get().notifications.filter((item) => item.channel_id === id && item.seq < topSeq);
     const skips = jumped.current && (hasGap || above.some((item) => isPersonal(item) && endsByReading(item)));
     jumped.current = skips || (jumped.current && !landed.current);
@@ -192,7 +195,7 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
     const edge = Math.min(box.scrollTop + box.clientHeight, growing?.offsetTop ?? Infinity) + EDGE_PX;
     const last = rows.findLast((row) => row.offsetTop + row.offsetHeight <= edge);
     if (last) store.markRead(id, Number(last.dataset.seq));
-  }, [store, id, isCovered]);
+  }, [store, id, isCovered, hasInbox]);
   useReturn(see);
 
   const settle = useCallback(

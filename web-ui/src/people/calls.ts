@@ -14,6 +14,8 @@ export const card = (user_id: string) =>
   unwrap(http.GET(`${V1}/users/{user_id}/card`, { params: { path: { user_id } } }));
 export const updateCard = (user_id: string, body: CardUpdate) =>
   unwrap(http.PATCH(`${V1}/users/{user_id}/card`, { params: { path: { user_id } }, body }));
+export const assignDepartment = (department: string, user_ids: string[]) =>
+  unwrap(http.PUT(`${V1}/staff/departments`, { body: { department, user_ids } }));
 export const cardRules = () => unwrap(http.GET(`${V1}/settings/cards`));
 export const statuses = () => unwrap(http.GET(`${V1}/statuses`));
 export const setStatus = (body: Schemas["StatusBody"]) => unwrap(http.PUT(`${V1}/me/status`, { body }));

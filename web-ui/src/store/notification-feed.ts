@@ -32,7 +32,8 @@ export class NotificationFeed {
   private readonly announced = new Set<string>();
   /** The fetch under way, with the events that its answer may not reflect. */
   private fetching: { events: LiveEvent[]; again: boolean } | null = null;
-  private loaded = false;
+  /** Whether the list has been fetched once. */
+  loaded = false;
   private missed = false;
   private retry: ReturnType<typeof setTimeout> | undefined;
 

@@ -111,7 +111,7 @@ fn managed(app: &App, asking: &Authed, id: ChannelId) -> Result<Arc<rows::Channe
 
 fn compare(app: &App, channel: &rows::Channel, rule: &row::MemberRule) -> Result<Plan, ApiError> {
     let view = app.node.projection();
-    Ok(plan(view, channel, &Sources::new(view, app.names.departments()).of(rule)?)?)
+    Ok(plan(view, app.names.departments(), channel, &Sources::new(view, app.names.departments()).of(rule)?)?)
 }
 
 /// The rule of a request. A department without people can stay in a rule, but cannot be added to one.

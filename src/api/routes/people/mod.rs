@@ -49,7 +49,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(profiles::rules, profiles::update_rules))
         .routes(routes!(staff::list))
         .routes(routes!(staff::namesakes))
-        .routes(routes!(departments::list))
+        .routes(routes!(departments::list, profiles::assign_department))
         .routes(routes!(departments::add_to_channel))
         .routes(routes!(user_groups::list, user_groups::create))
         .routes(routes!(user_groups::update, user_groups::delete))

@@ -1,14 +1,16 @@
 //! Cards of people: read by all who know of the person, filled in by everybody for oneself and by admins for all.
 
 use axum::extract::State;
+use futures_util::future::join_all;
 use holdfast_base::input::time::is_time_zone;
 use holdfast_core::chat::{Reply, cards, forms};
 use holdfast_core::command::{Command, FieldText, UpdateCard, UpdateCardRules};
 use holdfast_core::event::{Card, CardRules};
 use holdfast_core::ids::UserId;
+use holdfast_core::limits::MEMBER_CHANGES_MAX;
 use holdfast_core::rows::{self, CardField};
 use holdfast_store::node::Node;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::users::known;
@@ -86,6 +88,49 @@ pub(crate) async fn update(
 ) -> Result<axum::Json<Card>, ApiError> {
     let command = Command::UpdateCard(UpdateCard { user: id.0, texts: body.texts()? });
     expect_reply!(app.act(user.caller(), command).await?, Reply::Card(card) => axum::Json(card))
+}
+
+/// A department for several people.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct DepartmentAssignment {
+    /// The new value of their profiles' field.
+    department: String,
+    /// Up to 1,000 people.
+    #[schema(value_type = Vec<String>)]
+    user_ids: Vec<UserId>,
+}
+
+/// The result of setting a department.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct DepartmentAssigned {
+    /// Those whose change was refused or not confirmed.
+    #[schema(value_type = Vec<String>)]
+    failed_user_ids: Vec<UserId>,
+}
+
+/// Sets the department of several people without a pause, so that synced channels can tell a rename from a move.
+#[utoipa::path(put, path = "/staff/departments", tag = "users", request_body = DepartmentAssignment,
+    security(("bearer" = [])), responses((status = 200, body = DepartmentAssigned), (status = "4XX", body = Problem)))]
+pub(crate) async fn assign_department(
+    State(app): State<App>,
+    Admin(admin): Admin,
+    Json(body): Json<DepartmentAssignment>,
+) -> Result<axum::Json<DepartmentAssigned>, ApiError> {
+    if body.user_ids.len() > MEMBER_CHANGES_MAX {
+        return Err(ApiError::invalid_body(format!("user_ids takes at most {MEMBER_CHANGES_MAX} people")));
+    }
+    let text = forms::card(&body.department, limits::CARD_TEXT_CHARS_MAX)?;
+    let (texts, mut failed_user_ids) = (vec![FieldText { field: CardField::Department as u32, text }], Vec::new());
+    for some in body.user_ids.chunks(limits::DEPARTMENT_ADDS_AT_ONCE) {
+        let mut changes = Vec::new();
+        for user in some {
+            changes.push(app.act(admin, Command::UpdateCard(UpdateCard { user: user.0, texts: texts.clone() })));
+        }
+        failed_user_ids
+            .extend(join_all(changes).await.iter().zip(some).filter(|(done, _)| done.is_err()).map(|(_, id)| id));
+    }
+    Ok(axum::Json(DepartmentAssigned { failed_user_ids }))
 }
 
 /// Which fields cards have, and who fills them in.

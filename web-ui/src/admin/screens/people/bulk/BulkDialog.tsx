@@ -8,9 +8,9 @@ import type { User } from "../../../../api/types";
 import { number } from "../../../../i18n/format";
 import { useAccess } from "../../../access";
 import { Confirmation } from "./Confirmation";
-import { applyChange, type Change, type Kind, skipReason } from "./changes";
+import { applyToAll, type Change, type Kind, skipReason } from "./changes";
 import { Report } from "./Report";
-import { type Outcome, runAll } from "./run";
+import type { Outcome } from "./run";
 import type { Selection } from "./selection";
 
 /** Rendering after every response would take longer than the requests. */
@@ -30,7 +30,7 @@ function useRun() {
     };
     onProgress(0);
     stop.current = new AbortController();
-    const outcomes = await runAll(users, (user) => applyChange(change, user), { stop: stop.current, onProgress });
+    const outcomes = await applyToAll(change, users, { stop: stop.current, onProgress });
     // A retry that did not reach a person leaves their earlier outcome.
     for (const [user, earlier] of result?.outcomes ?? []) {
       if ((outcomes.get(user)?.state ?? "not_tried") === "not_tried") outcomes.set(user, earlier);

@@ -9,7 +9,12 @@ const RETRY_SECONDS = 1;
 /** `unknown`: a request got no definite answer, so it may have been applied. */
 export type Outcome = { state: "done" | "unknown" | "not_tried" } | { state: "refused"; error: ApiError };
 
-async function attempt(request: () => Promise<unknown>, stop: AbortController): Promise<Outcome> {
+export interface Run {
+  stop: AbortController;
+  onProgress: (finished: number) => void;
+}
+
+export async function attempt(request: () => Promise<unknown>, stop: AbortController): Promise<Outcome> {
   let mayBeApplied = false;
   for (let tries = 1; ; tries += 1) {
     try {
@@ -31,7 +36,7 @@ async function attempt(request: () => Promise<unknown>, stop: AbortController): 
 export async function runAll<Item>(
   items: readonly Item[],
   request: (item: Item) => Promise<unknown>,
-  { stop, onProgress }: { stop: AbortController; onProgress: (finished: number) => void },
+  { stop, onProgress }: Run,
 ): Promise<Map<Item, Outcome>> {
   const outcomes = new Map<Item, Outcome>(items.map((item) => [item, { state: "not_tried" }]));
   const queue = items.values();
