@@ -93,11 +93,14 @@ fn child(fields: &Fields, name: &str, language: Language) -> String {
     fields.get(name).and_then(Value::as_object).map(|fields| element(fields, language)).unwrap_or_default()
 }
 
+/// The page that an element opens, or nothing.
+fn address(fields: &Fields) -> &str {
+    let opens = objects(fields, "behaviors").find_map(|act| string(act, "default_url"));
+    let by_device = ["url", "pc_url"].into_iter().find_map(|name| inner(fields, ["multi_url", name]));
+    string(fields, "url").or(by_device).or(opens).unwrap_or_default()
+}
+
 fn element(fields: &Fields, language: Language) -> String {
-    let address = || {
-        let opens = objects(fields, "behaviors").find_map(|act| string(act, "default_url"));
-        string(fields, "url").or_else(|| inner(fields, ["multi_url", "url"])).or(opens).unwrap_or_default()
-    };
     let within = |name, separator| {
         let texts = objects(fields, name).map(|fields| element(fields, language));
         markdown::concatenated(texts.filter(|text| !text.is_empty()), separator)
@@ -105,7 +108,14 @@ fn element(fields: &Fields, language: Language) -> String {
     let say = |name| child(fields, name, language);
     match string(fields, "tag").unwrap_or_default() {
         "hr" => "---".to_owned(),
-        "button" => markdown::link(&say("text"), address()),
+        "button" => markdown::button(&say("text"), address(fields), language),
+        "overflow" => {
+            let option = |fields| markdown::button(&child(fields, "text", language), address(fields), language);
+            markdown::concatenated(objects(fields, "options").map(option), " · ")
+        }
+        tag if tag == "input" || tag.contains("select_") || tag.contains("picker") => {
+            markdown::button(&say("placeholder"), "", language)
+        }
         "action" => within("actions", " · "),
         "note" => within("elements", " "),
         "column_set" => within("columns", "\n"),
@@ -123,6 +133,7 @@ fn element(fields: &Fields, language: Language) -> String {
                 within("fields", "\n"),
                 within("elements", "\n"),
                 say("extra"),
+                markdown::link("", address(fields)),
             ];
             markdown::joined(parts).unwrap_or_default()
         }

@@ -2,6 +2,7 @@
 
 use holdfast_base::input::calls;
 
+use super::Language;
 use crate::limits::WEBHOOK_TEXT_BYTES_MAX;
 
 /// A line in bold, without what would end it.
@@ -10,14 +11,61 @@ pub(super) fn bold(text: &str) -> String {
     if line.is_empty() { line } else { format!("**{line}**") }
 }
 
-/// A link; only the text where the address is none that can be opened.
-pub(super) fn link(text: &str, address: &str) -> String {
-    let (text, address) = (one_line(text), address.trim());
-    let opens = ["http://", "https://", "mailto:"].iter().any(|scheme| address.starts_with(scheme));
-    if !opens || address.contains(char::is_whitespace) {
-        return text;
+/// The page behind a link that opens it inside DingTalk or Feishu.
+fn unwrapped(address: &str) -> Option<String> {
+    let url = url::Url::parse(address).ok()?;
+    let is_app_link = url.scheme() == "dingtalk"
+        || matches!(url.host_str()?, "applink.dingtalk.com" | "applink.feishu.cn" | "applink.larksuite.com");
+    let (_, inner) = url.query_pairs().find(|(name, _)| is_app_link && matches!(&**name, "url" | "redirect_url"))?;
+    Some(inner.into_owned())
+}
+
+/// An address as the target of a link. `None`: the chat does not open it.
+fn target(address: &str) -> Option<String> {
+    let address = unwrapped(address).unwrap_or_else(|| address.to_owned());
+    let (scheme, rest) = address.trim().split_once(':')?;
+    let mut target = scheme.to_ascii_lowercase() + ":";
+    for c in rest.chars() {
+        if c.is_whitespace() || "()<>`".contains(c) {
+            target.extend(c.to_string().bytes().map(|byte| format!("%{byte:02X}")));
+        } else {
+            target.push(c);
+        }
     }
-    let address = address.replace('(', "%28").replace(')', "%29").replace(['<', '>'], "");
+    ["http://", "https://", "mailto:"].iter().any(|scheme| target.starts_with(scheme)).then_some(target)
+}
+
+/// Markdown in which DingTalk's wrapped links lead to their pages.
+pub(super) fn with_unwrapped_links(text: &str) -> String {
+    let mut parts = text.split("](dingtalk:");
+    let mut out = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (address, rest) = part.split_at(part.find([')', ' ', '\n']).unwrap_or(part.len()));
+        let address = format!("dingtalk:{address}");
+        out.extend(["](", &target(&address).unwrap_or(address), rest]);
+    }
+    out
+}
+
+/// A button or menu of a card: a link if it opens a page, and otherwise marked as not supported.
+pub(super) fn button(label: &str, address: &str, language: Language) -> String {
+    if target(address).is_some() {
+        return link(label, address);
+    }
+    let note = match language {
+        Language::English => "(this control is not supported here)",
+        Language::Chinese => "（此处不支持该控件）",
+    };
+    format!("{} {note}", link(label, address)).trim_start().to_owned()
+}
+
+/// A link. An address that the chat does not open is shown as code.
+pub(super) fn link(text: &str, address: &str) -> String {
+    let text = one_line(text);
+    let Some(address) = target(address) else {
+        let shown = (!address.trim().is_empty()).then(|| inline_code(address));
+        return one_line(&format!("{text} {}", shown.unwrap_or_default()));
+    };
     if text.is_empty() || text == address {
         return address;
     }

@@ -183,12 +183,12 @@ fn of_value(value: &Value, language: Language) -> Posted {
         let text = gitlab::text(fields).unwrap_or_else(|| as_it_came(value));
         (Manners::Text, Some(markdown::without_group_mentions(&text)))
     } else if has("msgtype") {
-        (Manners::Robot, robots::text(fields))
+        (Manners::Robot, robots::text(fields, language))
     } else if has("msg_type") {
         (Manners::Feishu, feishu::text(fields, language))
     } else if ["text", "blocks", "attachments", "response_type", "delete_original"].into_iter().any(has) {
         // Apprise has `attachments` beside its `message`.
-        (Manners::Slack, slack::text(fields).map(|text| titled(fields, &text)).or_else(|| plain(fields)))
+        (Manners::Slack, slack::text(fields, language).map(|text| titled(fields, &text)).or_else(|| plain(fields)))
     } else {
         (Manners::Text, plain(fields).or_else(|| (!fields.is_empty()).then(|| as_it_came(value))))
     };

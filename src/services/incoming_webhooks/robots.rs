@@ -3,14 +3,14 @@
 
 use serde_json::Value;
 
-use super::{Fields, inner, markdown, objects, string};
+use super::{Fields, Language, inner, markdown, objects, string};
 use crate::limits::CALLS_PER_MESSAGE_MAX;
 
 /// The text of a message.
-pub(super) fn text(fields: &Fields) -> Option<String> {
+pub(super) fn text(fields: &Fields, language: Language) -> Option<String> {
     let kind = string(fields, "msgtype")?;
     let part = fields.get(kind).and_then(Value::as_object)?;
-    let text = content(kind, part)?;
+    let text = markdown::with_unwrapped_links(&content(kind, part, language)?);
     markdown::joined([mentions(fields, part, &text), text])
 }
 
@@ -31,7 +31,7 @@ fn mentions(fields: &Fields, part: &Fields, text: &str) -> String {
     mentions.join(" ")
 }
 
-fn content(kind: &str, part: &Fields) -> Option<String> {
+fn content(kind: &str, part: &Fields, language: Language) -> Option<String> {
     match kind {
         "text" => string(part, "content").map(str::to_owned),
         // WeCom has `content`, DingTalk `text` and a title.
@@ -44,9 +44,9 @@ fn content(kind: &str, part: &Fields) -> Option<String> {
             let text = string(article, "description").unwrap_or_default();
             format!("{}\n{text}", titled(article, "url"))
         })),
-        "actionCard" | "action_card" => action_card(part),
+        "actionCard" | "action_card" => action_card(part, language),
         "feedCard" => markdown::joined(objects(part, "links").map(|link| titled(link, "messageURL"))),
-        "template_card" => template_card(part),
+        "template_card" => template_card(part, language),
         _ => None,
     }
 }
@@ -60,17 +60,22 @@ fn titled(part: &Fields, address: &str) -> String {
     }
 }
 
-fn action_card(part: &Fields) -> Option<String> {
+/// A button, by the names of its label and its address.
+fn button(fields: &Fields, names: [&str; 2], language: Language) -> String {
+    let [label, address] = names.map(|name| string(fields, name).unwrap_or_default());
+    markdown::button(label, address, language)
+}
+
+fn action_card(part: &Fields, language: Language) -> Option<String> {
     let text = string(part, "text").map(without_tags).unwrap_or_default();
     let title = string(part, "title").filter(|title| !text.contains(*title)).map(markdown::bold).unwrap_or_default();
-    let single = string(part, "singleURL").map(|url| markdown::link(string(part, "singleTitle").unwrap_or(url), url));
-    let buttons = objects(part, "btns")
-        .filter_map(|button| Some(markdown::link(string(button, "title")?, string(button, "actionURL")?)));
+    let single = string(part, "singleURL").map(|_| button(part, ["singleTitle", "singleURL"], language));
+    let buttons = objects(part, "btns").map(|fields| button(fields, ["title", "actionURL"], language));
     let links: Vec<String> = single.into_iter().chain(buttons).collect();
     markdown::joined([title, text, links.join(" · ")])
 }
 
-fn template_card(part: &Fields) -> Option<String> {
+fn template_card(part: &Fields, language: Language) -> Option<String> {
     let say = |path| inner(part, path).unwrap_or_default().to_owned();
     let mut parts = vec![
         say(["source", "desc"]),
@@ -85,10 +90,11 @@ fn template_card(part: &Fields) -> Option<String> {
         let value = string(line, "url").map_or_else(|| value.to_owned(), |url| markdown::link(value, url));
         super::slack::labelled(string(line, "keyname").unwrap_or_default(), &value)
     }));
-    parts.extend(
-        objects(part, "jump_list")
-            .filter_map(|jump| Some(markdown::link(string(jump, "title")?, string(jump, "url")?))),
-    );
+    for (list, label) in [("jump_list", "title"), ("select_list", "title"), ("button_list", "text")] {
+        parts.extend(objects(part, list).map(|fields| button(fields, [label, "url"], language)));
+    }
+    parts.extend(inner(part, ["submit_button", "text"]).map(|label| markdown::button(label, "", language)));
+    parts.extend(["quote_area", "image_text_area"].map(|area| markdown::link("", &say([area, "url"]))));
     if let Some(url) = inner(part, ["card_action", "url"]) {
         parts.push(url.to_owned());
     }

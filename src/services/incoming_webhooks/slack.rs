@@ -5,11 +5,11 @@ use holdfast_base::input::calls::{behind_signs, ends};
 use serde_json::Value;
 
 use super::shortcodes::to_emoji;
-use super::{Fields, json, markdown, objects, string};
+use super::{Fields, Language, inner, json, markdown, objects, string};
 
 /// The text of a message.
-pub(super) fn text(fields: &Fields) -> Option<String> {
-    let mut blocks = objects(fields, "blocks").filter_map(block).peekable();
+pub(super) fn text(fields: &Fields, language: Language) -> Option<String> {
+    let mut blocks = objects(fields, "blocks").filter_map(|fields| block(fields, language)).peekable();
     // Beside blocks the text is for notifications only, but its mention counts.
     let text = string(fields, "text").map(mrkdwn).and_then(|text| match blocks.peek() {
         None => Some(text),
@@ -18,10 +18,14 @@ pub(super) fn text(fields: &Fields) -> Option<String> {
             ["all", "here"].into_iter().find(is_in_text).map(|name| format!("@{name}"))
         }
     });
-    markdown::joined(text.into_iter().chain(blocks).chain(objects(fields, "attachments").filter_map(attachment)))
+    markdown::joined(
+        text.into_iter()
+            .chain(blocks)
+            .chain(objects(fields, "attachments").filter_map(|fields| attachment(fields, language))),
+    )
 }
 
-fn attachment(fields: &Fields) -> Option<String> {
+fn attachment(fields: &Fields, language: Language) -> Option<String> {
     let say = |name: &str| string(fields, name).map(mrkdwn).unwrap_or_default();
     let title = string(fields, "title").map(|title| {
         let title = markdown::one_line(&plain_text(title));
@@ -30,16 +34,17 @@ fn attachment(fields: &Fields) -> Option<String> {
             None => title,
         })
     });
-    let mut parts = vec![say("pretext"), string(fields, "author_name").map(unescaped).unwrap_or_default()];
+    let author = string(fields, "author_name").map(unescaped).unwrap_or_default();
+    let mut parts = vec![say("pretext"), markdown::link(&author, string(fields, "author_link").unwrap_or_default())];
     parts.extend(title);
     parts.push(say("text"));
     let labelled = objects(fields, "fields").map(|field| {
         let say = |name: &str| field.get(name).and_then(json::scalar).as_deref().map(mrkdwn).unwrap_or_default();
         labelled(&say("title"), &say("value"))
     });
-    let blocks = objects(fields, "blocks").filter_map(block);
+    let blocks = objects(fields, "blocks").filter_map(|fields| block(fields, language));
     let image = string(fields, "image_url").map(str::to_owned);
-    let end = actions(fields, "actions").into_iter().chain([say("footer")]);
+    let end = actions(fields, "actions", language).into_iter().chain([say("footer")]);
     let text = markdown::joined(parts.into_iter().chain(labelled).chain(blocks).chain(end));
     markdown::joined(text.or_else(|| string(fields, "fallback").map(mrkdwn)).into_iter().chain(image))
 }
@@ -53,32 +58,43 @@ pub(super) fn labelled(name: &str, value: &str) -> String {
     }
 }
 
-/// Buttons that open an address.
-fn actions(fields: &Fields, name: &str) -> Option<String> {
-    let links: Vec<String> = objects(fields, name).filter_map(button).collect();
-    (!links.is_empty()).then(|| links.join(" · "))
+/// A row of buttons and menus.
+fn actions(fields: &Fields, name: &str, language: Language) -> Option<String> {
+    let row = markdown::concatenated(objects(fields, name).map(|fields| control(fields, language)), " · ");
+    (!row.is_empty()).then_some(row)
 }
 
-fn button(fields: &Fields) -> Option<String> {
-    let label = string(fields, "text").or_else(|| super::inner(fields, ["text", "text"]))?;
-    Some(markdown::link(&plain_text(label), string(fields, "url")?))
+/// Mattermost's label is `name`. Its `integration.url` is a secret callback, and is never shown.
+fn control(fields: &Fields, language: Language) -> String {
+    let say = |name| string(fields, name).or_else(|| inner(fields, [name, "text"]));
+    let label = plain_text(["text", "placeholder", "name", "alt_text"].into_iter().find_map(say).unwrap_or_default());
+    match string(fields, "type") {
+        Some("overflow") => actions(fields, "options", language).unwrap_or_default(),
+        Some("image") => markdown::link(&label, string(fields, "image_url").unwrap_or_default()),
+        _ => markdown::button(&label, string(fields, "url").unwrap_or_default(), language),
+    }
 }
 
-fn block(fields: &Fields) -> Option<String> {
+fn block(fields: &Fields, language: Language) -> Option<String> {
     let texts = |name: &str| objects(fields, name).filter_map(text_object).collect::<Vec<_>>();
     match string(fields, "type")? {
-        "header" => Some(markdown::bold(&plain_text(super::inner(fields, ["text", "text"])?))),
+        "header" => Some(markdown::bold(&plain_text(inner(fields, ["text", "text"])?))),
         "section" => {
             let text = fields.get("text").and_then(Value::as_object).and_then(text_object);
-            let link = fields.get("accessory").and_then(Value::as_object).and_then(button);
+            let link = fields.get("accessory").and_then(Value::as_object).map(|fields| control(fields, language));
             markdown::joined(text.into_iter().chain(texts("fields")).chain(link))
         }
         "markdown" => string(fields, "text").map(str::to_owned),
         "context" => Some(texts("elements").join(" ")),
-        "actions" => actions(fields, "elements"),
+        "actions" => actions(fields, "elements", language),
+        "input" => Some(markdown::button(&plain_text(inner(fields, ["label", "text"])?), "", language)),
+        "video" => {
+            let address = string(fields, "title_url").or_else(|| string(fields, "video_url"))?;
+            Some(markdown::link(inner(fields, ["title", "text"]).unwrap_or_default(), address))
+        }
         "divider" => Some("---".to_owned()),
         "image" => {
-            let title = super::inner(fields, ["title", "text"]).or_else(|| string(fields, "title"));
+            let title = inner(fields, ["title", "text"]).or_else(|| string(fields, "title"));
             let title = title.or_else(|| string(fields, "alt_text")).unwrap_or_default();
             Some(markdown::link(title, string(fields, "image_url").unwrap_or_default()))
         }
@@ -167,7 +183,7 @@ fn channel_mentions(text: &str) -> String {
 /// Slack's own marks as Markdown: `<address|text>`, `*bold*`, `~struck~`. Code stays as it is.
 pub(super) fn mrkdwn(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    for (at, part) in text.split('`').enumerate() {
+    for (at, part) in split_at_code(text).into_iter().enumerate() {
         if at > 0 {
             out.push('`');
         }
@@ -175,6 +191,23 @@ pub(super) fn mrkdwn(text: &str) -> String {
         out.push_str(&if at % 2 == 1 { unescaped(part) } else { marks(&links(&to_emoji(&channel_mentions(part)))) });
     }
     out
+}
+
+/// Splits at backticks, except those in the label of a link.
+fn split_at_code(text: &str) -> Vec<&str> {
+    let (mut parts, mut start, mut link_end) = (Vec::new(), 0, 0);
+    for (at, sign) in text.match_indices(['`', '<']) {
+        let rest = &text[at + 1..];
+        if sign == "`" && at >= link_end {
+            parts.push(&text[start..at]);
+            start = at + 1;
+        } else if sign == "<" && parts.len() % 2 == 0 && rest.starts_with("http") {
+            let end = rest.find(['<', '>', '\n']).filter(|end| rest[*end..].starts_with('>'));
+            link_end = end.map_or(0, |end| at + 1 + end);
+        }
+    }
+    parts.push(&text[start..]);
+    parts
 }
 
 fn links(text: &str) -> String {

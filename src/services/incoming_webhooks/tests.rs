@@ -20,6 +20,39 @@ fn says(body: &Value, manners: Manners, text: &str) {
 }
 
 #[test]
+fn links_are_kept_and_other_controls_are_marked() {
+    let wrapped = "dingtalk://dingtalkclient/page/link?pc_slide=false&url=https%3A%2F%2Fa.example%2F%3Fb%3D1";
+    let (link, marked) = ("[Go](https://a.example/?b=1)", "Go (this control is not supported here)");
+    let robot = |kind: &str, part: Value| json!({"msgtype": kind, kind: part});
+    let feishu = |element: Value| json!({"msg_type": "interactive", "card": {"elements": [element]}});
+    let slack = |element: Value| json!({"blocks": [{"type": "actions", "elements": [element]}]});
+    for (body, text) in [
+        (robot("link", json!({"title": "Go", "messageUrl": wrapped})), link),
+        (robot("markdown", json!({"text": format!("[Go]({wrapped})")})), link),
+        (robot("actionCard", json!({"singleTitle": "Go", "singleURL": wrapped})), link),
+        (robot("template_card", json!({"button_list": [{"text": "Go", "key": "1"}]})), marked),
+        (feishu(json!({"tag": "button", "text": {"content": "Go"}, "value": {}})), marked),
+        (feishu(json!({"tag": "date_picker", "placeholder": {"content": "Go"}})), marked),
+        (slack(json!({"type": "button", "text": {"text": "Go"}, "value": "1"})), marked),
+        (
+            slack(json!({"type": "overflow", "options": [{"text": {"text": "Go"}, "url": "HTTPS://a.example/?b=1"}]})),
+            link,
+        ),
+        (
+            json!({"attachments": [{"actions": [{"name": "Go", "integration": {"url": "https://secret.example"}}]}]}),
+            marked,
+        ),
+        (
+            json!({"text": "<https://a.example/b c|Fix `x`> `<http://b>`"}),
+            "[Fix `x`](https://a.example/b%20c) `<http://b>`",
+        ),
+        (json!({"text": "<ssh://db1|Log in>"}), "Log in `ssh://db1`"),
+    ] {
+        assert_eq!(posted(&body).text.as_deref(), Some(text), "{body}");
+    }
+}
+
+#[test]
 fn a_text_is_a_text() {
     let read = |content_type, body: &[u8]| read(content_type, body, Language::English);
     let plain = |text: &str| Posted::new(Manners::Text, Some(text.to_owned()));
@@ -472,7 +505,7 @@ fn nested_quotes_do_not_multiply_a_text() {
     let lines = json!({ "type": "text", "text": format!("a{}a", "\n".repeat(10_000)) });
     let quote = (0..12).fold(lines, |inner, _| json!({ "type": "rich_text_quote", "elements": [inner] }));
     let body = json!({ "blocks": vec![json!({ "type": "rich_text", "elements": [quote] }); 40] });
-    let text = slack::text(body.as_object().unwrap()).unwrap();
+    let text = slack::text(body.as_object().unwrap(), Language::English).unwrap();
     assert!(text.starts_with("> > ") && text.len() <= 2 * limits::WEBHOOK_TEXT_BYTES_MAX, "{}", text.len());
 }
 
