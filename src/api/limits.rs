@@ -137,3 +137,16 @@ pub const CONTACT_NOTE_MS: u64 = 1_000;
 
 /// How far ahead a poll's deadline may be. More is most likely a wrong unit.
 pub const POLL_OPEN_MS_MAX: u64 = 366 * 86_400_000;
+
+/// Buttons of a message: a few rows on a phone.
+pub const BUTTONS_MAX: usize = 10;
+/// Users to whom buttons can be limited: about half of a message's `data`.
+pub const BUTTON_USERS_MAX: usize = 100;
+/// Fields of a form.
+pub const FORM_FIELDS_MAX: usize = 10;
+/// Options of one field.
+pub const FORM_OPTIONS_MAX: usize = 50;
+/// One value. A full form is then at most 40 KB.
+pub const FORM_VALUE_CHARS_MAX: usize = 1_000;
+/// Presses that a bot gets at once, each with its message.
+pub const PRESSES_LISTED_MAX: usize = 50;

@@ -14,7 +14,8 @@ pub use crate::backups::commands::{
 };
 pub use crate::chat::announcements::commands::AllowReplies;
 pub use crate::chat::audit_log::commands::{AuditEvent, FailedSignIns, NoteAudit, NoteSyslog, UpdateSyslog};
-pub use crate::chat::bots::commands::{NoteBotUse, OpenBot, SetBotToken};
+pub use crate::chat::bots::commands::{NoteBotUse, OpenBot, SetBotReach, SetBotToken};
+pub use crate::chat::buttons::commands::{Completion, PressButton, UpdateActions};
 pub use crate::chat::cards::commands::{FieldText, SetStatus, UpdateCard, UpdateCardRules};
 pub use crate::chat::channels::commands::{
     CreateChannel, OpenDirect, PutMember, RemoveMember, SetManager, UpdateChannel, UpdateMembership,
@@ -83,7 +84,8 @@ use super::ids::UserId;
 ///   `SetDirectory::by_sync`; `SendTranscript`; `AddToGroup`; `AllowReplies`; `UpdateCluster`; `Site`; `Feed`;
 ///   `App`; `OpenBot`; `Extras::data`; `Assistant`; `Extras::automatic`.
 /// - 6: the fourth level of the rules; `UserGroup`; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
-///   `MailSettings::unencrypted`; polls, keywords and closed conversations (tags 172 to 176, `RestoredContent::votes`).
+///   `MailSettings::unencrypted`; polls, keywords and closed conversations (tags 172 to 176, `RestoredContent::votes`);
+///   buttons and the reach of bots (185 to 187).
 pub const LEVEL: u32 = 6;
 
 /// Who asked for a change.
@@ -141,7 +143,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171, 172, 173, 174, 175, 176, 180"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171, 172, 173, 174, 175, 176, 180, 185, 186, 187"
     )]
     pub command: Option<Command>,
 }
@@ -471,6 +473,15 @@ pub enum Command {
     /// Close or reopen a direct or group conversation. Level 6.
     #[prost(message, tag = "176")]
     CloseConversation(CloseConversation),
+    /// Press a button. Level 6.
+    #[prost(message, tag = "185")]
+    PressButton(PressButton),
+    /// Update a bot's message, or complete a press. Level 6.
+    #[prost(message, tag = "186")]
+    UpdateActions(Box<UpdateActions>),
+    /// Let a bot write to anyone, or stop that. Level 6.
+    #[prost(message, tag = "187")]
+    SetBotReach(SetBotReach),
 }
 
 /// Change the settings; what is absent stays.

@@ -586,6 +586,28 @@ pub enum Event {
         #[serde(skip)]
         audience: Audience,
     },
+    /// A press waits in the bot's queue.
+    #[serde(rename = "press.created")]
+    PressCreated {
+        /// The bot.
+        #[serde(skip)]
+        user: UserId,
+    },
+    /// A button of a message was pressed, or its bot has completed a press.
+    #[serde(rename = "press.updated")]
+    PressUpdated {
+        /// The channel or thread.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// The message.
+        seq: u64,
+        /// The channel whose members are told.
+        #[serde(skip)]
+        heard_in: ChannelId,
+        /// The user who is told instead.
+        #[serde(skip)]
+        only: Option<UserId>,
+    },
     /// The results of a poll have changed.
     #[serde(rename = "poll.updated")]
     PollUpdated {
@@ -661,6 +683,7 @@ impl Event {
             }
             Self::MessageReacted { heard_in, .. }
             | Self::MessageConfirmed { heard_in, .. }
+            | Self::PressUpdated { heard_in, only: None, .. }
             | Self::PollUpdated { heard_in, .. } => Audience::Channel(*heard_in),
             Self::MessagePinned { channel_id, .. }
             | Self::ReplyPinned { root: Root { channel_id, .. }, .. }
@@ -673,6 +696,8 @@ impl Event {
             | Self::PlannedUpdated { user, .. }
             | Self::SidebarUpdated { user, .. }
             | Self::UnreadMarked { user, .. }
+            | Self::PressCreated { user }
+            | Self::PressUpdated { only: Some(user), .. }
             | Self::PollVoted { user, .. }
             | Self::ConversationClosed { user, .. }
             | Self::KeywordsUpdated { user }

@@ -18,6 +18,8 @@ pub const POLL_OPTIONS_MAX: usize = 20;
 pub const POLL_OPTION_CHARS_MAX: usize = 60;
 /// A note in a sign-up list: one line.
 pub const POLL_NOTE_CHARS_MAX: usize = 200;
+/// What a bot tells the user who pressed a button: about one line.
+pub const PRESS_NOTICE_CHARS_MAX: usize = 200;
 /// A user's keywords. Each is looked for in every message of the user's channels.
 pub const KEYWORDS_MAX: usize = 50;
 /// One keyword or phrase.

@@ -26,7 +26,7 @@ use super::rows::{
 };
 use super::rows::{Card, CardRules, Sidebar, Status, UnreadFrom};
 use super::rows::{Directory, Factor, FactorRules, Link, MailRules, Mailed, NoticeWishes, PhoneRules};
-use super::rows::{Keywords, Tally, Vote};
+use super::rows::{Keywords, Press, PressResult, QueuedPress, Tally, Vote};
 use super::rows::{LastSent, Report, RestoreChecklist, Suspension, Syslog};
 #[cfg(any(test, feature = "test-support"))]
 use super::rows::{Probe, ProbeV1};
@@ -48,7 +48,7 @@ use super::sites::row::{
 ///   pinned replies; replies to announcements; the index of confirmation requests; the content of scheduled messages; copies of replies;
 ///   the membership, layout and rolling update of a cluster; sites; the change feed; apps; open bots; the `data` of messages;
 ///   assistants, help desks and automatic replies.
-/// - 5: copies of audit records, zone exits and the upgrade of a site; votes; keywords; closed conversations.
+/// - 5: copies of audit records, zone exits and the upgrade of a site; votes; button presses; the reach of bots; keywords; closed conversations.
 pub const FORMAT: u32 = 5;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -589,6 +589,18 @@ records! {
     241 Keywords(user: UserId) => Keywords = 1, Long, "keywords", since 5;
     /// How many messages a conversation had when a user closed it.
     242 ClosedConversation(user: UserId, channel: ChannelId) => Reference, Small, "closed_conversations", since 5;
+    /// A press of a button.
+    243 Press(message: u64, id: u64) => Press = 1, Long, "presses", since 5;
+    /// What became of it.
+    244 PressResult(message: u64, id: u64) => PressResult = 1, Long, "press_results", since 5;
+    /// The presses without a result, each with its user.
+    245 PendingPress(message: u64, id: u64) => Reference, Small, "pending_presses", since 5;
+    /// The same by bot, in order.
+    246 QueuedPress(bot: UserId, order: u64) => QueuedPress = 1, Small, "queued_presses", since 5;
+    /// A user's last press on a message.
+    247 LastPress(message: u64, user: UserId) => Reference, Small, "last_presses", since 5;
+    /// A bot that may write to anyone, with the admin who got its last token.
+    248 BotReach(user: UserId) => Reference, Small, "bot_reach", since 5;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 5;

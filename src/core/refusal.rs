@@ -143,6 +143,16 @@ refusal_codes! {
     TooManySaved = "too_many_saved", 409, "You have saved too many messages: remove one first.";
     /// Nobody asked for it.
     NoReceiptWanted = "no_receipt_wanted", 409, "This message does not request a confirmation.";
+    /// It was removed, or never existed.
+    ButtonNotFound = "button_not_found", 409, "This message has no such button.";
+    /// The bot has named other users.
+    PressNotAllowed = "press_not_allowed", 403, "These buttons are for other people.";
+    /// One press at a time.
+    PressPending = "press_pending", 409, "An earlier press is still waiting for the bot.";
+    /// Also for a deleted message, or that of another bot.
+    PressNotFound = "press_not_found", 404, "There is no such press.";
+    /// It could never handle the press.
+    BotUnavailable = "bot_unavailable", 409, "The bot is disabled or no longer in this conversation.";
     /// The message has no poll.
     NotAPoll = "not_a_poll", 409, "This message is not a poll.";
     /// By hand, or by its deadline.

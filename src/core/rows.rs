@@ -12,6 +12,7 @@ pub use crate::backups::row::{
 pub use crate::chat::apps::row::{App, AppKey, AppRecord, AppSettings};
 pub use crate::chat::audit_log::row::Syslog;
 pub use crate::chat::bots::row::Bot;
+pub use crate::chat::buttons::row::{Press, PressInput, PressResult, PressState, QueuedPress};
 pub use crate::chat::cards::row::{CARD_FIELDS_OWN_AFTER, Card, CardField, CardRules, CardText, NamedField, Status};
 pub use crate::chat::checklist::row::RestoreChecklist;
 pub use crate::chat::directories::row::{Directory, DirectoryKind, DirectorySettings, GroupRule, Link, Told};

@@ -24,6 +24,7 @@ pub fn every_row() -> Vec<Sample> {
         apps(),
         crate::assistants::samples::rows(),
         polls_and_preferences(),
+        buttons(),
     ]
     .concat()
 }
@@ -651,5 +652,23 @@ fn polls_and_preferences() -> Vec<(&'static str, Key, Value)> {
         ("vote_order", Key::VoteOrder(10, 11), rows::Reference { id: 9 }.into()),
         ("keywords", Key::Keywords(UserId(9)), rows::Keywords { words: vec!["故障".into()] }.into()),
         ("closed_conversation", Key::ClosedConversation(UserId(9), ChannelId(8)), rows::Reference { id: 300 }.into()),
+    ]
+}
+
+fn buttons() -> Vec<(&'static str, Key, Value)> {
+    let values = [("days".into(), "两天".into())].into();
+    let input = rows::PressInput { button: "ask".into(), values, revision: 12, concurrent: true };
+    let (channel, seq, reference) = (8, 300, || rows::Reference { id: 9 }.into());
+    vec![
+        ("press", Key::Press(10, 7), rows::Press { channel, seq, user: 9, at_ms: 300, order: 11, input }.into()),
+        (
+            "press_result",
+            Key::PressResult(10, 7),
+            rows::PressResult { channel, seq, state: 1, notice: "好".into() }.into(),
+        ),
+        ("pending_press", Key::PendingPress(10, 7), reference()),
+        ("queued_press", Key::QueuedPress(UserId(9), 11), rows::QueuedPress { message: 10, press: 7 }.into()),
+        ("last_press", Key::LastPress(10, UserId(9)), reference()),
+        ("bot_reach", Key::BotReach(UserId(9)), reference()),
     ]
 }

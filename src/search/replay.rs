@@ -49,6 +49,7 @@ fn touched(entry: &Entry) -> Touched {
         Some(C::SendAndCopy(sent)) => Touched::EndWithCopy(sent.channel),
         Some(C::SendPlan(sent)) => Touched::EndWithCopy(sent.channel),
         Some(C::EditMessage(edited)) => Touched::Messages(edited.channel, vec![edited.seq]),
+        Some(C::UpdateActions(updated)) => Touched::Messages(updated.channel, vec![updated.seq]),
         Some(C::DeleteMessage(deleted)) => Touched::Messages(deleted.channel, vec![deleted.seq]),
         Some(C::RestoreMessages(put_back)) =>
             Touched::Messages(put_back.channel, put_back.messages.iter().map(|message| message.seq).collect()),
@@ -62,7 +63,7 @@ fn touched(entry: &Entry) -> Touched {
             | C::UpdateMembership(_) | C::SetManager(_) | C::UpdateSettings(_) | C::NoteCertificate(_)
             | C::UpdateWelcome(_) | C::UpdateFileRules(_) | C::SetPicture(_) | C::NoteUpdate(_) | C::UpdatePair(_) | C::NotePair(_) | C::UpdateBackups(_)
             | C::NoteBackup(_) | C::NoteRestore(_) | C::DismissRestoreTask(_) | C::NoteAudit(_) | C::UpdateSyslog(_) | C::NoteSyslog(_) | C::Feed(_)
-            | C::App(_) | C::OpenBot(_) | C::RaiseRules(_) | C::UpdateCluster(_)
+            | C::App(_) | C::OpenBot(_) | C::SetBotReach(_) | C::PressButton(_) | C::RaiseRules(_) | C::UpdateCluster(_)
             | C::OpenThread(_) | C::FollowThread(_) | C::AllowReplies(_) | C::UserGroup(_)
             | C::UpdateCard(_) | C::UpdateCardRules(_) | C::SetStatus(_)
             | C::ArrangeSidebar(_) | C::MarkUnread(_) | C::SaveDraft(_) | C::Plan(_) | C::EndPlan(_)

@@ -101,7 +101,7 @@ async fn unknown_ids_are_404() {
     for route in all().into_iter().filter(|route| route.who != Who::App) {
         for name in placeholders(route.path) {
             // Names are texts: `backups.rs`, `files.rs`, `pictures.rs` and `marks.rs` ask for those that are not there.
-            if ["target", "backup", "drill", "upload_id", "file_id", "picture", "emoji", "invitation_id"]
+            if ["target", "backup", "drill", "upload_id", "file_id", "picture", "emoji", "invitation_id", "press_id"]
                 .contains(&name.as_str())
             {
                 continue;

@@ -75,6 +75,11 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
     for name in ["poll.voted", "poll.updated", "conversation.closed", "keywords.updated"] {
         frames.push(ws.event(name).await);
     }
+    let office = owner.channel("private", &[]).await;
+    let bot = owner.bot(&[&office]).await;
+    let mut ws = Ws::connect(&bot.api).await;
+    owner.press(&bot.offer(&office, json!({})).await, json!({})).await.expect(200);
+    frames.extend([ws.event("press.created").await, ws.event("press.updated").await]);
     frames
 }
 

@@ -8,6 +8,7 @@ mod audit;
 mod backups;
 mod bench;
 mod bot;
+mod buttons;
 mod cards;
 mod chat;
 mod conflicts;

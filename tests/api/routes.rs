@@ -87,7 +87,7 @@ impl Places {
             "invite_id" => self.invite.clone(),
             "seq" => "1".to_owned(),
             // There is none without a fork: `conflicts.rs` makes one.
-            "conflict_id" | "invitation_id" => "1".to_owned(),
+            "conflict_id" | "invitation_id" | "press_id" => "1".to_owned(),
             // `webhooks.rs` makes some.
             "app_id" | "user" | "channel" | "webhook_id" | "command_id" | "directory_id" | "group_id" => "1".to_owned(),
             "number" | "plan_id" | "report_id" | "assistant_id" | "desk_id" | "question_id" => "77".to_owned(),
@@ -302,7 +302,7 @@ fn scheduled() -> Vec<Route> {
 fn messages() -> Vec<Route> {
     use Who::Guest;
     let create = json!({"client_id": client_id(), "body": "text", "mentions": [], "files": [], "forward": null, "quote_seq": 1, "receipt": false, "data": {},
-        "quote_id": null, "also_to_channel": false, "remind": null, "poll": null});
+        "quote_id": null, "also_to_channel": false, "remind": null, "poll": null, "actions": null});
     let edit = json!({"body": "other", "mentions": []});
     vec![
         route("GET", "/channels/{channel_id}/messages", Guest),

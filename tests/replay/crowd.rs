@@ -177,6 +177,10 @@ impl Crowd {
                     view,
                 );
             }
+            7 | 8 if step.b & 12 == 12 => {
+                let about = (actor, pick(&self.channels, step.a), self.bob());
+                return super::buttons::commands(step, about, sixteen(self.fresh()), view);
+            }
             43..=45 if step.c & 7 == 7 => {
                 let about = (pick(&self.users, step.b), pick(&self.channels, step.a));
                 return super::assistants::commands(step, actor, about, sixteen(self.fresh()), view);

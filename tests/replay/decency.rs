@@ -109,7 +109,7 @@ pub(crate) fn expect(view: &MemoryView, expected: &mut BTreeMap<Key, u64>) {
                 assert!(view.get(&Key::UserGroup(*group)).unwrap().is_some(), "a member of a deleted group");
                 expected.insert(*key, if row.id == user.0 { user.0 } else { *group });
             }
-            (Key::OpenBot(id), rows::Value::Reference(row)) => {
+            (Key::OpenBot(id) | Key::BotReach(id), rows::Value::Reference(row)) => {
                 assert!(view.get(&Key::Bot(*id)).unwrap().is_some());
                 expected.insert(*key, row.id);
             }

@@ -14,6 +14,7 @@ type Messages = BTreeMap<u64, BTreeMap<u64, rows::Message>>;
 
 /// Checks a whole state.
 pub(crate) fn agree(node: &Node, messages: &Messages) {
+    super::buttons::check(&node.view);
     super::polls::check(&node.view);
     let mut reactors: BTreeMap<u64, Vec<u32>> = BTreeMap::new();
     let mut saved: BTreeMap<u64, u32> = BTreeMap::new();

@@ -5,6 +5,7 @@
 // Clippy knows tests by their attribute; what they share is test code too.
 mod apps;
 mod assistants;
+mod buttons;
 mod cards;
 mod crowd;
 mod decency;

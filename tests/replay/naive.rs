@@ -50,6 +50,11 @@ impl Naive {
         self.said.get_mut(&stream)?.get_mut(usize::try_from(seq.checked_sub(1)?).ok()?)
     }
 
+    fn update(&mut self, place: Place, body: Option<String>) {
+        let said = self.at(place).unwrap();
+        said.text = body.or(said.text.take());
+    }
+
     /// `who` gave this command, and it was taken.
     fn take(&mut self, (who, command, reply): (u64, &Command, &Reply), view: &MemoryView) {
         match (command, reply) {
@@ -69,6 +74,7 @@ impl Naive {
                 }
                 self.repeat_edit((c.channel, c.seq));
             }
+            (Command::UpdateActions(c), _) => self.update((c.channel, c.seq), c.body.clone()),
             (Command::DeleteMessage(c), _) => self.delete((c.channel, c.seq)),
             (Command::DecideReport(c), _) if c.delete => {
                 let report = view.row::<rows::Report>(Key::Report(c.report)).unwrap().unwrap();

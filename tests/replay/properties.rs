@@ -118,6 +118,8 @@ impl Watched {
             Command::PinMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::SaveMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::ConfirmMessage(c) => hides(&mut c.channel, &hidden_channel),
+            Command::PressButton(c) => hides(&mut c.channel, &hidden_channel),
+            Command::UpdateActions(c) => hides(&mut c.channel, &hidden_channel),
             Command::CastVote(c) => hides(&mut c.channel, &hidden_channel),
             Command::ClosePoll(c) => hides(&mut c.channel, &hidden_channel),
             Command::CloseConversation(c) => hides(&mut c.channel, &hidden_channel),
@@ -644,6 +646,8 @@ fn indexes_agree(node: &Node, state: &State) {
     crate::replay::sign_in::expect(node, &mut expected);
     super::assistants::expect(&node.view, &mut expected);
     let reference = |(key, value): (&Key, &Value)| match value {
+        // `buttons::check` has these.
+        _ if matches!(key, Key::PendingPress(..) | Key::LastPress(..)) => None,
         // `polls::check` has the first, and the second is a number of messages.
         _ if matches!(key, Key::VoteOrder(..) | Key::ClosedConversation(..)) => None,
         // These two are log positions, not entries of an index.

@@ -10,6 +10,7 @@ pub(crate) mod append;
 pub(crate) mod apps;
 pub(crate) mod backup;
 pub(crate) mod brokers;
+mod buttons;
 pub(crate) mod damage;
 pub(crate) mod files;
 pub(crate) mod follower;

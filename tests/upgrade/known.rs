@@ -179,6 +179,8 @@ const ACTS: Known = &[
     (
         "0.3",
         &[
+            "bot.allow_direct",
+            "bot.limit_direct",
             "channel.member_rule",
             "channel.sync_members",
             "message.close_poll",

@@ -151,6 +151,8 @@ step("a member finds an open bot, writes to it and adds it to a private channel"
   await audit(admin, "apps-list.en", until);
   await admin.getByRole("switch", { name: "Helpdesk", checked: true }).press("Space");
   await until("a closed bot", async () => !(await ask(people.olivia.token, "GET", "/bots")).items[0].open);
+  await admin.getByRole("switch", { name: en.webhooks.bots.writes_to_anyone }).press("Space");
+  await until("its wider reach", async () => (await ask(people.olivia.token, "GET", "/bots")).items[0].writes_to_anyone);
 });
 
 step("revoking ends the key, and the audit log names the app as the actor", async () => {

@@ -185,6 +185,11 @@ fn the_page_says_who_is_reached_and_reads_only_what_is_on_screen() {
 }
 
 #[test]
+fn people_press_buttons_and_fill_in_forms() {
+    with_a_server("buttons.mjs", &[]);
+}
+
+#[test]
 fn people_vote_sign_up_and_close_conversations() {
     with_a_server("polls.mjs", &[]);
 }

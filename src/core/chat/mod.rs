@@ -4,6 +4,7 @@ pub mod announcements;
 pub mod apps;
 pub mod audit_log;
 pub mod bots;
+pub mod buttons;
 pub mod calls;
 pub mod cards;
 pub mod channels;

@@ -121,6 +121,8 @@ impl MessageContent {
         for key in keys {
             ctx.changes.delete(key)?;
         }
+        // A restored message does not get these back: its bot would act on them again.
+        super::buttons::presses::remove_all(ctx, message)?;
         if emoji.is_none() && extras.is_none() && pin.is_none() {
             return Ok(());
         }

@@ -75,6 +75,8 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         | Command::PinMessage(_)
         | Command::SaveMessage(_)
         | Command::ConfirmMessage(_)
+        | Command::PressButton(_)
+        | Command::UpdateActions(_)
         | Command::CastVote(_)
         | Command::ClosePoll(_)
         | Command::ReportMessage(_)

@@ -50,7 +50,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::AwayReply(_) => Shared(&[C::AwayReply]),
         K::Link(_) => Shared(&[C::DirectoryLink]),
         K::UserGroup(_) | K::GroupLink(_) | K::GroupMember(..) | K::MemberRule(_) | K::RuleMember(..)
-        | K::OwnDepartment(_) => Shared(&[C::Setting]),
+        | K::OwnDepartment(_) | K::BotReach(_) => Shared(&[C::Setting]),
         K::Directory(_) => Shared(&[C::Directory]),
         K::Slash(_) => Shared(&[C::SlashCommand]),
         K::Card(_) => Shared(&[C::Profile]),
@@ -69,7 +69,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Following(..) => Shared(&[C::Following, C::Read]),
         K::UnreadFrom(..) => Shared(&[C::Unread]),
         K::CopiedTo(..) => Shared(&[C::Copy]),
-        K::Reactor(..) | K::Vote(..) => Shared(&[C::Reaction]),
+        K::Reactor(..) | K::Vote(..) | K::Press(..) | K::PressResult(..) => Shared(&[C::Reaction]),
         K::Keywords(_) | K::ClosedConversation(..) => Shared(&[ANNEX]),
         K::Confirmed(..) => Shared(&[C::Confirmation]),
         K::Saved(..) => Shared(&[C::Saved]),
@@ -83,7 +83,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::Identity(_) | K::NameAtSuspension(..) | K::CopyOf(..) | K::PinnedThread(..) | K::SiteScope(_)
         | K::MessageAnchor(..) | K::StrayMessage(..) | K::SiteConflict(..) | K::NameClash(_) | K::AwaitedFile(_)
         | K::SiteCell(..) | K::QueuedCase(..) | K::AuditCopy(..) | K::ZoneExit(..) | K::SiteUpgrade(_)
-        | K::Tally(..) | K::VoteOrder(..) => Sharing::Derived,
+        | K::Tally(..) | K::VoteOrder(..) | K::PendingPress(..) | K::QueuedPress(..) | K::LastPress(..) => Sharing::Derived,
 
         K::MailRules => Local(Compares(Function::Email)), K::PhoneRules => Local(Compares(Function::Phones)),
         K::Backups => Local(Compares(Function::Backups)), K::Feed => Local(Compares(Function::Feed)),
@@ -121,6 +121,7 @@ pub(super) fn of(view: &dyn View, key: Key) -> Read<Fields> {
     fields.extend(of_channel(view, key, &value)?);
     fields.extend(of_stream(view, key, &value)?);
     fields.extend(super::preferences::fields(key, &value));
+    fields.extend(super::presses::field(view, key, &value)?);
     fields.retain(|(_, value)| !value.is_empty());
     debug_assert!(
         fields.iter().all(|(name, _)| matches!(sharing(&key), Sharing::Shared(kinds) if kinds.contains(&name.kind())))
@@ -318,7 +319,7 @@ fn of_stream(view: &dyn View, key: Key, value: &Value) -> Read<Fields> {
 }
 
 /// The name of a cell that lasts until its message is deleted.
-fn on_message(view: &dyn View, kind: Kind, place: Place) -> Read<Name> {
+pub(super) fn on_message(view: &dyn View, kind: Kind, place: Place) -> Read<Name> {
     let name = Name { id: id_at(view, place)?, ..name_in(view, kind, place.0)? };
     Ok(Name { life: cells::get(view, &name.message())?.life, ..name })
 }

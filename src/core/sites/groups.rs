@@ -1,4 +1,4 @@
-//! User groups and membership rules as cells: one `Setting` per row, which version 0.2 stores and relays without showing.
+//! User groups, membership rules and the reach of bots as cells: one `Setting` per row, which version 0.2 stores and relays without showing.
 
 use bytes::Bytes;
 
@@ -23,6 +23,7 @@ pub(super) fn field(key: Key, value: &Value) -> Option<(Name, Bytes)> {
         (Key::GroupMember(id, user), Value::Reference(row)) => ("member", ORGANISATION, id, user.0, encode(&**row)),
         (Key::MemberRule(channel), Value::MemberRule(row)) => ("rule", channel.0, 0, 0, encode(&**row)),
         (Key::RuleMember(channel, user), Value::Reference(row)) => ("match", channel.0, 0, user.0, encode(&**row)),
+        (Key::BotReach(user), Value::Reference(row)) => ("bot_reach", ORGANISATION, 0, user.0, encode(&**row)),
         (Key::OwnDepartment(user), Value::Reference(row)) => {
             ("own_department", ORGANISATION, 0, user.0, encode(&**row))
         }
@@ -40,6 +41,7 @@ pub(super) fn key_of(name: &Name) -> Option<Key> {
         "member" => Key::GroupMember(name.id, user),
         "rule" => Key::MemberRule(channel),
         "match" => Key::RuleMember(channel, user),
+        "bot_reach" => Key::BotReach(user),
         "own_department" => Key::OwnDepartment(user),
         _ => return None,
     })

@@ -26,6 +26,7 @@ pub mod pack;
 pub mod packet;
 pub mod paths;
 mod preferences;
+pub(crate) mod presses;
 pub mod profile;
 pub mod receive;
 pub mod restored;

@@ -87,7 +87,11 @@ fn show_votes_and_preferences(ledger: &mut Ledger<'_, '_>, mut first: u64) -> Ru
         for kind in [Kind::Reaction, ANNEX].into_iter().filter(|_| scope != audit_copies::SCOPE) {
             let rows = cells::of_kind(ledger.view(), scope, kind)?;
             read += rows.len();
-            for row in rows.iter().filter(|row| votes::is_named(&row.name) || preferences::is_named(&row.name)) {
+            for row in rows.iter().filter(|row| {
+                votes::is_named(&row.name)
+                    || super::presses::key_of(&row.name).is_some()
+                    || preferences::is_named(&row.name)
+            }) {
                 show::cell(ledger, &row.name)?;
             }
         }

@@ -24,6 +24,7 @@ const EVENTS: &[(&str, Audience)] = &[
     ("message.updated", Insiders),
     ("message.reacted", Insiders),
     ("message.confirmed", Insiders),
+    ("press.updated", Insiders),
     ("poll.updated", Insiders),
     ("poll.voted", Insiders),
     ("conversation.closed", Insiders),
@@ -84,6 +85,8 @@ async fn cause_as_admin(world: &World) {
     let admin = world.owner.invite("admin", &[]).await;
     let news = admin.channel("announcement", &[&world.insider]).await;
     admin.api.put(&format!("/channels/{news}/replies"), json!({"allowed": true})).await.expect(200);
+    let office = admin.channel("private", &[&world.insider]).await;
+    admin.press(&admin.bot(&[&office]).await.offer(&office, json!({})).await, json!({})).await.expect(200);
     let staff = admin.channel("private", &[]).await;
     crate::api::events::help_desk(&admin, &world.insider, (&staff, &mut Ws::connect(&world.insider.api).await)).await;
 }
@@ -157,8 +160,8 @@ async fn cause_all(world: &World) {
 #[test]
 fn every_event_has_a_row() {
     let described = crate::api::events::described(&serde_json::to_value(holdfast::api::openapi()).unwrap());
-    // `history` says nothing about anybody.
-    let rows = EVENTS.iter().map(|(name, _)| *name).chain(SELECTIVE).chain(["history"]);
+    // `history` says nothing about anybody. `press.created` happens, but is for a bot that is none of the readers.
+    let rows = EVENTS.iter().map(|(name, _)| *name).chain(SELECTIVE).chain(["history", "press.created"]);
     assert_eq!(rows.map(str::to_owned).collect::<BTreeSet<_>>(), described);
 }
 

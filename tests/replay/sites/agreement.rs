@@ -36,7 +36,7 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
         (_, Value::Settings(row)) => (0, format!("{:?}", rows::Settings { version: 0, ..(**row).clone() })),
         (Key::UserGroup(_) | Key::GroupMember(..) | Key::OwnDepartment(_), _) => (0, format!("{key:?} {value:?}")),
         (_, Value::Assistant(row)) => (0, format!("{:?}", Assistant { version: 0, ..(**row).clone() })),
-        (Key::Status(_) | Key::App(_) | Key::OpenBot(_), _) => (0, format!("{key:?} {value:?}")),
+        (Key::Status(_) | Key::App(_) | Key::OpenBot(_) | Key::BotReach(_), _) => (0, format!("{key:?} {value:?}")),
         // The crowd reuses a few tokens, which are random in a real server.
         (_, Value::Session(row)) if !row.is_phone() && row.token_hash[8..] >= 8_u64.to_be_bytes()[..] => {
             (row.user, format!("{row:?}"))
@@ -76,6 +76,8 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
             (scope(stream), format!("{:?} {:?}", id(stream, *seq), row.counts))
         }
         (Key::Keywords(user) | Key::ClosedConversation(user, _), _) => (user.0, format!("{key:?} {value:?}")),
+        (_, Value::Press(row)) => (scope(&ChannelId(row.channel)), format!("{key:?} {} {:?}", row.order, row.input)),
+        (_, Value::PressResult(row)) => (scope(&ChannelId(row.channel)), format!("{key:?} {}", row.state)),
         (_, Value::Saved(row)) => (scope(&ChannelId(row.channel)), format!("{key:?}")),
         (_, Value::Planned(row)) => (scope(&ChannelId(row.channel)), format!("{key:?} {} {}", row.body, row.at_ms)),
         (_, Value::Report(row)) => (row.channel, format!("{:?}", rows::Report { seq: 0, ..(**row).clone() })),
@@ -85,6 +87,7 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
 
 /// Two linked sites have the same cells and rows in the scopes that both hold.
 pub(super) fn agree(one: &Site, other: &Site, branch_has_two_links: bool) {
+    crate::replay::buttons::check(&one.node.view);
     crate::replay::polls::check(&one.node.view);
     let own = one.own();
     // Trusted sites that only a branch connects do not get each other's changes.

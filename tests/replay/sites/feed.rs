@@ -12,7 +12,8 @@ use super::world::{EVERYTHING, by, message};
 
 fn is_shared(event: &&Event) -> bool {
     let is_of_many = matches!(event.audience(), Audience::Channel(_) | Audience::Everyone);
-    is_of_many && !matches!(event, Event::ModerationChanged { .. } | Event::CaseUpdated { .. })
+    is_of_many
+        && !matches!(event, Event::ModerationChanged { .. } | Event::CaseUpdated { .. } | Event::PressUpdated { .. })
         || matches!(event, Event::ChannelCreated { .. })
 }
 

@@ -1,6 +1,7 @@
 //! Several sites on the real rules: a seeded model with faults, the broken rules that it must catch, and known traps.
 
 mod agreement;
+mod buttons;
 mod disasters;
 mod feed;
 mod levels;

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import uuid
+
 from report import require, until
 
 from client import Steps, Team, User, if_available
@@ -19,6 +21,16 @@ def bots(team: Team) -> Steps:
         yield
     User(team, token).send(team.lobby)
     team.owner.delete(path)
+
+
+def buttons(team: Team) -> Steps:
+    created = team.owner.post("bots", name=team.name("bot"), channel_ids=[team.lobby])
+    bot = User(team, created["token"])
+    message = bot.send(team.lobby, actions={"buttons": [{"id": "ok", "label": "OK"}]})
+    team.owner.patch(f"bots/{created['bot']['user']['id']}", writes_to_anyone=True)
+    press = team.ann.post(f"{message['path']}/presses", client_id=str(uuid.uuid4()), button_id="ok")["mine"]
+    yield
+    bot.post(f"presses/{press['id']}/complete", actions={"buttons": []})
 
 
 def incoming_webhooks(team: Team) -> Steps:
@@ -125,4 +137,4 @@ def feed(team: Team) -> Steps:
     team.owner.put("admin/feed/settings", on=False)
 
 
-FEATURES = [bots, incoming_webhooks, outgoing_webhooks, slash_commands, apps, assistants, help_desks, feed]
+FEATURES = [bots, buttons, incoming_webhooks, outgoing_webhooks, slash_commands, apps, assistants, help_desks, feed]

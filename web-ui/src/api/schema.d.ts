@@ -2150,7 +2150,7 @@ export interface paths {
         delete: operations["revoke_bot_token"];
         options?: never;
         head?: never;
-        /** Opens a bot to everybody, or closes it. */
+        /** Changes who may write to a bot, and to whom it may write. */
         patch: operations["update_bot"];
         trace?: never;
     };
@@ -2606,6 +2606,23 @@ export interface paths {
         patch: operations["update_message"];
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/messages/{seq}/actions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /** Changes the text or the buttons of a bot's own message. The edit window does not apply to a message with buttons. */
+        patch: operations["update_actions"];
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/messages/{seq}/earlier": {
         parameters: {
             query?: never;
@@ -2740,6 +2757,24 @@ export interface paths {
         get: operations["list_votes"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/messages/{seq}/presses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Whether a press on a message is pending, and the caller's last press. */
+        get: operations["get_press_status"];
+        put?: never;
+        /** Presses a button. The response comes when the press is durable, before the bot has handled it. */
+        post: operations["press_button"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4172,6 +4207,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/presses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The oldest pending presses on the caller's messages: up to 50, and one per message. Complete them, and ask again until none is left. */
+        get: operations["list_presses"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/presses/{press_id}/complete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Completes a press and updates its message in one step. Repeating it changes nothing. */
+        post: operations["complete_press"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/promotion": {
         parameters: {
             query?: never;
@@ -5030,6 +5099,12 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description Changes of a bot's message; what is absent stays. */
+        ActionsUpdate: {
+            actions?: null | components["schemas"]["MessageActions"];
+            /** @description The new text. */
+            body?: string | null;
+        };
         /** @description An address that people are to use. */
         AddressBody: {
             /** @description The setup code, or the token of the setup link. */
@@ -6057,6 +6132,8 @@ export interface components {
             paused: boolean;
             /** @description Its account. */
             user: components["schemas"]["User"];
+            /** @description It may look up anyone, and start a direct conversation with them. */
+            writes_to_anyone: boolean;
         };
         /** @description A bot to be made. */
         BotCreate: {
@@ -6077,7 +6154,9 @@ export interface components {
         /** @description A change to a bot. */
         BotUpdate: {
             /** @description People may write to it and add it. False leaves it in its conversations. */
-            open: boolean;
+            open?: boolean | null;
+            /** @description It may look up anyone, and start a direct conversation with them. False leaves it in its conversations. */
+            writes_to_anyone?: boolean | null;
         };
         /** @description A NATS, Redis or Valkey server. */
         BrokerSettings: {
@@ -6122,6 +6201,22 @@ export interface components {
             /** @description The account. */
             username?: string;
         };
+        /** @description A button. */
+        Button: {
+            /** @description Up to 10 fields of a form that it opens. */
+            fields?: components["schemas"]["FormField"][];
+            /** @description What the bot gets as `button_id`: up to 60 characters. */
+            id: string;
+            /** @description Plain text of up to 60 characters. */
+            label: string;
+            /** @description How it looks. */
+            style?: components["schemas"]["ButtonStyle"];
+        };
+        /**
+         * @description How a button looks.
+         * @enum {string}
+         */
+        ButtonStyle: "default" | "primary" | "danger";
         /** @description A person of a directory beside an account that may be the same person's. */
         Candidate: {
             /** @description The sign-in name of the account. */
@@ -7433,7 +7528,7 @@ export interface components {
             took_ms: number;
         };
         /** @description What happened. The JSON form is what a WebSocket carries, with the log position added. */
-        DurableEvent: components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        DurableEvent: components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
         /** @description What a message said before it was edited. */
         EarlierText: {
             /** @description Markdown. */
@@ -7894,6 +7989,24 @@ export interface components {
             /** @description The same in one sentence. */
             text: string;
         };
+        /** @description A field of a form. */
+        FormField: {
+            /** @description Its key in `values`: up to 60 characters. */
+            id: string;
+            /** @description Plain text of up to 60 characters. */
+            label: string;
+            /** @description For `select`: 1 to 50 options of up to 60 characters. */
+            options?: string[];
+            /** @description It may not be empty. */
+            required?: boolean;
+            /** @description What it takes. */
+            type?: components["schemas"]["FormFieldType"];
+        };
+        /**
+         * @description What a field takes.
+         * @enum {string}
+         */
+        FormFieldType: "text" | "multiline" | "number" | "date" | "select";
         /** @description The place of a message that is forwarded. */
         ForwardedPlace: {
             /** @description Its conversation, which one may read. */
@@ -8423,6 +8536,8 @@ export interface components {
                 paused: boolean;
                 /** @description Its account. */
                 user: components["schemas"]["User"];
+                /** @description It may look up anyone, and start a direct conversation with them. */
+                writes_to_anyone: boolean;
             }[];
         };
         /** @description A whole list. */
@@ -8701,6 +8816,33 @@ export interface components {
                  * @description For `If-Match`; 1 when it was never edited.
                  */
                 version: number;
+            }[];
+        };
+        /** @description A whole list. */
+        List_Press: {
+            /** @description The items. */
+            items: {
+                /** @description The button. */
+                button_id: string;
+                /**
+                 * Format: int64
+                 * @description When it was pressed, in Unix milliseconds.
+                 */
+                created_ms: number;
+                /** @description Its ID, which is the same at every site. */
+                id: string;
+                /** @description The message as it is now. */
+                message: components["schemas"]["Message"];
+                /** @description The message is no longer what the user saw. */
+                message_changed: boolean;
+                /** @description Another press has decided the message. Complete this one as `superseded`, and do not act on it. */
+                superseded: boolean;
+                /** @description Who pressed. */
+                user: components["schemas"]["User"];
+                /** @description A value for each field of the button's form; empty if the user left it out. */
+                values: {
+                    [key: string]: string;
+                };
             }[];
         };
         /** @description A whole list. */
@@ -9209,6 +9351,16 @@ export interface components {
          *       "pos": "4736"
          *     }
          * @example {
+         *       "event": "press.created",
+         *       "pos": "4738"
+         *     }
+         * @example {
+         *       "channel_id": "1764316800000001024",
+         *       "event": "press.updated",
+         *       "pos": "4739",
+         *       "seq": 4
+         *     }
+         * @example {
          *       "event": "keywords.updated",
          *       "pos": "4737"
          *     }
@@ -9351,7 +9503,7 @@ export interface components {
          *       "history": "13907095858110791681"
          *     }
          */
-        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
         /** @description The last reading of the whole log that somebody asked for. */
         LogCheck: {
             /**
@@ -9898,6 +10050,15 @@ export interface components {
              */
             version: number;
         };
+        /** @description The buttons of a message, and who may press them. */
+        MessageActions: {
+            /** @description Up to 10 buttons. */
+            buttons: components["schemas"]["Button"][];
+            /** @description Users press independently. Otherwise one pending press blocks all others. */
+            concurrent?: boolean;
+            /** @description The 1 to 100 users who may press; absent: every member. */
+            user_ids?: string[] | null;
+        };
         /** @description Messages to send in this order. */
         MessageBatch: {
             /** @description 1 to 64 messages. */
@@ -9952,6 +10113,7 @@ export interface components {
         };
         /** @description A message to be sent. */
         MessageCreate: {
+            actions?: null | components["schemas"]["MessageActions"];
             /** @description For a reply: also send it to the thread's channel. */
             also_to_channel?: boolean;
             /** @description Markdown; may be empty or absent when there are files. */
@@ -10784,6 +10946,26 @@ export interface components {
             phones_on: boolean;
             shows: components["schemas"]["Shows"];
             wishes: components["schemas"]["NoticeWishes"];
+        };
+        /** @description One of the caller's presses. */
+        OwnPress: {
+            /** @description The button. */
+            button_id: string;
+            /**
+             * Format: int64
+             * @description When it was pressed, in Unix milliseconds.
+             */
+            created_ms: number;
+            /** @description Its ID. */
+            id: string;
+            /** @description The bot's text for the caller; may be empty. */
+            notice: string;
+            /** @description What became of it. */
+            state: components["schemas"]["PressState"];
+            /** @description What the caller entered. */
+            values: {
+                [key: string]: string;
+            };
         };
         /** @description What one has reported. */
         OwnReport: {
@@ -12062,6 +12244,98 @@ export interface components {
             offline: string[];
             /** @description Who came. */
             online: string[];
+        };
+        /** @description A press that waits for its bot. */
+        Press: {
+            /** @description The button. */
+            button_id: string;
+            /**
+             * Format: int64
+             * @description When it was pressed, in Unix milliseconds.
+             */
+            created_ms: number;
+            /** @description Its ID, which is the same at every site. */
+            id: string;
+            /** @description The message as it is now. */
+            message: components["schemas"]["Message"];
+            /** @description The message is no longer what the user saw. */
+            message_changed: boolean;
+            /** @description Another press has decided the message. Complete this one as `superseded`, and do not act on it. */
+            superseded: boolean;
+            /** @description Who pressed. */
+            user: components["schemas"]["User"];
+            /** @description A value for each field of the button's form; empty if the user left it out. */
+            values: {
+                [key: string]: string;
+            };
+        };
+        /** @description The result of a press. */
+        PressCompletion: {
+            actions?: null | components["schemas"]["MessageActions"];
+            /** @description The message's new text. */
+            body?: string | null;
+            /** @description Plain text of up to 200 characters, shown only to the user who pressed. */
+            notice?: string | null;
+            outcome?: null | components["schemas"]["PressState"];
+        };
+        /** @description A press waits in the bot's queue. */
+        PressCreatedEvent: {
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "press.created";
+            /** @description The position to resume from. */
+            pos: string;
+        };
+        /** @description A press of a button. */
+        PressRequest: {
+            /** @description The button. */
+            button_id: string;
+            /**
+             * Format: uuid
+             * @description A UUID. A request with the same one presses nothing again.
+             */
+            client_id: string;
+            /** @description The values of its form by field, each of up to 1,000 characters. */
+            values?: {
+                [key: string]: string;
+            };
+            /**
+             * Format: int32
+             * @description The version of the message that the user saw. Ignored if it takes concurrent presses.
+             */
+            version?: number | null;
+        };
+        /**
+         * @description The state of a press.
+         * @enum {string}
+         */
+        PressState: "pending" | "done" | "failed" | "superseded";
+        /** @description The presses on a message, as the caller sees them. */
+        PressStatus: {
+            /** @description The bot is disabled, or no longer in the conversation. */
+            bot_unavailable: boolean;
+            mine?: null | components["schemas"]["OwnPress"];
+            /** @description A press waits for the bot, and the caller cannot press meanwhile. */
+            pending: boolean;
+        };
+        /** @description A button of a message was pressed, or its bot has completed a press. */
+        PressUpdatedEvent: {
+            /** @description The channel or thread. */
+            channel_id: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "press.updated";
+            /** @description The position to resume from. */
+            pos: string;
+            /**
+             * Format: int64
+             * @description The message.
+             */
+            seq: number;
         };
         /** @description A part of a document. */
         PreviewBlock: {
@@ -20129,6 +20403,38 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    update_actions: {
+        parameters: {
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ActionsUpdate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     list_message_edits: {
         parameters: {
             query?: never;
@@ -20391,6 +20697,63 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Page_Voter"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_press_status: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PressStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    press_button: {
+        parameters: {
+            query?: {
+                /** @description The ID of the message with that `seq`. If it has another, the response is 409 `message_mismatch`. */
+                message_id?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PressRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PressStatus"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -23122,6 +23485,54 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Presence"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_presses: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Press"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    complete_press: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                press_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PressCompletion"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];

@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { type AnswerRules, applyAnswerRules } from "../assistants/answer-html";
 import { useAssistants } from "../assistants/load";
+import { rawActions, useButtons } from "../buttons/load";
 import { isEmbedded } from "../embed/mode";
 import { useFiles } from "../files/load";
 import { useForward } from "../forward/load";
@@ -53,6 +54,8 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
   const marks = useMarks();
   const links = useLinks();
   const forward = useForward();
+  const hasButtons = sender?.role === "bot" && rawActions(message) != null;
+  const buttons = useButtons(hasButtons);
   const poll = pollOf(message);
   const polls = usePolls(poll !== null);
   const assistants = useAssistants(automatic != null);
@@ -103,6 +106,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
         ) : null}
         {poll && (polls ? <polls.PollCard message={message} poll={poll} /> : <div className="ch-growing" />)}
         {message.files && files && !content ? <files.MessageFiles message={message} /> : null}
+        {hasButtons && (buttons ? <buttons.MessageButtons message={message} /> : <div className="ch-growing" />)}
         {message.thread && threads ? <threads.Told message={message} /> : null}
         {message.late ? (
           <div className="ch-mark">

@@ -6,6 +6,7 @@ import { initReactI18next } from "react-i18next";
 import { clustered } from "../api/position";
 import { embedOptions } from "../embed/mode";
 import type backups from "./locales/en.backups.json";
+import type buttons from "./locales/en.buttons.json";
 import type cards from "./locales/en.cards.json";
 import type chat from "./locales/en.chat.json";
 import type cluster from "./locales/en.cluster.json";
@@ -66,6 +67,7 @@ declare module "i18next" {
         typeof factor &
         typeof files &
         typeof forward &
+        typeof buttons &
         typeof polls &
         typeof helpdesk &
         typeof listed &

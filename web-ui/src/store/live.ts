@@ -10,6 +10,7 @@ import { currentSite, isThisSite } from "../api/site";
 import type { Me, Message, MessagePage, PollState } from "../api/types";
 import { loadAssistants, notifyAssistants, refreshAssistants, resetAssistants } from "../assistants/load";
 import { useIsAssistant } from "../assistants/overview";
+import { heldButtons, loadButtons, rawActions } from "../buttons/load";
 import { loadDrafts } from "../drafts/load";
 import { loadFiles } from "../files/load";
 import type { Uploads } from "../files/uploads";
@@ -142,6 +143,7 @@ export class LiveStore {
           withPart(loadMarks, ({ hear }) => hear(event));
         if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))
           withPart(loadLinks, ({ heardOf }) => heardOf(this, event));
+        if (event.event === "press.updated") heldButtons()?.changedPress.put(event);
         if (event.event === "draft.updated") withPart(loadDrafts, ({ hear }) => hear(this, event.draft));
         if (event.event === "planned.updated") withPart(loadPlanned, ({ heardOf }) => heardOf(event));
         if (event.event === "moderation.changed") withPart(loadModeration, ({ refresh }) => refresh());
@@ -268,6 +270,7 @@ export class LiveStore {
     if (page.items.some((message) => message.files)) await loadFiles().catch(() => undefined);
     if (page.items.some((message) => message.transcript || message.added)) await loadForward().catch(() => undefined);
     if (page.items.some((message) => message.automatic)) await loadAssistants();
+    if (page.items.some(rawActions)) await loadButtons().catch(() => undefined);
     if (page.items.some(pollOf)) await loadPolls().catch(() => undefined);
     if (page.items.some((message) => message.thread)) await loadThreads().catch(() => undefined);
     if (page.items.some(({ body }) => body.includes("/c/")))

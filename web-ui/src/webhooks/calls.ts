@@ -30,7 +30,8 @@ const bot = (id: string) => ({ params: { path: { user_id: id } } });
 export const bots = () => unwrap(http.GET(`${V1}/bots`));
 export const createBot = (name: string, channel_ids: string[], open: boolean) =>
   unwrap(http.POST(`${V1}/bots`, { body: { name, channel_ids, open } }));
-export const setBotOpen = (id: string, open: boolean) =>
-  unwrap(http.PATCH(`${V1}/bots/{user_id}`, { ...bot(id), body: { open } }));
+export type BotPermission = "open" | "writes_to_anyone";
+export const setBotPermission = (id: string, permission: BotPermission, isOn: boolean) =>
+  unwrap(http.PATCH(`${V1}/bots/{user_id}`, { ...bot(id), body: { [permission]: isOn } }));
 export const newToken = (id: string) => unwrap(http.POST(`${V1}/bots/{user_id}/token`, bot(id)));
 export const endBot = (id: string) => unwrap(http.DELETE(`${V1}/bots/{user_id}`, bot(id)));

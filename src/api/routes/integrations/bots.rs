@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_base::tokens::{TokenKind, new_token, token_hash};
 use holdfast_core::chat::{Reply, forms, pictures};
-use holdfast_core::command::{Command, NewUser, OpenBot, SetBotToken};
+use holdfast_core::command::{Command, NewUser, OpenBot, SetBotReach, SetBotToken};
 use holdfast_core::event::User;
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
 use holdfast_core::keys::Key;
@@ -32,6 +32,8 @@ pub(crate) struct Bot {
     paused: bool,
     /// People may write to it and add it.
     open: bool,
+    /// It may look up anyone, and start a direct conversation with them.
+    writes_to_anyone: bool,
     /// When it got its token, or was ended, in Unix milliseconds.
     changed_ms: u64,
     /// When it was last there, in Unix milliseconds, to the hour; null: never.
@@ -70,6 +72,7 @@ fn shown(view: &Projection, id: UserId, row: &rows::Bot) -> Result<Option<Bot>, 
         user: pictures::user(view, &user)?,
         ended,
         open: holdfast_core::chat::bots::is_open(view, id)?,
+        writes_to_anyone: holdfast_core::chat::bots::writes_to_anyone(view, id)?,
         paused: !holdfast_core::chat::sponsors::is_admin(view, row.creator)?,
         changed_ms: row.changed_ms,
         last_used_ms,
@@ -197,10 +200,12 @@ pub(crate) async fn end(
 #[serde(deny_unknown_fields)]
 pub(crate) struct BotUpdate {
     /// People may write to it and add it. False leaves it in its conversations.
-    open: bool,
+    open: Option<bool>,
+    /// It may look up anyone, and start a direct conversation with them. False leaves it in its conversations.
+    writes_to_anyone: Option<bool>,
 }
 
-/// Opens a bot to everybody, or closes it.
+/// Changes who may write to a bot, and to whom it may write.
 #[utoipa::path(patch, path = "/bots/{user_id}", tag = "users", params(("user_id" = String, Path)), request_body = BotUpdate,
     security(("bearer" = [])), responses((status = 200, body = Bot), (status = "4XX", body = Problem)))]
 pub(crate) async fn update(
@@ -209,6 +214,11 @@ pub(crate) async fn update(
     Place(id): Place<UserId>,
     Json(body): Json<BotUpdate>,
 ) -> Result<axum::Json<Bot>, ApiError> {
-    app.act(caller, Command::OpenBot(OpenBot { user: id.0, open: body.open })).await?;
+    if let Some(anyone) = body.writes_to_anyone {
+        app.act(caller, Command::SetBotReach(SetBotReach { user: id.0, anyone })).await?;
+    }
+    if let Some(open) = body.open {
+        app.act(caller, Command::OpenBot(OpenBot { user: id.0, open })).await?;
+    }
     one(&app, id).map(axum::Json)
 }

@@ -1,6 +1,7 @@
 //! Messages, threads, reactions and search.
 
 pub(crate) mod announcements;
+mod buttons;
 pub(crate) mod chat_settings;
 pub(crate) mod copies;
 pub(crate) mod linked;
@@ -21,6 +22,7 @@ pub(crate) mod transcripts;
 
 use utoipa_axum::router::OpenApiRouter;
 
+use self::buttons::{handling, pressing};
 use crate::{App, routes};
 
 /// The routes of this area, with their OpenAPI description if `DESCRIBED`.
@@ -42,6 +44,10 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(reactions::add, reactions::remove))
         .routes(routes!(pins::list))
         .routes(routes!(pins::add, pins::remove))
+        .routes(routes!(pressing::status, pressing::press))
+        .routes(routes!(handling::list))
+        .routes(routes!(handling::update))
+        .routes(routes!(handling::complete))
         .routes(routes!(polls::one))
         .routes(routes!(polls::vote, polls::withdraw))
         .routes(routes!(polls::close))

@@ -4,6 +4,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use futures_util::FutureExt as _;
 use futures_util::future::{Either, ready};
+use holdfast_core::chat::buttons::MessageActions;
 use holdfast_core::chat::polls::Poll;
 use holdfast_core::chat::{self, Reply};
 use holdfast_core::command::Command;
@@ -16,6 +17,7 @@ use holdfast_services::actions::messages;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::buttons::validation;
 use super::messages::stored;
 use super::polls;
 use super::receipts::ReceiptReminder;
@@ -60,6 +62,8 @@ pub(crate) struct MessageCreate {
     data: Option<serde_json::Map<String, serde_json::Value>>,
     /// Makes it a poll or a sign-up list, with `body` as the question. Messages show it as `data["holdfast.poll"]`.
     poll: Option<Poll>,
+    /// Buttons, for a bot. Messages show them as `data["holdfast.actions"]`.
+    actions: Option<MessageActions>,
 }
 
 /// The place of a message that is forwarded.
@@ -109,6 +113,12 @@ impl MessageCreate {
         }
         let (client_id, mut data) = (messages::client_id(&self.client_id)?, messages::data(self.data.take())?);
         let is_resend = || chat::messages::was_sent(app.node.projection(), user.id(), &client_id).unwrap_or(false);
+        if let Some(actions) = &self.actions {
+            if self.also_to_channel || self.forward.is_some() || self.poll.is_some() {
+                return Err(validation::invalid_actions("Buttons exclude `poll`, `forward` and `also_to_channel`."));
+            }
+            data = validation::to_data(app, user, actions, &data)?;
+        }
         if let Some(poll) = self.poll.take() {
             if self.also_to_channel || self.forward.is_some() || !data.is_empty() {
                 return Err(polls::invalid_poll("A poll excludes `data`, `forward` and `also_to_channel`."));

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_core::access::{Circle, knows};
+use holdfast_core::chat::bots::writes_to_anyone;
 use holdfast_core::chat::{Reply, forms, pictures};
 use holdfast_core::command::{Command, NewUser, RevokeSession, SetPassword, UpdateUser};
 use holdfast_core::event::{Session, User};
@@ -94,7 +95,9 @@ pub(crate) async fn list(
     let person = asking.identity.user.clone();
     let ids = params.ids.as_deref().map(parse_ids).transpose()?;
     let work = move |app: &App| {
-        let people = match (Circle::of(app.node.projection(), &person)?, ids) {
+        let view = app.node.projection();
+        let circle = if writes_to_anyone(view, UserId(person.id))? { Circle::All } else { Circle::of(view, &person)? };
+        let people = match (circle, ids) {
             (Circle::All, None) => {
                 return these(app, &filter, (named(app, &filter.search, UserId(after), limit), limit));
             }
@@ -156,7 +159,7 @@ pub(crate) async fn one(
 /// Somebody of whom one may know.
 pub(crate) fn known(app: &App, asking: &Authed, id: UserId) -> Result<Arc<rows::User>, ApiError> {
     let view = app.node.projection();
-    let hidden = !knows(view, &asking.identity.user, id)?;
+    let hidden = !knows(view, &asking.identity.user, id)? && !writes_to_anyone(view, asking.id())?;
     view.row::<rows::User>(Key::User(id))?.filter(|_| !hidden).ok_or_else(no_user)
 }
 

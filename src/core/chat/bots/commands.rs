@@ -30,3 +30,14 @@ pub struct OpenBot {
     #[prost(bool, tag = "2")]
     pub open: bool,
 }
+
+/// Let a bot start a direct conversation with anyone, or stop that. Level 6.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct SetBotReach {
+    /// Which bot.
+    #[prost(fixed64, tag = "1")]
+    pub user: u64,
+    /// False leaves it in its conversations.
+    #[prost(bool, tag = "2")]
+    pub anyone: bool,
+}

@@ -15,7 +15,7 @@ use super::sessions::{self, Opening};
 use super::{Context, Reply, Ruled};
 use crate::access::channel;
 use crate::audit::{self, Act};
-use crate::command::{OpenBot, SetBotToken};
+use crate::command::{OpenBot, SetBotReach, SetBotToken};
 use crate::ids::{ChannelId, SessionId, UserId};
 use crate::keys::Key;
 use crate::refusal::RefusalCode;
@@ -49,26 +49,65 @@ pub fn is_open(view: &dyn View, user: UserId) -> Result<bool, ViewError> {
     Ok(view.get(&Key::OpenBot(user))?.is_some())
 }
 
+/// Whether an account is a bot, with a token or a password.
+pub fn is_bot(view: &dyn View, user: UserId) -> Result<bool, ViewError> {
+    Ok(view.row::<rows::User>(Key::User(user))?.is_some_and(|row| row.role() == Role::Bot))
+}
+
+/// Whether a bot may look up anyone, and start a direct conversation with them.
+pub fn writes_to_anyone(view: &dyn View, user: UserId) -> Result<bool, ViewError> {
+    Ok(view.get(&Key::BotReach(user))?.is_some())
+}
+
 /// Opens or closes a bot. It stays in its conversations.
 pub(crate) fn set_open(ctx: &mut Context<'_>, OpenBot { user, open }: OpenBot) -> Ruled<Reply> {
+    set_permission(ctx, Key::OpenBot, UserId(user), open, if open { "bot.open" } else { "bot.close" })
+}
+
+pub(crate) fn set_reach(ctx: &mut Context<'_>, SetBotReach { user, anyone }: SetBotReach) -> Ruled<Reply> {
+    ctx.require_fourth_rules()?;
+    set_permission(
+        ctx,
+        Key::BotReach,
+        UserId(user),
+        anyone,
+        if anyone { "bot.allow_direct" } else { "bot.limit_direct" },
+    )
+}
+
+/// The row of a permission that takes a bot into private conversations.
+type Permission = fn(UserId) -> Key;
+
+fn set_permission(ctx: &mut Context<'_>, key: Permission, id: UserId, is_on: bool, action: &str) -> Ruled<Reply> {
     ctx.require_admin()?;
-    let id = UserId(user);
     let bot = ctx.changes.row::<rows::Bot>(Key::Bot(id))?.ok_or(RefusalCode::UserNotFound)?;
     // Without a token, `creator` is whoever revoked it.
     let holder = if sessions::of_user(&ctx.changes, id)?.is_empty() { 0 } else { bot.creator };
-    match (is_open(&ctx.changes, id)?, open) {
-        (false, true) => open_for(ctx, id, holder)?,
-        (true, false) => ctx.changes.delete(Key::OpenBot(id))?,
+    match (ctx.changes.get(&key(id))?.is_some(), is_on) {
+        (false, true) => grant(ctx, key, id, holder)?,
+        (true, false) => ctx.changes.delete(key(id))?,
         _ => return Ok(Reply::Done),
     }
-    let action = if open { "bot.open" } else { "bot.close" };
-    ctx.audit(Act { action, kind: "user", target: user, before: None, after: None });
+    ctx.audit(Act { action, kind: "user", target: id.0, before: None, after: None });
     Ok(Reply::Done)
 }
 
-/// Marks a bot as open, with the admin who got its last token. The bot's own ID stands for none.
-fn open_for(ctx: &mut Context<'_>, bot: UserId, holder: u64) -> Result<(), ViewError> {
-    ctx.changes.put(Key::OpenBot(bot), rows::Reference { id: if holder == 0 { bot.0 } else { holder } })
+/// Stores a permission, with the admin who got the bot's last token. The bot's own ID stands for none.
+fn grant(ctx: &mut Context<'_>, key: Permission, bot: UserId, holder: u64) -> Result<(), ViewError> {
+    ctx.changes.put(key(bot), rows::Reference { id: if holder == 0 { bot.0 } else { holder } })
+}
+
+/// Makes the actor the holder of a bot's token, unless that would open private conversations to them.
+fn hand_over(ctx: &mut Context<'_>, bot: UserId) -> Ruled<()> {
+    let mut held = Vec::new();
+    for key in [Key::OpenBot as Permission, Key::BotReach] {
+        held.extend(ctx.changes.row::<rows::Reference>(key(bot))?.map(|row| (key, row.id)));
+    }
+    // Such a bot is in private conversations by design, and the admin who got its last token could read them already.
+    if held.iter().all(|(_, holder)| *holder != ctx.actor.user) && ctx.has_third_rules()? {
+        super::sponsors::may_hold_token(ctx, bot)?;
+    }
+    Ok(held.into_iter().try_for_each(|(key, _)| grant(ctx, key, bot, ctx.actor.user))?)
 }
 
 /// Refuses to add a bot with a token that is not open, unless an administrator does it.
@@ -99,13 +138,8 @@ pub(crate) fn set_token(ctx: &mut Context<'_>, command: &SetBotToken) -> Ruled<R
     if ctx.late_ms > 0 && before.as_ref().is_some_and(|before| before.changed_ms > ctx.now_ms) {
         return Ok(Reply::Done);
     }
-    // An open bot is in private conversations by design, and the admin who got its last token could read them already.
-    let holder = ctx.changes.row::<rows::Reference>(Key::OpenBot(user))?.map(|row| row.id);
-    if !ends && holder != Some(ctx.actor.user) && ctx.has_third_rules()? {
-        super::sponsors::may_hold_token(ctx, user)?;
-    }
-    if !ends && holder.is_some() {
-        open_for(ctx, user, ctx.actor.user)?;
+    if !ends {
+        hand_over(ctx, user)?;
     }
     let used_ms = before.map_or(0, |before| before.used_ms);
     ctx.changes.put(Key::Bot(user), rows::Bot { creator: ctx.actor.user, changed_ms: ctx.now_ms, used_ms })?;

@@ -129,12 +129,15 @@ pub(crate) fn open_direct(ctx: &mut Context<'_>, command: &OpenDirect) -> Ruled<
         let entry = entry_for(&ctx.changes, &row, own)?;
         return Ok(Reply::Entry { entry, created: false });
     }
-    if !knows(&ctx.changes, &actor, other)? && !accounts::is_offered(ctx, other)? {
+    let reaches_anyone = bots::writes_to_anyone(&ctx.changes, own)?;
+    if !reaches_anyone && !knows(&ctx.changes, &actor, other)? && !accounts::is_offered(ctx, other)? {
         return Err(RefusalCode::UserNotFound.into());
     }
     active_user(&ctx.changes, other)?;
     bots::may_be_added(ctx, other)?;
-    bots::may_be_added(ctx, own)?;
+    if !reaches_anyone {
+        bots::may_be_added(ctx, own)?;
+    }
     let mut direct = vec![low.0, high.0];
     direct.dedup();
     let row = rows::Channel {

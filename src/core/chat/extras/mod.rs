@@ -118,6 +118,13 @@ fn keep(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), had: bool, extras: r
     marks::put_of_channel(ctx, id, rows::ChannelMarks { extras, ..beside })
 }
 
+/// Replaces the `data` of a message.
+pub(crate) fn set_data(ctx: &mut Context<'_>, place: (ChannelId, u64), data: &str) -> Ruled<()> {
+    let before = of_message(&ctx.changes, place)?;
+    let row = rows::Extras { data: data.to_owned(), ..before.as_deref().cloned().unwrap_or_default() };
+    keep(ctx, place, before.is_some(), row)
+}
+
 /// Calls people to a message: those who are in its channel. Gives whom it calls.
 fn call(
     ctx: &mut Context<'_>,

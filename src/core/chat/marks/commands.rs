@@ -15,6 +15,8 @@ impl Command {
             | Self::ClosePoll(ClosePoll { channel, seq })
             | Self::ReportMessage(ReportMessage { channel, seq, .. })
             | Self::MarkUnread(MarkUnread { channel, seq }) => Some((channel, seq)),
+            Self::PressButton(c) => Some((&mut c.channel, &mut c.seq)),
+            Self::UpdateActions(c) => Some((&mut c.channel, &mut c.seq)),
             _ => None,
         }
     }

@@ -242,11 +242,7 @@ pub(crate) fn edit(ctx: &mut Context<'_>, command: &EditMessage) -> Ruled<Reply>
     {
         return Err(RefusalCode::PollNotEditable.into());
     }
-    let settings = ctx.changes.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
-    let window_ms = settings.edit_window_seconds.saturating_mul(1_000);
-    if window_ms > 0 && ctx.now_ms > message.created_ms.saturating_add(window_ms) {
-        return Err(RefusalCode::EditWindowClosed.into());
-    }
+    check_edit_window(ctx, &message)?;
     if let Some(calls) = &command.calls {
         extras::call_anew(ctx, ((id, command.seq), &message), calls)?;
     }
@@ -259,6 +255,15 @@ pub(crate) fn edit(ctx: &mut Context<'_>, command: &EditMessage) -> Ruled<Reply>
     ctx.changes.replace(Key::Message(id, command.seq), Some(Value::Message(message)), new);
     ctx.events.push(Event::MessageUpdated { message: view.clone() });
     Ok(Reply::Message(view))
+}
+
+pub(super) fn check_edit_window(ctx: &Context<'_>, message: &rows::Message) -> Ruled<()> {
+    let settings = ctx.changes.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
+    let window_ms = settings.edit_window_seconds.saturating_mul(1_000);
+    if window_ms > 0 && ctx.now_ms > message.created_ms.saturating_add(window_ms) {
+        return Err(RefusalCode::EditWindowClosed.into());
+    }
+    Ok(())
 }
 
 /// Takes a message's text away: one's own, or as a manager of the channel, or as an admin where it is no secret.

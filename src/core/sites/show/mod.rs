@@ -12,7 +12,7 @@ pub(super) use marks::live_message;
 
 use super::ledger::Ledger;
 use super::name::{Kind, Name};
-use super::{Read, audit_copies, cells, preferences, settings, split, votes};
+use super::{Read, audit_copies, cells, preferences, presses, settings, split, votes};
 use crate::chat::Ruled;
 use crate::ids::UserId;
 use crate::keys::Key;
@@ -32,6 +32,7 @@ pub(super) fn cell(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
             Ok(audit_copies::show(ledger, name)?)
         }
         _ if votes::is_named(name) && has_fourth_rules(ledger.view())? => votes::show(ledger, name),
+        _ if presses::key_of(name).is_some() && has_fourth_rules(ledger.view())? => presses::show(ledger, name),
         _ if preferences::is_named(name) && has_fourth_rules(ledger.view())? => preferences::show(ledger, name),
         Kind::SiteRemoved | Kind::SiteLost => marks::adopt_plans(ledger),
         Kind::HomeSite | Kind::SiteProfile | Kind::DrillRequest | Kind::DrillAnswer => Ok(()),

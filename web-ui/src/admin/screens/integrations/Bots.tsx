@@ -41,7 +41,8 @@ export function Bots() {
           <State tone={ended ? "off" : "good"}>{t(ended ? "webhooks.ended" : "webhooks.active")}</State>
         ),
     },
-    { name: t("webhooks.bots.open"), cell: (bot) => <BotSwitch bot={bot} /> },
+    { name: t("webhooks.bots.open"), cell: (bot) => <BotSwitch bot={bot} permission="open" /> },
+    { name: t("webhooks.bots.writes_to_anyone"), cell: (bot) => <BotSwitch bot={bot} permission="writes_to_anyone" /> },
     {
       name: t("webhooks.used"),
       cell: ({ last_used_ms }) => (last_used_ms ? <When ms={last_used_ms} /> : t("console.never")),

@@ -13,7 +13,7 @@ export const ACTS = {
   outgoing: ["create", "update", "new_secret", "replay", "end", "give_up"],
   slash: ["create", "update", "new_secret", "end"],
   addresses: ["update"],
-  bot: ["set_token", "open", "close", "end"],
+  bot: ["set_token", "open", "close", "allow_direct", "limit_direct", "end"],
   app: [
     "create",
     "update",

@@ -1,0 +1,172 @@
+//! Buttons and forms on the messages of bots.
+//!
+//! - A press waits in its bot's queue until the bot completes it. One entry completes it and updates the message.
+//! - Its ID follows from the user's client ID, so a resend is the same press on every node and site.
+//! - A press that another site or a diverged node accepted is kept, even if its button is gone. See [`is_superseded`].
+
+pub(crate) mod commands;
+mod definition;
+pub mod presses;
+pub(crate) mod row;
+
+pub use definition::{Button, ButtonStyle, DATA_KEY, FormField, FormFieldType, MessageActions};
+
+use super::{Context, Reply, Ruled, bots, copies, earlier, extras, files, marks, polls};
+use crate::access::Seat;
+use crate::command::{PressButton, UpdateActions};
+use crate::event::Event;
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::limits::{MESSAGE_BYTES_MAX, MESSAGE_DATA_BYTES_MAX, PRESS_NOTICE_CHARS_MAX};
+use crate::refusal::{Current, Refusal, RefusalCode, at_most};
+use crate::rows::{self, Press, PressResult, PressState};
+use crate::view::{View, ViewError, ViewExt};
+
+type Place = (ChannelId, u64);
+
+fn digest(parts: &[&[u8]]) -> u64 {
+    blake3::hash(&parts.concat()).as_bytes().first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes))
+}
+
+/// The ID of a user's press with a client ID.
+#[must_use]
+pub fn press_id(user: UserId, client_id: &[u8]) -> u64 {
+    digest(&[&user.0.to_le_bytes(), client_id])
+}
+
+/// Identifies a version of a message. Unlike its version number, it is the same at every site.
+pub fn revision(view: &dyn View, place: Place, message: &rows::Message) -> Result<u64, ViewError> {
+    let extras = extras::of_message(view, place)?.unwrap_or_default();
+    Ok(digest(&[&message.edited_ms.to_le_bytes(), message.body.as_bytes(), extras.data.as_bytes()]))
+}
+
+/// The buttons of a message. Only a bot's message has any, and not its copy.
+pub fn of_message(view: &dyn View, place: Place, message: &rows::Message) -> Result<Option<MessageActions>, ViewError> {
+    if !bots::is_bot(view, UserId(message.sender))? || copies::counterpart(view, place)?.is_some() {
+        return Ok(None);
+    }
+    Ok(extras::of_message(view, place)?.and_then(|row| MessageActions::from_data(&row.data)))
+}
+
+/// Whether a bot must not act on a pending press, because another press on the same version has changed the message.
+pub fn is_superseded(view: &dyn View, message: &rows::Message, id: u64, press: &Press) -> Result<bool, ViewError> {
+    let (place, input) = ((ChannelId(press.channel), press.seq), &press.input);
+    let is_current = input.revision == revision(view, place, message)?;
+    // A branch's own checks are not trusted.
+    if crate::sites::presses::is_from_branch(view, Key::Press(message.id, id))? {
+        return Ok(!of_message(view, place, message)?.is_some_and(|now| {
+            now.allows(UserId(press.user)) && now.button(&input.button).is_some() && (is_current || now.concurrent)
+        }));
+    }
+    Ok(!is_current && !input.concurrent && presses::is_decided(view, message.id, input.revision)?)
+}
+
+pub(crate) fn press(ctx: &mut Context<'_>, command: &PressButton) -> Ruled<Reply> {
+    let PressButton { channel, seq, id, .. } = *command;
+    let (message, stream) = marks::message(ctx, (ChannelId(channel), seq), Seat::read)?;
+    ctx.require_fourth_rules()?;
+    if ctx.changes.get(&Key::Press(message.id, id))?.is_some() {
+        return Ok(Reply::Done);
+    }
+    if ctx.late_ms == 0 {
+        ctx.acting_seat(&stream.channel)?.edit()?;
+        check_press(ctx, command, &message, ChannelId(stream.channel.id))?;
+    }
+    let input = command.input.clone();
+    let row = Press { channel, seq, user: ctx.actor.user, at_ms: ctx.now_ms, order: ctx.id, input };
+    presses::put(ctx, &message, id, &row)?;
+    Ok(Reply::Done)
+}
+
+fn check_press(ctx: &Context<'_>, command: &PressButton, message: &rows::Message, channel: ChannelId) -> Ruled<()> {
+    let (view, place) = (&ctx.changes, (ChannelId(command.channel), command.seq));
+    let (user, bot, input) = (UserId(ctx.actor.user), UserId(message.sender), &command.input);
+    let actions = of_message(view, place, message)?.filter(|actions| actions.button(&input.button).is_some());
+    let actions = actions.ok_or(RefusalCode::ButtonNotFound)?;
+    if !actions.allows(user) {
+        return Err(RefusalCode::PressNotAllowed.into());
+    }
+    if !actions.concurrent && input.revision != revision(view, place, message)? {
+        return Err(Refusal::stale(Current::Message(files::message(view, place, message)?)).into());
+    }
+    if !can_respond(view, bot, channel)? {
+        return Err(RefusalCode::BotUnavailable.into());
+    }
+    if presses::is_blocked(view, message.id, &actions, user)? {
+        return Err(RefusalCode::PressPending.into());
+    }
+    Ok(())
+}
+
+/// Whether a bot is enabled and in the channel. It need not be connected.
+pub fn can_respond(view: &dyn View, bot: UserId, channel: ChannelId) -> Result<bool, ViewError> {
+    Ok(view.row::<rows::User>(Key::User(bot))?.is_some_and(|row| !row.disabled)
+        && view.get(&Key::Member(channel, bot))?.is_some())
+}
+
+pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateActions) -> Ruled<Reply> {
+    let UpdateActions { channel, seq, .. } = *command;
+    let (message, stream) = marks::message(ctx, (ChannelId(channel), seq), Seat::read)?;
+    ctx.require_fourth_rules()?;
+    if message.sender != ctx.actor.user || !bots::is_bot(&ctx.changes, UserId(message.sender))? {
+        return Err(RefusalCode::Forbidden.into());
+    }
+    if let Some(end) = &command.completion {
+        ctx.changes.get(&Key::Press(message.id, end.press))?.ok_or(RefusalCode::PressNotFound)?;
+        at_most(end.notice.chars().count(), PRESS_NOTICE_CHARS_MAX, "characters")?;
+        if end.state() == PressState::Pending {
+            return Err(RefusalCode::InvalidCommand.into());
+        }
+        if ctx.changes.get(&Key::PressResult(message.id, end.press))?.is_some() {
+            return Ok(Reply::Done);
+        }
+    }
+    let is_outdated = ctx.late_ms > 0 && message.edited_ms > ctx.now_ms;
+    if (command.body.is_some() || command.data.is_some()) && !is_outdated {
+        if ctx.late_ms == 0 {
+            ctx.acting_seat(&stream.channel)?.edit()?;
+        }
+        rewrite(ctx, command, &message)?;
+    }
+    if let Some(end) = &command.completion {
+        let result = PressResult { channel, seq, state: end.state, notice: end.notice.clone() };
+        presses::complete(ctx, &message, end.press, result)?;
+    }
+    Ok(Reply::Done)
+}
+
+/// Stores a new version of a message. The edit window does not apply to one that has, or has had, buttons.
+fn rewrite(ctx: &mut Context<'_>, command: &UpdateActions, old: &rows::Message) -> Ruled<()> {
+    let place = (ChannelId(command.channel), command.seq);
+    let before = extras::of_message(&ctx.changes, place)?.unwrap_or_default();
+    let (body, data) = (command.body.as_ref().unwrap_or(&old.body), command.data.as_ref().unwrap_or(&before.data));
+    if before.forwarded.is_some()
+        || before.automatic.is_some()
+        || polls::of_message(&ctx.changes, place)?.is_some()
+        || copies::counterpart(&ctx.changes, place)?.is_some()
+        || ctx.changes.get(&Key::Addition(place.0, place.1))?.is_some()
+    {
+        return Err(RefusalCode::Forbidden.into());
+    }
+    if body.trim().is_empty() && ctx.changes.get(&Key::Files(place.0, place.1))?.is_none() {
+        return Err(RefusalCode::MessageEmpty.into());
+    }
+    if body.len() > MESSAGE_BYTES_MAX {
+        return Err(RefusalCode::MessageTooLong.into());
+    }
+    at_most(data.len(), MESSAGE_DATA_BYTES_MAX, "bytes")?;
+    if (body, data) == (&old.body, &before.data) {
+        return Ok(());
+    }
+    if MessageActions::from_data(&before.data).is_none() {
+        super::messages::check_edit_window(ctx, old)?;
+    }
+    extras::set_data(ctx, place, data)?;
+    if let Some(calls) = &command.calls {
+        extras::call_anew(ctx, (place, old), calls)?;
+    }
+    earlier::keep(ctx, old)?;
+    let row = rows::Message { body: body.clone(), edits: old.edits + 1, edited_ms: ctx.now_ms, ..old.clone() };
+    ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &row)? });
+    Ok(ctx.changes.put(Key::Message(place.0, place.1), row)?)
+}
