@@ -94,7 +94,7 @@ clippy: ui ## Lint the Rust code and its tests
 lint-sdk: java linters $(UI_STAMP) ## Lint the SDKs and their tests, and check their types
 	for folder in sdk tests/sdk; do (cd $$folder && $(BIOME) ci --error-on-warnings .); done
 	$(RUFF) check --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk
-	$(RUFF) format --check --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk/adapters
+	$(RUFF) format --check --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk
 	web-ui/node_modules/.bin/tsc --noEmit -p sdk/typescript
 	$(MYPY) sdk/python/holdfast
 	javac --release 8 -Xlint:all,-options -Xdoclint:all,-missing -Werror -encoding UTF-8 -cp "$$(echo $(JAVA_JARS) | tr ' ' :)" \
@@ -116,7 +116,7 @@ fix: linters $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the 
 	UPDATE_OPENAPI=1 cargo test --quiet --workspace --test server the_contract_changes
 	cd web-ui && npm run generate && npm run fix
 	for folder in sdk tests/sdk tests/assistants tests/support; do (cd $$folder && $(BIOME) check --write .); done
-	$(RUFF) format --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk/adapters tests/procedures tests/rollback
+	$(RUFF) format --quiet --no-cache --config sdk/python/ruff.toml sdk/python tests/sdk tests/procedures tests/rollback
 
 ##@ Test without root
 
@@ -145,8 +145,8 @@ test-ci: root test-packages ## Run the tests that CI adds to the quick tier
 test-integration: root test-packages ui nextest ## Run the Rust tests of the integration tier
 	$(NEXTEST) integration
 
-test-sdk: java python-venv chromium $(if $(HOLDFAST),,dev) ## Test the three SDKs and their examples against a pair, a cluster and sites
-	$(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/sdk/*.test.mjs
+test-sdk: java python-servers chromium $(if $(HOLDFAST),,dev) ## Test the three SDKs and their examples against a pair, a cluster and sites
+	SDK_PYTHON_SERVERS=$(TARGET_PATH)/python-servers $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/sdk/*.test.mjs
 
 test-assistants: mcp $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants, help desks and MCP against a scripted model server
 	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/assistants/*.test.mjs

@@ -6,7 +6,7 @@ import { LICENSE, ROOT, read, requireTool, SUMMARY, VERSION } from "./project.mj
 const PROJECT = join(ROOT, "sdk/typescript");
 const SOURCE = join(PROJECT, "src");
 
-async function bundle(entry, target, minify) {
+async function bundle(entry, target, minify, format = "es") {
   const { build } = await import(requireTool.resolve("vite"));
   const [{ output }] = await build({
     configFile: false,
@@ -16,7 +16,7 @@ async function bundle(entry, target, minify) {
       write: false,
       target,
       minify,
-      lib: { entry: join(SOURCE, entry), formats: ["es"] },
+      lib: { entry: join(SOURCE, entry), formats: [format] },
       rollupOptions: { cwd: PROJECT, external: /^node:/, output: { minify } },
     },
   });
@@ -29,7 +29,7 @@ function declarations() {
   const options = { ...config.options, declaration: true, emitDeclarationOnly: true, noCheck: true };
   const files = {};
   const { emitSkipped } = ts.createProgram(config.fileNames, options).emit(undefined, (path, text) => {
-    files[`types/${relative(SOURCE, path)}`] = text;
+    for (const folder of ["types", "types-cjs"]) files[`${folder}/${relative(SOURCE, path)}`] = text;
   });
   if (emitSkipped) throw new Error("The SDK's types cannot be generated: run make lint-sdk");
   return files;
@@ -45,16 +45,25 @@ export async function packTypeScript() {
     type: "module",
     sideEffects: false,
     engines: { node: ">=20.10" },
+    main: "./node.cjs",
+    browser: "./browser.js",
     types: "./types/node/index.d.ts",
     exports: {
-      node: { types: "./types/node/index.d.ts", default: "./node.js" },
-      default: { types: "./types/index.d.ts", default: "./browser.js" },
+      node: {
+        require: { types: "./types-cjs/node/index.d.ts", default: "./node.cjs" },
+        default: { types: "./types/node/index.d.ts", default: "./node.js" },
+      },
+      browser: { types: "./types/index.d.ts", default: "./browser.js" },
+      // TypeScript's `bundler` resolution sets neither condition, whatever the code runs on.
+      default: { types: "./types/node/index.d.ts", default: "./browser.js" },
     },
   };
   const files = {
     "package.json": `${JSON.stringify(manifest, null, 2)}\n`,
     "browser.js": browser,
     "node.js": await bundle("node/index.ts", "node20", false),
+    "node.cjs": await bundle("node/index.ts", "node20", false, "cjs"),
+    "types-cjs/package.json": '{ "type": "commonjs" }\n',
     LICENSE,
     ...declarations(),
   };

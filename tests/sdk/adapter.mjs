@@ -1,7 +1,7 @@
 // Drives the packages that a server offers at /sdk/. An adapter reads and writes JSON lines:
-//   → {id, name, call, args}   a call on the client `name`: `open`, `sendMany`, or one of the SDK's own
+//   → {id, name, call, args}   a call on the client `name`: `open`, `sendMany`, `handlePresses`, or one of the SDK's own
 //   ← {id, ok} or {id, error}
-//   ← {name, list, value}      an entry for the client's `events`, `errors`, `tokens` or `queued`
+//   ← {name, list, value}      an entry for the client's `events`, `errors`, `tokens`, `presses` or `queued`
 // SDK_JAVA and SDK_PYTHON name other runtimes than `java` and `python3`.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
@@ -49,6 +49,7 @@ class Adapter {
       events: [],
       errors: [],
       tokens: [],
+      presses: [],
       queued: [],
       call: (call, ...args) =>
         new Promise((resolve, reject) => {
@@ -87,6 +88,14 @@ class ProcessAdapter extends Adapter {
   }
 
   write = (order) => this.child.stdin.write(`${JSON.stringify(order)}\n`);
+
+  /** Starts another process. */
+  clone = () => new ProcessAdapter(this.name, this.script, this.cwd);
+
+  async restart() {
+    await this.kill();
+    this.start();
+  }
 
   async kill() {
     this.child.kill("SIGKILL");

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { stopAll, until } from "../web/machines.mjs";
 import { Node } from "./node.mjs";
+import { faults } from "./proxy.mjs";
 
 export class Single {
   nodes = [];
@@ -74,7 +75,7 @@ export class Single {
   /** A new user in a channel of the app. */
   async addUser(room = randomUUID()) {
     const name = randomUUID().slice(0, 8);
-    await this.app("PUT", `/users/${name}`, { display_name: name });
+    const { id } = await this.app("PUT", `/users/${name}`, { display_name: name });
     const { id: channel } = await this.app("PUT", `/channels/${room}`, { name: room });
     await this.app("PUT", `/channels/${room}/members/${name}`);
     const newToken = async () => (await this.app("POST", `/users/${name}/sessions`, {})).token;
@@ -87,7 +88,20 @@ export class Single {
       const { items, has_after } = await api("GET", `/channels/${id}/messages?limit=200&after=${after}`);
       return [...items.map(({ body }) => body), ...(has_after ? await history(id, items.at(-1).seq) : [])];
     };
-    return { name, room, channel, token, newToken, api, say, thread, history };
+    const directHistory = async () => {
+      const direct = (await api("GET", "/channels")).items.find((entry) => entry.channel.kind === "direct");
+      return direct ? history(direct.channel.id) : [];
+    };
+    return { id, name, room, channel, token, newToken, api, say, thread, history, directHistory };
+  }
+
+  /** A new open bot, in a new channel with these users. */
+  async addBot(...users) {
+    const name = `bot-${randomUUID().slice(0, 8)}`;
+    const channel = (await this.admin("POST", "/channels", { kind: "private", name })).channel.id;
+    for (const { id } of users) await this.admin("PUT", `/channels/${channel}/members/${id}`, {});
+    const { bot, token } = await this.admin("POST", "/bots", { name, channel_ids: [channel], open: true });
+    return { id: bot.user.id, channel, token, fault: (http) => faults.set(token, { http }) };
   }
 }
 

@@ -1,20 +1,21 @@
 // The packages at /sdk/, and every example of the manual, installed from there.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { ROOT, read } from "../../sdk/packaging/project.mjs";
+import { ROOT } from "../../sdk/packaging/project.mjs";
+import { freePorts } from "../support/ports.mjs";
 import { AXE } from "../web/browser.mjs";
 import { until } from "../web/machines.mjs";
 import { downloadPackages, openPage, shell } from "./adapter.mjs";
+import { blocksOf, installExamples, startScript } from "./examples.mjs";
 import { Single } from "./installation.mjs";
-import { scratchPath } from "./node.mjs";
+import { numbered } from "./suite.mjs";
 
 const timeout = 180_000;
 /** Packages of API level 26, and those of OkHttp. */
 const ANDROID_8 =
-  /^(java\.(io|lang(\.invoke)?|net|nio(\.charset|\.file(\.attribute)?)?|security(\.cert)?|util(\.(concurrent(\.atomic)?|function|logging|regex|stream))?)|javax\.net\.ssl|org\.json|okhttp3|okio)$/;
+  /^(java\.(io|lang(\.invoke)?|net|nio(\.channels|\.charset|\.file(\.attribute)?)?|security(\.cert)?|util(\.(concurrent(\.atomic)?|function|logging|regex|stream))?)|javax\.net\.ssl|org\.json|okhttp3|okio)$/;
 
 const installation = new Single();
 let node;
@@ -23,36 +24,53 @@ before(async () => {
 });
 after(() => installation.stop());
 
-const blocksOf = (page) => [...read(`docs/${page}.md`).matchAll(/^```\w*\n(.*?)^```/gms)].map(([, code]) => code);
-
 for (const sdk of ["TYPESCRIPT", "PYTHON", "JAVA"]) {
   test(`the examples of SDK-${sdk}.md run`, { timeout }, async (t) => {
     const [install, bot, runBot, backEnd, runBackEnd, ...rest] = blocksOf(`SDK-${sdk}`);
-    assert.equal(rest.length, sdk === "TYPESCRIPT" ? 1 : 0);
+    // Other tests run these: the leave bot, the page and the web servers.
+    assert.equal(rest.length, { TYPESCRIPT: 3, PYTHON: 5, JAVA: 2 }[sdk]);
     assert.deepEqual(blocksOf(`SDK-${sdk}.zh-CN`), blocksOf(`SDK-${sdk}`));
     assert(bot.trim().split("\n").length <= 15);
     const { channel } = await installation.admin("POST", "/channels", { kind: "public", name: sdk });
     const { token } = await installation.admin("POST", "/bots", { name: sdk, channel_ids: [channel.id] });
-    const cwd = await downloadPackages(node);
+    const cwd = await installExamples(node, install, [bot, backEnd]);
     const env = { CHAT_URL: node.url, CHAT_TOKEN: token, CHAT_APP_KEY: installation.key };
-    writeFileSync(`${cwd}/ca.pem`, node.ca);
-    for (const code of [bot, backEnd]) writeFileSync(`${cwd}/${code.split(/\s/)[1]}`, code);
-    // The commands forbid the network themselves, and npm's cache is empty.
-    await shell(install, cwd, { npm_config_cache: scratchPath(), npm_config_update_notifier: "false" });
     assert.match(await shell(runBackEnd, cwd, env), /^(Shipped\n)+$/);
 
-    const child = spawn("sh", ["-ec", runBot], {
-      cwd,
-      env: { ...process.env, ...env },
-      detached: true,
-      stdio: ["ignore", "ignore", "inherit"],
-    });
-    t.after(() => process.kill(-child.pid, "SIGKILL"));
+    startScript(t, runBot, cwd, env);
     const path = `/channels/${channel.id}/messages`;
     await until("the echo", async () => {
       await installation.admin("POST", path, { client_id: randomUUID(), body: "你好" });
       return (await installation.admin("GET", path)).items.some(({ body }) => body === "You said: 你好");
     });
+  });
+}
+
+async function preparePython(examples) {
+  const { token, channel } = await installation.addBot();
+  const cwd = await installExamples(node, "python3 -m zipfile -e *.whl .", examples);
+  const env = { CHAT_URL: node.url, CHAT_TOKEN: token, CHAT_CHANNEL: channel, CHAT_APP_KEY: installation.key };
+  return { cwd, env: { ...env, PYTHONPATH: cwd } };
+}
+
+test("the Python SDK with forks and coroutines", { timeout }, async () => {
+  const { cwd, env } = await preparePython([]);
+  await shell(`${process.env.SDK_PYTHON ?? "python3"} '${import.meta.dirname}/cases/processes.py'`, cwd, env);
+});
+
+for (const server of ["gunicorn --preload", "uvicorn --workers 2"]) {
+  test(`the Python example runs under ${server}`, { timeout }, async (t) => {
+    const find = (start) => blocksOf("SDK-PYTHON").find((block) => block.startsWith(start));
+    const { cwd, env } = await preparePython([find("# portal.py")]);
+    const [port] = await freePorts(1);
+    const PATH = `${process.env.SDK_PYTHON_SERVERS ?? `${ROOT}/target/python-servers`}/bin:${process.env.PATH}`;
+    startScript(t, find(server).replace("8000", port), cwd, { ...env, PATH, HOME: cwd, XDG_RUNTIME_DIR: cwd });
+    const post = async (order) => (await fetch(`http://127.0.0.1:${port}/${order}`, { method: "POST" })).text();
+    await until("the web server", () => post("first").catch(() => undefined));
+    const expected = numbered(40).map((order) => `Order ${order} has shipped`);
+    assert.deepEqual(await Promise.all(numbered(40).map(post)), expected);
+    const { items } = await installation.admin("GET", `/channels/${env.CHAT_CHANNEL}/messages?after=1&limit=200`);
+    assert.deepEqual(items.map(({ body }) => body).sort(), expected.sort());
   });
 }
 
@@ -78,20 +96,39 @@ test("the example page runs, and the download page fits a phone", { timeout }, a
   }
 });
 
-test("the npm package has types", { timeout }, async () => {
+const TYPED_PROGRAM = `import { Client, FileStorage } from "holdfast-sdk";
+const open = (storage: FileStorage) => new Client({ addresses: ["https://127.0.0.1"], token: "hf_0", storage });
+const client = open(new FileStorage("state"));
+export function checkTypes() {
+  // @ts-expect-error: ids are strings
+  client.send("1", "text").then((message): number => message.id);
+  client.onPress(async () => {});
+  client.onPress(async ({ values }) => (values.days ? { outcome: "failed" } : undefined));
+  // @ts-expect-error: no such outcome
+  client.onPress(() => ({ outcome: "maybe" }));
+}
+for (const storage of [new FileStorage("state"), { getItem: async () => null } as never]) {
+  try {
+    open(storage);
+  } catch (error) {
+    console.log((error as { code: string }).code);
+  }
+}
+client.close();
+open(new FileStorage("state"));`;
+
+test("the npm package works as an ES module, as CommonJS and for bundlers", { timeout }, async () => {
   const cwd = await downloadPackages(node);
-  writeFileSync(
-    `${cwd}/package.mts`,
-    `import { Client } from "holdfast-sdk";
-const message = await new Client({ addresses: [], token: "" }).send("1", "text");
-// @ts-expect-error: ids are strings
-export const id: number = message.id;`,
-  );
+  for (const name of ["main.mts", "main.cts"]) writeFileSync(`${cwd}/${name}`, TYPED_PROGRAM);
   await shell("mkdir node_modules; tar -xzf *.tgz; mv package node_modules/holdfast-sdk", cwd);
-  await shell(
-    `'${ROOT}/web-ui/node_modules/.bin/tsc' --strict --noEmit --skipDefaultLibCheck --module nodenext package.mts`,
-    cwd,
-  );
+  const tsc = `'${ROOT}/web-ui/node_modules/.bin/tsc' >&2 --strict --skipDefaultLibCheck --target es2020`;
+  await shell(`${tsc} --module node16 main.mts main.cts`, cwd);
+  await shell(`${tsc} --module esnext --moduleResolution bundler --noEmit main.mts`, cwd);
+  // The second run finds no flock program.
+  for (const run of ["node main.mjs", `PATH=$PWD '${process.execPath}' main.cjs`])
+    assert.equal(await shell(run, cwd), "storage_locked\ninvalid_option\n");
+  // A client in another container holds only the file lock.
+  await assert.rejects(shell("flock state/holdfast.lock node main.cjs", cwd), /storage_locked/);
 });
 
 test("the jars are for Java 8, and the SDK uses only packages of Android 8", { timeout }, async () => {

@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import { callCases } from "./cases/calls.mjs";
 import { eventCases, outboxCases } from "./cases/delivery.mjs";
 import { failoverCases, uploadCase } from "./cases/failover.mjs";
+import { leaveBotCase } from "./cases/presses.mjs";
 import { Pair } from "./installation.mjs";
 import { problem } from "./proxy.mjs";
 import { suite } from "./suite.mjs";
 
 const each = suite(new Pair());
-for (const define of [callCases, outboxCases, eventCases, failoverCases]) define(each);
+for (const define of [callCases, outboxCases, eventCases, failoverCases, leaveBotCase]) define(each);
 
 each("a standby's 401 is ignored", async ({ installation, user, open, fault, together }) => {
   const client = await open({ token: undefined, tokens: [user.token] });

@@ -6,6 +6,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { until } from "../web/machines.mjs";
+import { replyCases, storageCases } from "./cases/bots.mjs";
+import { pressCases } from "./cases/presses.mjs";
 import { Single } from "./installation.mjs";
 import { scratchPath } from "./node.mjs";
 import { problem } from "./proxy.mjs";
@@ -13,6 +15,7 @@ import { expectMessages, numbered, suite } from "./suite.mjs";
 
 // The burst is 300 sends.
 const each = suite(new Single(), { config: "[limits]\nsends_per_second = 10\n" });
+for (const define of [storageCases, replyCases, pressCases]) define(each);
 
 async function listen(handler) {
   const server = createServer(handler);

@@ -6,6 +6,7 @@ import { until } from "../web/machines.mjs";
 import { callCases } from "./cases/calls.mjs";
 import { eventCases, outboxCases } from "./cases/delivery.mjs";
 import { uploadCase } from "./cases/failover.mjs";
+import { DECIDED, offer, press, resultOf } from "./cases/presses.mjs";
 import { Sites } from "./installation.mjs";
 import { numbered, suite } from "./suite.mjs";
 
@@ -32,6 +33,31 @@ each.everywhere("a site that is set back to a snapshot", async ({ installation, 
   await together(() => other.serve());
 });
 
+/** Makes a press that both sites get. Returns the steps for the time of the cut, and for after the move. */
+async function preparePresses(installation, user, open) {
+  const bot = await installation.addBot(user);
+  const client = await open({ token: bot.token });
+  const shared = await offer(client, bot, DECIDED);
+  await press(user, shared);
+  return {
+    async handle() {
+      await client.call("handlePresses");
+      await client.call("start");
+      await resultOf(user, shared);
+      const stranded = await offer(client, bot, DECIDED);
+      await press(user, stranded);
+      await resultOf(user, stranded);
+    },
+    async check() {
+      assert.deepEqual(await resultOf(user, shared), ["done", DECIDED.notice, "decided"]);
+      await client.call("send", bot.channel, "end");
+      assert.deepEqual(await user.history(bot.channel), ["decided", "pressed", "decided", "pressed", "end"]);
+      await assert.rejects(press(user, { ...shared, seq: 3 }), /button_not_found/);
+      assert.equal(client.presses.length, 2);
+    },
+  };
+}
+
 each.everywhere("a lost site", async ({ installation, adapter, user, open, together }) => {
   const [lost, other] = installation.nodes;
   const colleague = await installation.addUser(user.room);
@@ -42,10 +68,12 @@ each.everywhere("a lost site", async ({ installation, adapter, user, open, toget
   const root = await client.call("send", user.channel, "root");
   const thread = await client.call("openThread", root);
   await client.call("sendMany", user.channel, numbered(1_050, "copied"));
+  const presses = adapter.isBrowser ? undefined : await preparePresses(installation, colleague, open);
   await together(async () => {
     await installation.settle();
     await lost.site("link", other.name, "--off");
   });
+  await presses?.handle();
   const stranded = await client.call("send", user.channel, "stranded");
   await until("its event", () => client.bodies(user.channel).includes("stranded"));
   await client.call("edit", await client.call("send", thread, "rough"), "polished");
@@ -69,6 +97,7 @@ each.everywhere("a lost site", async ({ installation, adapter, user, open, toget
   assert.deepEqual(await user.history(), expected("far", "stranded"));
   assert.deepEqual(client.bodies(user.channel), expected("stranded", "far"));
   assert.equal(client.events.find(({ event }) => event === "resync")?.reason, "site_changed");
+  await presses?.check();
 
   // A seq of the lost site now names another message, which must not be touched.
   assert.equal(far.seq, stranded.seq);

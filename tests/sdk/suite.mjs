@@ -50,7 +50,7 @@ export function suite(installation, options) {
     const open = async (more) => adapter.open({ ...(await installation.access()), token: user.token, ...more });
     const fault = (http, frame) => faults.set(user.token, { http, frame });
     try {
-      await run({ installation, adapter, user, open, fault, together });
+      await run({ t, installation, adapter, user, open, fault, together });
     } catch (error) {
       t.diagnostic(
         `${adapter.name} failed: ${JSON.stringify([...adapter.clients.values()].map(({ errors }) => errors))}`,

@@ -42,6 +42,10 @@ public final class ApiException extends RuntimeException {
     return hasCode(this, "network", "wrong_site") || status == 429 || status >= 500;
   }
 
+  boolean isTemporary() {
+    return retryable() || isNodeFailure();
+  }
+
   boolean isNodeFailure() {
     boolean fromProxy = code.equals("internal") && status > 500;
     return fromProxy || status == 408 || hasCode(this, "network", "not_active", "shutting_down", "wrong_site");

@@ -33,10 +33,15 @@ final class CatchUp {
     cursor.startAt(ms.get());
   }
 
-  void forMissed(Consumer<Message> action) {
+  void forMissed(Consumer<Message> deliver) {
     for (JSONObject entry : Json.objects(fetch("/channels", null), "items")) {
       JSONObject channel = entry.optJSONObject("channel");
-      long floorMs = Math.max(cursor.floorMs, entry.optJSONObject("member").optLong("joined_ms") - 1);
+      long joinedMs = entry.optJSONObject("member").optLong("joined_ms");
+      long floorMs = Math.max(cursor.floorMs, joinedMs - 1);
+      // A mark may be from an earlier membership.
+      Consumer<Message> action = message -> {
+        if (message.createdMs >= joinedMs) deliver.accept(message);
+      };
       forMessages(channel.optString("id"), new Cursor.Mark(channel), floorMs, action);
       forThreads(channel.optString("id"), floorMs,
           thread -> forMessages(thread.optString("thread_id"), new Cursor.Mark(thread), floorMs, action));

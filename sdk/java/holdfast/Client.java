@@ -4,19 +4,16 @@ import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import okio.ByteString;
 import org.json.JSONObject;
 
 /**
@@ -29,11 +26,23 @@ public final class Client implements AutoCloseable {
   private final List<Handler<JSONObject>> eventHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<Message>> messageHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<Message>> mentionHandlers = new CopyOnWriteArrayList<>();
+  private final Presses presses;
+  private final Replies replies = new Replies();
+  /** Held while any handler runs. */
+  private final Object turn = new Object();
+  private volatile PressHandler pressHandler;
   private volatile Future<?> events;
 
   public Client(Options options) {
     connection = new Connection(options, "/me/sites");
-    outbox = new Outbox(connection);
+    try {
+      connection.store.claim();
+      outbox = new Outbox(connection);
+      presses = new Presses(connection, outbox, turn, this::handlePress);
+    } catch (RuntimeException error) {
+      connection.close();
+      throw error;
+    }
   }
 
   /** Handles every event, including unknown ones and {@code resync}. */
@@ -51,6 +60,13 @@ public final class Client implements AutoCloseable {
     mentionHandlers.add(handler);
   }
 
+  /** Handles presses of this bot's buttons. What it returns completes the press. */
+  public void onPress(PressHandler handler) {
+    if (pressHandler != null) throw new ApiException("invalid_option", "A client has only one press handler.");
+    pressHandler = handler;
+    wakePresses();
+  }
+
   /** Receives the errors of handlers and background work, which are otherwise logged. It must not block. */
   public void onError(Handler<Exception> handler) {
     connection.onError = handler;
@@ -61,7 +77,13 @@ public final class Client implements AutoCloseable {
     if (events != null) return;
     outbox.wake();
     String userId = me().optString("id");
-    events = new Events(connection, event -> dispatch(event, userId)).start();
+    if (pressHandler != null) presses.fetch();
+    events = new Events(connection, userId, event -> dispatch(event, userId)).start(() -> {
+      synchronized (turn) {
+        connection.store.release();
+      }
+    });
+    wakePresses();
   }
 
   /** Starts, however long the server is away, and waits for {@link #close}. Throws an error that stops the client. */
@@ -101,14 +123,42 @@ public final class Client implements AutoCloseable {
     return reply(question, body, null, "");
   }
 
-  /** Answers in the same channel or thread, once for each question and {@code key}. */
+  public Message reply(Message question, String body, JSONObject fields) {
+    return reply(question, body, fields, "");
+  }
+
+  /** Answers beside the question, or with the field {@code thread} in its thread. A rerun handler repeats no reply. */
   public Message reply(Message question, String body, JSONObject fields, String key) {
-    byte[] digest = ByteString.encodeUtf8("reply:" + question.origin() + ":" + key).sha256().toByteArray();
-    digest[6] = (byte) (digest[6] & 0x0f | 0x40);
-    digest[8] = (byte) (digest[8] & 0x3f | 0x80);
-    ByteBuffer bytes = ByteBuffer.wrap(digest);
-    String clientId = new UUID(bytes.getLong(), bytes.getLong()).toString();
-    return send(question.channelId, body, Json.with(fields, "client_id", clientId));
+    boolean thread = fields != null && fields.optBoolean("thread") && question.json.isNull("root");
+    JSONObject rest = Json.with(fields, "thread", null);
+    String scope = thread ? "thread" : "reply";
+    String origin = question.origin();
+    String known = replies.replyId(scope, origin, key);
+    String channelId = thread ? connection.persist(() -> openThread(question)) : question.channelId;
+    String clientId = known == null ? Replies.deriveId(scope, origin, key) : known;
+    Message sent = send(channelId, body, Json.with(rest, "client_id", clientId));
+    if (known != null || sent.body.equals(body) || !rest.isNull("forward")) return sent;
+    // The server returned an earlier reply.
+    return send(channelId, body, Json.with(rest, "client_id", Replies.deriveId(scope + "#text", origin, body)));
+  }
+
+  public Message sendDirect(String userId, String body) {
+    return sendDirect(userId, body, null);
+  }
+
+  /** Sends a direct message. A message or press handler that runs again does not repeat it. */
+  public Message sendDirect(String userId, String body, JSONObject fields) {
+    Object clientId = fields == null || fields.isNull("client_id") ? replies.directId(userId) : fields.opt("client_id");
+    JSONObject entry = connection.persist(() -> request("POST", "/channels/direct", Json.of("user_id", userId)));
+    return send(entry.optJSONObject("channel").optString("id"), body, Json.with(fields, "client_id", clientId));
+  }
+
+  /** Replaces the {@code body} or the {@code actions} of this bot's message. One with buttons has no edit window. */
+  public Message update(Message message, JSONObject fields) {
+    JSONObject update = Json.with(fields);
+    Message updated = new Message(connection.json(locate(message, "PATCH", "/actions").body(update)));
+    outbox.noteUpdate(message, update);
+    return updated;
   }
 
   public JSONObject request(String method, String path, JSONObject body) {
@@ -222,10 +272,35 @@ public final class Client implements AutoCloseable {
     }
   }
 
+  private void wakePresses() {
+    if (events != null && pressHandler != null) presses.wake();
+  }
+
+  private JSONObject handlePress(Press press) throws Exception {
+    replies.begin("press:" + press.id, true);
+    try {
+      return pressHandler.handle(press);
+    } finally {
+      replies.end();
+    }
+  }
+
   private boolean dispatch(JSONObject event, String userId) {
-    callHandlers(eventHandlers, event);
-    if (!event.optString("event").equals("message.created")) return false;
-    Message message = new Message(event.optJSONObject("message"));
+    String name = event.optString("event");
+    if (Presses.WAKE_EVENTS.contains(name)) wakePresses();
+    Message message = name.equals("message.created") ? new Message(event.optJSONObject("message")) : null;
+    synchronized (turn) {
+      if (message != null) replies.begin(message.origin(), false);
+      try {
+        callHandlers(eventHandlers, event);
+        return message != null && dispatchMessage(message, userId);
+      } finally {
+        replies.end();
+      }
+    }
+  }
+
+  private boolean dispatchMessage(Message message, String userId) {
     if (message.senderId.equals(userId) || message.deleted || !message.json.isNull("copy_of")) return false;
     List<Handler<Message>> handlers = new ArrayList<>(messageHandlers);
     if (Json.objects(message.json, "mentions").stream().anyMatch(one -> one.optString("user_id").equals(userId))) {

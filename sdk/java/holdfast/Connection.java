@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import okhttp3.Call;
@@ -27,6 +29,7 @@ final class Connection {
   volatile Handler<Exception> onError = error -> LOG.log(Level.WARNING, error.getMessage(), error);
   /** The last known safe position: what {@code site} acknowledged before {@code before_ms} is at another one. */
   volatile JSONObject safe;
+  volatile Consumer<ApiException> onWrongUser = error -> {};
   private final Transport transport;
   private final Callable<String> tokenSource;
   private final boolean renews;
@@ -34,6 +37,7 @@ final class Connection {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile long sitesDueMs = Long.MIN_VALUE;
   private String token;
+  private volatile String verifiedToken;
 
   Connection(Options options, String sitesPath) {
     if (options.token == null) throw new ApiException("invalid_option", "token is missing.");
@@ -60,6 +64,7 @@ final class Connection {
       Nodes.Route route = nodes.ready(deadlineMs);
       if (Nodes.isOtherSite(call.site, route.site)) throw new ApiException("site_changed", "");
       try {
+        verifyUser(route, used);
         return attempt(call, route, used);
       } catch (ApiException error) {
         checkOpen();
@@ -84,12 +89,24 @@ final class Connection {
     }
   }
 
+  /** Repeats a step of a send for as long as the server is away. */
+  <T> T persist(Supplier<T> action) {
+    while (true) {
+      try {
+        return action.get();
+      } catch (ApiException error) {
+        if (!error.isTemporary() && !error.code.equals("site_changed")) throw error;
+        recover(error);
+      }
+    }
+  }
+
   /** For background work: reports a temporary error and waits, or else closes the client. */
   void recover(RuntimeException cause) {
     if (failure != null || ApiException.hasCode(cause, "site_changed")) return;
     report(cause);
     ApiException error = cause instanceof ApiException ? (ApiException) cause : null;
-    if (error != null && (error.retryable() || error.isNodeFailure())) pause(error.retryMs(0));
+    if (error != null && error.isTemporary()) pause(error.retryMs(0));
     else close(cause);
   }
 
@@ -124,6 +141,8 @@ final class Connection {
   }
 
   private void close(RuntimeException cause) {
+    // First, so that the storage can be opened again as soon as a call fails.
+    store.close();
     if (failure == null) failure = cause;
     nodes.close(failure);
     transport.close();
@@ -139,6 +158,24 @@ final class Connection {
       throw new ApiException(503,
           Json.of("code", "token_unavailable", "detail", error.toString(), "retry_after_seconds", TOKEN_RETRY_SECONDS));
     }
+  }
+
+  /** Stops the client before it uses another user's outbox or position. */
+  private void verifyUser(Nodes.Route route, String bearer) {
+    if (!store.isClaimed || bearer.equals(verifiedToken)) return;
+    String id = attempt(new ApiCall("GET", "/me"), route, bearer).json().optJSONObject("user").optString("id");
+    String owner = Json.text(store.load("user"), "id");
+    if (owner == null) {
+      store.save("user", () -> Json.of("id", id));
+    } else if (!owner.equals(id)) {
+      String detail = "The storage belongs to user " + owner + ", not " + id + ". Give each user their own storage.";
+      ApiException error = new ApiException("storage_wrong_user", detail);
+      if (verifiedToken == null) onWrongUser.accept(error);
+      close(error);
+      report(error);
+      throw error;
+    }
+    verifiedToken = bearer;
   }
 
   private void fetchSites() {

@@ -1,5 +1,10 @@
 package holdfast;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.json.JSONObject;
@@ -10,21 +15,30 @@ final class Events {
   private static final int UNSAVED_MAX = 64;
 
   private final Connection connection;
+  private final String userId;
   private final Predicate<JSONObject> dispatch;
   private final Cursor cursor;
   private int unsaved;
 
   /** {@code dispatch} returns whether a message handler ran. */
-  Events(Connection connection, Predicate<JSONObject> dispatch) {
+  Events(Connection connection, String userId, Predicate<JSONObject> dispatch) {
     this.connection = connection;
+    this.userId = userId;
     this.dispatch = dispatch;
     cursor = new Cursor(connection.store.load("cursor"));
   }
 
   /** Returns once no later event can be missed. The future ends with the client. */
-  Future<?> start() {
+  Future<?> start(Runnable onEnd) {
     if (cursor.floorMs == null) poll();
-    return Threads.POOL.submit(this::follow);
+    connection.store.retain();
+    return Threads.POOL.submit(() -> {
+      try {
+        follow();
+      } finally {
+        onEnd.run();
+      }
+    });
   }
 
   private void follow() {
@@ -56,13 +70,35 @@ final class Events {
     if (!page.optBoolean("resumed")) catchUp();
     // Before the events, whose positions are saved with it.
     cursor.history = Json.text(page, "history");
-    for (JSONObject event : Json.objects(page, "events")) {
+    for (JSONObject event : dropBeforeJoining(Json.objects(page, "events"))) {
       if (event.isNull("pos")) dispatch.test(event);
       else receive(event);
     }
     if (page.optString("pos").equals(cursor.pos)) return;
     cursor.moveTo(page.optString("pos"));
     save();
+  }
+
+  /** The server replays the user's present channels, including the time before the user was added. */
+  private Iterable<JSONObject> dropBeforeJoining(List<JSONObject> events) {
+    Map<String, Long> joinedMs = new HashMap<>();
+    Deque<JSONObject> kept = new ArrayDeque<>();
+    for (int i = events.size() - 1; i >= 0; i--) {
+      JSONObject event = events.get(i);
+      String name = event.optString("event");
+      JSONObject entry = event.optJSONObject("entry");
+      if (name.equals("channel.created") && !entry.isNull("member")) {
+        joinedMs.put(entry.optJSONObject("channel").optString("id"), entry.optJSONObject("member").optLong("joined_ms"));
+      } else if (name.equals("member.removed") && event.optString("user_id").equals(userId)) {
+        joinedMs.remove(event.optString("channel_id"));
+      } else if (name.equals("message.created")) {
+        JSONObject message = event.optJSONObject("message");
+        String channelId = (message.isNull("root") ? message : message.optJSONObject("root")).optString("channel_id");
+        if (message.optLong("created_ms") <= joinedMs.getOrDefault(channelId, -1L)) continue;
+      }
+      kept.addFirst(event);
+    }
+    return kept;
   }
 
   private void catchUp() {

@@ -9,10 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.UUID;
 
-/** Storage in a directory: one file for each key, flushed and replaced atomically. */
+/** Storage in a directory: one file for each key, flushed and replaced atomically. A {@link Client} locks it. */
 public final class FileStorage implements Storage {
-  private final Path directory;
+  final Path directory;
 
   public FileStorage(String directory) throws IOException {
     this.directory = Paths.get(directory);
@@ -31,7 +32,8 @@ public final class FileStorage implements Storage {
 
   @Override
   public void setItem(String key, String value) throws IOException {
-    Path next = directory.resolve(key + ".new");
+    // App clients write the node addresses without the lock.
+    Path next = directory.resolve(key + (key.equals("holdfast-nodes") ? "." + UUID.randomUUID() : "") + ".new");
     try (FileOutputStream file = new FileOutputStream(next.toFile())) {
       file.write(value.getBytes(UTF_8));
       file.getFD().sync();

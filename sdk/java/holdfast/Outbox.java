@@ -53,6 +53,7 @@ final class Outbox {
   private Long site;
   private Long lostMs;
   private long tail;
+  private ApiException refusal;
   private boolean running;
   /** This many entries go one by one, to find the one that made its batch invalid. */
   private int suspects;
@@ -65,10 +66,13 @@ final class Outbox {
       queue.add(new Entry(item, tail));
     }
     connection.nodes.onSiteChange = this::changeSite;
+    long firstNew = tail;
+    connection.onWrongUser = error -> discardFrom(firstNew, error);
   }
 
   synchronized CompletableFuture<Message> add(String channelId, JSONObject fields) {
     connection.checkOpen();
+    if (refusal != null) throw refusal;
     if (queue.size() >= QUEUE_MAX) throw new ApiException("outbox_full", "");
     String clientId = fields.isNull("client_id") ? UUID.randomUUID().toString() : fields.optString("client_id");
     JSONObject message = Json.with(fields, "client_id", clientId);
@@ -93,9 +97,27 @@ final class Outbox {
     return message;
   }
 
+  /** A resend must not bring back buttons that were replaced. */
+  synchronized void noteUpdate(Message message, JSONObject update) {
+    JSONObject actions = update.optJSONObject("actions");
+    for (Entry entry : sent) {
+      if (!entry.original.id.equals(message.id)) continue;
+      JSONObject fields = entry.item.optJSONObject("message");
+      if (!update.isNull("body")) fields = Json.with(fields, "body", update.opt("body"));
+      if (actions != null) fields = Json.with(fields, "actions", Json.objects(actions, "buttons").isEmpty() ? null : actions);
+      entry.setItem(Json.with(entry.item, "message", fields));
+    }
+  }
+
   synchronized void wake() {
     if (!running) Threads.POOL.execute(this::drain);
     running = true;
+  }
+
+  /** The storage's user must not send what another user has queued. */
+  private synchronized void discardFrom(long index, ApiException error) {
+    refusal = error;
+    while (tail > index) connection.store.remove("outbox-" + --tail);
   }
 
   private synchronized void changeSite(long sinceMs) {

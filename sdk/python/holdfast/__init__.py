@@ -3,8 +3,8 @@
 from .app_client import AppClient
 from .client import Client
 from .errors import ApiError
-from .records import Json, Message
+from .records import Json, Message, Press
 from .storage import FileStorage, Storage
 from .webhook import verify_webhook
 
-__all__ = ["ApiError", "AppClient", "Client", "FileStorage", "Json", "Message", "Storage", "verify_webhook"]
+__all__ = ["ApiError", "AppClient", "Client", "FileStorage", "Json", "Message", "Press", "Storage", "verify_webhook"]

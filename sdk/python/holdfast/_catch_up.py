@@ -29,10 +29,15 @@ class CatchUp:
     def missed(self) -> Iterator[Message]:
         for entry in self._fetch("/channels")["items"]:
             channel = entry["channel"]
-            floor_ms = max(self._cursor.floor_ms or 0, entry["member"]["joined_ms"] - 1)
-            yield from self._messages(channel["id"], channel, floor_ms)
-            for thread in self._threads(channel["id"], floor_ms):
-                yield from self._messages(thread["thread_id"], thread, floor_ms)
+            joined_ms = entry["member"]["joined_ms"]
+            floor_ms = max(self._cursor.floor_ms or 0, joined_ms - 1)
+            # A mark may be from an earlier membership.
+            yield from (one for one in self._with_threads(channel, floor_ms) if one["created_ms"] >= joined_ms)
+
+    def _with_threads(self, channel: Json, floor_ms: int) -> Iterator[Message]:
+        yield from self._messages(channel["id"], channel, floor_ms)
+        for thread in self._threads(channel["id"], floor_ms):
+            yield from self._messages(thread["thread_id"], thread, floor_ms)
 
     def _threads(self, channel_id: str, after_ms: int) -> Iterator[Json]:
         cursor = None

@@ -8,9 +8,10 @@ import re
 import threading
 import time
 from dataclasses import dataclass
-from typing import Any, Callable, Mapping, NamedTuple, Sequence
+from typing import Any, Callable, Mapping, NamedTuple, Sequence, TypeVar
 from urllib.parse import quote, urlencode
 
+from ._callbacks import require_sync
 from ._nodes import Nodes, Route, is_other_site
 from ._transport import Exchange, Response, Transport
 from .errors import ApiError, from_problem, has_code
@@ -27,6 +28,7 @@ NOT_WRITTEN = ("rate_limited", "busy", "site_catching_up", "wrong_site")
 REPEATABLE_POST = re.compile(r"/(messages|transcripts|group-members|read|log(in|out)|check|direct|send)$")
 
 log = logging.getLogger("holdfast")
+T = TypeVar("T")
 
 
 class Pace(NamedTuple):
@@ -71,6 +73,14 @@ def is_node_failure(error: ApiError) -> bool:
     return from_proxy or error.status == 408 or error.code in ("network", "not_active", "shutting_down", "wrong_site")
 
 
+def is_temporary(error: ApiError) -> bool:
+    return error.retryable or is_node_failure(error)
+
+
+def log_error(error: Exception) -> None:
+    log.error("%s", error, exc_info=error)
+
+
 def clean_token(text: object) -> str:
     """A token as it was pasted or read from a file. The error never repeats it."""
     found = isinstance(text, str) and re.fullmatch(r"[\s\ufeff]*(?:Bearer )?(hf[0-9A-Za-z_]+)\s*", text)
@@ -87,19 +97,23 @@ class Connection:
         ca: str | None,
         storage: Storage | None,
         sites_path: str,
+        previous: Connection | None,
     ) -> None:
+        require_sync(token, "The token function")
         if not callable(token):
             clean_token(token)
         self._transport = Transport(ca)
         self.store = Store(storage)
-        self.nodes = Nodes(addresses, self._transport, self.store)
+        self.nodes: Nodes = Nodes(addresses, self._transport, self.store, previous.nodes if previous else None)
         self.closed = threading.Event()
         self.failure: Exception | None = None
-        self.on_error: Callable[[Exception], object] = lambda error: log.error("%s", error, exc_info=error)
+        self.on_error: Callable[[Exception], object] = log_error
+        self.on_wrong_user: Callable[[ApiError], None] = lambda error: None
         # The last known safe position: what `site` acknowledged before `before_ms` is at another one.
         self.safe: Mapping[str, int] | None = None
         self._token_source = token
         self._token: str | None = None
+        self._verified_token: str | None = None
         self._token_lock = threading.Lock()
         self._sites_path = sites_path
         self._sites_due = 0.0
@@ -112,6 +126,7 @@ class Connection:
         refused_by = expired = None
         tries = 0
         while True:
+            self.check_open()
             self.nodes.ready(deadline)
             self._fetch_sites()
             token = self._get_token()
@@ -119,6 +134,7 @@ class Connection:
             if is_other_site(call.site, route.site):
                 raise ApiError("site_changed")
             try:
+                self._verify_user(route, token)
                 return self._attempt(call, route, token)
             except ApiError as error:
                 self.check_open()
@@ -143,12 +159,22 @@ class Connection:
                     self._get_token(expired)
             tries += 1
 
+    def persist(self, action: Callable[[], T]) -> T:
+        """Repeats a step of a send for as long as the server is away."""
+        while True:
+            try:
+                return action()
+            except ApiError as error:
+                if not is_temporary(error) and error.code != "site_changed":
+                    raise
+                self.recover(error)
+
     def recover(self, error: Exception) -> None:
         """For background work: reports a temporary error and waits, or else closes the client."""
         if self.failure or has_code(error, "site_changed"):
             return
         self.report(error)
-        if isinstance(error, ApiError) and (error.retryable or is_node_failure(error)):
+        if isinstance(error, ApiError) and is_temporary(error):
             self.closed.wait(retry_seconds(error))
         else:
             self.close(error)
@@ -164,11 +190,18 @@ class Connection:
         self.nodes.check()
 
     def check_open(self) -> None:
+        if self.store.is_inherited():
+            # A handler has forked, and the child has returned from it.
+            self.close()
         if self.failure:
             raise self.failure
 
     def close(self, failure: Exception | None = None) -> None:
+        # First, so that the storage can be opened again as soon as a call fails.
+        self.store.close()
         self.failure = self.failure or failure or ApiError("closed")
+        if self.store.is_inherited():
+            return
         self.nodes.close(self.failure)
         self._transport.close()
         self.closed.set()
@@ -186,6 +219,24 @@ class Connection:
                     unavailable.retry_after_seconds = TOKEN_RETRY_SECONDS
                     raise unavailable from error
             return self._token
+
+    def _verify_user(self, route: Route, token: str) -> None:
+        """Stops the client before it uses another user's outbox or position."""
+        if not self.store.is_claimed or token == self._verified_token:
+            return
+        user_id = self._attempt(Call("GET", "/me"), route, token).json()["user"]["id"]
+        owner = self.store.load("user")
+        if not owner:
+            self.store.save("user", {"id": user_id})
+        elif owner["id"] != user_id:
+            detail = f"The storage belongs to user {owner['id']}, not {user_id}. Give each user their own storage."
+            error = ApiError("storage_wrong_user", detail)
+            if self._verified_token is None:
+                self.on_wrong_user(error)
+            self.close(error)
+            self.report(error)
+            raise error
+        self._verified_token = token
 
     def _fetch_sites(self) -> None:
         if self.nodes.site is None or time.monotonic() < self._sites_due:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import threading
 import time
 from typing import Callable
 
@@ -16,22 +15,36 @@ POLL_SECONDS = 25
 UNSAVED_MAX = 64
 
 
+def drop_before_joining(events: list[Json], user_id: str) -> list[Json]:
+    """The server replays the user's present channels, including the time before the user was added."""
+    joined_ms: dict[str, int] = {}
+    kept = []
+    for event in reversed(events):
+        if event["event"] == "channel.created" and event["entry"].get("member"):
+            joined_ms[event["entry"]["channel"]["id"]] = event["entry"]["member"]["joined_ms"]
+        elif event["event"] == "member.removed" and event["user_id"] == user_id:
+            joined_ms.pop(event["channel_id"], None)
+        elif event["event"] == "message.created":
+            message = event["message"]
+            if message["created_ms"] <= joined_ms.get((message.get("root") or message)["channel_id"], -1):
+                continue
+        kept.append(event)
+    return kept[::-1]
+
+
 class Events:
-    def __init__(self, connection: Connection, dispatch: Callable[[Json], bool]) -> None:
+    def __init__(self, connection: Connection, user_id: str, dispatch: Callable[[Json], bool]) -> None:
         """`dispatch` returns whether a message handler ran."""
-        self._connection, self._dispatch = connection, dispatch
+        self._connection, self._user_id, self._dispatch = connection, user_id, dispatch
         self._cursor = Cursor(**(connection.store.load("cursor") or {}))
         self._unsaved = 0
 
-    def start(self) -> threading.Thread:
+    def start(self) -> None:
         """Returns once no later event can be missed."""
         if self._cursor.floor_ms is None:
             self._poll()
-        thread = threading.Thread(target=self._follow, name="holdfast-events", daemon=True)
-        thread.start()
-        return thread
 
-    def _follow(self) -> None:
+    def follow(self) -> None:
         try:
             while not self._connection.failure:
                 try:
@@ -61,7 +74,7 @@ class Events:
             self._catch_up()
         # Before the events, whose positions are saved with it.
         cursor.history = page.get("history")
-        for event in page["events"]:
+        for event in drop_before_joining(page["events"], self._user_id):
             if event.get("pos"):
                 self._receive(event)
             else:

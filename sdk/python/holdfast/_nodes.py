@@ -48,14 +48,14 @@ class Search:
 
 
 class Nodes:
-    def __init__(self, addresses: Sequence[str], transport: Transport, store: Store) -> None:
+    def __init__(self, addresses: Sequence[str], transport: Transport, store: Store, previous: Nodes | None) -> None:
         self._scheme = "http" if addresses and addresses[0].lower().startswith("http:") else "https"
         self._seeds = self._origins(addresses)
         if not self._seeds or not all(self._origins([address]) for address in addresses):
             raise ApiError(
                 "invalid_option", "addresses must be a list of URLs that all start with https:// or all with http://."
             )
-        saved = store.load("nodes") or {}
+        saved = store.load("nodes") or (previous._state() if previous else {})
         self.site: int | None = saved.get("site")
         self.on_site_change: Callable[[float], None] = lambda lost_at: None
         self._known: list[str] = saved.get("known", [])
@@ -160,7 +160,10 @@ class Nodes:
             self._save()
 
     def _save(self) -> None:
-        self._store.save("nodes", {"site": self.site, "known": self._known, "sites": self._sites})
+        self._store.save("nodes", self._state())
+
+    def _state(self) -> Json:
+        return {"site": self.site, "known": self._known, "sites": self._sites}
 
     def _candidates(self) -> list[str]:
         lists = [[self._current], self._seeds, self._known, *(site["addresses"] for site in self._sites)]

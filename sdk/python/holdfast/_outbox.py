@@ -9,9 +9,11 @@ import uuid
 from collections import deque
 from concurrent.futures import Future
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from ._connection import Call, Connection
 from ._nodes import is_other_site
+from ._process import current_process
 from .errors import ApiError, from_problem
 from .records import Json, Message, encode
 
@@ -23,6 +25,33 @@ RESEND_SECONDS = 60
 RESEND_SECONDS_MAX = 7 * 86_400
 # With one batch, these are the 256 sends that the server deduplicates.
 RESEND_MAX = 192
+
+
+# Python 3.8 cannot subscript it.
+if TYPE_CHECKING:
+    MessageFuture = Future[Message]
+else:
+    MessageFuture = Future
+
+
+class SendFuture(MessageFuture):
+    """Refuses to wait in a forked child, where nothing would complete it."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._process = current_process()
+
+    def result(self, timeout: float | None = None) -> Message:
+        self._check_process()
+        return super().result(timeout)
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        self._check_process()
+        return super().exception(timeout)
+
+    def _check_process(self) -> None:
+        if self._process != current_process():
+            raise ApiError("forked", "This message was queued before the fork. The parent process sends it.")
 
 
 @dataclass
@@ -62,6 +91,9 @@ class Outbox:
             self._queue.append(Entry(item, self._tail))
             self._tail += 1
         connection.nodes.on_site_change = self._change_site
+        self._refusal: ApiError | None = None
+        self._first_new = self._tail
+        connection.on_wrong_user = self._discard_new
 
     def add(self, channel_id: str, fields: Json) -> Future[Message]:
         message = {**fields, "client_id": fields.get("client_id") or str(uuid.uuid4())}
@@ -69,10 +101,12 @@ class Outbox:
         if len(text) > BATCH_BYTES_MAX:
             raise ApiError("body_too_large", status=413)
         item = json.loads(text)
-        future: Future[Message] = Future()
+        future: Future[Message] = SendFuture()
         future.set_running_or_notify_cancel()
         with self._lock:
             self._connection.check_open()
+            if self._refusal:
+                raise self._refusal
             if len(self._queue) >= QUEUE_MAX:
                 raise ApiError("outbox_full")
             self._connection.store.save(f"outbox-{self._tail}", item)
@@ -90,11 +124,27 @@ class Outbox:
                     self._sent.remove(sent)
         return message
 
+    def note_update(self, message: Message, update: Json) -> None:
+        """A resend must not bring back buttons that were replaced."""
+        with self._lock:
+            for fields in [sent.item["message"] for sent in self._sent if sent.id == message["id"]]:
+                fields.update({name: update[name] for name in ("body", "actions") if update.get(name) is not None})
+                if not (fields.get("actions") or {}).get("buttons"):
+                    fields.pop("actions", None)
+
     def wake(self) -> None:
         with self._lock:
             if not self._running:
                 self._running = True
                 threading.Thread(target=self._drain, name="holdfast-outbox", daemon=True).start()
+
+    def _discard_new(self, error: ApiError) -> None:
+        """The storage's user must not send what another user has queued."""
+        with self._lock:
+            self._refusal = error
+            while self._tail > self._first_new:
+                self._tail -= 1
+                self._connection.store.remove(f"outbox-{self._tail}")
 
     def _change_site(self, lost_at: float) -> None:
         with self._lock:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import json
 import socket
 import ssl
@@ -18,6 +19,9 @@ from .errors import ApiError
 CONNECT_SECONDS = 4
 # Below the time after which the server closes an idle connection.
 IDLE_SECONDS = 10
+
+# Otherwise the first connection imports it, and a fork at that moment leaves the child a held import lock.
+codecs.lookup("idna")
 
 
 @dataclass(eq=False)

@@ -6,6 +6,7 @@ from typing import Callable, Sequence
 from urllib.parse import quote
 
 from ._connection import Call, Connection
+from ._process import PerProcess
 from .errors import ApiError
 from .records import Json
 from .storage import Storage
@@ -22,7 +23,9 @@ class AppClient:
         ca: str | None = None,
         storage: Storage | None = None,
     ) -> None:
-        self._connection = Connection(addresses, token, ca, storage, "/app/sites")
+        self._connection: PerProcess[Connection] = PerProcess(
+            lambda previous: Connection(addresses, token, ca, storage, "/app/sites", previous)
+        )
 
     def __enter__(self) -> AppClient:
         return self
@@ -68,4 +71,4 @@ class AppClient:
                 "invalid_external_id", "An id must be a string or an integer, and cannot be empty, . or ..", 422
             )
         path = "/".join(quote(str(segment), safe="") for segment in segments)
-        return self._connection.json(Call(method, f"/app/{path}", body, repeatable=True)) or {}
+        return self._connection.get().json(Call(method, f"/app/{path}", body, repeatable=True)) or {}

@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-import hashlib
-import threading
-import uuid
 from concurrent.futures import Future
 from typing import Any, BinaryIO, Callable, Mapping, NamedTuple, Sequence, TypeVar, cast
 from urllib.parse import quote
 
 from . import _files
+from ._callbacks import require_handler, require_sync
 from ._connection import Call, Connection
-from ._events import Events
 from ._outbox import Outbox
+from ._process import PerProcess
+from ._replies import derive_id
+from ._runtime import Handlers, Runtime
 from .errors import ApiError, has_code
-from .records import Json, Message, origin_of
-from .storage import Storage
+from .records import Json, Message, Press, origin_of
+from .storage import FileStorage, Storage
 
 T = TypeVar("T")
 Handler = Callable[[T], object]
@@ -34,7 +34,7 @@ def _id_query(message: Message) -> Json:
 
 
 class Client:
-    """A thread-safe client. Handlers run one at a time on a background thread.
+    """A thread-safe and fork-safe client. Handlers may be `async`, and run one at a time on a background thread.
 
     `addresses` are one or more nodes of a site. `token` may be a function, which is called for the first token and
     whenever the session has ended. `ca` is the PEM text of the CA certificates to trust instead of the system's.
@@ -48,13 +48,24 @@ class Client:
         ca: str | None = None,
         storage: Storage | None = None,
     ) -> None:
-        self._connection = Connection(addresses, token, ca, storage, "/me/sites")
-        self._outbox = Outbox(self._connection)
-        self._event_handlers: list[Handler[Json]] = []
-        self._message_handlers: list[Handler[Message]] = []
-        self._mention_handlers: list[Handler[Message]] = []
-        self._start_lock = threading.Lock()
-        self._thread: threading.Thread | None = None
+        self._handlers = Handlers()
+
+        def create_runtime(parent: Runtime | None) -> Runtime:
+            previous = parent.connection if parent else None
+            if previous and previous.store.is_inherited() and not isinstance(storage, (FileStorage, type(None))):
+                detail = "The storage belongs to the parent process. Create the client and its storage after the fork."
+                raise ApiError("storage_locked", detail)
+            return Runtime(Connection(addresses, token, ca, storage, "/me/sites", previous), self._handlers)
+
+        self._runtime = PerProcess(create_runtime)
+
+    @property
+    def _connection(self) -> Connection:
+        return self._runtime.get().connection
+
+    @property
+    def _outbox(self) -> Outbox:
+        return self._runtime.get().outbox
 
     def __enter__(self) -> Client:
         return self
@@ -64,48 +75,54 @@ class Client:
 
     def on_event(self, handler: Handler[Json]) -> Handler[Json]:
         """Handles every event, including unknown ones and `resync`."""
-        self._event_handlers.append(handler)
+        self._handlers.event.append(require_handler(handler))
         return handler
 
     def on_message(self, handler: Handler[Message]) -> Handler[Message]:
         """Handles new messages and thread replies from others."""
-        self._message_handlers.append(handler)
+        self._handlers.message.append(require_handler(handler))
         return handler
 
     def on_mention(self, handler: Handler[Message]) -> Handler[Message]:
         """Handles new messages from others that mention this user by name."""
-        self._mention_handlers.append(handler)
+        self._handlers.mention.append(require_handler(handler))
+        return handler
+
+    def on_press(self, handler: Handler[Press]) -> Handler[Press]:
+        """Handles presses of this bot's buttons. It returns None, or any of `outcome`, `notice`, `body`, `actions`."""
+        if self._handlers.press:
+            raise ApiError("invalid_option", "A client has only one press handler.")
+        self._handlers.press = require_handler(handler)
+        if runtime := self._runtime.peek():
+            runtime.wake_presses()
         return handler
 
     def on_error(self, handler: Handler[Exception]) -> Handler[Exception]:
         """Receives the errors of handlers and background work, which are otherwise logged. It must not block."""
-        self._connection.on_error = handler
+        self._handlers.error = require_sync(require_handler(handler), "The error handler")
         return handler
 
     def start(self) -> None:
         """Starts events and sends the stored outbox. Returns once no later event can be missed."""
-        with self._start_lock:
-            if not self._thread:
-                self._outbox.wake()
-                user_id = self.me()["id"]
-                self._thread = Events(self._connection, lambda event: self._dispatch(event, user_id)).start()
+        self._runtime.get().start()
 
     def run(self) -> None:
         """Starts, however long the server is away, and waits for `close`. Raises an error that stops the client."""
-        while not self._thread and not self._connection.failure:
+        runtime = self._runtime.get()
+        while not runtime.thread and not self._connection.failure:
             try:
                 self.start()
             except ApiError as error:
                 self._connection.recover(error)
-        while self._thread and self._thread.is_alive():
+        while runtime.thread and runtime.thread.is_alive():
             # On Windows, Ctrl-C does not interrupt a wait.
-            self._thread.join(1)
+            runtime.thread.join(1)
         if not has_code(self._connection.failure, "closed"):
             self._connection.check_open()
 
     def close(self) -> None:
         """Stops everything. Unsent messages stay in the storage."""
-        self._connection.close()
+        self._runtime.close()
 
     def enqueue(self, channel_id: str, body: str, **fields: object) -> Future[Message]:
         """Queues a message and returns at once. Callbacks of the future must not block."""
@@ -115,11 +132,29 @@ class Client:
         """Sends to a channel or thread, and waits until the server has stored the message."""
         return self.enqueue(channel_id, body, **fields).result()
 
-    def reply(self, question: Message, body: str, *, key: str = "", **fields: object) -> Message:
-        """Answers in the same channel or thread, once for each question and `key`."""
-        digest = hashlib.sha256(f"reply:{origin_of(question)}:{key}".encode()).digest()
-        fields["client_id"] = str(uuid.UUID(bytes=digest[:16], version=4))
-        return self.send(question["channel_id"], body, **fields)
+    def reply(self, question: Message, body: str, *, key: str = "", thread: bool = False, **fields: object) -> Message:
+        """Answers beside the question, or in its `thread`. A handler that runs again repeats no reply."""
+        scope, origin = "thread" if thread and not question.get("root") else "reply", origin_of(question)
+        client_id = self._runtime.get().replies.reply_id(scope, origin, key)
+        channel_id = self._connection.persist(lambda: self.open_thread(question)) if thread else question["channel_id"]
+        sent = self.send(channel_id, body, **{**fields, "client_id": client_id or derive_id(scope, origin)})
+        if client_id or sent["body"] == body or fields.get("forward"):
+            return sent
+        # The server returned an earlier reply.
+        return self.send(channel_id, body, **{**fields, "client_id": derive_id(f"{scope}#text", origin, body)})
+
+    def send_direct(self, user_id: str, body: str, **fields: object) -> Message:
+        """Sends a direct message. A message or press handler that runs again does not repeat it."""
+        fields.setdefault("client_id", self._runtime.get().replies.direct_id(user_id))
+        call = Call("POST", "/channels/direct", {"user_id": user_id})
+        entry = self._connection.persist(lambda: self._connection.json(call))
+        return self.send(entry["channel"]["id"], body, **fields)
+
+    def update(self, message: Message, **fields: object) -> Message:
+        """Replaces the `body` or the `actions` of this bot's message. One with buttons has no edit window."""
+        updated: Message = self._call_on(message, "PATCH", "/actions", fields)
+        self._outbox.note_update(message, fields)
+        return updated
 
     def request(
         self,
@@ -179,7 +214,7 @@ class Client:
 
     def upload(self, name: str, content: BinaryIO, on_progress: Handler[int] = lambda sent: None) -> str:
         """Uploads a seekable file. Returns the upload id, for the `files` of a message."""
-        return _files.upload(self._connection, name, content, on_progress)
+        return _files.upload(self._connection, name, content, require_sync(on_progress, "on_progress"))
 
     def download(self, message: Message, file: Json, target: BinaryIO) -> None:
         """Writes one of the message's `files` to `target`."""
@@ -198,9 +233,9 @@ class Client:
             site = self._connection.nodes.site if site is None else site
         return _Location(f"/channels/{message['channel_id']}/messages/{seq}", seq, version, site)
 
-    def _call_on(self, message: Message, method: str, suffix: str) -> Any:
+    def _call_on(self, message: Message, method: str, suffix: str, body: object = None) -> Any:
         at = self._locate(message)
-        call = Call(method, at.path + suffix, query=_id_query(message), repeatable=True, site=at.site)
+        call = Call(method, at.path + suffix, body, query=_id_query(message), repeatable=True, site=at.site)
         return self._connection.json(call)
 
     def _change(self, method: str, message: Message, body: object, is_done: Handler[Message]) -> Message:
@@ -213,25 +248,3 @@ class Client:
             if error.current and is_done(error.current):
                 return cast(Message, error.current)
             raise
-
-    def _dispatch(self, event: Json, user_id: str) -> bool:
-        self._call_handlers(self._event_handlers, event)
-        if event["event"] != "message.created":
-            return False
-        message: Message = event["message"]
-        if message["sender_id"] == user_id or message.get("deleted_ms") or message.get("copy_of"):
-            return False
-        mentioned = any(mention["user_id"] == user_id for mention in message.get("mentions", []))
-        handlers = self._message_handlers + (self._mention_handlers if mentioned else [])
-        self._call_handlers(handlers, message)
-        return bool(handlers)
-
-    def _call_handlers(self, handlers: list[Handler[T]], value: T) -> None:
-        for handler in handlers:
-            self._connection.check_open()
-            try:
-                handler(value)
-            except Exception as error:
-                # An event that was interrupted by `close` comes again at the next start.
-                self._connection.check_open()
-                self._connection.report(error)

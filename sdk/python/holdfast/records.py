@@ -31,6 +31,19 @@ class Message(TypedDict, total=False):
     copy_of: Json
 
 
+class Press(TypedDict):
+    """A press of a button. `values` are the form's entries by field id, and `message` is as it is now."""
+
+    id: str
+    button_id: str
+    values: dict[str, str]
+    user: Json
+    message: Message
+    created_ms: int
+    message_changed: bool
+    superseded: bool
+
+
 def origin_of(message: Message) -> str:
     """Identifies a message at every site. Messages that the server writes may have no client id."""
     client_id = message.get("client_id") or ""

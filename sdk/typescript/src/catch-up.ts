@@ -2,7 +2,7 @@
 import type { Connection } from "./connection.js";
 import type { Cursor } from "./cursor.js";
 import { hasCode } from "./errors.js";
-import type { Conversation, Message, Page, Query } from "./types.js";
+import type { Channel, Conversation, Message, Page, Query } from "./types.js";
 
 const PAGE_ITEMS = 200;
 const ACCESS_LOST = ["channel_not_found", "not_a_member", "suspended"];
@@ -34,10 +34,16 @@ export class CatchUp {
   async *missed(): AsyncGenerator<Message> {
     for (const { channel, member } of (await this.fetch<Conversation>("/channels")).items) {
       const floorMs = Math.max(this.cursor.floorMs ?? 0, member.joined_ms - 1);
-      yield* this.messages(channel.id, channel, floorMs);
-      for await (const thread of this.threads(channel.id, floorMs))
-        yield* this.messages(thread.thread_id, thread, floorMs);
+      // A mark may be from an earlier membership.
+      for await (const message of this.withThreads(channel, floorMs))
+        if (message.created_ms >= member.joined_ms) yield message;
     }
+  }
+
+  private async *withThreads(channel: Channel, floorMs: number): AsyncGenerator<Message> {
+    yield* this.messages(channel.id, channel, floorMs);
+    for await (const thread of this.threads(channel.id, floorMs))
+      yield* this.messages(thread.thread_id, thread, floorMs);
   }
 
   private async *threads(id: string, afterMs: number): AsyncGenerator<Thread> {

@@ -1,27 +1,41 @@
 // The client of one user or bot.
-import { toUuid } from "./client-id.js";
 import { Connection, type Options, type RequestOptions } from "./connection.js";
 import { originOf } from "./cursor.js";
 import { ApiError, hasCode } from "./errors.js";
 import { Events } from "./events.js";
 import { download, upload } from "./files.js";
 import { Outbox } from "./outbox.js";
+import { Presses, WAKE_EVENTS } from "./presses.js";
+import { type Context, deriveId, Replies } from "./replies.js";
+import { Serial } from "./serial.js";
 import { browserTransport, type Transport } from "./transport.js";
 import type {
   ChatEvent,
+  Completion,
   Conversation,
   Fields,
   Message,
   MessageFile,
   MessagePage,
+  MessageUpdate,
   Page,
+  Press,
   Query,
+  ReplyFields,
   SendFields,
   User,
 } from "./types.js";
 
 /** The next event waits for a promise that the handler returns. */
 export type Handler<T> = (value: T) => unknown;
+export type PressHandler =
+  | ((press: Press) => Completion | undefined | Promise<Completion | undefined>)
+  | ((press: Press) => void | Promise<void>);
+
+function requireHandler<T>(handler: T): T {
+  if (typeof handler === "function" && !Object.prototype.toString.call(handler).includes("Generator")) return handler;
+  throw new ApiError({ code: "invalid_option", detail: "A handler must be a function without yield." });
+}
 
 const pathOf = ({ channel_id, seq }: Message) => `/channels/${channel_id}/messages/${seq}`;
 /** Has the server refuse a seq that names another message by now. */
@@ -33,26 +47,50 @@ export class Client {
   private readonly eventHandlers: Handler<ChatEvent>[] = [];
   private readonly messageHandlers: Handler<Message>[] = [];
   private readonly mentionHandlers: Handler<Message>[] = [];
-  private starting: Promise<Events> | undefined;
+  private readonly presses: Presses;
+  private readonly replies = new Replies(this.createContext());
+  private readonly turns = new Serial();
+  private readonly preparations = new Serial();
+  private pressHandler: PressHandler | undefined;
+  private starting: Promise<void> | undefined;
+  /** Set by a successful start. Resolves when the handlers have ended and the storage is free. */
+  private ended: Promise<void> | undefined;
 
   constructor(options: Options) {
     this.connection = new Connection(options, this.createTransport(options.ca), "/me/sites");
-    this.outbox = new Outbox(this.connection);
+    try {
+      this.connection.store.claim();
+      this.outbox = new Outbox(this.connection);
+      this.presses = new Presses(this.connection, this.outbox, this.turns, (press) =>
+        this.replies.deliver<unknown>(`press:${press.id}`, true, () => this.pressHandler?.(press)),
+      );
+    } catch (error) {
+      this.connection.close();
+      throw error;
+    }
   }
 
   /** Handles every event, including unknown ones and `resync`. */
   onEvent(handler: Handler<ChatEvent>): void {
-    this.eventHandlers.push(handler);
+    this.eventHandlers.push(requireHandler(handler));
   }
 
   /** Handles new messages and thread replies from others. */
   onMessage(handler: Handler<Message>): void {
-    this.messageHandlers.push(handler);
+    this.messageHandlers.push(requireHandler(handler));
   }
 
   /** Handles new messages from others that mention this user by name. */
   onMention(handler: Handler<Message>): void {
-    this.mentionHandlers.push(handler);
+    this.mentionHandlers.push(requireHandler(handler));
+  }
+
+  /** Handles presses of this bot's buttons. What it returns completes the press. */
+  onPress(handler: PressHandler): void {
+    if (this.pressHandler)
+      throw new ApiError({ code: "invalid_option", detail: "A client has only one press handler." });
+    this.pressHandler = requireHandler(handler);
+    this.wakePresses();
   }
 
   /** Receives the errors of handlers and background work, which are otherwise logged. */
@@ -63,12 +101,10 @@ export class Client {
   /** Starts events and sends the stored outbox. Resolves once no later event can be missed. */
   async start(): Promise<void> {
     void this.outbox.drain();
-    this.starting ??= this.me()
-      .then(({ id }) => new Events(this.connection, (event) => this.dispatch(event, id)).start())
-      .catch((error) => {
-        this.starting = undefined;
-        throw error;
-      });
+    this.starting ??= this.startEvents().catch((error) => {
+      this.starting = undefined;
+      throw error;
+    });
     await this.starting;
   }
 
@@ -77,7 +113,8 @@ export class Client {
     const { connection } = this;
     do await this.start().catch((error) => connection.recover(error));
     while (!this.starting && !connection.failure);
-    await (await this.starting)?.ended;
+    await this.starting;
+    await this.ended;
     if (!hasCode(connection.failure, "closed")) throw connection.failure;
   }
 
@@ -91,13 +128,31 @@ export class Client {
     return this.outbox.add(channelId, { ...fields, body });
   }
 
-  /** Answers in the same channel or thread, once for each question and `key`. */
-  async reply(question: Message, body: string, fields: SendFields = {}, key = ""): Promise<Message> {
-    const digest = await crypto.subtle.digest(
-      "SHA-256",
-      new TextEncoder().encode(`reply:${originOf(question)}:${key}`),
-    );
-    return this.send(question.channel_id, body, { ...fields, client_id: toUuid(new Uint8Array(digest, 0, 16)) });
+  /** Answers beside the question, or in its `thread`. A handler that runs again repeats no reply. */
+  async reply(question: Message, body: string, options: ReplyFields = {}, key = ""): Promise<Message> {
+    const { thread, ...fields } = { ...options };
+    const [scope, origin] = [thread && !question.root ? "thread" : "reply", originOf(question)];
+    const name = this.replies.nameReply(scope, origin, key);
+    const findChannel = async () => (thread ? this.openThread(question) : question.channel_id);
+    const sent = await this.sendNamed(name ?? `${scope}:${origin}:`, findChannel, body, fields);
+    if (name || sent.body === body || fields.forward) return sent;
+    // The server returned an earlier reply.
+    return this.sendNamed(`${scope}#text:${origin}:${body}`, findChannel, body, fields);
+  }
+
+  /** Sends a direct message. A message or press handler that runs again does not repeat it. */
+  sendDirect(userId: string, body: string, fields: SendFields = {}): Promise<Message> {
+    const findChannel = async () =>
+      (await this.request<Conversation>("POST", "/channels/direct", { body: { user_id: userId } })).channel.id;
+    return this.sendNamed(fields.client_id ? undefined : this.replies.nameDirect(userId), findChannel, body, fields);
+  }
+
+  /** Replaces the `body` or the `actions` of this bot's message. One with buttons has no edit window. */
+  async update(message: Message, fields: MessageUpdate): Promise<Message> {
+    const path = `${pathOf(await this.locate(message))}/actions`;
+    const updated = await this.request<Message>("PATCH", path, { body: fields, query: idQuery(message) });
+    this.outbox.noteUpdate(message, fields);
+    return updated;
   }
 
   /** Calls any route. `path` is relative to `/api/v1`. */
@@ -174,6 +229,43 @@ export class Client {
     return browserTransport(ca);
   }
 
+  /** @internal */
+  protected createContext(): Context | undefined {
+    return undefined;
+  }
+
+  private async startEvents(): Promise<void> {
+    const { connection, turns } = this;
+    const { id } = await this.me();
+    if (this.pressHandler) await this.presses.fetch();
+    const events = await new Events(connection, id, (event) => turns.run(() => this.dispatch(event, id))).start();
+    connection.store.retain();
+    this.ended = events.ended?.then(() =>
+      turns.run(() => {
+        connection.store.release();
+        this.replies.close();
+      }),
+    );
+    this.wakePresses();
+  }
+
+  private wakePresses(): void {
+    if (this.ended && this.pressHandler) void this.presses.wake();
+  }
+
+  /** Sends with a client id derived from `name`. Calls that are not awaited keep their order. */
+  private async sendNamed(
+    name: string | undefined,
+    findChannel: () => Promise<string>,
+    body: string,
+    fields: SendFields,
+  ): Promise<Message> {
+    const [channelId, client_id] = await this.preparations.run(() =>
+      Promise.all([this.connection.persist(findChannel), name ? deriveId(name) : fields.client_id]),
+    );
+    return this.send(channelId, body, { ...fields, client_id });
+  }
+
   /** The application may have the message from another site, where its seq and version differ. */
   private async locate(message: Message): Promise<Message> {
     if (this.connection.nodes.isSingleSite()) return message;
@@ -205,9 +297,19 @@ export class Client {
   }
 
   private async dispatch(event: ChatEvent, userId: string): Promise<boolean> {
-    await this.callHandlers(this.eventHandlers, event);
+    if (WAKE_EVENTS.includes(event.event)) this.wakePresses();
     const { message } = event;
-    if (event.event !== "message.created" || !message) return false;
+    if (event.event !== "message.created" || !message) {
+      await this.callHandlers(this.eventHandlers, event);
+      return false;
+    }
+    return this.replies.deliver(originOf(message), false, async () => {
+      await this.callHandlers(this.eventHandlers, event);
+      return this.dispatchMessage(message, userId);
+    });
+  }
+
+  private async dispatchMessage(message: Message, userId: string): Promise<boolean> {
     if (message.sender_id === userId || message.deleted_ms || message.copy_of) return false;
     const mentioned = message.mentions?.some(({ user_id }) => user_id === userId);
     const handlers = [...this.messageHandlers, ...(mentioned ? this.mentionHandlers : [])];

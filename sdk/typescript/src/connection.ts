@@ -3,6 +3,7 @@ import { pause, retryMs } from "./backoff.js";
 import {
   ApiError,
   GO_ELSEWHERE,
+  hasCode,
   messageOf,
   NETWORK_ERROR,
   problemToError,
@@ -14,7 +15,7 @@ import { afterResponse } from "./position.js";
 import { isRepeatable } from "./protocol.js";
 import { type Storage, Store } from "./storage.js";
 import { bodyOf, exchange, type HttpResponse, type Transport } from "./transport.js";
-import type { Query } from "./types.js";
+import type { Query, User } from "./types.js";
 
 const RETRY_FOR_MS = 30_000;
 const RETRY_STEP_MS = 25;
@@ -65,6 +66,8 @@ export class Connection {
   onError: (error: unknown) => void = (error) => console.error("holdfast:", error);
   /** The last known safe position: what that site acknowledged before this time is at another one. */
   safe: { site: number; before_ms: number } | undefined;
+  onWrongUser: () => void = () => undefined;
+  private verifiedToken: string | undefined;
   private session: Promise<string> | undefined;
   private sitesDueMs = 0;
 
@@ -110,6 +113,11 @@ export class Connection {
       if (isOtherSite(site, this.nodes.site)) throw new ApiError({ code: "site_changed" });
       const node = this.nodes.current;
       try {
+        if (this.store.isClaimed && token !== this.verifiedToken) {
+          await this.verifyUser(node, token);
+          // The client may have left the node meanwhile.
+          if (node !== this.nodes.current) continue;
+        }
         return await this.attempt(method, `${node}/api/v1${path}`, token, call);
       } catch (error) {
         this.checkOpen();
@@ -134,10 +142,22 @@ export class Connection {
     }
   }
 
+  /** Repeats a step of a send for as long as the server is away. */
+  async persist<T>(action: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await action();
+      } catch (error) {
+        if (!(error instanceof ApiError && isTemporary(error)) && !hasCode(error, "site_changed")) throw error;
+        await this.recover(error);
+      }
+    }
+  }
+
   /** For background work: reports a temporary error and waits, or else closes the client. */
   async recover(error: unknown): Promise<void> {
     if (this.failure || (error instanceof ApiError && error.code === "site_changed")) return;
-    const temporary = error instanceof ApiError && (error.retryable || isNodeFailure(error));
+    const temporary = error instanceof ApiError && isTemporary(error);
     if (!temporary) this.close(error);
     this.onError(error);
     if (temporary) await pause(retryMs(error, 0), this.closing.signal);
@@ -154,9 +174,27 @@ export class Connection {
 
   close(failure: unknown = new ApiError({ code: "closed" })): void {
     this.failure ??= failure;
+    this.store.close();
     this.closing.abort();
     this.nodes.close(this.failure);
     this.transport.close?.();
+  }
+
+  /** Stops the client before it uses another user's outbox or position. */
+  private async verifyUser(node: string, token: string): Promise<void> {
+    const { id } = bodyOf<{ user: User }>(await this.attempt("GET", `${node}/api/v1/me`, token, {})).user;
+    this.checkOpen();
+    const owner = this.store.load<{ id: string }>("user");
+    if (!owner) this.store.save("user", { id });
+    else if (owner.id !== id) {
+      const detail = `The storage belongs to user ${owner.id}, not ${id}. Give each user their own storage.`;
+      const error = new ApiError({ code: "storage_wrong_user", detail });
+      if (this.verifiedToken === undefined) this.onWrongUser();
+      this.close(error);
+      this.onError(error);
+      throw error;
+    }
+    this.verifiedToken = token;
   }
 
   private async fetchSites(): Promise<void> {
@@ -199,6 +237,8 @@ export class Connection {
     return response;
   }
 }
+
+export const isTemporary = (error: ApiError): boolean => error.retryable || isNodeFailure(error);
 
 /** A status above 500 without a code of its own comes from a proxy. */
 function isNodeFailure({ code, status }: ApiError): boolean {

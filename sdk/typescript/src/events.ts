@@ -5,7 +5,7 @@ import { Cursor, fingerprintOf } from "./cursor.js";
 import { isOtherSite } from "./nodes.js";
 import { afterEvent, comparePos } from "./position.js";
 import { socketEvents } from "./socket.js";
-import type { ChatEvent } from "./types.js";
+import type { ChatEvent, Conversation } from "./types.js";
 
 const POLL_SECONDS = 25;
 /** After a shorter connection a long poll follows, which keeps reconnects from looping. */
@@ -20,15 +20,33 @@ interface EventPage {
   replaced?: boolean;
 }
 
+/** The server replays the user's present channels, including the time before the user was added. */
+function dropBeforeJoining(events: ChatEvent[], userId: string): ChatEvent[] {
+  const joinedMs = new Map<unknown, number>();
+  const kept = [...events].reverse().filter(({ event, message, entry, channel_id, user_id }) => {
+    if (event === "channel.created") {
+      const { channel, member } = entry as Conversation;
+      if (member) joinedMs.set(channel.id, member.joined_ms);
+    }
+    if (event === "member.removed" && user_id === userId) joinedMs.delete(channel_id);
+    if (event !== "message.created" || !message) return true;
+    return message.created_ms > (joinedMs.get((message.root ?? message).channel_id) ?? -1);
+  });
+  return kept.reverse();
+}
+
 export class Events {
   /** Resolves when the client is closed and the cursor is saved. */
   ended: Promise<void> | undefined;
   private readonly cursor: Cursor;
+  /** The last poll succeeded. Only a poll has a whole replay, which `dropBeforeJoining` needs. */
+  private isCurrent = false;
   private unsaved = 0;
 
   /** `dispatch` returns whether a message handler ran. */
   constructor(
     private readonly connection: Connection,
+    private readonly userId: string,
     private readonly dispatch: (event: ChatEvent) => Promise<boolean>,
   ) {
     this.cursor = Cursor.load(connection.store);
@@ -45,9 +63,11 @@ export class Events {
     const { connection } = this;
     while (!connection.failure) {
       try {
+        if (connection.transport.usesSocket && !this.isCurrent) await this.poll(0);
         const streamed = connection.transport.usesSocket && (await this.stream());
         await this.poll(streamed ? 0 : POLL_SECONDS);
       } catch (error) {
+        this.isCurrent = false;
         await connection.recover(error);
       }
     }
@@ -88,8 +108,9 @@ export class Events {
     if (!page.resumed) await this.catchUp();
     // Before the events, whose positions are saved with it.
     cursor.history = page.history;
-    for (const event of page.events) await this.receive(event);
+    for (const event of dropBeforeJoining(page.events, this.userId)) await this.receive(event);
     if (page.pos !== cursor.pos) this.advance(page.pos);
+    this.isCurrent = true;
   }
 
   private async catchUp(): Promise<void> {

@@ -1,5 +1,5 @@
 // The SDK for browsers.
-export { Client, type Handler } from "./client.js";
+export { Client, type Handler, type PressHandler } from "./client.js";
 export type { Options, RequestOptions } from "./connection.js";
 export { ApiError } from "./errors.js";
 export type { Storage } from "./storage.js";

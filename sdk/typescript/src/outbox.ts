@@ -3,7 +3,7 @@ import { newClientId } from "./client-id.js";
 import type { Connection } from "./connection.js";
 import { ApiError, problemToError } from "./errors.js";
 import { isOtherSite } from "./nodes.js";
-import type { Message, MessagePage, SendFields } from "./types.js";
+import type { Message, MessagePage, MessageUpdate, SendFields } from "./types.js";
 
 const QUEUE_MAX = 10_000;
 const BATCH_ITEMS_MAX = 64;
@@ -60,6 +60,11 @@ export class Outbox {
       if (!item) break;
       this.queue.push({ item, index: this.tail });
     }
+    const firstNew = this.tail;
+    // The storage's user must not send what another user has queued.
+    connection.onWrongUser = () => {
+      while (this.tail > firstNew) store.remove(`outbox-${--this.tail}`);
+    };
     nodes.onSiteChange = (lostMs) => {
       this.lostMs = lostMs;
       void this.drain();
@@ -84,6 +89,14 @@ export class Outbox {
     if (message.deleted_ms != null) this.sent = this.sent.filter(({ id }) => id !== message.id);
     for (const { id, item } of this.sent) if (id === message.id) item.message.body = message.body;
     return message;
+  }
+
+  /** A resend must not bring back buttons that were replaced. */
+  noteUpdate(message: Message, { body, actions }: MessageUpdate): void {
+    for (const { item } of this.sent.filter(({ id }) => id === message.id)) {
+      if (body != null) item.message.body = body;
+      if (actions) item.message.actions = actions.buttons.length > 0 ? actions : undefined;
+    }
   }
 
   async drain(): Promise<void> {

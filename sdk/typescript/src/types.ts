@@ -66,8 +66,64 @@ export interface Page<T> extends Fields {
   next_cursor: string | null;
 }
 
+export interface FormField {
+  id: string;
+  label: string;
+  type?: "text" | "multiline" | "number" | "date" | "select";
+  required?: boolean;
+  options?: string[];
+}
+
+export interface Button {
+  id: string;
+  label: string;
+  style?: "default" | "primary" | "danger";
+  /** With fields, the button opens a form. */
+  fields?: FormField[];
+}
+
+export interface Actions {
+  /** In an update, an empty list removes the buttons. */
+  buttons: Button[];
+  /** Who may press; by default every member. */
+  user_ids?: string[] | null;
+  /** Accepts further presses while one is pending. */
+  concurrent?: boolean;
+}
+
+export interface Press extends Fields {
+  id: string;
+  button_id: string;
+  /** The form's entries, by field id. */
+  values: Record<string, string>;
+  user: User;
+  /** As it is now. */
+  message: Message;
+  created_ms: number;
+  /** The message is no longer what the user saw. */
+  message_changed: boolean;
+  superseded: boolean;
+}
+
+export interface MessageUpdate {
+  body?: string;
+  actions?: Actions;
+}
+
+export interface Completion extends MessageUpdate {
+  outcome?: "done" | "failed" | "superseded";
+  /** Up to 200 characters, shown only to the user who pressed. */
+  notice?: string;
+}
+
+export interface ReplyFields extends SendFields {
+  /** Replies in the message's thread, which is opened if necessary. */
+  thread?: boolean;
+}
+
 export interface SendFields extends Fields {
   client_id?: string;
+  actions?: Actions;
   data?: Fields;
   /** Upload ids. */
   files?: string[];

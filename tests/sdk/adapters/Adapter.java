@@ -67,6 +67,14 @@ final class Adapter {
     switch (call) {
       case "open":
         return CLIENTS.put(name, open(name, args.getJSONObject(0)));
+      case "handlePresses":
+        client.onPress(press -> {
+          report(name, "presses", press.json);
+          client.reply(press.message, "pressed");
+          if (press.buttonId.equals("throw")) throw new Exception("thrown");
+          return press.message.data.optJSONObject("completion");
+        });
+        return null;
       case "sendMany":
         List<CompletableFuture<Object>> sends = new ArrayList<>();
         for (String body : strings(args.getJSONArray(1))) {
@@ -127,6 +135,14 @@ final class Adapter {
       }
       if (event.getString("event").equals(given.opt("closeAfter"))) client.close();
     });
+    if (given.has("severalReplies")) {
+      client.onMessage(message -> {
+        client.reply(message, "working");
+        client.reply(message, "working");
+        client.reply(message, "in thread", Json.of("thread", true));
+        client.sendDirect(message.senderId, "direct");
+      });
+    }
     if (given.has("echo")) {
       client.onMessage(message -> client.reply(message, "echo " + message.body));
       client.onMention(message -> client.reply(message, "mentioned", null, "mention"));

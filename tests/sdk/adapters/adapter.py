@@ -11,7 +11,7 @@ from pathlib import Path
 import holdfast
 
 # Their last argument, if it is an object, becomes keyword arguments.
-TAKE_KEYWORDS = ("send", "history", "search", "request", "putUser", "putChannel")
+TAKE_KEYWORDS = ("send", "update", "history", "search", "request", "putUser", "putChannel")
 clients = {}
 output = threading.Lock()
 
@@ -36,6 +36,12 @@ def open_client(name, options):
         if event["event"] == options.get("closeAfter"):
             client.close()
 
+    async def reply_several_times(message):
+        client.reply(message, "working")
+        client.reply(message, "working")
+        client.reply(message, "in thread", thread=True)
+        client.send_direct(message["sender_id"], "direct")
+
     storage = holdfast.FileStorage(options["storage"]) if "storage" in options else None
     kind = holdfast.AppClient if options.get("app") else holdfast.Client
     client = clients[name] = kind(
@@ -44,15 +50,28 @@ def open_client(name, options):
     if not options.get("app"):
         client.on_error(lambda error: report(name=name, list="errors", value=describe(error)))
         client.on_event(on_event)
+    if options.get("severalReplies"):
+        client.on_message(reply_several_times)
     if options.get("echo"):
         client.on_message(lambda message: client.reply(message, "echo " + message["body"]))
         client.on_mention(lambda message: client.reply(message, "mentioned", key="mention"))
+
+
+async def handle_press(name, press):
+    report(name=name, list="presses", value=press)
+    clients[name].reply(press["message"], "pressed")
+    if press["button_id"] == "throw":
+        raise ValueError("thrown")
+    return press["message"]["data"].get("completion")
 
 
 def perform(name, call, args):
     if call == "open":
         return open_client(name, *args)
     client = clients[name]
+    if call == "handlePresses":
+        client.on_press(lambda press: handle_press(name, press))
+        return None
     if call == "sendMany":
         sends = [client.enqueue(args[0], body, **({"unknown": 1} if body == "invalid" else {})) for body in args[1]]
         report(name=name, list="queued", value=len(sends))

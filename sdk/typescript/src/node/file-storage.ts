@@ -1,11 +1,17 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Storage } from "../storage.js";
+import { LOCK, type Storage, type StorageLock } from "../storage.js";
+import { lockDirectory } from "./directory-lock.js";
 
-/** Storage in a directory: one file for each key, flushed and replaced atomically. */
+/** Storage in a directory: one file for each key, flushed and replaced atomically. A `Client` locks it. */
 export class FileStorage implements Storage {
   constructor(private readonly directory: string) {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
+  }
+
+  /** @internal */
+  [LOCK](): StorageLock {
+    return lockDirectory(this.directory);
   }
 
   getItem(key: string): string | null {
@@ -15,8 +21,10 @@ export class FileStorage implements Storage {
 
   setItem(key: string, value: string): void {
     const path = join(this.directory, key);
-    writeFileSync(`${path}.new`, value, { flush: true });
-    renameSync(`${path}.new`, path);
+    // App clients write the node addresses without the lock.
+    const next = key === "holdfast-nodes" ? `${path}.${crypto.randomUUID()}.new` : `${path}.new`;
+    writeFileSync(next, value, { flush: true });
+    renameSync(next, path);
   }
 
   removeItem(key: string): void {

@@ -1,0 +1,10 @@
+/** Runs actions one at a time, in the order of the calls. */
+export class Serial {
+  private last: Promise<unknown> = Promise.resolve();
+
+  run<T>(action: () => T | Promise<T>): Promise<T> {
+    const result = this.last.then(action);
+    this.last = result.catch(() => undefined);
+    return result;
+  }
+}
