@@ -28,6 +28,7 @@ pub struct Answer {
     pub(super) placeholder: Option<Vec<u8>>,
     pub(super) previews: Vec<Made>,
     pub(super) has_text: bool,
+    pub(super) is_partial: bool,
     /// The media type of the top of a long image, if that was written.
     pub(super) top: Option<String>,
     /// The media type of a compound file, by its streams.
@@ -68,12 +69,14 @@ pub fn look(mut file: File, folder: &Path, media_type: &str) -> io::Result<Answe
     let kind = kind_named(media_type);
     if kind != Kind::Picture {
         let is_encrypted = compound.is_some_and(|compound| compound.is_encrypted);
-        let found = if is_encrypted { None } else { text::read(&mut file, kind, media_type)? };
+        let (found, is_partial) =
+            if is_encrypted { (None, false) } else { text::extract(&mut file, kind, media_type)? };
         if let Some(text) = &found {
             write(folder, TEXT_FILE, text.as_bytes())?;
         }
         return Ok(Answer {
             has_text: found.is_some(),
+            is_partial,
             media_type: by_streams.map(str::to_owned),
             ..Answer::default()
         });

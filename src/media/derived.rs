@@ -23,6 +23,17 @@ const TEXT_VERSION: u32 = 2;
 const DOCUMENT_VERSION: u8 = 1;
 /// The end of the name of a long image's top.
 const TOP: &str = "top";
+/// Ends a stored text that lacks part of its file. Extraction never yields it, and to older versions it is white space.
+const PARTIAL_MARK: &str = "\u{c}";
+
+/// The text of a file for a reader, such as a model.
+#[derive(Debug)]
+pub struct FileText {
+    /// A UTF-8 text file with its layout; otherwise a paragraph a line.
+    pub text: String,
+    /// Part of the file is missing: it is too large or damaged, or has scanned pages.
+    pub is_partial: bool,
+}
 
 /// What is known of a content.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -161,7 +172,8 @@ impl Derived {
             known.previews.push((preview.size, preview.media_type.to_owned()));
         }
         if let Some(text) = &looked.text {
-            write_private(&self.path(hash, "txt"), text.as_bytes())?;
+            let mark = if looked.is_partial { PARTIAL_MARK } else { "" };
+            write_private(&self.path(hash, "txt"), [text, mark].concat().as_bytes())?;
         }
         // Last: with it everything else is there.
         write_private(&place, &serde_json::to_vec(&known).map_err(io::Error::other)?)?;
@@ -254,6 +266,33 @@ impl Derived {
 
     /// The text inside. `Err`: nobody has looked into it yet.
     pub fn text(&self, hash: &BlobHash) -> Result<Option<String>, NotLooked> {
+        Ok(self.stored_text(hash)?.map(without_mark))
+    }
+
+    /// `None`: it has no text, or has not been read yet. Blocks.
+    #[must_use]
+    pub fn file_text(&self, hash: &BlobHash) -> Option<FileText> {
+        if let Some(text) = self.verbatim(hash) {
+            return Some(FileText { text, is_partial: false });
+        }
+        let text = self.stored_text(hash).ok()??;
+        // Older versions wrote no mark. They cut before a character and a blank.
+        let is_partial = text.ends_with(PARTIAL_MARK) || text.len() + size_of::<char>() >= limits::FILE_TEXT_BYTES_MAX;
+        Some(FileText { text: without_mark(text), is_partial })
+    }
+
+    /// Extraction collapses white space, which changes the meaning of code and tables.
+    fn verbatim(&self, hash: &BlobHash) -> Option<String> {
+        let known = self.known(hash)?;
+        let is_plain = known.has_text && kind_named(&known.media_type) == Kind::Text && known.media_type != "text/html";
+        if !is_plain || fs::metadata(self.blobs.path(hash)).ok()?.len() > limits::FILE_TEXT_BYTES_MAX as u64 {
+            return None;
+        }
+        io::read_to_string(self.blobs.open_checked(hash).ok()?.0).ok().filter(|text| !text.contains('\0'))
+    }
+
+    /// [`Self::text`] in the form that other nodes store.
+    pub fn stored_text(&self, hash: &BlobHash) -> Result<Option<String>, NotLooked> {
         let Some(known) = self.known(hash) else {
             let text = fs::read_to_string(self.remote_text_path(hash)).map_err(|_| NotLooked)?;
             return Ok(Some(text).filter(|text| !text.is_empty()));
@@ -272,6 +311,11 @@ impl Derived {
         }
         remove_durably(&self.remote_text_path(hash))
     }
+}
+
+fn without_mark(mut text: String) -> String {
+    text.truncate(text.trim_end_matches(PARTIAL_MARK).len());
+    text
 }
 
 /// Nobody has looked into a content yet.

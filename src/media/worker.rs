@@ -64,6 +64,8 @@ pub struct Looked {
     pub previews: Vec<Preview>,
     /// The text inside, for the search: at most [`FILE_TEXT_BYTES_MAX`](limits::FILE_TEXT_BYTES_MAX), a paragraph a line.
     pub text: Option<String>,
+    /// The file has more than `text`.
+    pub(crate) is_partial: bool,
     /// The top of a long image: its file and media type.
     pub(crate) top: Option<(PathBuf, &'static str)>,
     /// Holds the previews' files.
@@ -128,6 +130,7 @@ impl Media {
             placeholder: None,
             previews: Vec::new(),
             text: None,
+            is_partial: false,
             top: None,
             _folder: None,
         };
@@ -239,6 +242,7 @@ impl Looked {
             self.previews.push(Preview { size: made.size, width: made.width, height: made.height, path, media_type });
         }
         if answer.has_text {
+            self.is_partial = answer.is_partial;
             self.text = tokio::fs::read_to_string(folder.0.join(TEXT_FILE)).await.ok();
         }
         (self.size, self.placeholder, self._folder) = (answer.size, answer.placeholder, Some(folder));

@@ -26,6 +26,8 @@ pub(super) struct Words {
     text: String,
     /// Whether a blank stands before what comes next.
     is_apart: bool,
+    /// Part of the file was skipped: it is too large, damaged or scanned.
+    is_partial: bool,
 }
 
 impl Words {
@@ -68,12 +70,18 @@ impl Words {
 
 /// The text of a file; none when it has no words, or nothing here that reads it.
 pub(super) fn read(file: &mut File, kind: Kind, media_type: &str) -> io::Result<Option<String>> {
+    Ok(extract(file, kind, media_type)?.0)
+}
+
+/// The text of a file, and whether part of it is missing.
+pub(super) fn extract(file: &mut File, kind: Kind, media_type: &str) -> io::Result<(Option<String>, bool)> {
     let mut words = Words::default();
     match (kind, media_type) {
         (Kind::Pdf, _) => pdf::read(whole(file)?, &mut words),
         (Kind::Text, media_type) => {
             let mut bytes = Vec::new();
             file.take(limits::FILE_TEXT_READ_BYTES_MAX).read_to_end(&mut bytes)?;
+            words.is_partial = file.metadata()?.len() > limits::FILE_TEXT_READ_BYTES_MAX;
             match (plain(&bytes), media_type) {
                 (Some(text), "text/html") => html::read(&text, &mut words),
                 (Some(text), _) => lines(&text, &mut words),
@@ -81,17 +89,21 @@ pub(super) fn read(file: &mut File, kind: Kind, media_type: &str) -> io::Result<
             }
         }
         (Kind::Document, "application/vnd.ms-excel") => office::sheets(&whole(file)?, &mut words),
-        (Kind::Document, "application/msword") => unless_unreadable(doc::read(file, &mut words), &words)?,
-        (Kind::Document, "application/vnd.ms-powerpoint") => unless_unreadable(ppt::read(file, &mut words), &words)?,
+        (Kind::Document, "application/msword") => unless_unreadable(doc::read(file, &mut words), &mut words)?,
+        (Kind::Document, "application/vnd.ms-powerpoint") => {
+            unless_unreadable(ppt::read(file, &mut words), &mut words)?
+        }
         (Kind::Document, "application/rtf") => rtf::read(&whole(file)?, &mut words),
         (Kind::Document, _) => office::read(file, &mut words),
         _ => {}
     }
-    Ok(words.finish())
+    let is_partial = words.is_partial || words.is_full();
+    Ok((words.finish(), is_partial))
 }
 
 /// Of a damaged file the text before the damage is kept. Without any, it must not pass for an empty document.
-fn unless_unreadable(read: Option<()>, words: &Words) -> io::Result<()> {
+fn unless_unreadable(read: Option<()>, words: &mut Words) -> io::Result<()> {
+    words.is_partial |= read.is_none();
     if read.is_none() && words.text.is_empty() { Err(io::ErrorKind::InvalidData.into()) } else { Ok(()) }
 }
 

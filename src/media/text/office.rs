@@ -26,11 +26,17 @@ pub(super) fn read(file: &mut File, words: &mut Words) {
             sheets(&bytes, words);
         }
         // Too large for a table, but its texts are in one place.
+        words.is_partial |= words.text.is_empty();
         parts.retain(|(_, _, name)| name != WORKBOOK && (name != SHARED || words.text.is_empty()));
     }
     for (_, _, name) in parts {
-        let Ok(part) = archive.by_name(&name) else { continue };
-        xml(BufReader::new(part.take(limits::FILE_TEXT_UNPACKED_BYTES_MAX)), words);
+        let Ok(part) = archive.by_name(&name) else {
+            words.is_partial = true;
+            continue;
+        };
+        let mut part = part.take(limits::FILE_TEXT_UNPACKED_BYTES_MAX);
+        xml(BufReader::new(&mut part), words);
+        words.is_partial |= part.limit() == 0;
         words.end();
         if words.is_full() {
             break;
@@ -123,7 +129,11 @@ fn xml(part: impl BufRead, words: &mut Words) {
             Ok(Event::GeneralRef(name)) if place.is_read() => {
                 words.say(&xml_character(&name).map(String::from).unwrap_or_default());
             }
-            Ok(Event::Eof) | Err(_) => return,
+            Ok(Event::Eof) => return,
+            Err(_) => {
+                words.is_partial = true;
+                return;
+            }
             Ok(_) => {}
         }
         if words.is_full() {

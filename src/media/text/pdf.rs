@@ -22,9 +22,12 @@ pub(super) fn read(bytes: Vec<u8>, words: &mut Words) {
     for page in pdf.pages().iter() {
         // Not by the page itself: it would keep them.
         let content = content(page.raw());
+        let before = words.text.len();
         let mut text = Page::new(words);
         reader.read(&content, page.resources(), &mut text);
         text.finish();
+        // A page that draws an image and has no text was probably scanned.
+        words.is_partial |= words.text.len() == before && content.split(u8::is_ascii_whitespace).any(|op| op == b"Do");
         annotations(page.raw(), words);
         if words.is_full() {
             return;

@@ -22,7 +22,7 @@ impl Files {
     /// The text inside a content, empty if it has none; `None`: this node does not know it.
     pub async fn text_for_peer(&self, Wanted { hash, name }: Wanted) -> Option<String> {
         self.derived.look(hash, &name).await;
-        self.derived.text(&hash).ok().map(Option::unwrap_or_default)
+        self.derived.stored_text(&hash).ok().map(Option::unwrap_or_default)
     }
 }
 
