@@ -4,6 +4,7 @@
 //!   after a restart and on the other node.
 //! - A topic is a secret that may only listen. It is in no log line.
 
+mod answers;
 mod feed;
 pub mod keywords;
 mod letter;

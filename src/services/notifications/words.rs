@@ -6,8 +6,8 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Shows};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
-use super::Notifier;
 use super::waiting::Note;
+use super::{Notifier, answers};
 use crate::auth::names::SignInNames;
 use crate::limits::{NOTICE_CHARS_MAX, PHONE_NOTICES_MAX};
 use crate::outgoing_webhooks::sender_name;
@@ -82,7 +82,7 @@ impl<'a> Words<'a> {
                 let files = note.files(self.view)?;
                 shortened(&files.files.iter().map(|file| format!("[{}] ", file.name)).collect::<String>())
             }
-            Shows::Text => shortened(&note.row.body),
+            Shows::Text => answers::defang(self.view, (note.stream.id, note.seq), shortened(&note.row.body))?,
         };
         let asks = if note.reason == Reason::Confirm { self.say("[Please confirm] ", "[请确认] ") } else { "" };
         Ok(format!("{asks}{}{}{text}", self.sender(note)?, self.say(": ", "：")))
