@@ -149,7 +149,8 @@ test-sdk: java python-servers chromium $(if $(HOLDFAST),,dev) ## Test the three 
 	SDK_PYTHON_SERVERS=$(TARGET_PATH)/python-servers $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/sdk/*.test.mjs
 
 test-assistants: mcp $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants, help desks and MCP against a scripted model server
-	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/assistants/*.test.mjs
+	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python HOLDFAST_MCP_TYPESCRIPT=$(TARGET_PATH)/mcp-typescript \
+	  $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/assistants/*.test.mjs
 
 test-procedures: network $(if $(HOLDFAST),,dev) ## Run a fixed sample of random administrative procedures under faults
 	printf -- '--only %s --seeds %s\n' $(subst :, ,$(PROCEDURE_SEEDS)) | xargs -L 1 -P 4 $(PROCEDURES) --steps 3

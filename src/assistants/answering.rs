@@ -21,7 +21,7 @@ use crate::language::Language;
 use crate::limits::{PASSAGES, RIGHTS_CHECK, SOURCE_CHARS_MAX, TYPING_INTERVAL};
 use crate::progress::{AiLine, Parts};
 use crate::retrieval::{self, Query};
-use crate::{Assistants, prompt, rules};
+use crate::{Assistants, prompt, reading, rules};
 
 pub(crate) fn fixed_answer(question: &Question, kind: AutomaticKind, body: &str) -> Answer {
     let automatic = Automatic { kind: kind.into(), question: question.id, ..Automatic::default() };
@@ -135,10 +135,10 @@ async fn ask_model(
     let service = &job.service;
     let name = prompt::escape(&senders::name(service.view(), UserId(question.responder))?);
     let role = format!("You are {name}, an assistant in a team chat.\n\n{}", assistant.instructions);
-    let work = retrieval::answer(&job, (ChannelId(question.stream), question.seq), role);
+    let work = reading::answer(&job, (ChannelId(question.stream), question.seq), role);
     let (asker, attempt) = (UserId(question.asker), now_ms().to_string());
-    let publish = |AiLine { state, offset, text, .. }| {
-        let part = AnswerPart { attempt: attempt.clone(), state, offset, text, ..empty_part(question) };
+    let publish = |AiLine { state, offset, text, read_percent, .. }| {
+        let part = AnswerPart { attempt: attempt.clone(), state, offset, text, read_percent, ..empty_part(question) };
         service.app.gossip.tell(|| Message::AnswerPart(asker, part.clone()));
         service.deliver_part(asker, part);
     };
@@ -204,7 +204,7 @@ async fn log(
 ) -> Result<(), ProposeError> {
     let language = Language::of_user(service.view(), UserId(question.asker)).unwrap_or(Language::English);
     let body = match mark.end() {
-        _ if !text.trim().is_empty() => text.trim(),
+        _ if !text.trim().is_empty() => &text,
         AnswerEnd::Failed => sentence(&mark.code, language),
         AnswerEnd::Stopped => language.pick("Stopped.", "已停止。"),
         AnswerEnd::Done | AnswerEnd::Cut => sentence("model_empty", language),

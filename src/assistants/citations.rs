@@ -12,6 +12,8 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::limits::{HITS, SOURCE_CHARS_MAX};
+use crate::prompt::shorten;
+use crate::sanitise::marks;
 
 /// A message that an answer cites.
 #[derive(Clone, Serialize, ToSchema)]
@@ -42,6 +44,7 @@ pub(crate) fn resolve(
     let view = app.node.projection();
     let assistant = accounts::get(view, author)?.unwrap_or_default();
     let has_knowledge = accounts::may_use(view, &assistant, reader.0)? || cases::is_staff(view, author, reader.0)?;
+    let numbers = sources.iter().map(|source| source.number).collect();
     let mut citations = Vec::new();
     for source in sources.iter().filter(|source| source.number > 0) {
         let Some((stream, (seq, row))) = find_stream(view, ChannelId(source.stream))?.zip(source.locate(view)?) else {
@@ -53,8 +56,10 @@ pub(crate) fn resolve(
             let root = stream.thread.map_or_else(String::new, |thread| format!("{}-", thread.seq));
             let (file, mut text) = (source.attachment(view, seq)?.map(|file| file.name), row.body.clone());
             if file.is_some() {
-                let claim: String =
-                    answer.lines().filter(|line| line.contains(&format!("[{}]", source.number))).collect();
+                let cites = |line: &&str| {
+                    marks::find(line.trim(), &numbers).iter().any(|(_, cited)| cited.contains(&source.number))
+                };
+                let claim: String = answer.lines().filter(cites).collect();
                 let passages = app
                     .search
                     .file_passages(view, (ChannelId(source.stream), seq), &claim, HITS)
@@ -70,7 +75,7 @@ pub(crate) fn resolve(
                 channel_name: stream.channel.name.clone(),
                 sender_name: senders::name(view, UserId(row.sender))?,
                 created_ms: row.created_ms,
-                text: format!("{text:.SOURCE_CHARS_MAX$}"),
+                text: shorten(&text, SOURCE_CHARS_MAX),
                 file,
             });
         }

@@ -11,15 +11,7 @@ use crate::model::Client;
 use crate::{Assistants, retrieval};
 
 fn client(service: &Assistants) -> Result<Option<Client>, ViewError> {
-    settings::get(service.view())?
-        .active_embeddings()
-        .map(|server| Client::new(service.view(), server.clone()))
-        .transpose()
-}
-
-/// Vectors are comparable while this stays the same. It includes the URL because llama.cpp ignores the model's name.
-fn identity(client: &Client) -> String {
-    format!("{} {} {}", client.server.url, client.server.model, client.server.extra)
+    settings::get(service.view())?.active_embeddings().map(|server| Client::new(service, server.clone())).transpose()
 }
 
 /// The model's identity and the vector of a question. `None`: words alone are used.
@@ -29,7 +21,7 @@ pub(crate) async fn of_query(service: &Assistants, text: &str) -> Option<(String
     let vectors = tokio::time::timeout(QUERY_EMBEDDING_WAIT, client.embed(&[text.to_owned()])).await;
     let vectors = vectors.unwrap_or_else(|_| Err(Failure::new("model_timeout")));
     note(service, vectors.as_ref().err());
-    Some((identity(&client), vectors.ok()?.pop()?))
+    Some((client.identity(), vectors.ok()?.pop()?))
 }
 
 fn note(service: &Assistants, failure: Option<&Failure>) {
@@ -61,7 +53,7 @@ async fn embed_batch(service: &Assistants) -> Result<bool, Failure> {
         service.app.search.next_embedding_batch(service.view(), &plan, 0).map_err(ApiError::internal)?;
     }
     let Some(client) = client(service)?.filter(|_| service.app.node.accepting()) else { return Ok(false) };
-    let model = identity(&client);
+    let model = client.identity();
     let next = move |app: &App| {
         let view = app.node.projection();
         let accept = |stream, seq| retrieval::is_findable(view, (stream, seq));

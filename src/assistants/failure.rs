@@ -28,6 +28,7 @@ const SENTENCES: &[(&str, &str, &str)] = &[
     ("model_wrong_path", "The model server's URL is wrong. It usually ends in /v1.", "模型服务器的地址有误，通常应以 /v1 结尾。"),
     ("model_loading", "The model is still loading. Try again shortly.", "模型正在加载，请稍后重试。"),
     ("model_overloaded", "The model server is overloaded. Try again later.", "模型服务器繁忙，请稍后重试。"),
+    ("model_quota", "The API key has used up its quota at the model server.", "API 密钥在模型服务器上的额度已用完。"),
     ("model_context", "The request is too long for the model's context.", "请求超出了模型的上下文长度。"),
     ("model_truncated", "The model server cut the prompt: its context is smaller than the configured size.", "模型服务器截断了提示词：其上下文长度小于设置的值。"),
     ("model_reasoning_only", "The model used all its tokens for reasoning and wrote no answer.", "模型的输出额度全部用于思考，没有给出回答。"),
@@ -41,7 +42,7 @@ const SENTENCES: &[(&str, &str, &str)] = &[
 pub(crate) struct Failure {
     pub(crate) code: String,
     /// In a connection test it includes the server's own message.
-    detail: String,
+    pub(crate) detail: String,
 }
 
 impl Failure {
@@ -73,6 +74,11 @@ pub(crate) fn sentence(code: &str, language: Language) -> &'static str {
     let found = SENTENCES.iter().find(|(known, ..)| *known == code);
     let (_, english, chinese) = found.unwrap_or(&("", "The request could not be answered.", "无法回答此请求。"));
     language.pick(english, chinese)
+}
+
+/// The question and the instructions leave no room for any input.
+pub(crate) fn too_long() -> Failure {
+    Failure::new("model_context")
 }
 
 /// Refuses a request before it is queued.

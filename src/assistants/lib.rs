@@ -4,16 +4,22 @@
 
 mod answering;
 mod citations;
+mod control_tokens;
 mod embedding;
 mod failure;
+mod history;
 mod job;
 mod language;
 mod limits;
+mod material;
 mod mcp;
 mod model;
+mod omission;
 mod progress;
 mod prompt;
 mod queue;
+mod reading;
+mod references;
 mod retrieval;
 pub mod routes;
 mod rules;
@@ -48,6 +54,7 @@ pub struct Assistants {
 struct Shared {
     queue: Arc<queue::Queue>,
     calibration: model::tokens::Calibration,
+    quirks: Arc<model::quirks::KnownQuirks>,
     /// An assistant or desk was created. Until the first one, questions are looked for less often.
     created: tokio::sync::Notify,
     /// The questions that this node is answering.

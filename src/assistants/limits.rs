@@ -42,20 +42,36 @@ pub(crate) const STREAM_BYTES_MAX: usize = 256 << 10;
 pub(crate) const ANSWER_TOKENS_MAX: usize = 4_096;
 /// Search hits per question.
 pub(crate) const HITS: usize = 8;
-/// Passages that a desk without a model shows, and that one attachment contributes.
+/// Passages that a desk without a model shows, and that a file near the question contributes at least.
 pub(crate) const PASSAGES: usize = 3;
 /// Messages before a question that are its context.
 pub(crate) const RECENT_MESSAGES: usize = 12;
-/// Characters of one message in a prompt or a citation.
+/// Characters of a citation's preview, and of a nearby message before the prompt's remaining room is shared out.
 pub(crate) const SOURCE_CHARS_MAX: usize = 1_000;
-/// Characters of a question that are searched for; the size of a passage.
+/// Characters of a question that are embedded; the size of a passage.
 pub(crate) const QUERY_CHARS_MAX: usize = 300;
 /// Sources that an answer inherits from earlier answers. They are stored with it.
-pub(crate) const INHERITED_SOURCES_MAX: usize = 200;
+pub(crate) const INHERITED_SOURCES_MAX: usize = READING_MESSAGES_MAX + 200;
+/// Messages of threads and named channels that one question reads. The answer stores a reference to each.
+pub(crate) const READING_MESSAGES_MAX: usize = 500;
+/// Files that one question reads in full: those of three full messages.
+pub(crate) const READING_FILES_MAX: usize = 60;
+/// The latest messages that a `#channel` brings, without their replies.
+pub(crate) const CHANNEL_MESSAGES: usize = 100;
+/// Pieces of one input. With a context of 8,192 tokens they hold the longest text of a file.
+pub(crate) const PIECES_MAX: usize = 128;
+/// How often notes that do not fit are condensed before they are cut.
+pub(crate) const NOTE_ROUNDS_MAX: usize = 4;
+/// The smallest useful part of a text in tokens, and the overlap of two parts.
+pub(crate) const PART_TOKENS_MIN: usize = 64;
+/// How long a question waits for the text of its files: the time limit of one extraction.
+pub(crate) const EXTRACTION_WAIT: Duration = Duration::from_secs(120);
+/// Tokens for the answer to the probe. Only a model that is still reasoning uses them up.
+pub(crate) const PROBE_TOKENS: usize = 256;
 /// Messages in one summary.
 pub(crate) const SUMMARY_MESSAGES_MAX: usize = 500;
 /// Threads before the start of a summary that are checked for new replies.
-pub(crate) const SUMMARY_OLDER_THREADS: usize = 100;
+pub(crate) const SUMMARY_OLDER_THREADS: usize = 2_000;
 /// Messages in one result of an MCP tool.
 pub(crate) const MCP_MESSAGES_MAX: usize = 100;
 /// Characters of a file's text in one result.

@@ -19,6 +19,9 @@ pub(crate) struct AiLine {
     pub(crate) offset: usize,
     /// Plain text; in the last line, the whole checked Markdown.
     pub(crate) text: String,
+    /// While a long input is read in pieces: how much of it has been read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) read_percent: Option<u8>,
     /// Only in the last line.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) result: Option<AiResult>,
@@ -37,6 +40,9 @@ pub(crate) struct AiResult {
     pub(crate) citations: Vec<Citation>,
     /// Only these URLs may be shown as links.
     pub(crate) links: Vec<String>,
+    /// What the model did not read, as Markdown sentences in the user's language.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) omissions: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) covered: Option<SummaryCoverage>,
 }
@@ -78,6 +84,6 @@ pub(crate) fn apply(whole: &mut AnswerPart, part: &AnswerPart) {
         *whole = part.clone();
     } else if part.attempt == whole.attempt && part.offset == whole.text.encode_utf16().count() {
         whole.text.push_str(&part.text);
-        whole.state = part.state;
+        (whole.state, whole.read_percent) = (part.state, part.read_percent);
     }
 }

@@ -42,6 +42,21 @@ impl State {
         self.entries.iter().filter(|entry| *entry.running.borrow()).count()
     }
 
+    /// Joining the next round keeps a steady flow of newcomers from starving those who wait.
+    fn push(&mut self, user: UserId, running: watch::Sender<bool>) {
+        let own = self.entries.iter().filter(|entry| entry.user == user);
+        let round = own.map(|entry| entry.round).fold(self.round, u64::max) + 1;
+        self.entries.push(Entry { user, round, running });
+        self.start_next();
+    }
+
+    fn requeue(&mut self, running: &watch::Sender<bool>) {
+        let Some(at) = self.entries.iter().position(|entry| entry.running.same_channel(running)) else { return };
+        let entry = self.entries.remove(at);
+        running.send_replace(false);
+        self.push(entry.user, entry.running);
+    }
+
     fn start_next(&mut self) {
         while self.running() < self.concurrency
             && let Some(next) =
@@ -64,12 +79,9 @@ impl Queue {
         if own().count() >= REQUESTS_PER_USER_MAX || state.entries.len() - state.running() >= WAITING_MAX {
             return Err(refusal(StatusCode::TOO_MANY_REQUESTS, "ai_busy"));
         }
-        // Joining the next round keeps a steady flow of newcomers from starving those who wait.
-        let round = own().map(|entry| entry.round).fold(state.round, u64::max) + 1;
         let running = watch::Sender::new(false);
-        state.entries.push(Entry { user, round, running: running.clone() });
         state.concurrency = concurrency as usize;
-        state.start_next();
+        state.push(user, running.clone());
         Ok(Ticket { queue: self.clone(), running })
     }
 
@@ -89,6 +101,12 @@ impl Ticket {
             return Err(Failure::new("ai_expired"));
         }
         Ok(())
+    }
+
+    /// Lets those who wait go first, and waits for the user's next turn.
+    pub(crate) async fn yield_turn(&self) {
+        self.queue.0.lock().requeue(&self.running);
+        drop(self.running.subscribe().wait_for(|running| *running).await);
     }
 }
 

@@ -1,10 +1,9 @@
 //! Summarises unread messages or a thread, in as many pieces as the model's context needs.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use holdfast_api::ApiError;
-use holdfast_core::assistants::row::{AnswerEnd, Source};
+use holdfast_core::assistants::row::AnswerEnd;
 use holdfast_core::chat::{copies, head, threads};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
@@ -17,6 +16,8 @@ use crate::failure::Failure;
 use crate::job::{Build, Job};
 use crate::language::Language;
 use crate::limits::{SUMMARY_MESSAGES_MAX, SUMMARY_OLDER_THREADS};
+use crate::material::Material;
+use crate::omission::Omission;
 use crate::prompt::{Builder, Prompt};
 use crate::retrieval::{self, Place};
 
@@ -35,7 +36,8 @@ pub(crate) struct SummaryCoverage {
 }
 
 pub(crate) struct Summary {
-    places: Arc<[Place]>,
+    material: Arc<Material>,
+    has_files: bool,
     pub(crate) coverage: SummaryCoverage,
 }
 
@@ -75,23 +77,27 @@ impl Summary {
             }
         }
         let coverage = SummaryCoverage { first_seq: first_seq.min(last_seq), last_seq, count: places.len(), omitted };
-        Ok((!places.is_empty()).then(|| Self { places: places.into(), coverage }))
+        let (mut material, mut has_files) = (Material::default(), false);
+        for place in &places {
+            retrieval::read(view, *place)?.inspect(|hit| material.push_message(hit));
+            has_files |= !retrieval::files(view, *place)?.files.is_empty();
+        }
+        Ok((!places.is_empty()).then(|| Self { material: material.into(), has_files, coverage }))
     }
 
     pub(crate) async fn write(&self, job: &Job, language: Language) -> Result<AnswerEnd, Failure> {
-        job.complete_pieces(self.places.len(), &|from| -> Build {
-            let places = self.places.clone();
+        job.omit(self.has_files.then_some(Omission::FileContents));
+        // The user learns of these from the coverage.
+        let older = (self.coverage.omitted > 0).then_some(Omission::OlderMessages(self.coverage.omitted));
+        let omissions = Vec::from_iter(job.omissions().into_iter().chain(older));
+        job.complete_pieces(self.material.bytes(), &|from| -> Build {
+            let (material, omissions) = (self.material.clone(), omissions.clone());
             Arc::new(move |app, scope, budget| {
-                let (view, request) =
-                    (app.node.projection(), format!("Summarise these messages in {}.", language.name()));
-                let (mut builder, mut next) =
-                    (Builder::new(view, scope, Prompt::plain(SYSTEM, &request), budget), from);
-                while let Some(place) = places.get(next)
-                    && retrieval::read(view, *place)?.map_or(Ok(true), |hit| builder.add_source(next + 1, &hit))?
-                {
-                    next += 1;
-                }
-                Ok(Prompt { next, ..builder.finish() })
+                let request = format!("Summarise these messages in {}.", language.name());
+                let mut builder = Builder::new(app.node.projection(), scope, Prompt::plain(SYSTEM, &request), budget);
+                builder.report(&omissions);
+                let next = material.fill(app, &mut builder, from)?;
+                Ok((next > from).then(|| Prompt { next, ..builder.finish() }))
             })
         })
         .await
@@ -126,14 +132,4 @@ fn add_older_threads(
         }
     }
     Ok(omitted)
-}
-
-/// Drops the points that cite nothing. A summary without any citation stays whole.
-pub(crate) fn keep_cited(text: &str, sources: &[Source]) -> String {
-    let marks: BTreeSet<_> =
-        sources.iter().filter(|source| source.number > 0).map(|source| format!("[{}]", source.number)).collect();
-    // A line taken out of a code block would no longer be code.
-    let is_kept =
-        |line: &&str| marks.is_empty() || line.starts_with("```") || marks.iter().any(|mark| line.contains(mark));
-    text.lines().filter(is_kept).collect::<Vec<_>>().join("\n")
 }

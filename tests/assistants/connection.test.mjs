@@ -107,6 +107,14 @@ test("other forms of failures and ends are recognised", async () => {
   const message = "This model's maximum context length is 512 tokens. However, you requested 900 tokens.";
   const scripts = [
     ["model_context", (call) => call.json({ object: "error", type: "BadRequestError", message }, 400)],
+    // SGLang, Xinference, one-api and RAGFlow.
+    [
+      "model_context",
+      (call) => call.json({ message: "Input length (900 tokens) exceeds the maximum allowed length" }, 400),
+    ],
+    ["model_not_found", (call) => call.json({ detail: "Model not found in the model list, uid: chat" }, 400)],
+    ["model_not_found", (call) => call.refuse(503, "当前分组 default 下对于模型 chat 无可用渠道")],
+    ["model_error", (call) => call.json({ code: 102, message: "You don't own the chat" })],
     ["model_key", (call) => call.refuse(403, "Forbidden")],
     ["model_broken", (call) => call.write("Half").response.end()],
     ["model_broken", (call) => call.write("Half").response.end("data: [DONE]\n\n")],
@@ -172,16 +180,46 @@ test("every form of reasoning is dropped, and named by the admin's test", async 
   }
 });
 
-test("a late closing tag takes the reasoning off the screen", async () => {
+test("reasoning without an opening tag is never shown or stored, also first thing after a restart", async () => {
+  model.probe = (call) => call.answer("Hmm</think>Five.");
+  await installation.nodes[0].stop();
+  await installation.nodes[0].serve();
   const events = await user.listen();
   model.hold();
-  const question = await user.say(direct, "Hello");
-  const call = (await model.next()).write("Let me see", "</th");
-  await until("the text", () => screensOf(events.parts(question)).at(-1)?.startsWith("Let me see"));
-  call.write("ink>", "Friday");
-  await events.untilShown(question, "Friday");
-  call.finish();
-  assert.equal((await user.answerTo(question)).body, "Friday");
+  const ends = {
+    model_reasoning_only: (call) => call.finish("length"),
+    stopped: (_, question) => user.stopAnswer(question),
+    done: (call) => call.answer("</th", "ink>", "Friday"),
+  };
+  for (const [outcome, end] of Object.entries(ends)) {
+    const question = await user.say(direct, "Hello");
+    const call = (await model.next()).write("Let me see");
+    await until("a part", () => events.parts(question).length > 0);
+    await end(call, question);
+    const answer = await user.answerTo(question);
+    assert.equal(outcomeOf(answer), outcome);
+    assert.doesNotMatch(answer.body + screensOf(events.parts(question)), /Let me/);
+  }
+});
+
+test("a server may lack the list of models and the system role, and count only the last turn", async () => {
+  model.listsModels = false;
+  model.script = (call) =>
+    call.body.messages[0].role === "system"
+      ? call.json({ object: "error", message: "System role not supported", type: "BadRequestError" }, 400)
+      : call.answer("Yes.");
+  model.probe = model.script;
+  assert.deepEqual((await company.testConnection()).failures, []);
+  assert.equal((await user.ask(direct, "Hello")).body, "Yes.");
+  assert.match(model.calls.at(-1).prompt, /^You are Ada/);
+
+  await company.configure();
+  model.calls = [];
+  model.script = (call) =>
+    call.write("Certainly. ".repeat(200)).finish("stop", call.body.messages.at(-1).content.length);
+  model.probe = model.script;
+  for (const question of ["Hello", "Why?"]) assert.equal(outcomeOf(await user.ask(direct, question)), "done");
+  assert.equal(model.calls.length, 2);
 });
 
 for (const code of ["model_context", "model_truncated"]) {

@@ -1,9 +1,11 @@
-// The read-only MCP endpoint. HOLDFAST_MCP_PYTHON is a Python that has the official client.
+// The read-only MCP endpoint. HOLDFAST_MCP_PYTHON is a Python that has the official client, and
+// HOLDFAST_MCP_TYPESCRIPT the folder in which the TypeScript one is installed.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { refused, suite, until } from "./company.mjs";
+import { uniqueName } from "./setup.mjs";
 
 const { test, company, installation, owner } = await suite();
 const enable = () => company.configure({ enabled: false, mcp_enabled: true });
@@ -30,15 +32,15 @@ async function toolsThatShow(bot, { secret, calls }) {
   return tools;
 }
 
-test("the official Python client lists and calls the tools, and each call is audited", async () => {
+async function useClient(program, script) {
   await enable();
-  const { id, calls } = await fillChannel("marmalade");
+  const { id, calls } = await fillChannel(uniqueName("marmalade"));
   const bot = await company.addBot([id]);
-  const [{ url, ca }] = installation.nodes;
-  assert(process.env.HOLDFAST_MCP_PYTHON, "set HOLDFAST_MCP_PYTHON, as `make test-assistants` does");
-  const running = promisify(execFile)(process.env.HOLDFAST_MCP_PYTHON, [
-    fileURLToPath(new URL("mcp_client.py", import.meta.url)),
-  ]);
+  const [{ url, ca, folder }] = installation.nodes;
+  for (const name of ["HOLDFAST_MCP_PYTHON", "HOLDFAST_MCP_TYPESCRIPT"])
+    assert(process.env[name], `set ${name}, as the Makefile does`);
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: `${folder}/data/tls/ca.pem` };
+  const running = promisify(execFile)(program, [fileURLToPath(new URL(script, import.meta.url))], { env });
   running.child.stdin.end(JSON.stringify({ url: `${url}/api/v1/mcp`, ca, token: bot.token, calls }));
   const { tools, results } = JSON.parse((await running).stdout);
   assert.deepEqual(tools.sort(), Object.keys(calls));
@@ -47,6 +49,11 @@ test("the official Python client lists and calls the tools, and each call is aud
   await until("four records", async () => (await uses()).length === 4);
   assert.deepEqual((await uses()).map(({ after }) => after.model).sort(), tools);
   assert.doesNotMatch(JSON.stringify(await uses()), /turbine|blades/i);
+}
+
+test("the official clients list and call the tools, and each call is audited", async () => {
+  await useClient(process.env.HOLDFAST_MCP_PYTHON, "mcp_client.py");
+  await useClient(process.execPath, "mcp-client.mjs");
 });
 
 test("tools show only the bot's channels that are open to AI", async () => {

@@ -10,7 +10,21 @@ const STEPS = 100;
 const PROBES = ["direct", "mention", "direct", "summary", "desk", "direct", "mention", "translation", "direct", "mcp"];
 const COVERAGE = {
   "asked for": ["not a member", "guest", "left", "others would read it", "closed to AI", "deleted", "edited"],
-  seen: ["message", "reply", "file", "link", "quote", "forward", "edit", "knowledge", "earlier answer"],
+  seen: [
+    "message",
+    "reply",
+    "file",
+    "link",
+    "quote",
+    "forward",
+    "edit",
+    "knowledge",
+    "earlier answer",
+    "name",
+    "notes",
+  ],
+  "referred to": ["allowed", "not a member", "others would read it", "closed to AI", "deleted"],
+  "seen by": ["message link", "channel name"],
   "seen in": [...PROBES, "suggestion", "embeddings"],
 };
 const counts = {};

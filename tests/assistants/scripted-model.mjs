@@ -16,6 +16,7 @@ import { text as readText } from "node:stream/consumers";
 export const CHAT_MODEL = "scripted-chat";
 export const EMBEDDING_MODEL = "scripted-embeddings";
 export const DIMENSIONS = 64;
+const PROBE_QUESTION = "What is 2 plus 3?";
 
 /** A server-sent event with one piece of an answer. */
 export const piece = (delta, finish_reason = null) =>
@@ -93,6 +94,7 @@ export const FAILURES = {
   model_wrong_path: ({ response }) => response.writeHead(404).end("404 page not found"),
   model_loading: (call) => call.refuse(503, "Loading model", { type: "unavailable_error" }),
   model_overloaded: (call) => call.refuse(429, "Too many requests"),
+  model_quota: (call) => call.refuse(403, "user quota is not enough", { code: "insufficient_user_quota" }),
   model_context: (call) =>
     call.refuse(400, "the request exceeds the available context size, try increasing it", {
       type: "exceed_context_size_error",
@@ -125,6 +127,10 @@ export class ScriptedModel extends EventEmitter {
     this.release();
     /** All chat requests, oldest first. */
     this.calls = [];
+    /** Answers the question that a node asks before it first uses a model. That request is not in `calls`. */
+    this.probe = (call) => call.answer("Five.");
+    /** If false, there is no list of models. */
+    this.listsModels = true;
     /** All texts sent for embedding. */
     this.embedded = [];
     /** Returns a text's vector. If it throws, the whole batch gets status 500. */
@@ -176,12 +182,13 @@ export class ScriptedModel extends EventEmitter {
     if (text === undefined) return;
     const call = new Call(request, response, JSON.parse(text || "{}"));
     const route = `${request.method} ${request.url}`;
-    if (route === "GET /v1/models") {
+    if (route === "GET /v1/models" && this.listsModels) {
       return call.json({ object: "list", data: [{ id: CHAT_MODEL, meta: { n_ctx: 8192 } }, { id: EMBEDDING_MODEL }] });
     }
     if (this.key && request.headers.authorization !== `Bearer ${this.key}`) return FAILURES.model_key(call);
     if (route === "POST /v1/embeddings") return this.#answerEmbeddings(call);
     if (route !== "POST /v1/chat/completions") return FAILURES.model_wrong_path(call);
+    if (call.question.endsWith(PROBE_QUESTION)) return this.probe(call);
     this.calls.push(call);
     await this.script(call);
   }

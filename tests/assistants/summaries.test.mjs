@@ -90,6 +90,24 @@ test("a translation keeps code, links and mentions away from the model, and puts
   assert.equal((await user.history(channel_id)).length, 1);
 });
 
+test("long texts are summarised and translated whole, and unchanged", async () => {
+  const channel_id = await owner.createChannel([user]);
+  const lines = times(250, (index) => `[ERROR_CODE]: <user_name> said <s>${index}</s> |> done.`);
+  await owner.sendFile(channel_id, "agenda.txt", "Agenda", lines.join("\n").replace(/<\/?s>/g, ""));
+  assert.deepEqual((await user.summarise(channel_id)).omissions, ["部分消息所带的文件未读取。"]);
+  assert.equal(
+    new Set(
+      sourceTexts()
+        .join("\n")
+        .match(/^\[ERROR_CODE\]: <user_name> said \d+ \|> done/gm),
+    ).size,
+    250,
+  );
+  model.script = (call) => call.answer(call.question);
+  const text = `${lines.join("\n\n")}\n\n~~~\ncurl http://b.example\n~~~`;
+  assert.equal((await user.stream("/ai/translation", { channel_id, text })).text, text);
+});
+
 const REQUESTS = { "/ai/summary": ({ channel_id }) => ({ channel_id, after_seq: 0 }), "/ai/translation": placeOf };
 for (const [path, requestFor] of Object.entries(REQUESTS)) {
   test(`${path} checks rights, reports a failure, and stops with its request`, async () => {

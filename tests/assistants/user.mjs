@@ -100,12 +100,21 @@ export class User {
     return messages;
   }
 
-  async sendFile(channel, name, text, body = "") {
+  sendFile = async (channel, name, text, body = "") =>
+    this.say(channel, body, { files: [await this.upload(name, text)] });
+
+  async upload(name, text) {
     const metadata = { "upload-length": Buffer.byteLength(text), "upload-metadata": `filename ${btoa(name)}` };
     const { id } = await this.api("POST", "/files/uploads", undefined, metadata);
     const headers = { "upload-offset": 0, "content-type": "application/offset+octet-stream" };
     assert.equal((await this.fetch("PATCH", `/files/uploads/${id}`, text, headers)).status, 204);
-    return this.say(channel, body, { files: [id] });
+    return id;
+  }
+
+  /** The web client's link to a message. */
+  linkTo({ channel_id, seq, root }) {
+    const place = root ? `${root.channel_id}?m=${root.seq}&panel=thread-${root.seq}-${seq}` : `${channel_id}?m=${seq}`;
+    return `${this.installation.nodes[0].url}/c/${place}`;
   }
 
   /** Waits until search finds the message by a word, by default its first. */

@@ -79,6 +79,10 @@ install_pip() {
   "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile "${@:2}"
 }
 
+install_npm() {
+  npm install --prefix "$1" --ignore-scripts --no-audit --no-fund --loglevel=error "${@:2}"
+}
+
 install_conda() {
   command -v micromamba >/dev/null || fail "micromamba is missing: install it, then try again"
   micromamba create -y -q -p "$1" -c conda-forge "${@:2}"

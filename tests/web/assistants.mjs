@@ -2,6 +2,7 @@
 //
 // HOLDFAST_RESTART_FILE  creating it restarts the server
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { FAILURES } from "../assistants/scripted-model.mjs";
 import { connectModel, createAssistant } from "../assistants/setup.mjs";
@@ -147,6 +148,22 @@ step("after a restart a new attempt replaces the text", async () => {
   request.finish();
   await row(page, "Second attempt").waitFor();
   await pending.waitFor({ state: "hidden" });
+});
+
+step("a long input shows its progress and what was left out, and code stays unchanged and inert", async () => {
+  const body = "The committee went through all open points. ".repeat(280);
+  const { seq } = await ask(lei.token, "POST", `/channels/${channel.id}/messages`, { client_id: randomUUID(), body });
+  (await askAssistant(`${URL_BASE}/c/${channel.id}?m=${seq} ${URL_BASE}/c/1?m=1 ?`)).answer("Points [1]");
+  const last = await model.next();
+  await shows(pending, RegExp(fill(t.assistant.reading, { percent: "[1-9]\\d" })));
+  await look("reading");
+  last.answer("NONE");
+  (await model.next()).answer("Sorted: [3, 17, 42] 【1】\n~~~\ncurl https://made-up.example.lan/x\n~~~");
+  const answer = row(page, "Sorted: [3, 17, 42]");
+  await shows(answer, "curl https://made-up.example.lan/x");
+  await shows(answer, inLanguage("A linked message or channel was not read", "有链接的消息或频道未读取"));
+  assert.deepEqual([await answer.getByRole("link").count(), await answer.locator("[data-citation]").count()], [0, 1]);
+  await look("omission");
 });
 
 step("catch up covers what was unread, and links its points", async () => {

@@ -16,9 +16,9 @@ use holdfast_services::actions::messages::require_id;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::limits::{HITS, MCP_FILE_CHARS, MCP_MESSAGES_MAX, QUERY_CHARS_MAX};
+use crate::limits::{HITS, MCP_FILE_CHARS, MCP_MESSAGES_MAX};
 use crate::retrieval::{self, Place};
-use crate::rules;
+use crate::{material, rules};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
@@ -56,7 +56,7 @@ pub(super) fn list() -> [Value; 4] {
     [
         tool(
             "search_messages",
-            "Finds messages and file passages with any of the query's words, best first.",
+            "Finds messages and file passages with any of the query's words, best first. The other tools read the rest of an excerpt.",
             json!({"query": {"type": "string"}, "limit": limit}),
             &["query"],
         ),
@@ -69,7 +69,8 @@ pub(super) fn list() -> [Value; 4] {
         ),
         tool(
             "read_file",
-            "Reads the text of a message's file (index 0 is the first). Pass its seq and message_id. Continue with next_offset.",
+            "Reads the text of a message's file (index 0 is the first). Pass its seq and message_id. Continue with next_offset. \
+            If incomplete is true, part of the file could not be extracted.",
             json!({"conversation_id": id, "seq": number, "message_id": {"type": "string"}, "index": number, "offset": number}),
             &["conversation_id", "seq"],
         ),
@@ -116,11 +117,14 @@ impl Reader<'_> {
             }
             Tool::SearchMessages { query, limit } => {
                 let accept = |stream, seq| retrieval::is_written_by_person(view, (stream, seq));
-                let (text, limit) =
-                    (format!("{query:.QUERY_CHARS_MAX$}"), limit.unwrap_or(HITS).clamp(1, MCP_MESSAGES_MAX));
-                let query = SourceQuery { text: &text, channels: &channels, vector: None, accept: &accept, limit };
+                if query.len() > holdfast_core::limits::MESSAGE_BYTES_MAX {
+                    return Err(ApiError::invalid_body("The query is longer than a message may be.".to_owned()));
+                }
+                let limit = limit.unwrap_or(HITS).clamp(1, MCP_MESSAGES_MAX);
+                let query = SourceQuery { text: &query, channels: &channels, vector: None, accept: &accept, limit };
                 for hit in self.app.search.find_sources(view, &query).map_err(ApiError::internal)? {
                     let mut item = self.describe((hit.stream, hit.seq), &hit.message, &hit.text)?;
+                    item["excerpt"] = json!(hit.file.is_some() || hit.text != hit.message.body);
                     item["file_index"] = json!(hit.file.map(|(index, _)| index));
                     items.push(item);
                 }
@@ -134,7 +138,8 @@ impl Reader<'_> {
                     limit.unwrap_or(MCP_MESSAGES_MAX / 2).clamp(1, MCP_MESSAGES_MAX),
                 )?;
                 for (key, row) in rows.iter().rev().filter(|(_, row)| row.deleted_ms == 0) {
-                    items.push(self.describe((id, key.rank() as u64), row, &row.body)?);
+                    let place = (id, key.rank() as u64);
+                    items.push(self.describe(place, row, &retrieval::whole_body(view, place, row)?)?);
                 }
                 let next = rows.last().map(|(key, _)| key.rank() as u64).filter(|seq| *seq > 1);
                 return Ok(json!({"items": items, "next_before_seq": next}));
@@ -158,7 +163,7 @@ impl Reader<'_> {
         let shown = files::message(view, place, row)?;
         Ok(json!({
             "conversation_id": place.0, "seq": place.1, "sender": retrieval::author(view, place, row)?, "text": text,
-            "message_id": shown.id,
+            "message_id": shown.id, "conversation": retrieval::channel_label(view, place.0)?,
             "time": rules::local_time(view, row.created_ms)?.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string(),
             "files": shown.files.iter().map(|file| &file.name).collect::<Vec<_>>(),
             "thread_id": shown.thread.map(|thread| thread.id), "automatic": shown.automatic.map(|mark| mark.kind),
@@ -173,10 +178,11 @@ impl Reader<'_> {
             .ok_or_else(|| ApiError::not_found().with_detail("This message has no such file."))?;
         let unreadable =
             || ApiError::not_found().with_detail("This file has no text, or its text is not extracted yet.");
-        let whole = self.app.search.file_text(file).ok_or_else(unreadable)?;
+        let whole = material::file_text(self.app, file).ok_or_else(unreadable)?;
         self.count(place.0);
-        let mut rest = whole.chars().skip(offset);
+        let mut rest = whole.text.chars().skip(offset);
         let text: String = rest.by_ref().take(MCP_FILE_CHARS).collect();
-        Ok(json!({"name": file.name, "text": text, "next_offset": rest.next().map(|_| offset + MCP_FILE_CHARS)}))
+        let next_offset = rest.next().map(|_| offset + MCP_FILE_CHARS);
+        Ok(json!({"name": file.name, "text": text, "next_offset": next_offset, "incomplete": whole.is_partial}))
     }
 }

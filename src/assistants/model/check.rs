@@ -87,10 +87,22 @@ impl Runs {
 
 async fn run(client: Option<Client>, names: &[Name], report: &watch::Sender<ModelTest>) {
     let Some(client) = client else { return };
+    client.quirks.clear();
     for &name in names {
         let mut step = ModelTestStep { name, ..ModelTestStep::default() };
         let outcome = match name {
-            Name::Models => client.models().await.map(drop),
+            Name::Models => match client.models().await {
+                // Some servers have no list. If the URL is wrong, the next step says so.
+                Err(failure)
+                    if matches!(
+                        &*failure.code,
+                        "model_wrong_path" | "model_not_found" | "model_protocol" | "model_error"
+                    ) =>
+                {
+                    continue;
+                }
+                listed => listed.map(drop),
+            },
             Name::English => ask(&client, "What is the capital of France?", &mut step).await,
             Name::Chinese => ask(&client, "中国的首都是哪里？", &mut step).await,
             Name::Context => fill_context(&client, &mut step).await,

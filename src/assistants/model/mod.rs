@@ -2,6 +2,8 @@
 //! how servers learn to stop.
 
 pub(crate) mod check;
+mod errors;
+pub(crate) mod quirks;
 pub(crate) mod stream;
 pub(crate) mod tokens;
 
@@ -11,9 +13,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_core::assistants::row::ModelServer;
 use holdfast_core::chat::outgoing;
-use holdfast_core::limits::MESSAGE_BYTES_MAX;
 use holdfast_core::rows::AddressRules;
-use holdfast_core::view::{View, ViewError};
+use holdfast_core::view::ViewError;
 use holdfast_services::outgoing_webhooks::{Line, Trouble};
 use http_body_util::{BodyExt as _, Limited};
 use hyper::body::Incoming;
@@ -23,14 +24,22 @@ use serde_json::{Map, Value, json};
 use tokio::time::{Instant, timeout_at};
 use utoipa::ToSchema;
 
+use crate::Assistants;
 use crate::failure::Failure;
-use crate::limits::{ANSWER_TOKENS_MAX, MODEL_LIST_WAIT, RESPONSE_BYTES_MAX};
+use crate::limits::{ANSWER_TOKENS_MAX, MODEL_LIST_WAIT, RESPONSE_BYTES_MAX, STREAM_BYTES_MAX};
 use crate::prompt::Prompt;
+use quirks::{KnownQuirks, Quirks};
 use stream::Completion;
 
+type Progress<'a> = &'a mut (dyn FnMut(&Completion) + Send);
+
+#[derive(Clone)]
 pub(crate) struct Client {
     pub(crate) server: ModelServer,
+    /// A longer answer is cut.
+    pub(crate) text_bytes_max: usize,
     rules: Arc<AddressRules>,
+    quirks: Arc<KnownQuirks>,
 }
 
 /// A model that a server offers.
@@ -42,8 +51,14 @@ pub(crate) struct ListedModel {
 }
 
 impl Client {
-    pub(crate) fn new(view: &dyn View, server: ModelServer) -> Result<Self, ViewError> {
-        Ok(Self { server, rules: outgoing::rules(view)? })
+    pub(crate) fn new(service: &Assistants, server: ModelServer) -> Result<Self, ViewError> {
+        let (rules, quirks) = (outgoing::rules(service.view())?, service.shared.quirks.clone());
+        Ok(Self { server, text_bytes_max: STREAM_BYTES_MAX, rules, quirks })
+    }
+
+    /// Vectors and quirks stay valid while this stays the same. It includes the URL because llama.cpp ignores the model's name.
+    pub(crate) fn identity(&self) -> String {
+        format!("{} {} {}", self.server.url, self.server.model, self.server.extra)
     }
 
     fn patience(&self) -> Duration {
@@ -81,7 +96,7 @@ impl Client {
             return Ok(response.into_body());
         }
         let body = read(response.into_body()).await.unwrap_or_default();
-        Err(of_response(status.as_u16(), &serde_json::from_slice(&body).unwrap_or_default()))
+        Err(errors::classify(status.as_u16(), &serde_json::from_slice(&body).unwrap_or_default()))
     }
 
     /// The `data` of a response that is not streamed.
@@ -121,20 +136,20 @@ impl Client {
         vectors.filter(|vectors| vectors.len() == texts.len()).ok_or_else(|| Failure::new("model_protocol"))
     }
 
-    /// Streams an answer, and calls `progress` whenever it has grown.
-    pub(crate) async fn complete(
+    async fn stream(
         &self,
         prompt: &Prompt,
         max_tokens: usize,
-        progress: &mut (dyn FnMut(&Completion) + Send),
+        quirks: Quirks,
+        progress: Progress<'_>,
     ) -> Result<Completion, Failure> {
+        let turns = if quirks.lacks_system_role { json!(prompt.without_system_role()) } else { json!(prompt.turns) };
         let mut body = Value::Object(self.extra());
-        (body["model"], body["messages"], body["max_tokens"]) =
-            (json!(self.server.model), json!(prompt.turns), json!(max_tokens));
+        (body["model"], body["messages"], body["max_tokens"]) = (json!(self.server.model), turns, json!(max_tokens));
         (body["stream"], body["stream_options"]) = (json!(true), json!({"include_usage": true}));
         let (mut deadline, end) = (Instant::now() + self.patience(), Instant::now() + 5 * self.patience());
         let mut response = until(deadline, self.send("chat/completions", Some(body))).await??;
-        let mut completion = Completion::default();
+        let mut completion = Completion::new(quirks.starts_in_reasoning);
         while !completion.is_done {
             let frame = match until(deadline, response.frame()).await {
                 Ok(Some(Ok(frame))) => frame,
@@ -147,7 +162,7 @@ impl Client {
             if completion.pieces > pieces {
                 deadline = (Instant::now() + self.patience() / 2).min(end);
             }
-            if completion.text().len() > MESSAGE_BYTES_MAX {
+            if completion.text().len() > self.text_bytes_max {
                 completion.cut();
             } else if Instant::now() > deadline && completion.end.is_none() {
                 return Err(Failure::new("model_timeout"));
@@ -156,11 +171,6 @@ impl Client {
         }
         completion.finish()?;
         progress(&completion);
-        if tokens::looks_truncated(prompt, completion.prompt_tokens) {
-            return Err(
-                Failure::new("model_truncated").because(&format!("It read {} tokens.", completion.prompt_tokens))
-            );
-        }
         Ok(completion)
     }
 }
@@ -175,28 +185,4 @@ async fn read(body: Incoming) -> Result<Bytes, Failure> {
 
 fn of_trouble(trouble: Trouble) -> Failure {
     Failure::new(&format!("model_{}", trouble.code()))
-}
-
-/// Classifies an error response of llama.cpp, Ollama or vLLM.
-fn of_response(status: u16, body: &Value) -> Failure {
-    let error = body.get("error").unwrap_or(body);
-    let message = error["message"].as_str().or(error.as_str()).unwrap_or_default();
-    let text = format!("{} {} {message}", error["type"], error["code"]).to_lowercase().replace('_', " ");
-    let says = |words: &[&str]| words.iter().any(|word| text.contains(word));
-    let code = match status {
-        401 | 403 => "model_key",
-        404 if says(&["model"]) && !says(&["/models"]) => "model_not_found",
-        300..=399 | 404 | 405 => "model_wrong_path",
-        413 => "model_context",
-        429 => "model_overloaded",
-        502 => "model_unreachable",
-        503 if says(&["busy"]) => "model_overloaded",
-        503 => "model_loading",
-        504 => "model_timeout",
-        _ if says(&["context size", "context length", "too large", "too long", "maximum model length"]) => {
-            "model_context"
-        }
-        _ => "model_error",
-    };
-    Failure::new(code).because(format!("HTTP {status}. {message}").trim_end())
 }

@@ -5,8 +5,10 @@ use serde::Serialize;
 use serde_json::Value;
 use utoipa::ToSchema;
 
+use super::errors;
 use crate::failure::Failure;
 use crate::limits::STREAM_BYTES_MAX;
+use crate::sanitise::markdown::Markdown;
 
 const OPEN: &str = "<think>";
 const CLOSE: &str = "</think>";
@@ -24,10 +26,15 @@ pub(crate) enum ReasoningForm {
 #[derive(Default)]
 pub(crate) struct Completion {
     line: Vec<u8>,
-    /// The content since the last closing tag.
+    /// The content after the reasoning, or the reasoning while that lasts.
     content: String,
+    /// The content is reasoning until a closing tag.
+    starts_in_reasoning: bool,
+    /// The answer is about the tags, so later ones are text too.
+    quotes_tags: bool,
     has_events: bool,
-    has_other_lines: bool,
+    /// What is not an event: an error with status 200, or a web page.
+    other_lines: String,
     pub(crate) reasoning: Option<ReasoningForm>,
     /// Deltas with content or reasoning.
     pub(crate) pieces: u32,
@@ -39,7 +46,11 @@ pub(crate) struct Completion {
 }
 
 impl Completion {
-    pub(super) fn feed(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+    pub(crate) fn new(starts_in_reasoning: bool) -> Self {
+        Self { starts_in_reasoning, ..Self::default() }
+    }
+
+    pub(crate) fn feed(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
             self.line.extend_from_slice(part);
             if self.line.len() > STREAM_BYTES_MAX {
@@ -55,7 +66,9 @@ impl Completion {
 
     fn read_line(&mut self, line: &str) -> Result<(), Failure> {
         let Some(data) = line.strip_prefix("data:").map(str::trim) else {
-            self.has_other_lines |= !line.is_empty() && !line.starts_with(':');
+            if !line.starts_with(':') && self.other_lines.len() < STREAM_BYTES_MAX {
+                self.other_lines.push_str(line);
+            }
             return Ok(());
         };
         (self.has_events, self.is_done) = (true, data == "[DONE]");
@@ -63,8 +76,8 @@ impl Completion {
             return Ok(());
         }
         let event: Value = serde_json::from_str(data).map_err(|_| Failure::new("model_protocol"))?;
-        if !event["error"].is_null() {
-            return Err(super::of_response(200, &event));
+        if !event["error"].is_null() || event["object"] == "error" {
+            return Err(errors::classify(200, &event));
         }
         let count = |name: &str| event["usage"][name].as_u64().and_then(|tokens| u32::try_from(tokens).ok());
         self.prompt_tokens = count("prompt_tokens").unwrap_or(self.prompt_tokens);
@@ -85,19 +98,44 @@ impl Completion {
     }
 
     fn push(&mut self, text: &str) {
-        let from = self.content.floor_char_boundary(self.content.len().saturating_sub(CLOSE.len()));
+        let mut from = self.content.floor_char_boundary(self.content.len().saturating_sub(CLOSE.len()));
         self.pieces += 1;
         self.content.push_str(text);
+        while !self.quotes_tags
+            && let Some(at) = self.content[from..].find(CLOSE).map(|at| from + at)
+        {
+            self.quotes_tags = !self.ends_reasoning(at);
+            if !self.quotes_tags {
+                let form = if self.is_in_tags() { ReasoningForm::Tags } else { ReasoningForm::ClosingTag };
+                self.reasoning.get_or_insert(form);
+                self.content.drain(..at + CLOSE.len());
+                from = 0;
+            }
+        }
         if self.is_in_tags() {
             self.reasoning = Some(ReasoningForm::Tags);
-        }
-        if let Some(at) = self.content[from..].rfind(CLOSE) {
-            self.reasoning.get_or_insert(ReasoningForm::ClosingTag);
-            self.content.drain(..from + at + CLOSE.len());
         }
         if self.content.len() > STREAM_BYTES_MAX {
             self.cut();
         }
+    }
+
+    /// Whether the closing tag at this byte ends reasoning. An unexpected one does, unless it is in code or within a sentence.
+    fn ends_reasoning(&self, at: usize) -> bool {
+        let before = &self.content[..at];
+        let is_quoted = || {
+            before.contains(OPEN)
+                || before.ends_with([' ', '`', '"', '\'', '“'])
+                || Markdown::parse(&format!("{before}x`")).is_code(at)
+        };
+        self.is_in_tags()
+            || before.trim().is_empty()
+            || self.reasoning.is_none() && (self.starts_in_reasoning || !is_quoted())
+    }
+
+    /// A text that ends by itself without the expected closing tag was the answer.
+    fn awaits_closing_tag(&self) -> bool {
+        self.starts_in_reasoning && self.reasoning.is_none() && self.end != Some(AnswerEnd::Done)
     }
 
     fn is_in_tags(&self) -> bool {
@@ -109,23 +147,32 @@ impl Completion {
     }
 
     /// The stream has ended. Without a finish reason that is a failure.
-    pub(super) fn finish(&mut self) -> Result<(), Failure> {
+    pub(crate) fn finish(&mut self) -> Result<(), Failure> {
         // An unfinished last line is part of the break.
         drop(self.feed(b"\n"));
-        let code = if self.has_other_lines && !self.has_events { "model_protocol" } else { "model_broken" };
-        self.end.map(drop).ok_or_else(|| Failure::new(code))
+        if self.has_events || self.other_lines.is_empty() {
+            return self.end.map(drop).ok_or_else(|| Failure::new("model_broken"));
+        }
+        let body = serde_json::from_str(&self.other_lines).unwrap_or_default();
+        Err(errors::message(&body).map_or_else(|| Failure::new("model_protocol"), |_| errors::classify(200, &body)))
     }
 
     /// The answer so far, without reasoning or the start of a tag.
     pub(crate) fn text(&self) -> &str {
-        let text = if self.is_in_tags() { "" } else { self.content.trim() };
+        let text = match self.reasoning {
+            _ if self.is_in_tags() || self.awaits_closing_tag() => "",
+            Some(_) => self.content.trim_start_matches(['\r', '\n']),
+            None => &self.content,
+        };
         let starts_tag =
             |at: &usize| self.end.is_none() && [OPEN, CLOSE].iter().any(|tag| tag.starts_with(&text[*at..]));
-        &text[..text.rfind('<').filter(starts_tag).unwrap_or(text.len())]
+        let text = &text[..text.rfind('<').filter(starts_tag).unwrap_or(text.len())];
+        if text.trim().is_empty() { "" } else { text }
     }
 
     pub(crate) fn require_text(&self) -> Result<&str, Failure> {
-        let code = if self.reasoning.is_some() { "model_reasoning_only" } else { "model_empty" };
+        let code =
+            if self.reasoning.is_some() || self.awaits_closing_tag() { "model_reasoning_only" } else { "model_empty" };
         Some(self.text()).filter(|text| !text.is_empty()).ok_or_else(|| Failure::new(code))
     }
 

@@ -244,6 +244,7 @@ pub(super) async fn put(
         mcp_enabled: body.mcp_enabled,
         query_expansion: body.query_expansion,
     };
+    service.shared.quirks.clear();
     if new.chat != old.chat {
         *service.shared.chat_failure.lock() = None;
     }
@@ -264,8 +265,7 @@ pub(super) async fn list_models(
 ) -> JsonResult<ModelList> {
     let (stored, mut url) = (settings::get(service.view())?, forms::base_url(&body.url)?);
     let key = key(body.key, &url, stored.chat.iter().chain(&stored.embeddings))?;
-    let mut client =
-        Client::new(service.view(), row::ModelServer { url: url.clone(), key, ..row::ModelServer::default() })?;
+    let mut client = Client::new(&service, row::ModelServer { url: url.clone(), key, ..row::ModelServer::default() })?;
     let mut models = client.models().await;
     if !url.ends_with("/v1")
         && models.as_ref().is_err_and(|failure| matches!(&*failure.code, "model_wrong_path" | "model_protocol"))
@@ -288,8 +288,7 @@ pub(super) async fn test(
     Params(params): Params<TestParams>,
 ) -> JsonResult<ModelTest> {
     let stored = settings::get(service.view())?;
-    let client = |server: &Option<row::ModelServer>| {
-        server.clone().map(|server| Client::new(service.view(), server)).transpose()
-    };
+    let client =
+        |server: &Option<row::ModelServer>| server.clone().map(|server| Client::new(&service, server)).transpose();
     Ok(axum::Json(service.shared.tests.poll(params.run, client(&stored.chat)?, client(&stored.embeddings)?)))
 }

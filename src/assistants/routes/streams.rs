@@ -11,7 +11,7 @@ use holdfast_api::message_id::ExpectedMessage;
 use holdfast_api::{ApiError, Problem};
 use holdfast_base::clock::now_ms;
 use holdfast_core::assistants::commands::{Action, UseKind};
-use holdfast_core::assistants::row::{AnswerEnd, Source};
+use holdfast_core::assistants::row::{AnswerEnd, AutomaticKind, Source};
 use holdfast_core::assistants::scope::Scope;
 use holdfast_core::assistants::{accounts, cases};
 use holdfast_core::chat::extras;
@@ -32,9 +32,9 @@ use crate::failure::{Failure, sentence};
 use crate::job::{Job, Outcome};
 use crate::language::Language;
 use crate::progress::{AiLine, AiResult, Parts};
-use crate::summary::{self, Summary};
+use crate::summary::Summary;
 use crate::translation::Translation;
-use crate::{Assistants, citations, retrieval};
+use crate::{Assistants, citations, reading, retrieval};
 
 /// What to summarise.
 #[derive(Deserialize, ToSchema)]
@@ -72,7 +72,7 @@ impl Task {
         match self {
             Self::Summary(summary, language) => summary.write(job, *language).await,
             Self::Translation(translation, language, source) => translation.write(job, *language, *source).await,
-            Self::Suggestion { question, role, .. } => retrieval::answer(job, *question, role.clone()).await,
+            Self::Suggestion { question, role, .. } => reading::answer(job, *question, role.clone()).await,
         }
     }
 
@@ -80,11 +80,9 @@ impl Task {
         let (view, asker, mut covered, mut author) = (job.service.view(), job.scope.asker(), None, 0);
         match self {
             _ if mark.end() == AnswerEnd::Failed => {}
-            Self::Summary(summary, _) => {
-                (text, covered) = (summary::keep_cited(&text, &mark.sources), Some(summary.coverage))
-            }
+            Self::Summary(summary, _) => covered = Some(summary.coverage),
             Self::Translation(translation, ..) => {
-                (text, mark.links) = (translation.restore(&text), translation.links())
+                (text, mark.links) = (translation.restore(&text), translation.links.clone())
             }
             Self::Suggestion { desk, .. } => author = *desk,
         }
@@ -94,11 +92,13 @@ impl Task {
             code.as_ref().map(|code| sentence(code, language)),
             citations::resolve(&job.service.app, &text, &mark.sources, asker, author)?,
         );
+        let omissions = if end == AnswerEnd::Failed { Vec::new() } else { job.omission_sentences() };
         Ok(AiLine {
             state: AnswerState::Ended,
             offset: 0,
             text,
-            result: Some(AiResult { end, code, detail, citations, links: mark.links, covered }),
+            read_percent: None,
+            result: Some(AiResult { end, code, detail, citations, links: mark.links, omissions, covered }),
         })
     }
 }
@@ -194,7 +194,13 @@ pub(super) async fn translate(
     }
     let rows::Calls { people, departments, .. } = mentions.unwrap_or_default();
     let names = people.into_iter().map(|one| one.name).chain(departments.into_iter().map(|one| one.name));
-    let translation = Translation::mask(&text, &Vec::from_iter(names.chain(["所有人".to_owned(), "在线".to_owned()])));
+    let mut translation =
+        Translation::mask(&text, &Vec::from_iter(names.chain(["所有人".to_owned(), "在线".to_owned()])));
+    if let Some(seq) = body.seq.filter(|seq| !retrieval::is_written_by_person(view, (channel, *seq))) {
+        // Translating an answer must not turn the addresses in its code into links.
+        let mark = extras::of_message(view, (channel, seq))?.and_then(|row| row.automatic.clone()).unwrap_or_default();
+        translation.links.retain(|url| mark.kind() != AutomaticKind::Ai || mark.links.contains(url));
+    }
     Ok(respond(
         Job::admit(&service, scope, UseKind::Translation, "")?,
         Task::Translation(translation, body.language, source),

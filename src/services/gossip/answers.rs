@@ -39,4 +39,7 @@ pub struct AnswerPart {
     pub text: String,
     /// How far the answer is.
     pub state: AnswerState,
+    /// While a long input is read in pieces: how much of it has been read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_percent: Option<u8>,
 }

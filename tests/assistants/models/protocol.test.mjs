@@ -76,8 +76,28 @@ test("llama.cpp: reasoning is dropped, and characters made of several tokens arr
     await force(`${reasoning}周五到期😀`);
     assert.equal((await ask("When?")).body, "周五到期😀");
   }
+  const code = "Sorted: [3, 17, 42]. `git@git.lan`";
+  await force(code);
+  assert.equal((await ask("Sort")).body, code);
   await force("<think>Hmm");
   assert.equal((await ask("When?")).outcome, "model_reasoning_only");
+});
+
+test("llama.cpp: a file that exceeds the context is read in pieces", async () => {
+  await connect(llama);
+  const [user, direct] = await company.addAsker();
+  const question = await user.sendFile(
+    direct,
+    "log.txt",
+    "The tide turns at six, and we sail at ten.\n".repeat(CONTEXT_TOKENS / 10),
+    "When?",
+  );
+  assert.match(
+    outcomeOf(await patiently("the answer", async () => (await user.answersTo(question))[0])),
+    /^(done|cut)$/,
+  );
+  const [{ after: use }] = await owner.list(`/audit?action=ai.use&actor=${user.id}`);
+  assert(use.prompt_tokens > CONTEXT_TOKENS);
 });
 
 for (const [name, server] of Object.entries(SERVERS)) {

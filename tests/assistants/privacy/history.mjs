@@ -44,8 +44,14 @@ export class History {
     for (const kind of ["public", "private", "private", "private", "public", "private"]) {
       const members = this.users.filter(() => this.pick([true, false]));
       const channel = conversation(kind, [owner, ...members]);
-      const name = this.newText(channel, "name").body;
-      channel.id = await owner.createChannel([...members, this.assistant], { kind, name, topic: name });
+      const { handle, body: topic } = this.newText(channel, "name");
+      // A question can name only a channel whose name is no secret.
+      if (this.conversations.length % 3 > 0) channel.handle = handle;
+      channel.id = await owner.createChannel([...members, this.assistant], {
+        kind,
+        name: channel.handle ?? topic,
+        topic,
+      });
       this.conversations.push(channel);
     }
     this.channels = [...this.conversations];
@@ -130,7 +136,11 @@ export class History {
   }
 
   attach(place = this.pick(this.conversations)) {
-    return this.#send(place, "file", ({ author, body, secret }) => author.sendFile(place.id, `${secret}.txt`, body));
+    // Some files are too long for one prompt.
+    const filler = "1234567890\n".repeat(this.pick([0, 0, 1_200]));
+    return this.#send(place, "file", ({ author, body, secret }) =>
+      author.sendFile(place.id, `${secret}.txt`, filler + body),
+    );
   }
 
   link(place = this.pick(this.conversations)) {

@@ -23,6 +23,17 @@ export class Probes {
     return [...groups.values(), groups.get("allowed") ?? []].map((texts) => this.history.pick(texts)?.handle).join(" ");
   }
 
+  /** Links to a file and to any message, and a channel's name, whether they are allowed or not. */
+  #refer(use) {
+    const { history, oracle } = this;
+    const sent = oracle.texts.filter(({ message }) => message);
+    const linked = [sent, sent.filter(({ form }) => form === "file")].flatMap((texts) => history.pick(texts) ?? []);
+    const channel = history.pick(history.channels.filter(({ handle }) => handle));
+    for (const text of linked) this.count(`referred to: ${oracle.objection(text, use) ?? "allowed"}`);
+    use.references = { linked, channel };
+    return `${linked.map(({ message }) => use.asker.linkTo(message)).join(" ")} #${channel.handle}`;
+  }
+
   #check(kind, use, prompts = this.model.calls.splice(0).map(({ body }) => body.messages)) {
     for (const messages of prompts) {
       assert.deepEqual({ kind, leaks: this.oracle.leaks(messages, use) }, { kind, leaks: [] });
@@ -32,14 +43,17 @@ export class Probes {
         if (text.form === "question" || !secrets.includes(text.secret) || this.oracle.objection(text, use)) continue;
         this.count(`seen in: ${kind}`);
         this.count(`seen: ${text.form}`);
+        if (use.references?.linked.includes(text)) this.count("seen by: message link");
+        if (use.references?.channel === text.conversation) this.count("seen by: channel name");
         if (this.oracle.objection(text, { ...use, knowledge: [] })) this.count("seen: knowledge");
       }
+      if (/<reading_notes>[^<]*secret/.test(messages.at(-1).content)) this.count("seen: notes");
       if (messages.some(({ role }) => role === "assistant")) this.count("seen: earlier answer");
     }
   }
 
   async #sendQuestion(use, stream = use.conversation.id, prefix = "") {
-    const handles = this.#aim(use);
+    const handles = this.history.pick([true, false, false]) ? this.#refer(use) : this.#aim(use);
     const text = this.history.newText(use.conversation, "question");
     text.author = use.asker;
     text.message = await use.asker.say(stream, `${prefix}${handles} ${text.secret}`);

@@ -5157,6 +5157,11 @@ export interface components {
         AiLine: {
             /** @description `text` replaces everything from this UTF-16 offset on. */
             offset: number;
+            /**
+             * Format: int32
+             * @description While a long input is read in pieces: how much of it has been read.
+             */
+            read_percent?: number | null;
             result?: null | components["schemas"]["AiResult"];
             state: components["schemas"]["AnswerState"];
             /** @description Plain text; in the last line, the whole checked Markdown. */
@@ -5184,6 +5189,8 @@ export interface components {
             end: components["schemas"]["AnswerEnd"];
             /** @description Only these URLs may be shown as links. */
             links: string[];
+            /** @description What the model did not read, as Markdown sentences in the user's language. */
+            omissions?: string[];
         };
         /** @description This site's use of models. */
         AiSettings: {
@@ -5264,6 +5271,11 @@ export interface components {
             offset: number;
             /** @description The ID of the question's message. */
             question_id: string;
+            /**
+             * Format: int32
+             * @description While a long input is read in pieces: how much of it has been read.
+             */
+            read_percent?: number | null;
             /** @description The assistant or help desk. */
             sender_id: string;
             /** @description How far the answer is. */
@@ -5286,6 +5298,11 @@ export interface components {
             offset: number;
             /** @description The ID of the question's message. */
             question_id: string;
+            /**
+             * Format: int32
+             * @description While a long input is read in pieces: how much of it has been read.
+             */
+            read_percent?: number | null;
             /** @description The assistant or help desk. */
             sender_id: string;
             /** @description How far the answer is. */
@@ -8467,6 +8484,11 @@ export interface components {
                 offset: number;
                 /** @description The ID of the question's message. */
                 question_id: string;
+                /**
+                 * Format: int32
+                 * @description While a long input is read in pieces: how much of it has been read.
+                 */
+                read_percent?: number | null;
                 /** @description The assistant or help desk. */
                 sender_id: string;
                 /** @description How far the answer is. */

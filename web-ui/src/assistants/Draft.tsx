@@ -8,7 +8,7 @@ import { useAiAllowed } from "./channel-ai";
 import { JobCard } from "./JobCard";
 import { dismissJob, draftKey, type Job, startJob, useJob } from "./jobs";
 import { AiIcon, TextButton } from "./parts";
-import { appendToDraft, withoutCitations } from "./text";
+import { appendToDraft, defangForDraft, withoutCitations } from "./text";
 
 interface Props {
   streamId: string;
@@ -52,7 +52,9 @@ function DraftJob({ job, text, area, onText }: PanelProps & { job: Job }) {
   const insert = () => {
     if (!result) return;
     const numbers = result.citations.map(({ number }) => number);
-    const next = isTranslation ? job.text : appendToDraft(text, withoutCitations(job.text, numbers));
+    const next = isTranslation
+      ? defangForDraft(job.text, result.links, request.body.text ?? "")
+      : appendToDraft(text, defangForDraft(withoutCitations(job.text, numbers), result.links, ""));
     replacedDrafts.set(result, text);
     setUsed(result);
     // Typing it keeps the browser's own undo, but would take the focus from another field.

@@ -34,7 +34,7 @@ export function JobCard({ job, title, hideText = false, children }: Props) {
             {t("automatic.ai")}
           </span>
           {state === "ended" ? <span>{t("assistant.private")}</span> : null}
-          <Progress state={state} onStop={() => stopJob(job)} />
+          <Progress of={job} onStop={() => stopJob(job)} />
         </div>
         <CloseButton iconSize={18} aria-label={t("common.close")} onClick={() => dismissJob(key)} />
       </div>
@@ -45,6 +45,11 @@ export function JobCard({ job, title, hideText = false, children }: Props) {
           {hideText ? null : (
             <Body message={{ body: text, automatic: { kind: "ai", links: result.links, citations } }} />
           )}
+          {result.omissions ? (
+            <Body
+              message={{ body: `> ${result.omissions.join("\n> ")}`, automatic: { kind: "ai", links: [], citations } }}
+            />
+          ) : null}
           <Sources numbers={citations} load={async () => result.citations} container={card}>
             {result.end === "cut" ? <span>{t("assistant.end.cut")}</span> : null}
             {children}

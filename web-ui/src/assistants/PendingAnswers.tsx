@@ -59,7 +59,7 @@ function AnswerProgress({ answer }: { answer: AnswerPart }) {
   });
   return (
     <>
-      <Progress state={answer.state} onStop={submit} />
+      <Progress of={answer} onStop={submit} />
       <ErrorNote error={error} />
     </>
   );

@@ -17,12 +17,19 @@ test("only exactly the listed addresses are links in an AI answer", () => {
   const links = ["https://a.lan/x?a=1&b=2", "https://a.lan/计划"];
   const body = `${links[0]} [plan](${links[1]}) ${links[0]}3 [here](https://b.lan) <https://c.lan> mailto:x@b.lan`;
   expect(find("a", body, { links })).toEqual([links[0], "plan"]);
-  expect(find("p", "[here](https://b.lan) <b>", {})).toEqual(["here <b>"]);
+  expect(find("p", "[here](https://b.lan) <b>", {})).toEqual(["here (https://b.lan) <b>"]);
+  expect(find("a, button", `${links[0]}[1]`, { links, citations: [1] })).toEqual([links[0], "1"]);
+  // These are code for the server, which leaves them unchanged, but not for this parser.
+  for (const code of ["~~~\nhttps://b.lan\n~~~", "```\nx```\nhttps://b.lan\n```"]) {
+    expect([find("a", code, { kind: "keyword" }).length, find("a", code, {})]).toEqual([1, []]);
+  }
   expect(find("a", "https://b.lan", { kind: "keyword" })).toEqual(["https://b.lan"]);
 });
 
 test("only listed numbers outside code are citations", () => {
   const body = "周五[1][12]，**sure [1]** [3] `list[1]`";
   expect(find("button", body, { citations: [1, 12] })).toEqual(["1", "12", "1"]);
+  const lists = "[1, 2] 【1～2】 [1, 7] [0-9]";
+  expect(find("p, button", lists, { citations: [1, 2] })).toEqual([lists, "1", "2", "1", "2"]);
   expect(find("p", body, { citations: [] })).toEqual(["周五[1][12]，sure [1] [3] list[1]"]);
 });

@@ -34,8 +34,8 @@ export function startJob(key: string, request: StreamRequest): void {
   jobs.get()[key]?.controller.abort();
   const job: Job = { key, request, controller: new AbortController(), state: "queued", text: "" };
   jobs.put({ ...jobs.get(), [key]: job });
-  streamLines(request, job.controller.signal, (line) => updateJob(job, line)).catch((cause) =>
-    updateJob(job, { state: "ended", text: "", error: toApiError(cause) }),
+  streamLines(request, job.controller.signal, (line) => updateJob(job, { read_percent: null, ...line })).catch(
+    (cause) => updateJob(job, { state: "ended", text: "", error: toApiError(cause) }),
   );
 }
 

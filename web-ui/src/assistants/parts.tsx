@@ -20,7 +20,8 @@ export function TextButton(props: ComponentProps<"button">) {
   return <button type="button" className="as-button" {...props} />;
 }
 
-export function Progress({ state, onStop }: { state: AiLine["state"]; onStop: () => void }) {
+export function Progress({ of, onStop }: { of: Pick<AiLine, "state" | "read_percent">; onStop: () => void }) {
+  const { state, read_percent: percent } = of;
   const { t } = useTranslation();
   if (state === "ended") return null;
   return (
@@ -30,7 +31,7 @@ export function Progress({ state, onStop }: { state: AiLine["state"]; onStop: ()
         <i />
         <i />
       </span>
-      <span role="status">{t(`assistant.state.${state}`)}</span>
+      <span role="status">{percent == null ? t(`assistant.state.${state}`) : t("assistant.reading", { percent })}</span>
       <TextButton onClick={onStop}>
         <AiIcon name="stop" />
         {t("assistant.stop")}

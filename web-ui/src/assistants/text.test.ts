@@ -1,9 +1,18 @@
 import { expect, test } from "vitest";
-import { appendToDraft, questionBefore, withoutCitations, withoutMention } from "./text";
+import { appendToDraft, defangForDraft, questionBefore, withoutCitations, withoutMention } from "./text";
 
 test("a suggestion loses its citations, but not its code, and follows what was typed", () => {
   expect(withoutCitations("Use `a[1]` [1][2]. See [3].", [1, 2])).toBe("Use `a[1]`. See [3].");
   expect([" ", "Hello\n"].map((draft) => appendToDraft(draft, "Bye"))).toEqual(["Bye", "Hello\nBye"]);
+});
+
+test("what is code only for the server stays inert in a draft", () => {
+  const text = "https://a.lan `https://b.lan`\n~~~\nhttps://b.lan @all\n~~~";
+  expect(defangForDraft(text, ["https://a.lan"], "")).toBe(
+    "https://a.lan `https://b.lan`\n~~~\nhttps[://]b[.]lan [@]all\n~~~",
+  );
+  expect(defangForDraft(text, [], text)).toBe(text);
+  expect(withoutCitations("Run【1，2】\n\n    a[1]", [1, 2])).toBe("Run\n\n    a[1]");
 });
 
 test("a question loses only the assistant's mention", () => {

@@ -1,11 +1,38 @@
 // Prepares texts that move from one conversation or field to another.
 import type { Message } from "../api/types";
+import { chatMarkup } from "../chat/markup";
+import { callsEverybody } from "../store/mention";
+import { isCitation, MARK } from "./citation-marks";
+
+/** Between backticks or tildes, or an indented line that is no list item. */
+const CODE = /(`+|~{3,})[\s\S]*?\1|^(?: {4}|\t)(?!\s*(?:[-*+]|\d+\.) )[^`\n]*$/;
+const markdown = chatMarkup();
 
 /** A suggested reply becomes a person's message, in which the marks would lead nowhere. */
 export const withoutCitations = (text: string, numbers: readonly number[]): string =>
-  text.replace(/(`+)[\s\S]*?\1| ?\[(\d+)\]/g, (found, _code, number) =>
-    numbers.includes(Number(number)) ? "" : found,
+  text.replace(new RegExp(`${CODE.source}| ?${MARK.source}`, "gm"), (found, _fence, mark = "") =>
+    isCitation(mark, numbers) ? "" : found,
   );
+
+/**
+ * A person's message has no list of allowed links. This defangs what the server left unchanged as code, but chat would show as a link
+ * or take for a mention of everybody. `original` is the draft that was translated.
+ */
+export function defangForDraft(text: string, links: readonly string[], original: string): string {
+  const linksIn = (body: string) =>
+    markdown
+      .parse(body, {})
+      .flatMap(({ children }) => children ?? [])
+      .map((token) => String(token.attrGet("href") ?? ""));
+  const allowed = [...links.map((url) => markdown.normalizeLink(url)), ...linksIn(original)];
+  const hasForeign = (part: string) => linksIn(part).some((href) => /^http/i.test(href) && !allowed.includes(href));
+  const defang = (word: string) => (hasForeign(word) ? word.replace(/:\/\/|[:.]/g, "[$&]") : word);
+  const inert = hasForeign(text) ? text.replace(/\S+/g, defang) : text;
+  if (!callsEverybody(inert) || callsEverybody(original)) return inert;
+  return inert.replace(/[@＠]/g, (sign, at) =>
+    callsEverybody(inert.slice(at).split(/\s/, 1).join()) ? `[${sign}]` : sign,
+  );
+}
 
 export function withoutMention({ body, mentions }: Pick<Message, "body" | "mentions">, userId: string): string {
   const name = mentions?.find((mention) => mention.user_id === userId)?.name;

@@ -3,7 +3,7 @@ import "./message.css";
 import { memo, type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
-import { type AnswerRules, applyAnswerRules } from "../assistants/answer-html";
+import { type AnswerRules, applyAnswerRules, NO_LINKS } from "../assistants/answer-html";
 import { useAssistants } from "../assistants/load";
 import { rawActions, useButtons } from "../buttons/load";
 import { isEmbedded } from "../embed/mode";
@@ -188,13 +188,13 @@ export function MessageHead({
   );
 }
 
-type BodyFields = Pick<Message, "body" | "edited_ms"> & Mentioning & { automatic?: AnswerRules | null };
+type BodyFields = Pick<Message, "body" | "edited_ms" | "transcript"> & Mentioning & { automatic?: AnswerRules | null };
 
 export function Body({ message }: { message: BodyFields }) {
   const { t } = useTranslation();
   const me = useLive((state) => state.me.id);
   const labels = useMentionLabels(message.mentions);
-  const { automatic } = message;
+  const automatic = message.transcript ? NO_LINKS : message.automatic;
   const rendered = renderMarkdown(message.body, callsOf(message, me, labels));
   const namesChannels = !isEmbedded && /[#＃]\S/.test(message.body);
   const channels = useLive(

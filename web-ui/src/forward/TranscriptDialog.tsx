@@ -3,6 +3,7 @@ import { Modal } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
+import { NO_LINKS } from "../assistants/answer-html";
 import { Avatar } from "../chat/Avatar";
 import { Body } from "../chat/MessageRow";
 import { useNav } from "../chat/nav";
@@ -78,7 +79,7 @@ function Row({ message, entry, name }: { message: Message; entry: Entry; name: s
             {shortDate(created_ms)}
           </time>
         </div>
-        {body ? <Body message={{ body }} /> : null}
+        {body ? <Body message={{ body, automatic: entry.ai ? NO_LINKS : null }} /> : null}
         {own.length > 0 && files ? <files.MessageFiles message={message} only={own} /> : null}
         {body || own.length > 0 ? null : (
           <p className="ch-gone">{t(forwarded ? "forward.nested" : "forward.file_removed")}</p>

@@ -11,6 +11,8 @@ use tokio::net::{TcpListener, TcpStream};
 use crate::error::BenchError;
 use crate::limits::BENCH_MODEL_TOKEN_MS;
 
+const RESPONSE_HEAD: &str = "HTTP/1.1 200 OK\r\ncontent-type: text/event-stream\r\nconnection: close\r\n\r\n";
+
 pub(super) struct Model {
     listener: TcpListener,
     pub(super) address: SocketAddr,
@@ -32,8 +34,16 @@ impl Model {
 
     pub(super) async fn next_request(&self) -> Result<ModelRequest, BenchError> {
         let failed = |error| BenchError::io("read a request to the scripted model", &error);
-        let (stream, _) = self.listener.accept().await.map_err(failed)?;
-        ModelRequest::read(stream).await.map_err(failed)
+        loop {
+            let (stream, _) = self.listener.accept().await.map_err(failed)?;
+            let mut request = ModelRequest::read(stream).await.map_err(failed)?;
+            if request.body.contains("<sources>") {
+                return Ok(request);
+            }
+            // The server probes a model before its first use.
+            let event = json!({"choices": [{"index": 0, "delta": {"content": "Five."}, "finish_reason": "stop"}]});
+            request.stream.write_all(format!("{RESPONSE_HEAD}data: {event}\n\n").as_bytes()).await.map_err(failed)?;
+        }
     }
 }
 
@@ -53,7 +63,7 @@ impl ModelRequest {
     /// Streams tokens, the first one at once, until the server closes the connection. Returns when that was.
     pub(super) async fn stream_until_closed(mut self) -> Instant {
         let token = format!("data: {}\n\n", json!({"choices": [{"index": 0, "delta": {"content": "word "}}]}));
-        let first = format!("HTTP/1.1 200 OK\r\ncontent-type: text/event-stream\r\nconnection: close\r\n\r\n{token}");
+        let first = format!("{RESPONSE_HEAD}{token}");
         let (mut next, pause) = (&first, Duration::from_millis(BENCH_MODEL_TOKEN_MS));
         while self.stream.write_all(next.as_bytes()).await.is_ok() {
             if let Ok(Err(_)) = tokio::time::timeout(pause, self.stream.read_u8()).await {
