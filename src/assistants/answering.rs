@@ -3,7 +3,7 @@
 use holdfast_api::{ApiError, App};
 use holdfast_base::clock::now_ms;
 use holdfast_core::assistants::commands::{Action, AiUse, Answer, Dismiss, UseKind};
-use holdfast_core::assistants::row::{AnswerEnd, Assistant, Automatic, AutomaticKind, Question, QuestionKind, Source};
+use holdfast_core::assistants::row::{AnswerEnd, Assistant, Automatic, AutomaticKind, Question, Source};
 use holdfast_core::assistants::scope::Scope;
 use holdfast_core::assistants::{accounts, settings};
 use holdfast_core::chat::senders;
@@ -21,7 +21,7 @@ use crate::language::Language;
 use crate::limits::{PASSAGES, RIGHTS_CHECK, SOURCE_CHARS_MAX, TYPING_INTERVAL};
 use crate::progress::{AiLine, Parts};
 use crate::retrieval::{self, Query};
-use crate::{Assistants, prompt, reading, rules};
+use crate::{Assistants, desk, prompt, reading};
 
 pub(crate) fn fixed_answer(question: &Question, kind: AutomaticKind, body: &str) -> Answer {
     let automatic = Automatic { kind: kind.into(), question: question.id, ..Automatic::default() };
@@ -81,21 +81,12 @@ async fn try_answer(
     if let Some(job) = job {
         return ask_model(job, question, &responder, stop).await;
     }
+    if desk::try_fixed_reply(service, *question).await? {
+        return Ok(());
+    }
+    let asked = *question;
     let (scope, desk) = (Scope::of_question(view, question)?, accounts::desk(view, responder.id)?);
-    let (asked, desk_rules) = (*question, desk.rules.clone());
-    let message = question.message(view)?.unwrap_or_default();
-    let answer = if rules::asks_for_person(&message.body) {
-        Answer { hand_over: true, ..fixed_answer(question, AutomaticKind::Keyword, "") }
-    } else if let Some(answer) =
-        service.app.look(move |app| Ok(rules::keyword_answer(app.node.projection(), &asked, &desk_rules)?)).await?
-    {
-        answer
-    } else if rules::is_greeting(&message.body) {
-        // Its answer would cite nothing, and so call the staff.
-        let reply =
-            Language::of_user(view, scope.asker())?.pick("Hello. How can we help?", "您好，请问有什么可以帮您？");
-        fixed_answer(question, AutomaticKind::Greeting, reply)
-    } else if let Some(assistant) = accounts::of_desk(view, &desk)?
+    let answer = if let Some(assistant) = accounts::of_desk(view, &desk)?
         && settings::get(view)?.active_chat().is_some()
     {
         return ask_model(Job::admit(service, scope, UseKind::Answer, &assistant.model)?, question, &assistant, stop)
@@ -111,7 +102,6 @@ fn quote_passages(app: &App, question: &Question, scope: &Scope, query: &Query) 
     let (view, hits) = (app.node.projection(), query.find(app, scope, PASSAGES)?);
     let heading = Language::of_user(view, scope.asker())?.pick("These may help:", "以下内容可能有帮助：");
     let mut answer = fixed_answer(question, AutomaticKind::Passages, if hits.is_empty() { "" } else { heading });
-    answer.hand_over = hits.is_empty();
     for (number, hit) in (1..).zip(&hits) {
         let quoted = format!("{:.SOURCE_CHARS_MAX$}", hit.text);
         let lines: Vec<_> = quoted.lines().filter(|line| !line.trim().is_empty()).collect();
@@ -123,7 +113,7 @@ fn quote_passages(app: &App, question: &Question, scope: &Scope, query: &Query) 
         model: server.model.clone(),
         ..AiUse::default()
     });
-    Ok(answer)
+    Ok(desk::with_offer(view, question, answer))
 }
 
 async fn ask_model(
@@ -209,9 +199,7 @@ async fn log(
         AnswerEnd::Stopped => language.pick("Stopped.", "已停止。"),
         AnswerEnd::Done | AnswerEnd::Cut => sentence("model_empty", language),
     };
-    let cites = mark.sources.iter().any(|source| source.number > 0);
-    let hand_over = question.kind() == QuestionKind::Desk && !cites && mark.end() != AnswerEnd::Stopped;
     let automatic = Automatic { question: question.id, ..mark };
-    let answer = Answer { automatic, usage, hand_over, ..fixed_answer(question, AutomaticKind::Ai, body) };
-    service.propose_patiently(Action::Answer(answer)).await
+    let answer = Answer { automatic, usage, ..fixed_answer(question, AutomaticKind::Ai, body) };
+    service.propose_patiently(Action::Answer(desk::with_offer(service.view(), question, answer))).await
 }

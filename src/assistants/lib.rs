@@ -5,6 +5,7 @@
 mod answering;
 mod citations;
 mod control_tokens;
+mod desk;
 mod embedding;
 mod failure;
 mod history;

@@ -96,3 +96,9 @@ pub(crate) const REPLY_CHARS_MAX: usize = 1_000;
 pub(crate) const INSTRUCTIONS_CHARS_MAX: usize = 4_000;
 /// Characters of a model's name, which may be a file's path.
 pub(crate) const MODEL_NAME_CHARS_MAX: usize = 300;
+/// The last messages of a case in which the visitor's question and the desk's offer are looked for.
+pub(crate) const CASE_RECENT_MESSAGES: usize = 30;
+/// Bytes of a message that may be a mere courtesy. It bounds the cost of matching.
+pub(crate) const COURTESY_BYTES_MAX: usize = 300;
+/// Cases that are in memory at once while the closed ones are listed.
+pub(crate) const CASE_SCAN_ROWS: usize = 1_000;

@@ -17,7 +17,6 @@ use crate::answering::fixed_answer;
 use crate::sanitise;
 
 pub(crate) const DAY_MINUTES: u32 = 24 * 60;
-const HAND_OVER_PHRASES: [&str; 4] = ["转人工", "人工客服", "talk to a person", "talk to a human"];
 
 /// A time in the organisation's zone.
 pub(crate) fn local_time(view: &dyn View, at_ms: u64) -> Result<Zoned, ViewError> {
@@ -41,7 +40,7 @@ pub(crate) fn back_ms(hours: &[Hours], now: &Zoned) -> Option<u64> {
 }
 
 /// A text without its quoted lines and URLs.
-fn own_words(text: &str) -> String {
+pub(crate) fn own_words(text: &str) -> String {
     let is_quoted =
         |line: &str| line.trim_start().strip_prefix(['>', '＞']).is_some_and(|rest| rest.starts_with([' ', '　', '>']));
     let own = text.lines().filter(|line| !is_quoted(line)).collect::<Vec<_>>().join("\n");
@@ -92,24 +91,6 @@ pub(crate) fn answer(view: &dyn View, question: &Question) -> Result<Option<Answ
     }
     let set = replies::keywords(view, ChannelId(question.channel))?.filter(|row| row.sender == question.responder);
     keyword_answer(view, question, &set.unwrap_or_default().rules)
-}
-
-fn is_one_of(text: &str, phrases: &[&str]) -> bool {
-    phrases.contains(&&*text.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase())
-}
-
-pub(crate) fn is_greeting(text: &str) -> bool {
-    is_one_of(text, &["hi", "hello", "hey", "你好", "您好", "在吗", "在么"])
-}
-
-/// Whether a visitor asks for a person and says nothing else.
-pub(crate) fn is_bare_request(text: &str) -> bool {
-    is_one_of(text, &HAND_OVER_PHRASES) || is_one_of(text, &["人工", "human", "agent"])
-}
-
-pub(crate) fn asks_for_person(text: &str) -> bool {
-    let text = &own_words(text);
-    is_bare_request(text) || HAND_OVER_PHRASES.iter().any(|phrase| contains_keyword(text, phrase))
 }
 
 #[cfg(test)]

@@ -67,6 +67,12 @@ refusal_codes! {
     CaseNotFound = "case_not_found", 404, "Case not found.";
     /// This case is not waiting any more.
     CaseTaken = "case_taken", 409, "This case is not waiting any more.";
+    /// This case is neither waiting nor assigned.
+    CaseNotQueued = "case_not_queued", 409, "This case is neither waiting nor assigned.";
+    /// This case is not closed.
+    CaseNotClosed = "case_not_closed", 409, "This case is not closed.";
+    /// The assignee must be on the staff, and cannot be the visitor.
+    InvalidAssignee = "invalid_assignee", 422, "The assignee must be on the staff, and cannot be the visitor.";
     /// This question is answered or does not exist.
     QuestionNotFound = "question_not_found", 404, "This question is answered or does not exist.";
     /// There are 50 assistants and help desks already: reuse a disabled one.

@@ -107,7 +107,7 @@ async fn unknown_ids_are_404() {
                 continue;
             }
             let code = match name.as_str() {
-                "channel_id" if route.path.starts_with("/cases/") => "case_not_found",
+                "channel_id" | "seq" if route.path.starts_with("/cases/") => "case_not_found",
                 "assistant_id" => "assistant_not_found",
                 "desk_id" => "desk_not_found",
                 "question_id" => "question_not_found",
@@ -424,8 +424,9 @@ async fn queries_are_read_strictly() {
                 assert!(answer.status == 200 || answer.status == 400, "{name}={value}: {answer}");
             }
         }
-        // Not every list has pages.
-        for limit in [1, 200].into_iter().filter(|_| names.contains(&"limit")) {
+        // Not every list has pages. Those of help desks need a desk: `assistants/desk.test.mjs` reads them.
+        let is_paged = names.contains(&"limit") && !path.contains("/cases/") && !path.contains("/desks/");
+        for limit in [1, 200].into_iter().filter(|_| is_paged) {
             let page = owner.api.try_get(&format!("{path}?limit={limit}")).await.unwrap().expect(200);
             assert!(page["items"].as_array().unwrap().len() <= limit, "{page}");
         }

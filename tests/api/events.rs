@@ -121,17 +121,11 @@ pub(crate) async fn help_desk(owner: &Person, member: &Person, (staff, ws): (&st
         json!({"username": "it", "display_name": "IT", "staff_channel_id": staff, "assistant_id": assistant["id"]});
     let desk = owner.api.post("/admin/desks", desk).await.expect(201);
     let case = member.api.post(&format!("/desks/{}/case", desk["id"].as_str().unwrap()), json!({})).await.expect(200);
-    member.say(case["channel_id"].as_str().unwrap(), "When does the tide turn?").await;
-    // In either order: a follower gets the parts of an answer outside the log.
-    let mut found = [Value::Null, Value::Null];
-    while found.contains(&Value::Null) {
-        let crate::support::Frame::Json(frame) = ws.next().await else { panic!("closed after {found:?}") };
-        let index = ["case.updated", "answer.part"].iter().position(|name| frame["event"] == *name);
-        if let Some(index) = index.filter(|index| found[*index].is_null()) {
-            found[index] = frame;
-        }
-    }
-    found
+    let channel = case["channel_id"].as_str().unwrap();
+    member.say(channel, "When does the tide turn?").await;
+    let part = ws.event("answer.part").await;
+    member.api.post(&format!("/cases/{channel}/actions"), json!({"action": "hand_over"})).await.expect(200);
+    [ws.event("case.updated").await, part]
 }
 
 #[tokio::test]

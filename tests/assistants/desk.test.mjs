@@ -23,6 +23,13 @@ async function openDesk(fields) {
 
 const stateOf = async (channel) => (await visitor.get(`/cases/${channel}`)).state;
 const untilWaiting = (channel) => until("a waiting case", async () => (await stateOf(channel)) === "waiting");
+const untilAnswered = () => until("no open question", async () => (await visitor.list("/answers")).length === 0);
+
+/** The audit records of a desk's cases, oldest first. */
+const auditOf = async (desk) =>
+  (await owner.list("/audit?limit=200"))
+    .filter(({ action, target_id }) => target_id === desk.id && action.startsWith("case."))
+    .reverse();
 
 test("a case goes from the greeting through rules and the assistant to a person, and starts again", async () => {
   const [channel, desk] = await openDesk({ greeting: "Welcome" });
@@ -63,20 +70,68 @@ test("a case goes from the greeting through rules and the assistant to a person,
   assert.equal(await stateOf(channel), "automatic");
 });
 
-const HAND_OVERS = [
-  ["转人工", "转人工"],
-  ["asking for a person", "Can I talk to a person?"],
+test("a request for a person hands over at once, also while the model hangs", async () => {
+  model.hold();
+  for (const request of ["转人工", "Can I talk to a person?"]) {
+    const [channel] = await openDesk();
+    await visitor.say(channel, "Printer?");
+    await model.next();
+    await visitor.say(channel, request);
+    await untilWaiting(channel);
+  }
+});
+
+test("courtesies call nobody, cancel no answer and reopen no case", async () => {
+  const [channel, desk] = await openDesk();
+  model.hold();
+  const [, question] = await visitor.sayAll(channel, ["请问一下", "Thanks, and printer drivers?"]);
+  const call = await model.next();
+  await visitor.sayAll(channel, ["Thanks!", "好的", "ok", "👍", "你好，在吗？", "Good morning"]);
+  assert.equal((await visitor.ask(channel, "谢谢")).body, "You are welcome.");
+  call.answer(`There ${call.cite("shared drive")}`);
+  assert.equal((await visitor.answerTo(question)).automatic.citations.length, 1);
+  await untilAnswered();
+  assert.equal(await stateOf(channel), "automatic");
+  await visitor.act(channel, "close");
+  await visitor.say(channel, "好的，谢谢");
+  await untilAnswered();
+  assert.deepEqual([await stateOf(channel), model.calls.length], ["closed", 1]);
+  assert.deepEqual(await owner.history(desk.staff_channel_id), []);
+});
+
+test("an offer ends with a no, another answer or the case, and works without a model", async () => {
+  const [channel] = await openDesk({ assistant_id: undefined });
+  for (const reply of ["不用转人工", "no thanks", "Printer?", undefined]) {
+    assert.equal((await visitor.ask(channel, "Zeppelin?")).body, "No answer was found.");
+    await (reply ? visitor.ask(channel, reply) : visitor.act(channel, "close"));
+    await visitor.say(channel, "好的");
+    await untilAnswered();
+    const { state, hand_over_offered } = await visitor.get(`/cases/${channel}`);
+    assert.deepEqual([state, hand_over_offered], [reply ? "automatic" : "closed", false]);
+  }
+  await visitor.ask(channel, "Zeppelin?");
+  await visitor.say(channel, "好的");
+  await untilWaiting(channel);
+});
+
+const OFFERS = [
   ["an answer without a citation", "Printer?", (call) => call.answer("No idea.")],
   ["an answer with a false citation", "Printer?", (call) => call.answer("Surely [42].")],
   ["a failure", "Printer?", FAILURES.model_loading],
   ["a question without a passage", "Zeppelin?"],
 ];
-for (const [cause, question, script] of HAND_OVERS) {
-  test(`${cause} hands over`, async () => {
-    const [channel] = await openDesk();
+for (const [cause, question, script] of OFFERS) {
+  test(`${cause} offers a person, and yes hands over`, async () => {
+    const [channel, desk] = await openDesk();
     model.release(script);
-    await visitor.say(channel, question);
+    await visitor.ask(channel, question);
+    assert.equal((await visitor.history(channel)).at(-1).automatic.code, "hand_over_offer");
+    const { state, hand_over_offered } = await visitor.get(`/cases/${channel}`);
+    assert.deepEqual([state, hand_over_offered], ["automatic", true]);
+    assert.deepEqual(await owner.history(desk.staff_channel_id), []);
+    await visitor.say(channel, "Yes, please");
     await untilWaiting(channel);
+    assert.equal((await staff[0].get(`/cases/${channel}`)).preview, question);
   });
 }
 
@@ -123,7 +178,110 @@ test("the queue is in order, and the first to take a case has it", async () => {
   assert.match(String(results[1 - winner].reason), /case_taken/);
   await refused(staff[1 - winner].history(first), 404);
   assert.equal((await stranger.get(`/cases/${second}`)).position, 1);
-  assert.equal((await staff[winner].act(first, "hand_over")).state, "waiting");
+  assert.equal((await staff[winner].act(first, "hand_over")).position, 1);
+});
+
+test("staff reassign, take over and close the cases of others", async () => {
+  const [channel, desk] = await openDesk();
+  const [ann, bob] = staff;
+  await refused(ann.assign(channel, ann), 409, "case_not_queued");
+  await refused(ann.act(channel, "close"), 409, "case_not_queued");
+  const queued = await visitor.act(channel, "hand_over");
+  for (const other of [visitor, stranger, desk]) await refused(ann.assign(channel, other), 422, "invalid_assignee");
+  await refused(visitor.assign(channel, ann), 403);
+  await refused(stranger.assign(channel, ann), 404);
+  assert.deepEqual(
+    (await ann.list(`/desks/${desk.id}/staff`)).map(({ id }) => id),
+    [owner.id, ann.id, bob.id],
+  );
+
+  for (const _repeat of [1, 2]) assert.equal((await ann.assign(channel, bob)).assignee_id, bob.id);
+  assert.equal((await bob.list("/mentions"))[0].body, `@${bob.username} A case was assigned to you.`);
+  await refused(ann.history(channel), 404);
+  await ann.assign(channel, ann);
+  await refused(bob.history(channel), 404);
+  assert.equal((await ann.act(channel, "hand_over")).since_ms, queued.since_ms);
+  assert.equal((await bob.act(channel, "close")).state, "closed");
+  await visitor.act(channel, "hand_over");
+  await ann.act(channel, "take");
+  await bob.act(channel, "close");
+  await refused(ann.history(channel), 404);
+  assert.deepEqual(
+    (await auditOf(desk)).map(({ action, actor_id, before, after }) => [
+      action,
+      actor_id,
+      before.assignee_id,
+      after.assignee_id,
+    ]),
+    [
+      ["case.assign", ann.id, null, bob.id],
+      ["case.take_over", ann.id, bob.id, ann.id],
+      ["case.give_back", ann.id, ann.id, null],
+      ["case.close", bob.id, null, null],
+      ["case.take", ann.id, null, ann.id],
+      ["case.close", bob.id, ann.id, null],
+    ],
+  );
+});
+
+test("only staff read a closed case, with an audit record, and it reaches neither their search nor their prompts", async () => {
+  const [channel, desk] = await openDesk();
+  const [agent] = staff;
+  const path = `/cases/${channel}/messages`;
+  const download = (user, { seq, files }) => user.fetch("GET", `${path}/${seq}/files/${files[0].id}`);
+  const bodies = async (route) => (await agent.list(route)).map(({ message }) => message.body);
+  await refused(agent.get(path), 409, "case_not_closed");
+  await visitor.act(channel, "hand_over");
+  const sent = await visitor.indexed(await visitor.sendFile(channel, "pay.txt", "4711", "Payslip quokka"));
+  const thread = await visitor.openThread(sent);
+  await visitor.say(thread, "In a thread");
+  await visitor.delete(await visitor.say(channel, "Deleted"));
+  await visitor.say(channel, "Last");
+  assert.equal((await download(agent, sent)).status, 409);
+  await agent.act(channel, "close");
+
+  const { next_cursor } = await agent.get(`${path}?limit=1`);
+  assert.deepEqual(await bodies(`${path}?limit=1&cursor=${next_cursor}`), [sent.body]);
+  assert.deepEqual(await bodies(`/cases/${thread}/messages`), ["In a thread"]);
+  assert.equal(String((await download(agent, sent)).body), "4711");
+  assert.deepEqual(
+    (await auditOf(desk)).map(({ action, actor_id, after }) => [action, actor_id, after.visitor_id]),
+    ["close", "read", "read", "read", "download"].map((action) => [`case.${action}`, agent.id, visitor.id]),
+  );
+  assert.deepEqual(await agent.list("/search?q=quokka"), []);
+  await agent.ask(await agent.openDirect(assistant), "Payslip?");
+  assert.doesNotMatch(model.calls.at(-1).prompt, /quokka/);
+
+  const later = await visitor.sendFile(channel, "new.txt", "0815", "A new visit");
+  await visitor.answerTo(later);
+  assert.deepEqual(await bodies(path), ["Last", sent.body]);
+  assert.equal((await download(agent, later)).status, 404);
+  await owner.remove(desk.staff_channel_id, agent);
+  for (const user of [agent, stranger]) {
+    for (const route of [path, `/desks/${desk.id}/closed-cases`, `/desks/${desk.id}/staff`])
+      await refused(user.get(route), 404);
+    assert.equal((await download(user, sent)).status, 404);
+  }
+});
+
+test("closed cases are listed in pages, newest first", async () => {
+  const [, desk] = await openDesk();
+  const closed = [];
+  for (const user of [stranger, owner, ...staff]) closed.unshift(await user.act(await user.openCase(desk), "close"));
+  const path = `/desks/${desk.id}/closed-cases?limit=2`;
+  const first = await owner.get(path);
+  const second = await owner.get(`${path}&cursor=${first.next_cursor}`);
+  const items = [...first.items, ...second.items];
+  assert.deepEqual(
+    items.map(({ closed_ms }) => closed_ms),
+    closed.map(({ since_ms }) => since_ms),
+  );
+  assert.equal(second.next_cursor, null);
+  await refused(owner.get(`${path}&cursor=x`), 400, "invalid_query");
+  assert.deepEqual(
+    (await auditOf(desk)).map(({ action }) => action),
+    ["case.list", "case.list"],
+  );
 });
 
 test("cases and the queue are hidden from others", async () => {

@@ -62,7 +62,7 @@ test("Sites: after a separation replies exist once, and citations name the same 
   assert.equal(model.calls.length, 0);
 });
 
-test("Sites: staff at one site take a case from the other", async () => {
+test("Sites: staff at one site take, close and read a case from the other", async () => {
   const desk = await createDesk(owner.api, { greeting: "Welcome" });
   await first.flushTo(second);
   const channel = await farUser.openCase(desk);
@@ -76,6 +76,24 @@ test("Sites: staff at one site take a case from the other", async () => {
     ["Welcome", "转人工"],
   );
   assert.equal((await farOwner.history(desk.staff_channel_id)).length, 1);
+
+  const later = await owner.openCase(desk);
+  await owner.act(later, "hand_over");
+  await settle();
+  assert.equal((await farOwner.act(channel, "hand_over")).position, 1);
+  await farOwner.assign(channel, owner);
+  await settle();
+  await owner.act(channel, "close");
+  await settle();
+  await farUser.ask(channel, "Zeppelin?");
+  await settle();
+  for (const reader of [owner, farOwner]) {
+    assert.equal((await reader.list(`/desks/${desk.id}/closed-cases`))[0].channel_id, channel);
+    assert.equal((await reader.list(`/cases/${channel}/messages`)).length, 2);
+  }
+  // The offer of one site is accepted at the other.
+  await user.say(channel, "是");
+  await until("the hand-over", async () => (await farUser.get(`/cases/${channel}`)).position === 2);
 });
 
 test("Sites: an answer carries no source out of its zone", async () => {

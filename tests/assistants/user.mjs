@@ -80,6 +80,7 @@ export class User {
   openThread = async (message) => (await this.api("POST", `${pathOf(message)}/thread`)).root.thread.id;
   openCase = async ({ id }) => (await this.api("POST", `/desks/${id}/case`)).channel_id;
   act = (channel, action) => this.api("POST", `/cases/${channel}/actions`, { action });
+  assign = (channel, { id }) => this.api("PUT", `/cases/${channel}/assignee`, { user_id: id });
   history = (channel) => this.list(`/channels/${channel}/messages?limit=200`);
   sourcesOf = (answer) => this.list(`${pathOf(answer)}/sources`);
   edit = async (message, body) =>

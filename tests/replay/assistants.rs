@@ -38,6 +38,7 @@ fn answer(step: Step, question: &Question, view: &dyn View) -> Action {
         rule: 0,
         pause_seconds: u32::from(step.a & 4),
         hand_over: step.b & 8 == 0,
+        offer: if step.b & 24 == 24 { "a person?".into() } else { String::new() },
     })
 }
 
@@ -97,6 +98,10 @@ pub(super) fn commands(
             by(&visitor, act(step.a)),
             by(&admin, act(step.actor)),
         ]);
+        if step.b & 4 == 0 {
+            all.push(by(&admin, Action::AssignCase(c::AssignCase { channel, assignee: admin.user })));
+            all.push(by(&admin, Action::ReadCases(c::ReadCases { desk: old.id, visitor: user, message: 0 })));
+        }
     }
     all
 }

@@ -1,8 +1,9 @@
 // A help desk from the widget on an intranet page to its staff. `assistants-setup.mjs` lists the variables.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { connectModel, createAssistant, createDesk } from "../assistants/setup.mjs";
 import { activate, admin, button, chooseAction, citation, hasDraft, inLanguage, lei, locale } from "./assistants-setup.mjs";
-import { isIndexed, look, lookAndAudit, model, page, post, shows, step, t } from "./assistants-setup.mjs";
+import { isIndexed, look, lookAndAudit, model, olivia, page, post, shows, step, t, until } from "./assistants-setup.mjs";
 import { fill } from "./browser.mjs";
 import { composer, newTicket, row, startIntranet, write } from "./intranet.mjs";
 import { URL_BASE, call } from "./people.mjs";
@@ -17,6 +18,13 @@ const widgetPage = await page.context().newPage();
 const widget = widgetPage.locator("iframe").contentFrame();
 const queue = page.getByRole("button", { name: t.nav.queue });
 const { channel: knowledge } = await admin("POST", "/channels", { kind: "private", name: "faq", member_ids: [lei.user.id] });
+const dialog = page.getByRole("dialog");
+const LABEL = inLanguage("Help desk", "服务台");
+const unreadButton = (count) => button(widgetPage, `${LABEL} ${count} ${inLanguage("unread", "条未读")}`);
+const control = (name) => widgetPage.evaluate((name) => window.HoldfastChat[name](), name);
+await widgetPage.addInitScript(() => addEventListener("holdfast:unread", ({ detail }) => Object.assign(window, { unread: detail.count })));
+let desk, caseId;
+let pageUser = "ada";
 
 async function takeCase() {
   await shows(widget, fill(t.helpdesk.state.waiting, { position: 1 }));
@@ -33,19 +41,20 @@ async function takeCase() {
 step("one line adds the widget, which greets the visitor", async () => {
   await post(knowledge.id, FACT);
   await connectModel(admin, model);
-  const desk = await createDesk(admin, {
+  desk = await createDesk(admin, {
     staffIds: [lei.user.id],
     greeting: GREETING,
     assistant_id: (await createAssistant(admin)).id,
     knowledge_channel_ids: [knowledge.id],
   });
-  const intranet = await startIntranet("127.0.0.1", URL_BASE, (user) => newTicket(key, user));
+  const intranet = await startIntranet("127.0.0.1", URL_BASE, () => newTicket(key, pageUser));
   const { key } = await admin("POST", "/apps", { name: "Orders", origins: [intranet.origin] });
   await call(key, "PUT", "/app/users/ada", { display_name: "Ada Byron" });
+  await call(key, "PUT", "/app/users/bob", { display_name: "Bob" });
   await page.goto(URL_BASE);
   const options = `data-desk="${desk.id}" data-ticket-url="/chat-ticket" data-mode="button" data-lang="${locale}"`;
   await widgetPage.goto(intranet.publish(`<script src="${URL_BASE}/sdk/embed.js" ${options}></script>`));
-  await activate(button(widgetPage, inLanguage("Help desk", "服务台")));
+  await activate(button(widgetPage, LABEL));
   await shows(row(widget, GREETING), t.automatic.reply);
 });
 
@@ -95,6 +104,84 @@ step("the reply becomes knowledge, and the case is closed", async () => {
   await shows(page, fill(t.assistant.published, { names: "IT desk" }));
   await shows(row(page, REPLY), QUESTION);
   await look("published");
+});
+
+step("thanks call nobody, and the visitor confirms the offer of a person", async () => {
+  await write(widget, inLanguage("Thanks!", "谢谢"));
+  await write(widget, "Zeppelin?");
+  (await model.next()).answer("No idea.");
+  await button(widget, t.helpdesk.accept_offer).waitFor();
+  await look("offer", widgetPage);
+  assert.deepEqual((await admin("GET", `/desks/${desk.id}/cases`)).items, []);
+  await activate(button(widget, t.helpdesk.accept_offer));
+  await shows(widget, fill(t.helpdesk.state.waiting, { position: 1 }));
+  caseId = (await admin("GET", `/desks/${desk.id}/cases`)).items[0].channel_id;
+  await widget.locator("input[type=file]").first().setInputFiles({ name: "日志.txt", mimeType: "text/plain", buffer: Buffer.from("E42") });
+  await widget.locator(".ch-composer").getByRole("listitem").waitFor();
+  await write(widget, "See the log");
+});
+
+step("a waiting case is assigned to a colleague", async () => {
+  await page.goto(`${URL_BASE}/?dialog=queue`);
+  await activate(button(dialog, t.helpdesk.reassign));
+  await dialog.getByLabel(t.helpdesk.colleague).selectOption(olivia.user.id);
+  await look("reassign");
+  await activate(button(dialog, t.helpdesk.assign));
+  await shows(widget, fill(t.helpdesk.state.assigned, { name: olivia.user.display_name }));
+});
+
+step("the closed widget shows a reply, also after a reload", async () => {
+  await control("close");
+  await post(caseId, "Are you there?");
+  await unreadButton(1).waitFor();
+  await widgetPage.reload();
+  await unreadButton(1).waitFor();
+  assert.equal(await widgetPage.evaluate(() => window.unread), 1);
+  await look("unread", widgetPage);
+  await control("open");
+  await button(widgetPage, LABEL).waitFor();
+  assert.equal(await widgetPage.evaluate(() => window.unread), 0);
+});
+
+step("the widget follows new messages while the visitor works in the page", async () => {
+  await widgetPage.getByLabel("Order").focus();
+  for (const number of [1, 2, 3]) {
+    await post(caseId, `Step ${number}${"\n\nand so on".repeat(8)}`);
+    await row(widget, `Step ${number}`).waitFor();
+  }
+  await unreadButton(3).waitFor();
+  await until("the newest message", () => widget.getByRole("log").evaluate((log) => log.scrollHeight - log.scrollTop - log.clientHeight < 2));
+});
+
+step("a colleague's case is taken over, passed back, closed from the queue and read with its file", async () => {
+  await activate(button(dialog, t.helpdesk.take_over));
+  await look("take-over");
+  await activate(button(dialog, t.helpdesk.confirm));
+  await dialog.waitFor({ state: "hidden" });
+  await activate(button(page, t.helpdesk.reassign));
+  await page.getByLabel(t.helpdesk.colleague).selectOption(olivia.user.id);
+  await look("pass");
+  await activate(button(page, t.helpdesk.assign));
+  await page.waitForURL(`${URL_BASE}/`);
+  await activate(queue);
+  await activate(button(dialog, t.helpdesk.close));
+  await activate(button(dialog, t.helpdesk.confirm));
+  await shows(widget, t.helpdesk.state.closed);
+  await activate(button(dialog, t.helpdesk.closed_cases));
+  await activate(button(dialog, t.helpdesk.read));
+  await shows(dialog, REPLY);
+  await lookAndAudit("closed");
+  const [download] = await Promise.all([page.waitForEvent("download"), activate(dialog.getByRole("link", { name: "日志.txt" }))]);
+  assert.equal(readFileSync(await download.path(), "utf8"), "E42");
+});
+
+step("after a reset the next user sees nothing of the case", async () => {
+  pageUser = "bob";
+  await control("reset");
+  assert.deepEqual(await widgetPage.evaluate(() => [frames.length, window.unread]), [0, 0]);
+  await control("open");
+  await row(widget, GREETING).waitFor();
+  assert.equal(await row(widget, QUESTION).count(), 0);
 });
 
 step("outside the service hours, a visitor in the chat is told when staff are back", async () => {

@@ -73,7 +73,7 @@ const rows = [
   ["chat first load JS, gzip KiB", chat, 400],
   ["console beyond it, gzip KiB", beyond, 350],
   ["chat CSS, gzip KiB", css, 28],
-  ["embed.js, plain KB", bytes(join(DIST, "sdk/embed.js")) / 1000, 5],
+  ["embed.js, plain KB", bytes(join(DIST, "sdk/embed.js")) / 1000, 8],
   ["polyfills, gzip KiB", gzip([manifest["src/polyfills.ts"].file]), 17],
   ["dist without SDKs, MiB", (bytes(DIST) - bytes(join(DIST, "sdk"))) / 1024 / 1024, 9],
   ["SDK module, gzip KiB", gzip(["sdk/holdfast.js"]), 19.5],

@@ -61,6 +61,8 @@ const NAMES: &[(&str, &str)] = &[
     ("DELETE answers/{}", "stop_answer"),
     ("POST desks/{}/case", "open_case"),
     ("POST cases/{}/actions", "update_case"),
+    ("PUT cases/{}/assignee", "assign_case"),
+    ("GET cases/{}/messages/{}/files/{}", "download_case_file"),
     ("POST admin/ai/models", "list_admin_ai_models"),
     ("POST setup", "set_up"),
     ("POST promotion", "promote_node"),

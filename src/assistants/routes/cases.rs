@@ -1,14 +1,12 @@
 //! Visitors and staff work on help desk cases.
 
-use std::sync::Arc;
-
 use axum::extract::State;
 use holdfast_api::extract::{Authed, Json, Place};
 use holdfast_api::page::List;
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
 use holdfast_core::access::{self, Seat};
-use holdfast_core::assistants::commands::{Action, CaseAction, UpdateCase};
+use holdfast_core::assistants::commands::{Action, AssignCase, CaseAction, UpdateCase};
 use holdfast_core::assistants::row::{self, CaseState};
 use holdfast_core::assistants::{accounts, cases, settings};
 use holdfast_core::chat::senders;
@@ -16,12 +14,13 @@ use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows;
-use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
+use holdfast_core::view::{Direction, View, ViewExt as _};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::JsonResult;
-use crate::limits::{QUERY_CHARS_MAX, RECENT_MESSAGES};
+use crate::desk::{is_offering, last_question};
+use crate::limits::QUERY_CHARS_MAX;
 use crate::{Assistants, rules};
 
 /// The conversation between a help desk and one visitor.
@@ -39,7 +38,7 @@ pub(super) struct Case {
     #[schema(value_type = Option<String>)]
     assignee_id: Option<UserId>,
     assignee_name: Option<String>,
-    /// When it entered this state.
+    /// When it entered this state. Giving a case back restores the time when it was queued, and reopening keeps the time when it was closed.
     since_ms: u64,
     /// While it waits: its place in the queue, from 1.
     position: Option<usize>,
@@ -47,6 +46,8 @@ pub(super) struct Case {
     back_ms: Option<u64>,
     /// How often a reply did not help.
     unhelpful: u32,
+    /// The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes".
+    hand_over_offered: bool,
     /// For staff, while it waits: the start of the visitor's last question.
     preview: Option<String>,
     /// The user may ask for a suggested reply.
@@ -63,16 +64,26 @@ pub(super) struct CaseUpdate {
     action: CaseAction,
 }
 
-/// The visitor's last message. A bare request for a person counts only if there is no other.
-pub(super) fn last_question(
-    view: &dyn View,
-    id: ChannelId,
-    case: &row::Case,
-) -> Result<Option<(u64, Arc<rows::Message>)>, ViewError> {
-    let recent =
-        view.rows::<rows::Message>(Key::Message(id, 0)..=Key::Message(id, u64::MAX), Direction::Down, RECENT_MESSAGES)?;
-    let asked = recent.into_iter().filter(|(_, row)| row.sender == case.visitor && row.deleted_ms == 0);
-    Ok(asked.min_by_key(|(_, row)| rules::is_bare_request(&row.body)).map(|(key, row)| (key.rank() as u64, row)))
+/// Who is to have a case.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct CaseAssignment {
+    /// A member of the staff. The caller's own ID takes the case over.
+    #[schema(value_type = String)]
+    user_id: UserId,
+}
+
+/// A member of a help desk's staff.
+#[derive(Serialize, ToSchema)]
+pub(super) struct DeskStaffMember {
+    #[schema(value_type = String)]
+    id: UserId,
+    username: String,
+    display_name: String,
+}
+
+pub(super) fn require_staff(view: &dyn View, desk: u64, user: UserId) -> Result<(), ApiError> {
+    if cases::is_staff(view, desk, user.0)? { Ok(()) } else { Err(Refusal::from(RefusalCode::DeskNotFound).into()) }
 }
 
 fn writable_knowledge(view: &dyn View, desk: u64, user: &Authed) -> Result<Option<ChannelId>, ApiError> {
@@ -107,10 +118,11 @@ fn describe(
         state: case.state(),
         assignee_id,
         assignee_name: assignee_id.map(|id| senders::name(view, id)).transpose()?,
-        since_ms: case.since_ms,
+        since_ms: cases::changed_ms(view, id, &case)?,
         position: position.map(|index| index + 1),
         back_ms: rules::back_ms(&desk.hours, &rules::local_time(view, now_ms())?),
         unhelpful: case.unhelpful,
+        hand_over_offered: is_offering(view, id, &case)?,
         preview: question.map(|(_, row)| format!("{:.QUERY_CHARS_MAX$}", row.body)),
         can_suggest: assignee_id == Some(user.id())
             && settings::get(view)?.active_chat().is_some()
@@ -140,9 +152,7 @@ pub(super) async fn list(
 ) -> JsonResult<List<Case>> {
     let work = move |app: &App| {
         let view = app.node.projection();
-        if !cases::is_staff(view, desk, user.id().0)? {
-            return Err(Refusal::from(RefusalCode::DeskNotFound).into());
-        }
+        require_staff(view, desk, user.id())?;
         let queue = cases::queue(view, desk)?;
         Ok(axum::Json(List {
             items: queue.iter().map(|case| describe(view, *case, &queue, &user)).collect::<Result<_, _>>()?,
@@ -183,4 +193,51 @@ pub(super) async fn act(
         .act(user.caller(), Action::UpdateCase(UpdateCase { channel: id.0, action: body.action.into() }).into())
         .await?;
     get(State(service), user, Place(id)).await
+}
+
+/// Assign a waiting or assigned case to a member of the staff. Any of them may do so; the previous assignee leaves the conversation.
+#[utoipa::path(put, path = "/cases/{channel_id}/assignee", tag = "assistants", request_body = CaseAssignment, security(("bearer" = [])),
+    params(("channel_id" = String, Path)),
+    responses((status = 200, body = Case), (status = "4XX", body = Problem)))]
+pub(super) async fn assign(
+    State(service): State<Assistants>,
+    user: Authed,
+    Place(id): Place<ChannelId>,
+    Json(body): Json<CaseAssignment>,
+) -> JsonResult<Case> {
+    let action = Action::AssignCase(AssignCase { channel: id.0, assignee: body.user_id.0 });
+    service.app.act(user.caller(), action.into()).await?;
+    get(State(service), user, Place(id)).await
+}
+
+/// Those to whom a case of this help desk can be assigned, for its staff.
+#[utoipa::path(get, path = "/desks/{desk_id}/staff", tag = "assistants", security(("bearer" = [])),
+    params(("desk_id" = String, Path)),
+    responses((status = 200, body = List<DeskStaffMember>), (status = "4XX", body = Problem)))]
+pub(super) async fn staff(
+    State(service): State<Assistants>,
+    user: Authed,
+    Place(desk): Place<u64>,
+) -> JsonResult<List<DeskStaffMember>> {
+    let work = move |app: &App| {
+        let view = app.node.projection();
+        require_staff(view, desk, user.id())?;
+        let channel = ChannelId(accounts::desk(view, desk)?.staff_channel);
+        let members = Key::Member(channel, UserId(0))..=Key::Member(channel, UserId(u64::MAX));
+        let mut items = Vec::new();
+        for (key, _) in view.rows::<rows::Member>(members, Direction::Up, usize::MAX)? {
+            let id = UserId(key.rank() as u64);
+            if let Some(row) = view.row::<rows::User>(Key::User(id))?
+                && cases::is_staff(view, desk, id.0)?
+            {
+                items.push(DeskStaffMember {
+                    id,
+                    username: row.username.clone(),
+                    display_name: row.display_name.clone(),
+                });
+            }
+        }
+        Ok(axum::Json(List { items }))
+    };
+    service.app.look(work).await
 }

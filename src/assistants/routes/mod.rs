@@ -3,6 +3,7 @@
 mod answers;
 mod cases;
 mod channels;
+mod closed_cases;
 mod connection;
 mod forms;
 mod management;
@@ -51,4 +52,8 @@ fn all<const DESCRIBED: bool>() -> OpenApiRouter<Assistants> {
         .routes(routes!(cases::list))
         .routes(routes!(cases::get))
         .routes(routes!(cases::act))
+        .routes(routes!(cases::assign))
+        .routes(routes!(cases::staff))
+        .routes(routes!(closed_cases::list))
+        .routes(routes!(closed_cases::messages))
 }

@@ -222,7 +222,7 @@ pub(super) async fn suggest(
         .ok_or_else(ApiError::forbidden)?;
     let assistant = accounts::of_desk(view, &accounts::desk(view, case.desk)?)?
         .ok_or(Refusal::from(RefusalCode::AssistantNotFound))?;
-    let (seq, _) = super::cases::last_question(view, id, &case)?.ok_or(Refusal::from(RefusalCode::MessageNotFound))?;
+    let (seq, _) = crate::desk::last_question(view, id, &case)?.ok_or(Refusal::from(RefusalCode::MessageNotFound))?;
     let job = Job::admit(
         &service,
         Scope::of_conversation(view, user.id(), id, case.desk)?,

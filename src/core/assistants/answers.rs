@@ -2,7 +2,7 @@
 
 use super::commands::Answer;
 use super::post::{self, Post};
-use super::row::{AutomaticKind, Question, QuestionKind};
+use super::row::{Automatic, AutomaticKind, Question, QuestionKind};
 use super::scope::Scope;
 use super::{cases, questions, replies, require, usage};
 use crate::chat::messages::SentRings;
@@ -18,6 +18,7 @@ pub(super) fn apply(ctx: &mut Context<'_>, rings: &mut SentRings, answer: &Answe
     // The second answer from a diverged tail is dropped, but its use is audited.
     require(question.is_some() || ctx.late_ms > 0, RefusalCode::QuestionNotFound)?;
     require(answer.body.len() <= MESSAGE_BYTES_MAX, RefusalCode::MessageTooLong)?;
+    require(answer.offer.is_empty() || !answer.hand_over, RefusalCode::InvalidCommand)?;
     answer.usage.iter().try_for_each(|used| usage::record(ctx, used))?;
     let Some(question) = question else { return Ok(()) };
     questions::remove(ctx, question.id)?;
@@ -45,7 +46,7 @@ fn reply(ctx: &mut Context<'_>, rings: &mut SentRings, question: &Question, answ
     let (stream, asked) = (ChannelId(question.reply_stream), question.message(&ctx.changes)?.unwrap_or_default());
     let quotes = answer.automatic.kind() == AutomaticKind::Keyword && question.kind() == QuestionKind::Keyword;
     let post = Post {
-        id: if answer.hand_over { earlier_id(ctx.id, 1) } else { ctx.id },
+        id: if answer.hand_over || !answer.offer.is_empty() { earlier_id(ctx.id, 1) } else { ctx.id },
         stream,
         sender: UserId(question.responder),
         // After a takeover a page sends its question again, with the same client ID.
@@ -60,5 +61,13 @@ fn reply(ctx: &mut Context<'_>, rings: &mut SentRings, question: &Question, answ
     if question.reply_stream != question.stream {
         threads::call(ctx, (stream, UserId(question.asker)), 1)?;
     }
-    post::append(ctx, rings, post)
+    let (sender, cause) = (post.sender, hash_numbers([post.cause, 1]));
+    post::append(ctx, rings, post)?;
+    if answer.offer.is_empty() {
+        return Ok(());
+    }
+    let mark =
+        Automatic { kind: AutomaticKind::Greeting.into(), code: cases::OFFER_CODE.to_owned(), ..Automatic::default() };
+    let extras = Extras { automatic: Some(Box::new(mark)), ..Extras::default() };
+    post::append(ctx, rings, Post { id: ctx.id, stream, sender, cause, body: answer.offer.clone(), extras })
 }

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::commands::{CaseAction, UpdateCase};
+use super::commands::{AssignCase, CaseAction, UpdateCase};
 use super::post::{self, Post};
 use super::questions::{self, Lane};
 use super::row::{Automatic, AutomaticKind, Case, CaseState};
@@ -16,11 +16,15 @@ use crate::event::{Audience, Event};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits::{CHANNEL_NAME_CHARS_MAX, QUESTIONS_AT_ONCE, UNHELPFUL_REPLIES_MAX};
+use crate::machine::has_fourth_rules;
 use crate::refusal::RefusalCode;
-use crate::rows::{self, Calls, ChannelKind, Everybody, Extras, MemberRole, NotifyLevel, Reference};
+use crate::rows::{self, Called, Calls, ChannelKind, Everybody, Extras, MemberRole, NotifyLevel, Reference};
 use crate::sites::name::hash_numbers;
 use crate::sites::{DERIVED, Read};
 use crate::view::{Direction, View, ViewExt};
+
+/// The `code` of the automatic message that offers a hand-over.
+pub const OFFER_CODE: &str = "hand_over_offer";
 
 /// The channel of a visitor's case.
 #[must_use]
@@ -81,6 +85,16 @@ pub fn queue(view: &dyn View, desk: u64) -> Read<Vec<(ChannelId, Case)>> {
     cases.retain(|(_, case)| case.state() != CaseState::Closed);
     cases.sort_by_key(|(_, case)| case.since_ms);
     Ok(cases)
+}
+
+/// Like [`Case::since_ms`], but for an assigned case the time when the assignee joined it.
+pub fn changed_ms(view: &dyn View, channel: ChannelId, case: &Case) -> Read<u64> {
+    let assignee = view.row::<rows::Member>(Key::Member(channel, UserId(case.assignee)))?;
+    Ok(assignee.map_or(case.since_ms, |member| member.joined_ms.max(case.since_ms)))
+}
+
+const fn is_queued(state: CaseState) -> bool {
+    matches!(state, CaseState::Waiting | CaseState::Assigned)
 }
 
 /// Writes a case with its index, and tells its members and the staff.
@@ -158,19 +172,22 @@ pub(super) fn update(ctx: &mut Context<'_>, rings: &mut SentRings, command: Upda
     let (id, user) = (ChannelId(command.channel), ctx.acting_user()?.id);
     let case = visible(&ctx.changes, id, UserId(user))?;
     let (is_visitor, is_assignee) = (user == case.visitor, user == case.assignee);
-    let is_with_staff = matches!(case.state(), CaseState::Waiting | CaseState::Assigned);
+    let is_with_staff = is_queued(case.state());
+    let has_new_rules = has_fourth_rules(&ctx.changes)?;
     let state = match command.action() {
-        _ if ctx.late_ms > 0 && case.since_ms > ctx.now_ms => return Ok(()),
+        _ if is_outdated(ctx, id, &case)? => return Ok(()),
         CaseAction::Take if is_assignee => return Ok(()),
         CaseAction::Take if is_staff(&ctx.changes, case.desk, user)? => {
             require(case.state() == CaseState::Waiting, RefusalCode::CaseTaken)?;
-            ctx.audit(Act {
-                action: "case.take",
-                kind: "user",
-                target: case.desk,
-                before: None,
-                after: Some(json!({})),
-            });
+            if !has_new_rules {
+                ctx.audit(Act {
+                    action: "case.take",
+                    kind: "user",
+                    target: case.desk,
+                    before: None,
+                    after: Some(json!({})),
+                });
+            }
             CaseState::Assigned
         }
         CaseAction::HandOver if is_assignee => CaseState::Waiting,
@@ -180,24 +197,67 @@ pub(super) fn update(ctx: &mut Context<'_>, rings: &mut SentRings, command: Upda
         }
         CaseAction::HandOver | CaseAction::Unhelpful if is_visitor => CaseState::Waiting,
         CaseAction::Close if is_visitor || is_assignee => CaseState::Closed,
+        CaseAction::Close if has_new_rules && is_staff(&ctx.changes, case.desk, user)? => {
+            require(is_with_staff, RefusalCode::CaseNotQueued)?;
+            CaseState::Closed
+        }
         _ => return Err(RefusalCode::Forbidden.into()),
     };
-    enter(ctx, rings, id, state)
+    let assignee = if state == CaseState::Assigned { user } else { 0 };
+    enter(ctx, rings, id, state, assignee)?;
+    match state {
+        CaseState::Assigned if has_new_rules => audit(ctx, "case.take", &case, assignee),
+        CaseState::Waiting if has_new_rules && !is_visitor => audit(ctx, "case.give_back", &case, assignee),
+        CaseState::Closed if has_new_rules && !is_visitor => audit(ctx, "case.close", &case, assignee),
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Whether the command is from a diverged tail, and the case has changed since.
+fn is_outdated(ctx: &Context<'_>, id: ChannelId, case: &Case) -> Read<bool> {
+    let changed = if has_fourth_rules(&ctx.changes)? { changed_ms(&ctx.changes, id, case)? } else { case.since_ms };
+    Ok(ctx.late_ms > 0 && changed > ctx.now_ms)
+}
+
+fn audit(ctx: &mut Context<'_>, action: &str, old: &Case, assignee: u64) {
+    let record =
+        |user: u64| Some(json!({"visitor_id": UserId(old.visitor), "assignee_id": (user > 0).then_some(UserId(user))}));
+    ctx.audit(Act { action, kind: "user", target: old.desk, before: record(old.assignee), after: record(assignee) });
+}
+
+pub(super) fn assign(ctx: &mut Context<'_>, rings: &mut SentRings, command: AssignCase) -> Ruled<()> {
+    let (id, assignee, user) = (ChannelId(command.channel), command.assignee, ctx.acting_user()?.id);
+    let case = visible(&ctx.changes, id, UserId(user))?;
+    ctx.require_fourth_rules()?;
+    require(is_staff(&ctx.changes, case.desk, user)?, RefusalCode::Forbidden)?;
+    require(is_queued(case.state()), RefusalCode::CaseNotQueued)?;
+    require(assignee != case.visitor && is_staff(&ctx.changes, case.desk, assignee)?, RefusalCode::InvalidAssignee)?;
+    if assignee == case.assignee || is_outdated(ctx, id, &case)? {
+        return Ok(());
+    }
+    enter(ctx, rings, id, CaseState::Assigned, assignee)?;
+    let action = match (assignee == user, case.assignee) {
+        (true, 0) => "case.take",
+        (true, _) => "case.take_over",
+        (false, _) => "case.assign",
+    };
+    audit(ctx, action, &case, assignee);
+    if assignee == user { Ok(()) } else { tell_staff(ctx, rings, &case, Some(UserId(assignee))) }
 }
 
 /// The desk has replied to the visitor, which reopens a closed case.
 pub(super) fn answered(ctx: &mut Context<'_>, rings: &mut SentRings, id: ChannelId, hand_over: bool) -> Ruled<()> {
     match get(&ctx.changes, id)? {
-        Some(_) if hand_over => enter(ctx, rings, id, CaseState::Waiting),
-        Some(case) if case.state() == CaseState::Closed => enter(ctx, rings, id, CaseState::Automatic),
+        Some(_) if hand_over => enter(ctx, rings, id, CaseState::Waiting, 0),
+        Some(case) if case.state() == CaseState::Closed => enter(ctx, rings, id, CaseState::Automatic, 0),
         _ => Ok(()),
     }
 }
 
-/// Moves a case to a state. The actor is the assignee of [`CaseState::Assigned`].
-fn enter(ctx: &mut Context<'_>, rings: &mut SentRings, id: ChannelId, state: CaseState) -> Ruled<()> {
+/// Moves a case to a state. `assignee` is 0 unless that is [`CaseState::Assigned`].
+fn enter(ctx: &mut Context<'_>, rings: &mut SentRings, id: ChannelId, state: CaseState, assignee: u64) -> Ruled<()> {
     let old = get(&ctx.changes, id)?.ok_or(RefusalCode::CaseNotFound)?;
-    let assignee = if state == CaseState::Assigned { ctx.actor.user } else { 0 };
     let channel = access::channel(&ctx.changes, id)?;
     let members = Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX));
     for (key, member) in ctx.changes.rows::<rows::Member>(members, Direction::Up, usize::MAX)? {
@@ -217,22 +277,30 @@ fn enter(ctx: &mut Context<'_>, rings: &mut SentRings, id: ChannelId, state: Cas
     }
     match state {
         CaseState::Assigned => join(ctx, id, UserId(assignee))?,
-        CaseState::Waiting => tell_staff(ctx, rings, &old)?,
+        CaseState::Waiting => tell_staff(ctx, rings, &old, None)?,
         CaseState::Automatic | CaseState::Closed => {}
     }
-    Ok(store(ctx, id, Case { state: state.into(), assignee, since_ms: ctx.now_ms, unhelpful: 0, ..old })?)
+    let keeps_time = state == CaseState::Automatic || is_queued(state) && is_queued(old.state());
+    let since_ms = if keeps_time && has_fourth_rules(&ctx.changes)? { old.since_ms } else { ctx.now_ms };
+    Ok(store(ctx, id, Case { state: state.into(), assignee, since_ms, unhelpful: 0, ..old })?)
 }
 
-/// A message that mentions everybody reaches staff on pages, phones and by email. It has no text of the visitor's, not even the name.
-fn tell_staff(ctx: &mut Context<'_>, rings: &mut SentRings, case: &Case) -> Ruled<()> {
+/// A mention of the assignee, or else of everybody, reaches staff on pages, phones and by email. It has no text of the visitor's, not even the name.
+fn tell_staff(ctx: &mut Context<'_>, rings: &mut SentRings, case: &Case, assignee: Option<UserId>) -> Ruled<()> {
     let Some(stream) = staff_channel(&ctx.changes, case.desk)? else { return Ok(()) };
     if ctx.changes.get(&Key::Channel(stream))?.is_none() {
         return Ok(());
     }
     let is_chinese = ctx.changes.row::<rows::Settings>(Key::Settings)?.is_some_and(|row| row.default_locale == "zh-CN");
-    let body =
-        if is_chinese { "有咨询人正在等待人工服务。" } else { "A visitor is waiting for a person." }.to_owned();
-    let calls = Some(Calls { everybody: Everybody::All.into(), ..Calls::default() });
-    let extras = Extras { calls, ..marked(AutomaticKind::Queue) };
+    let (body, calls) = if let Some(user) = assignee {
+        let name = active_user(&ctx.changes, user)?.username.clone();
+        let text = if is_chinese { "有一个咨询已转交给您。" } else { "A case was assigned to you." };
+        (format!("@{name} {text}"), Calls { people: vec![Called { user: user.0, name }], ..Calls::default() })
+    } else {
+        let text =
+            if is_chinese { "有咨询人正在等待人工服务。" } else { "A visitor is waiting for a person." };
+        (text.to_owned(), Calls { everybody: Everybody::All.into(), ..Calls::default() })
+    };
+    let extras = Extras { calls: Some(calls), ..marked(AutomaticKind::Queue) };
     post::append(ctx, rings, Post { id: ctx.id, stream, sender: UserId(case.desk), cause: ctx.id, body, extras })
 }

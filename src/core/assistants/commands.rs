@@ -1,4 +1,4 @@
-//! The commands of assistants, help desks and automatic replies. Level 5.
+//! The commands of assistants, help desks and automatic replies. Level 5 unless stated otherwise.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -13,7 +13,7 @@ use crate::rows::ConflictKind;
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct AssistantCommand {
     /// What to do.
-    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 181, 182")]
     pub action: Option<Action>,
 }
 
@@ -50,6 +50,12 @@ pub enum Action {
     /// A visitor or a member of staff acts on a case.
     #[prost(message, tag = "10")]
     UpdateCase(UpdateCase),
+    /// A member of staff reassigns a case or takes it over. Level 6.
+    #[prost(message, tag = "181")]
+    AssignCase(AssignCase),
+    /// A member of staff reads closed cases. It only writes the audit record. Level 6.
+    #[prost(message, tag = "182")]
+    ReadCases(ReadCases),
 }
 
 /// An assistant or a desk with its account.
@@ -118,6 +124,9 @@ pub struct Answer {
     /// The case goes to staff.
     #[prost(bool, tag = "7")]
     pub hand_over: bool,
+    /// A second message, which offers the visitor a hand-over; empty: none. Level 6.
+    #[prost(string, tag = "181")]
+    pub offer: String,
 }
 
 /// Questions that get no reply.
@@ -191,7 +200,7 @@ pub enum CaseAction {
     Unhelpful = 1,
     /// A member of staff takes a waiting case.
     Take = 2,
-    /// The visitor or the assignee closes it.
+    /// The visitor closes it, or a member of staff closes a waiting or assigned case.
     Close = 3,
 }
 
@@ -206,6 +215,31 @@ pub struct UpdateCase {
     pub action: i32,
 }
 
+/// A new assignee for a waiting or assigned case.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct AssignCase {
+    /// The case's channel.
+    #[prost(fixed64, tag = "1")]
+    pub channel: u64,
+    /// A member of staff.
+    #[prost(fixed64, tag = "2")]
+    pub assignee: u64,
+}
+
+/// What a member of staff has read of a desk's closed cases.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct ReadCases {
+    /// The desk.
+    #[prost(fixed64, tag = "1")]
+    pub desk: u64,
+    /// Whose case; 0: the list of cases.
+    #[prost(fixed64, tag = "2")]
+    pub visitor: u64,
+    /// The message whose file was downloaded; 0: none.
+    #[prost(fixed64, tag = "3")]
+    pub message: u64,
+}
+
 impl From<Action> for Command {
     fn from(action: Action) -> Self {
         Self::Assistant(Box::new(AssistantCommand { action: Some(action) }))
@@ -216,7 +250,10 @@ impl AssistantCommand {
     /// Whether it is written even when the disk is nearly full: it takes access away, or audits.
     #[must_use]
     pub const fn fits_the_reserve(&self) -> bool {
-        matches!(self.action, Some(Action::UpdateSettings(_) | Action::AllowAi(_) | Action::RecordUse(_)))
+        matches!(
+            self.action,
+            Some(Action::UpdateSettings(_) | Action::AllowAi(_) | Action::RecordUse(_) | Action::ReadCases(_))
+        )
     }
 
     pub(crate) const fn facts(&self) -> Facts {
@@ -226,8 +263,13 @@ impl AssistantCommand {
             Some(Action::UpdateSettings(_)) => Late::Overruled("the AI settings of the active node stand"),
             _ => Late::Gone,
         };
-        // The second message tells the staff.
-        let ids = if matches!(self.action, Some(Action::Answer(Answer { hand_over: true, .. }))) { 2 } else { 1 };
-        Facts { ids, ..facts("assistant", 5, late) }
+        // An answer's second message is the offer, or the notice to the staff.
+        let (level, ids) = match &self.action {
+            Some(Action::Answer(answer)) if !answer.offer.is_empty() => (6, 2),
+            Some(Action::Answer(Answer { hand_over: true, .. })) => (5, 2),
+            Some(Action::AssignCase(_) | Action::ReadCases(_)) => (6, 1),
+            _ => (5, 1),
+        };
+        Facts { ids, ..facts("assistant", level, late) }
     }
 }

@@ -20,7 +20,7 @@ pub struct Automatic {
     pub model: Option<String>,
     /// How it ended.
     pub end: AnswerEnd,
-    /// Why it failed.
+    /// Why it failed, or `hand_over_offer` on a help desk's offer to call a person.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
     /// The numbers in square brackets that cite a source.

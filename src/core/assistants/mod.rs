@@ -3,6 +3,7 @@
 pub mod accounts;
 mod answers;
 pub mod cases;
+pub mod closed_cases;
 pub mod commands;
 pub(crate) mod events;
 mod post;
@@ -36,6 +37,8 @@ pub(crate) fn run(ctx: &mut Context<'_>, rings: &mut SentRings, command: &Assist
         Action::RecordUse(used) => usage::record(ctx, used)?,
         Action::OpenCase(desk) => cases::open(ctx, rings, *desk)?,
         Action::UpdateCase(update) => cases::update(ctx, rings, *update)?,
+        Action::AssignCase(assign) => cases::assign(ctx, rings, *assign)?,
+        Action::ReadCases(read) => closed_cases::audit_read(ctx, *read)?,
     }
     Ok(Reply::Done)
 }

@@ -239,9 +239,9 @@ pub enum AutomaticKind {
     Keyword = 2,
     /// A help desk without a model, quoting its knowledge.
     Passages = 3,
-    /// A help desk, greeting a visitor.
+    /// A help desk, greeting a visitor, returning a courtesy or offering a hand-over.
     Greeting = 4,
-    /// A help desk, telling staff that a case is waiting.
+    /// A help desk, telling staff that a case is waiting or was assigned.
     Queue = 5,
 }
 
@@ -275,7 +275,7 @@ pub struct Automatic {
     /// How it ended.
     #[prost(enumeration = "AnswerEnd", tag = "4")]
     pub end: i32,
-    /// Why it failed.
+    /// Why it failed, or [`OFFER_CODE`](super::cases::OFFER_CODE).
     #[prost(string, tag = "5")]
     pub code: String,
     /// Every message that it may repeat, also through earlier answers.
@@ -350,7 +350,8 @@ pub struct Case {
     /// The member of staff; 0: none.
     #[prost(fixed64, tag = "4")]
     pub assignee: u64,
-    /// When it entered this state.
+    /// When it entered this state. From rules 4 on, a case keeps the time when it was queued until it is closed, and the time when it was
+    /// closed until it is queued again. Sites of version 0.2 share this row, so it cannot have more fields.
     #[prost(uint64, tag = "5")]
     pub since_ms: u64,
     /// How often the visitor has said that a reply did not help.

@@ -1,6 +1,8 @@
 //! One row of each kind and one command of each action, with every field set, for the tests that pin their bytes.
 
-use super::commands::{Action, AiUse, AllowAi, Answer, Dismiss, SaveAssistant, SetKeywords, UpdateCase};
+use super::commands::{
+    Action, AiUse, AllowAi, Answer, AssignCase, Dismiss, ReadCases, SaveAssistant, SetKeywords, UpdateCase,
+};
 use super::row::{
     AiSettings, AiUsage, Assistant, Automatic, AwayReply, Case, Desk, Hours, KeywordReplies, KeywordRule, ModelServer,
     NamedChannel, Question, Source,
@@ -120,6 +122,7 @@ pub fn commands() -> Vec<(&'static str, Command)> {
         rule: 2,
         pause_seconds: 3,
         hand_over: true,
+        offer: String::new(),
     };
     let save = SaveAssistant { assistant: assistant(), username: "u".into(), display_name: "U".into(), disabled: true };
     let actions = [
@@ -133,6 +136,9 @@ pub fn commands() -> Vec<(&'static str, Command)> {
         ("assistant_use", Action::RecordUse(used)),
         ("assistant_open_case", Action::OpenCase(1)),
         ("assistant_update_case", Action::UpdateCase(UpdateCase { channel: 1, action: 2 })),
+        ("assistant_offer", Action::Answer(Answer { offer: "o".into(), ..Answer::default() })),
+        ("assistant_assign_case", Action::AssignCase(AssignCase { channel: 1, assignee: 2 })),
+        ("assistant_read_cases", Action::ReadCases(ReadCases { desk: 1, visitor: 2, message: 3 })),
     ];
     actions.map(|(name, action)| (name, action.into())).into()
 }

@@ -46,5 +46,10 @@ pub(super) fn routes() -> Vec<Route> {
         route("GET", "/cases/{channel_id}", Guest),
         with_body("POST", "/cases/{channel_id}/actions", Guest, json!({"action": "close"})),
         route("POST", "/cases/{channel_id}/suggestion", Guest),
+        with_body("PUT", "/cases/{channel_id}/assignee", Guest, json!({"user_id": "1"})),
+        route("GET", "/desks/{desk_id}/staff", Guest),
+        route("GET", "/desks/{desk_id}/closed-cases", Guest),
+        route("GET", "/cases/{channel_id}/messages", Guest),
+        route("GET", "/cases/{channel_id}/messages/{seq}/files/{file_id}", Guest),
     ]
 }

@@ -93,13 +93,12 @@ impl Oracle {
         }
         for write in applied.writes.iter().filter(|_| !matches!(command, Command::Site(_))) {
             match (write.key, &write.before, &write.after) {
-                (Key::Message(id, _), None, Some(Value::Message(row))) => {
+                (Key::Message(id, seq), None, Some(Value::Message(row))) => {
                     let disablings = knows.iter().filter(|(name, _)| name.kind() == Kind::Disabled);
                     let disablings = disablings.map(|(name, seen)| (name.clone(), seen.clone())).collect();
-                    self.pasts.insert(
-                        row.id,
-                        Past { messages: site.messages(id.0).iter().map(|row| row.id).collect(), disablings },
-                    );
+                    // The same entry may have written a later message too.
+                    let messages = site.messages(id.0)[..seq as usize].iter().map(|row| row.id).collect();
+                    self.pasts.insert(row.id, Past { messages, disablings });
                 }
                 (_, _, Some(Value::Message(row))) if matches!(command, Command::RestoreMessages(_)) => {
                     self.restored.insert(row.id);

@@ -113,6 +113,9 @@ def help_desks(team: Team) -> Steps:
     team.ann.post(f"cases/{case}/actions", action="take")
     team.ann.send(case)
     yield
+    with if_available:
+        for assignee in (team.bob, team.ann):
+            team.ann.put(f"cases/{case}/assignee", user_id=assignee.id)
     team.ann.post(f"cases/{case}/actions", action="close")
     team.owner.put(f"admin/desks/{desk['id']}", desk["version"], enabled=False, **fields)
 

@@ -7,11 +7,13 @@
     ? {
         chat: options.desk ? "服务台" : "聊天",
         retry: "重试",
+        unread: "条未读",
         hint: `聊天未能加载。请管理员检查：应用是否启用并允许来源 ${location.origin}；能否访问 ${server}；本设备是否已安装其根证书。`,
       }
     : {
         chat: options.desk ? "Help desk" : "Chat",
         retry: "Try again",
+        unread: "unread",
         hint: `The chat did not load. Ask your administrator to check that the app is active and allows the origin ${location.origin}, that ${server} is reachable, and that its CA certificate is installed on this device.`,
       };
   const label = options.label || texts.chat;
@@ -37,7 +39,32 @@
   hint.append(
     create("button", "display:block;margin-top:8px", { type: "button", textContent: texts.retry, onclick: load }),
   );
-  let frame, timer, close;
+  const badge = create("span", "margin-left:8px;padding:2px 8px;border-radius:12px;background:#fff;color:#b3261e");
+  const isFloating = options.mode === "button";
+  let frame, timer, button;
+  let isOpen = !isFloating;
+  let unread = 0;
+
+  // While a reply is expected, later pages load the closed chat. Without an argument, this returns the flag.
+  function expectsReply(value) {
+    const key = `holdfast.embed.${server}${url.pathname}`;
+    try {
+      if (value === undefined) return localStorage.getItem(key);
+      if (value && isFloating) localStorage.setItem(key, "1");
+      else if (!value) localStorage.removeItem(key);
+    } catch {
+      // Storage may be blocked.
+    }
+  }
+
+  function setUnread(count) {
+    if (count === unread) return;
+    unread = count;
+    badge.textContent = `${count} ${texts.unread}`;
+    button?.replaceChildren(label, ...(count ? [" ", badge] : []));
+    const event = new CustomEvent("holdfast:unread", { bubbles: true, detail: { count } });
+    (script.isConnected ? script : window).dispatchEvent(event);
+  }
 
   function hintAfter(ms) {
     clearTimeout(timer);
@@ -56,7 +83,7 @@
     hintAfter(20000);
   }
 
-  const post = (message) => frame.contentWindow?.postMessage(message, server);
+  const post = (message) => frame?.onload === null && frame.contentWindow?.postMessage(message, server);
 
   async function fetchTicket() {
     if (options.ticketFunction) return window[options.ticketFunction]();
@@ -71,35 +98,64 @@
     frame.onload = null;
     clearTimeout(timer);
     hint.remove();
-    if (data?.type === "holdfast:escape") close?.();
+    if (data?.type === "holdfast:escape") close();
+    if (data?.type === "holdfast:loaded") {
+      setUnread(0);
+      post({ type: "holdfast:panel", isOpen });
+    }
+    if (data?.type === "holdfast:unread") setUnread(data.count);
+    if (data?.type === "holdfast:expects-reply") expectsReply(data.value);
     if (data?.type !== "holdfast:ticket-request") return;
     const ticket = await fetchTicket().catch((error) => console.error("Holdfast: no ticket.", error));
-    post({ type: "holdfast:ticket", ticket });
+    // After a reset, it may be the previous user's.
+    if (source === frame?.contentWindow) post({ type: "holdfast:ticket", ticket });
   });
+
+  function show(value) {
+    if (!button) return;
+    isOpen = value;
+    button.setAttribute("aria-expanded", isOpen);
+    panel.style.visibility = isOpen ? "" : "hidden";
+    post({ type: "holdfast:panel", isOpen });
+  }
+
+  function open() {
+    show(true);
+    if (!frame) load();
+    frame.focus();
+    post({ type: "holdfast:focus" });
+  }
+
+  function close() {
+    if (panel.contains(document.activeElement)) button?.focus();
+    show(false);
+  }
+
+  // The session is in the frame's memory, and goes with it.
+  function reset() {
+    close();
+    clearTimeout(timer);
+    panel.replaceChildren();
+    frame = undefined;
+    expectsReply(false);
+    preload();
+    setUnread(0);
+  }
+
+  function preload() {
+    if (!isFloating || "preload" in options || expectsReply()) load();
+  }
 
   function addButton() {
     const floating = "position:fixed;right:16px;z-index:9999;box-shadow:0 4px 20px #0004;";
-    const button = create(
+    button = create(
       "button",
       `${floating}bottom:16px;height:48px;padding:0 24px;border:0;border-radius:24px;outline-offset:3px;background:#0b6e69;color:#fff;font:600 16px sans-serif;cursor:pointer`,
       { type: "button", className: "holdfast-button", textContent: label },
     );
     panel.style.cssText += `${floating}bottom:76px;width:400px;max-width:calc(100% - 32px);max-height:calc(100% - 92px)`;
-    const show = (open) => {
-      button.setAttribute("aria-expanded", open);
-      panel.style.visibility = open ? "" : "hidden";
-    };
-    close = () => {
-      show(false);
-      button.focus();
-    };
-    button.onclick = () => {
-      if (!panel.style.visibility) return close();
-      show(true);
-      if (!frame) load();
-      frame.focus();
-      if (!frame.onload) post({ type: "holdfast:focus" });
-    };
+    button.setAttribute("aria-live", "polite");
+    button.onclick = () => (isOpen ? close() : open());
     button.onkeydown = panel.onkeydown = ({ key }) => {
       if (key === "Escape") close();
     };
@@ -108,11 +164,15 @@
   }
 
   function start() {
-    if (options.mode === "button") return addButton();
-    if (document.body.contains(script)) script.after(panel);
+    if (isFloating) addButton();
+    else if (document.body.contains(script)) script.after(panel);
     else document.body.append(panel);
-    load();
+    preload();
   }
+
+  const whenStarted = (act) => () => (panel.isConnected ? act() : addEventListener("DOMContentLoaded", act));
+  script.holdfast = { open: whenStarted(open), close: whenStarted(close), reset: whenStarted(reset) };
+  window.HoldfastChat = script.holdfast;
 
   if (document.body) start();
   else addEventListener("DOMContentLoaded", start);

@@ -2205,6 +2205,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/cases/{channel_id}/assignee": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Assign a waiting or assigned case to a member of the staff. Any of them may do so; the previous assignee leaves the conversation. */
+        put: operations["assign_case"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/cases/{channel_id}/messages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The messages of a closed case or of one of its threads, newest first, for the desk's staff. Each request is audited. */
+        get: operations["list_case_messages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/cases/{channel_id}/messages/{seq}/files/{file_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Downloads a file of a closed case or of one of its threads, for the desk's staff. Each request is audited. */
+        get: operations["download_case_file"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/cases/{channel_id}/suggestion": {
         parameters: {
             query?: never;
@@ -3283,6 +3334,40 @@ export interface paths {
         };
         /** The waiting and assigned cases of a help desk, oldest first, for its staff. */
         get: operations["list_desk_cases"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/desks/{desk_id}/closed-cases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The closed cases of a help desk, most recently closed first, for its staff. Each request is audited. */
+        get: operations["list_desk_closed_cases"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/desks/{desk_id}/staff": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Those to whom a case of this help desk can be assigned, for its staff. */
+        get: operations["list_desk_staff"];
         put?: never;
         post?: never;
         delete?: never;
@@ -5488,7 +5573,7 @@ export interface components {
         Automatic: {
             /** @description The numbers in square brackets that cite a source. */
             citations: number[];
-            /** @description Why it failed. */
+            /** @description Why it failed, or `hand_over_offer` on a help desk's offer to call a person. */
             code?: string | null;
             /** @description How it ended. */
             end: components["schemas"]["AnswerEnd"];
@@ -6323,6 +6408,8 @@ export interface components {
             channel_id: string;
             desk_id: string;
             desk_name: string;
+            /** @description The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes". */
+            hand_over_offered: boolean;
             /** @description For staff: a knowledge channel in which the user can save a reply. */
             knowledge_channel_id?: string | null;
             /** @description While it waits: its place in the queue, from 1. */
@@ -6331,7 +6418,7 @@ export interface components {
             preview?: string | null;
             /**
              * Format: int64
-             * @description When it entered this state.
+             * @description When it entered this state. Giving a case back restores the time when it was queued, and reopening keeps the time when it was closed.
              */
             since_ms: number;
             state: components["schemas"]["CaseState"];
@@ -6348,6 +6435,16 @@ export interface components {
          * @enum {string}
          */
         CaseAction: "hand_over" | "unhelpful" | "take" | "close";
+        /** @description Who is to have a case. */
+        CaseAssignment: {
+            /** @description A member of the staff. The caller's own ID takes the case over. */
+            user_id: string;
+        };
+        /** @description A message of a closed case. */
+        CaseMessage: {
+            message: components["schemas"]["Message"];
+            sender_name: string;
+        };
         /**
          * @description Who attends to a case.
          * @enum {string}
@@ -6659,6 +6756,17 @@ export interface components {
             sender_name: string;
             /** @description The start of its current text, or the passage of the file that fits the answer best. */
             text: string;
+        };
+        /** @description A case that staff can read without taking it. */
+        ClosedCase: {
+            channel_id: string;
+            /**
+             * Format: int64
+             * @description When it was closed; if the visitor left the queue by leaving the conversation, when it was queued.
+             */
+            closed_ms: number;
+            visitor_id: string;
+            visitor_name: string;
         };
         /** @description A conversation that the caller has closed. */
         ClosedConversation: {
@@ -7108,6 +7216,12 @@ export interface components {
             rules: components["schemas"]["KeywordRule"][];
             staff_channel_id: string;
             staff_channel_name?: string | null;
+        };
+        /** @description A member of a help desk's staff. */
+        DeskStaffMember: {
+            display_name: string;
+            id: string;
+            username: string;
         };
         /** @description A help desk. */
         DeskSummary: {
@@ -8592,6 +8706,8 @@ export interface components {
                 channel_id: string;
                 desk_id: string;
                 desk_name: string;
+                /** @description The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes". */
+                hand_over_offered: boolean;
                 /** @description For staff: a knowledge channel in which the user can save a reply. */
                 knowledge_channel_id?: string | null;
                 /** @description While it waits: its place in the queue, from 1. */
@@ -8600,7 +8716,7 @@ export interface components {
                 preview?: string | null;
                 /**
                  * Format: int64
-                 * @description When it entered this state.
+                 * @description When it entered this state. Giving a case back restores the time when it was queued, and reopening keeps the time when it was closed.
                  */
                 since_ms: number;
                 state: components["schemas"]["CaseState"];
@@ -8658,6 +8774,15 @@ export interface components {
                 staff_channel_id: string;
                 staff_channel_name?: string | null;
             })[];
+        };
+        /** @description A whole list. */
+        List_DeskStaffMember: {
+            /** @description The items. */
+            items: {
+                display_name: string;
+                id: string;
+                username: string;
+            }[];
         };
         /** @description A whole list. */
         List_Draft: {
@@ -11136,6 +11261,16 @@ export interface components {
             next_cursor?: string | null;
         };
         /** @description One page of a list. */
+        Page_CaseMessage: {
+            /** @description The items. */
+            items: {
+                message: components["schemas"]["Message"];
+                sender_name: string;
+            }[];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+        };
+        /** @description One page of a list. */
         Page_Channel: {
             /** @description The items. */
             items: {
@@ -11188,6 +11323,22 @@ export interface components {
                  * @description For `If-Match`.
                  */
                 version: number;
+            }[];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+        };
+        /** @description One page of a list. */
+        Page_ClosedCase: {
+            /** @description The items. */
+            items: {
+                channel_id: string;
+                /**
+                 * Format: int64
+                 * @description When it was closed; if the visitor left the queue by leaving the conversation, when it was queued.
+                 */
+                closed_ms: number;
+                visitor_id: string;
+                visitor_name: string;
             }[];
             /** @description Where the next page begins; null at the end. */
             next_cursor?: string | null;
@@ -19490,6 +19641,101 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    assign_case: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CaseAssignment"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Case"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_case_messages: {
+        parameters: {
+            query?: {
+                /** @description How many items, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended: its `next_cursor`. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_CaseMessage"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    download_case_file: {
+        parameters: {
+            query?: {
+                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                ticket?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+                seq: number;
+                file_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            206: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     create_case_suggestion: {
         parameters: {
             query?: never;
@@ -21847,6 +22093,59 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["List_Case"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_desk_closed_cases: {
+        parameters: {
+            query?: {
+                /** @description How many items, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended: its `next_cursor`. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                desk_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_ClosedCase"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_desk_staff: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                desk_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_DeskStaffMember"];
                 };
             };
             "4XX": components["responses"]["Problem"];

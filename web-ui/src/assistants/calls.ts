@@ -1,6 +1,7 @@
 // Requests for assistants, keyword replies and help desks. The streamed ones are in `stream.ts`.
 import { ifMatch } from "../api/calls";
 import { http, unwrap } from "../api/client";
+import { here } from "../api/nodes";
 import type { components } from "../api/schema";
 import type { Place } from "../store/place";
 import type { KeywordRule } from "./rules";
@@ -11,6 +12,8 @@ export type AiResult = Schemas["AiResult"];
 export type AnswerPart = Schemas["AnswerPart"];
 export type Case = Schemas["Case"];
 export type CaseAction = Schemas["CaseAction"];
+export type CaseMessage = Schemas["Page_CaseMessage"]["items"][number];
+export type ClosedCase = Schemas["Page_ClosedCase"]["items"][number];
 export type ChannelAi = Schemas["ChannelAi"];
 export type Citation = Schemas["Citation"];
 export type KeywordReplies = Schemas["KeywordReplies"];
@@ -43,5 +46,20 @@ export const listCases = (deskId: string) => unwrap(http.GET(`${V1}/desks/{desk_
 export const getCase = (id: string) => unwrap(http.GET(`${V1}/cases/{channel_id}`, channel(id)));
 export const actOnCase = (id: string, action: CaseAction) =>
   unwrap(http.POST(`${V1}/cases/{channel_id}/actions`, { ...channel(id), body: { action } }));
+export const assignCase = (id: string, user_id: string) =>
+  unwrap(http.PUT(`${V1}/cases/{channel_id}/assignee`, { ...channel(id), body: { user_id } }));
+export const listDeskStaff = (deskId: string) => unwrap(http.GET(`${V1}/desks/{desk_id}/staff`, desk(deskId)));
+export const listClosedCases = (desk_id: string, cursor: string) =>
+  unwrap(
+    http.GET(`${V1}/desks/{desk_id}/closed-cases`, { params: { path: { desk_id }, query: cursor ? { cursor } : {} } }),
+  );
+export const listCaseMessages = (channel_id: string, cursor: string) =>
+  unwrap(
+    http.GET(`${V1}/cases/{channel_id}/messages`, {
+      params: { path: { channel_id }, query: cursor ? { cursor } : {} },
+    }),
+  );
+export const caseFileUrl = ({ channel_id, seq }: Place, fileId: string, ticket: string) =>
+  `${here()}${V1}/cases/${channel_id}/messages/${seq}/files/${fileId}?${new URLSearchParams({ ticket })}`;
 export const postMessage = (id: string, client_id: string, body: string) =>
   unwrap(http.POST(`${V1}/channels/{channel_id}/messages`, { ...channel(id), body: { client_id, body } }));

@@ -29,4 +29,7 @@ test("the question of a reply is the visitor's last text that is not a request f
   const messages = bodies.map((body, seq) => ({ seq, body, sender_id: body === "staff" ? "2" : "1" }));
   expect(questionBefore(messages, 5, "1")).toBe("question");
   expect(questionBefore(messages, 0, "1")).toBe("");
+  const offer = { seq: 2, body: "A person?", sender_id: "3", automatic: { code: "hand_over_offer" } };
+  const confirmed = [...messages.slice(0, 2), offer, { seq: 3, body: "yes", sender_id: "1" }];
+  expect(questionBefore(confirmed, 4, "1")).toBe("question");
 });

@@ -49,10 +49,15 @@ const HAND_OVER = /^(转人工|talk to a person)[.!。！]?$/i;
 
 /** The visitor's last message before a reply. */
 export function questionBefore(
-  messages: readonly Pick<Message, "seq" | "sender_id" | "body">[],
+  messages: readonly (Pick<Message, "seq" | "sender_id" | "body"> & { automatic?: { code?: string | null } | null })[],
   seq: number,
   visitorId: string,
 ): string {
-  const earlier = messages.filter((message) => message.seq < seq && message.sender_id === visitorId);
+  // After an offer, only the confirmation gets no automatic reply.
+  const confirms = (index: number) =>
+    messages[index - 1]?.automatic?.code === "hand_over_offer" && !messages[index + 1]?.automatic;
+  const earlier = messages.filter(
+    (message, index) => message.seq < seq && message.sender_id === visitorId && !confirms(index),
+  );
   return earlier.findLast(({ body }) => body !== "" && !HAND_OVER.test(body))?.body ?? "";
 }

@@ -22,6 +22,7 @@ import type { ChannelEntry } from "../api/types";
 import { useAssistants } from "../assistants/load";
 import { useIsAssistant } from "../assistants/overview";
 import { isEmbedded } from "../embed/mode";
+import { parentPage } from "../embed/parent";
 import { dayName, dayNumber } from "../i18n/format";
 import { useLive, useStore } from "../store/live";
 import { endsByReading, isPersonal } from "../store/notifications";
@@ -239,7 +240,9 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
       }
     } else if (goal.to === "bottom" || stick.current) {
       const now = entryOf(store.get(), id);
-      const unseen = now && (isCovered || !isWatched()) ? firstUnread(now) : null;
+      // An embedded conversation is in sight while the user works in the page around it.
+      const isInSight = isWatched() || (parentPage.isOpen && !document.hidden);
+      const unseen = now && (isCovered || !isInSight) ? firstUnread(now) : null;
       const row = unseen === null ? null : rowOf(box, unseen);
       // While nobody is there, what arrives does not push the first of it out of view.
       box.scrollTop = row ? Math.min(box.scrollHeight, row.offsetTop - ABOVE_PX) : box.scrollHeight;

@@ -10,6 +10,7 @@ import { heldSites } from "../sites/load";
 import { useEarlyClick } from "../ui/later";
 import { mayTakeFocus } from "./focus";
 import { listenToParent, tellParent } from "./parent";
+import { useUnreadReport } from "./unread";
 
 /** While one of these is shown, Escape belongs to it. */
 const LAYERS = '[role="dialog"], [role="menu"], [role="listbox"], aside, .ch-edit, .mk-quoting';
@@ -19,6 +20,7 @@ export function EmbedShell() {
   const people = usePeople();
   useEarlyClick("[data-person]", people !== null);
   const sites = heldSites();
+  useUnreadReport();
   useEffect(() => listenToParent("focus", focusComposer), []);
   useEffect(() => {
     window.addEventListener("keydown", forwardEscape, true);

@@ -3,7 +3,7 @@ import type { MantineProviderProps } from "@mantine/core";
 import { needTexts, offerTexts } from "../i18n";
 import { offerErrorTexts } from "../ui/error-text";
 import { embedOptions } from "./mode";
-import { tellParent } from "./parent";
+import { listenToParent, parentPage, tellParent } from "./parent";
 import { takeAddressTicket } from "./ticket";
 
 export { TicketSignIn } from "./TicketSignIn";
@@ -11,6 +11,9 @@ export { TicketSignIn } from "./TicketSignIn";
 takeAddressTicket();
 // Loading the same address with a new ticket does not reload the page by itself.
 window.addEventListener("hashchange", () => window.location.hash.includes("ticket=") && window.location.reload());
+listenToParent("panel", ({ data }) => {
+  parentPage.isOpen = data.isOpen === true;
+});
 tellParent("loaded");
 
 offerTexts({

@@ -3,7 +3,7 @@ import { http, unwrap } from "../api/client";
 import { ApiError } from "../api/errors";
 import { setToken } from "../api/session";
 import { isWebView } from "./mode";
-import { listenToParent, tellParent } from "./parent";
+import { listenToParent, parentPage, tellParent } from "./parent";
 
 /** The error code for a parent page that supplied no ticket. */
 export const NO_TICKET = "no_ticket";
@@ -61,5 +61,6 @@ export async function redeemTicket(): Promise<string> {
     window.location.reload();
     return new Promise(() => undefined);
   }
+  parentPage.origin = body.origin;
   return token;
 }

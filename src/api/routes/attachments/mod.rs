@@ -1,5 +1,6 @@
 //! Uploads, files and pictures.
 
+mod case_files;
 mod channel_files;
 pub mod file_lists;
 pub(crate) mod files;
@@ -18,6 +19,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(files::ticket))
         .routes(routes!(files::content))
         .routes(routes!(files::preview))
+        .routes(routes!(case_files::download))
         .routes(routes!(files::allowed, files::update))
         .routes(routes!(file_lists::of_channel))
         .routes(routes!(file_lists::own))

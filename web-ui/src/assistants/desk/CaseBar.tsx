@@ -1,15 +1,18 @@
 // Above the composer of a help desk case: its state, and what the visitor or the assignee can do.
 import { useMutation } from "@tanstack/react-query";
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { useGo } from "../../chat/router";
+import { isCaseIdle } from "../../embed/unread";
 import { shortDate } from "../../i18n/format";
 import { useLive } from "../../store/live";
 import { ErrorNote } from "../../ui/feedback";
+import { answers } from "../answers";
 import { actOnCase, type Case, type CaseAction } from "../calls";
 import { draftKey, startJob } from "../jobs";
 import { AiIcon, TextButton } from "../parts";
 import { useCase } from "./cases";
+import { Reassign } from "./Reassign";
 import { SaveKnowledge } from "./SaveKnowledge";
 
 interface Props {
@@ -50,6 +53,10 @@ function ForVisitor({ deskCase, act }: Props) {
   const newest = useLive((live) => live.timelines[channel_id]?.messages.at(-1));
   const [unhelpfulId, setUnhelpfulId] = useState<string>();
   const isAnswered = state === "automatic" && newest?.automatic != null && newest.automatic.kind !== "greeting";
+  const isOffered = state === "automatic" && newest?.automatic?.code === "hand_over_offer";
+  const isAnswering = answers.usePart((open) => open.some((answer) => answer.channel_id === channel_id));
+  const isIdle = (state === "automatic" || state === "closed") && !isAnswering;
+  useEffect(() => isCaseIdle.put(isIdle), [isIdle]);
   return (
     <>
       <p role="status">
@@ -60,9 +67,9 @@ function ForVisitor({ deskCase, act }: Props) {
       </p>
       <div className="as-case-actions">
         {state === "automatic" || state === "closed" ? (
-          <TextButton onClick={() => act("hand_over")}>
+          <TextButton data-offered={isOffered || undefined} onClick={() => act("hand_over")}>
             <AiIcon name="desk" size={15} />
-            {t("helpdesk.hand_over")}
+            {t(isOffered ? "helpdesk.accept_offer" : "helpdesk.hand_over")}
           </TextButton>
         ) : null}
         {isAnswered ? (
@@ -76,7 +83,10 @@ function ForVisitor({ deskCase, act }: Props) {
   );
 }
 
-function ForAssignee({ deskCase: { channel_id, visitor_name, can_suggest }, act }: Props) {
+function ForAssignee({ deskCase, act }: Props) {
+  const { channel_id, visitor_name, can_suggest } = deskCase;
+  const go = useGo();
+  const [isReassigning, setReassigning] = useState(false);
   const { t } = useTranslation();
   const suggest = () => {
     startJob(draftKey(channel_id), { path: `/api/v1/cases/${channel_id}/suggestion` });
@@ -93,8 +103,12 @@ function ForAssignee({ deskCase: { channel_id, visitor_name, can_suggest }, act 
           </TextButton>
         ) : null}
         <TextButton onClick={() => act("hand_over")}>{t("helpdesk.give_back")}</TextButton>
+        <TextButton aria-expanded={isReassigning} onClick={() => setReassigning(!isReassigning)}>
+          {t("helpdesk.reassign")}
+        </TextButton>
         <TextButton onClick={() => act("close")}>{t("helpdesk.close")}</TextButton>
       </div>
+      {isReassigning ? <Reassign deskCase={deskCase} onDone={() => go.home()} /> : null}
     </>
   );
 }

@@ -1,6 +1,6 @@
 // The cases of the desks that this user staffs.
 import { Button } from "@mantine/core";
-import { useEffect } from "react";
+import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Avatar } from "../../chat/Avatar";
 import { excerpt } from "../../chat/excerpt";
@@ -8,10 +8,13 @@ import { lately } from "../../i18n/format";
 import { useSubmit } from "../../login/fields";
 import { useLive } from "../../store/live";
 import { ErrorNote, Loading } from "../../ui/feedback";
-import { actOnCase, type Case } from "../calls";
+import { actOnCase, assignCase, type Case } from "../calls";
 import { refreshOverview } from "../load";
 import { overview } from "../overview";
+import { TextButton } from "../parts";
+import { ClosedCases } from "./ClosedCases";
 import { useQueue } from "./cases";
+import { Reassign } from "./Reassign";
 import { useShowCase } from "./show-case";
 
 export function Queue() {
@@ -32,6 +35,7 @@ export function Queue() {
 function DeskQueue({ id, name }: { id: string; name: string }) {
   const { t } = useTranslation();
   const { data, error, isPending, refetch } = useQueue(id);
+  const [showsClosed, setShowsClosed] = useState(false);
   const cases = ["waiting", "assigned"].flatMap((state) => data?.items.filter((item) => item.state === state) ?? []);
   return (
     <section>
@@ -44,6 +48,10 @@ function DeskQueue({ id, name }: { id: string; name: string }) {
           <Row key={item.channel_id} deskCase={item} />
         ))}
       </ul>
+      <TextButton aria-expanded={showsClosed} onClick={() => setShowsClosed(!showsClosed)}>
+        {t("helpdesk.closed_cases")}
+      </TextButton>
+      {showsClosed ? <ClosedCases deskId={id} /> : null}
     </section>
   );
 }
@@ -84,6 +92,53 @@ function Row({ deskCase }: { deskCase: Case }) {
         ) : null}
       </div>
       <ErrorNote error={error} />
+      <RowActions
+        key={assignee_id}
+        deskCase={deskCase}
+        mayTakeOver={!isWaiting && ![assignee_id, visitor_id].includes(meId)}
+      />
     </li>
+  );
+}
+
+type RowAction = "take_over" | "reassign" | "close";
+
+/** Each action opens its form below the row. */
+function RowActions({ deskCase, mayTakeOver }: { deskCase: Case; mayTakeOver: boolean }) {
+  const { t } = useTranslation();
+  const showCase = useShowCase();
+  const meId = useLive((state) => state.me.id);
+  const { channel_id, visitor_name, assignee_name } = deskCase;
+  const [open, setOpen] = useState<RowAction>();
+  const { busy, error, submit } = useSubmit(async () => {
+    if (open === "close") await actOnCase(channel_id, "close");
+    else await showCase(await assignCase(channel_id, meId));
+  });
+  const actions: RowAction[] = mayTakeOver ? ["take_over", "reassign", "close"] : ["reassign", "close"];
+  return (
+    <div className="as-queue-actions">
+      {actions.map((action) => (
+        <TextButton
+          key={action}
+          aria-describedby={`case-${channel_id}`}
+          aria-expanded={open === action}
+          onClick={() => setOpen(open === action ? undefined : action)}
+        >
+          {t(`helpdesk.${action}`)}
+        </TextButton>
+      ))}
+      {open === "reassign" ? <Reassign deskCase={deskCase} onDone={() => setOpen(undefined)} /> : null}
+      {open === "take_over" || open === "close" ? (
+        <form className="as-case-form" onSubmit={submit}>
+          <span role="status">
+            {t(`helpdesk.${open}_hint`, { name: open === "close" ? visitor_name : assignee_name })}
+          </span>
+          <Button type="submit" loading={busy}>
+            {t("helpdesk.confirm")}
+          </Button>
+          <ErrorNote error={error} />
+        </form>
+      ) : null}
+    </div>
   );
 }

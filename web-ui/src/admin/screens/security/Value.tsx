@@ -6,7 +6,16 @@ import { span } from "../../format";
 import { useWords } from "../../words";
 import { useChannel, usePerson } from "./names";
 
-const PEOPLE = new Set(["user_id", "creator_id", "sender_id", "changed_by", "added_user_id", "removed_user_id"]);
+const PEOPLE = new Set([
+  "user_id",
+  "creator_id",
+  "sender_id",
+  "changed_by",
+  "added_user_id",
+  "removed_user_id",
+  "visitor_id",
+  "assignee_id",
+]);
 /** Fields whose values are words of the server. */
 const WORDS = new Set(["role", "roles", "kind", "state", "locale", "default_locale", "reason", "shows", "task", "end"]);
 

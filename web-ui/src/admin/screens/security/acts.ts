@@ -32,7 +32,7 @@ export const ACTS = {
   ai: ["update", "use"],
   assistant: ["create", "update"],
   desk: ["create", "update"],
-  case: ["take"],
+  case: ["take", "assign", "take_over", "give_back", "close", "list", "read", "download"],
   channel: [
     "create",
     "update",
