@@ -93,6 +93,16 @@ fn child(fields: &Fields, name: &str, language: Language) -> String {
     fields.get(name).and_then(Value::as_object).map(|fields| element(fields, language)).unwrap_or_default()
 }
 
+/// A text in which each link to `$name` has its address from `href`.
+fn with_addresses(text: String, fields: &Fields) -> String {
+    let Some(addresses) = fields.get("href").and_then(Value::as_object) else { return text };
+    let resolve = |part: &str| {
+        let (name, rest) = part.strip_prefix('$')?.split_once(')')?;
+        Some(format!("{}){rest}", markdown::link("", inner(addresses, [name, "url"])?)))
+    };
+    markdown::concatenated(text.split("](").map(|part| resolve(part).unwrap_or_else(|| part.to_owned())), "](")
+}
+
 /// The page that an element opens, or nothing.
 fn address(fields: &Fields) -> &str {
     let opens = objects(fields, "behaviors").find_map(|act| string(act, "default_url"));
@@ -128,7 +138,7 @@ fn element(fields: &Fields, language: Language) -> String {
             let content = without_tags(markdown::clipped(content.unwrap_or_default()));
             let parts = [
                 header(fields, language),
-                content,
+                markdown::with_closed_fence(with_addresses(content, fields)),
                 say("text"),
                 within("fields", "\n"),
                 within("elements", "\n"),

@@ -49,6 +49,7 @@ pub(super) fn with_unwrapped_links(text: &str) -> String {
 
 /// A button or menu of a card: a link if it opens a page, and otherwise marked as not supported.
 pub(super) fn button(label: &str, address: &str, language: Language) -> String {
+    let label = &without_group_mentions(label);
     if target(address).is_some() {
         return link(label, address);
     }
@@ -75,6 +76,15 @@ pub(super) fn link(text: &str, address: &str) -> String {
 /// A block of code.
 pub(super) fn code(text: &str) -> String {
     format!("```\n{}\n```", text.replace("```", "` ` `").trim_end())
+}
+
+/// Ends a block of code.
+pub(super) const FENCE: &str = "\n```";
+
+/// A text whose last block of code is closed, so that what follows is not part of it.
+pub(super) fn with_closed_fence(text: String) -> String {
+    let is_open = text.matches("```").count() % 2 == 1 && text.lines().any(|line| line.starts_with("```"));
+    if is_open { text + FENCE } else { text }
 }
 
 /// Code within a line.

@@ -7,6 +7,7 @@
 
 mod alerts;
 mod answers;
+mod cards;
 mod feishu;
 mod forms;
 mod gitlab;
@@ -178,6 +179,7 @@ fn of_value(value: &Value, language: Language) -> Posted {
         other => return Posted::new(Manners::Text, Some(as_it_came(other))),
     };
     let has = |name: &str| fields.contains_key(name);
+    let with_links = |text| cards::with_links(fields, text, language);
     let (manners, text) = if has("object_kind") || has("event_name") {
         // Anyone who can comment or commit there writes this text.
         let text = gitlab::text(fields).unwrap_or_else(|| as_it_came(value));
@@ -188,9 +190,12 @@ fn of_value(value: &Value, language: Language) -> Posted {
         (Manners::Feishu, feishu::text(fields, language))
     } else if ["text", "blocks", "attachments", "response_type", "delete_original"].into_iter().any(has) {
         // Apprise has `attachments` beside its `message`.
-        (Manners::Slack, slack::text(fields, language).map(|text| titled(fields, &text)).or_else(|| plain(fields)))
+        (
+            Manners::Slack,
+            slack::text(fields, language).map(|text| titled(fields, &text)).or_else(|| plain(fields)).map(with_links),
+        )
     } else {
-        (Manners::Text, plain(fields).or_else(|| (!fields.is_empty()).then(|| as_it_came(value))))
+        (Manners::Text, plain(fields).map(with_links).or_else(|| (!fields.is_empty()).then(|| as_it_came(value))))
     };
     Posted::new(manners, text).with_audience(fields)
 }
@@ -247,15 +252,17 @@ fn shortened(text: &str, bytes_max: usize, language: Language) -> String {
     if text.len() <= bytes_max {
         return text.to_owned();
     }
-    let note = cut_note(language);
-    const FENCE: &str = "\n```";
-    let mut end = bytes_max - note.len() - FENCE.len();
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    let kept = &text[..end];
-    let open = kept.lines().filter(|line| line.starts_with("```")).count() % 2 == 1;
-    format!("{kept}{}{note}", if open { FENCE } else { "" })
+    let note = format!("{}{}", cut_note(language), last_links(text, bytes_max / 4));
+    let kept = &text[..text.floor_char_boundary(bytes_max - note.len() - markdown::FENCE.len())];
+    markdown::with_closed_fence(kept.to_owned()) + &note
+}
+
+/// The lines at the end of a text that have a link, which is where a card has its buttons.
+fn last_links(text: &str, bytes_max: usize) -> &str {
+    let starts = text.rmatch_indices('\n').map(|(at, _)| &text[at..]);
+    let is_link = |line: &str| line.starts_with("http") || line.contains("](http");
+    let fits = |rest: &&str| rest.len() <= bytes_max && rest.lines().nth(1).is_some_and(is_link);
+    starts.take_while(fits).last().unwrap_or_default()
 }
 
 #[cfg(test)]

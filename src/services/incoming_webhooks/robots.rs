@@ -72,7 +72,7 @@ fn action_card(part: &Fields, language: Language) -> Option<String> {
     let single = string(part, "singleURL").map(|_| button(part, ["singleTitle", "singleURL"], language));
     let buttons = objects(part, "btns").map(|fields| button(fields, ["title", "actionURL"], language));
     let links: Vec<String> = single.into_iter().chain(buttons).collect();
-    markdown::joined([title, text, links.join(" · ")])
+    markdown::joined([title, markdown::with_closed_fence(text), links.join(" · ")])
 }
 
 fn template_card(part: &Fields, language: Language) -> Option<String> {
@@ -82,6 +82,7 @@ fn template_card(part: &Fields, language: Language) -> Option<String> {
         markdown::bold(&say(["main_title", "title"])),
         say(["main_title", "desc"]),
         markdown::joined([say(["emphasis_content", "title"]), say(["emphasis_content", "desc"])]).unwrap_or_default(),
+        say(["quote_area", "title"]),
         say(["quote_area", "quote_text"]),
         string(part, "sub_title_text").unwrap_or_default().to_owned(),
     ];
@@ -93,6 +94,8 @@ fn template_card(part: &Fields, language: Language) -> Option<String> {
     for (list, label) in [("jump_list", "title"), ("select_list", "title"), ("button_list", "text")] {
         parts.extend(objects(part, list).map(|fields| button(fields, [label, "url"], language)));
     }
+    let choices = ["checkbox", "button_selection"].into_iter().filter_map(|name| part.get(name)?.as_object());
+    parts.extend(choices.flat_map(|all| objects(all, "option_list")).map(|one| button(one, ["text", "url"], language)));
     parts.extend(inner(part, ["submit_button", "text"]).map(|label| markdown::button(label, "", language)));
     parts.extend(["quote_area", "image_text_area"].map(|area| markdown::link("", &say([area, "url"]))));
     if let Some(url) = inner(part, ["card_action", "url"]) {
@@ -106,6 +109,11 @@ pub(super) fn without_tags(text: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
     while let Some((before, after)) = rest.split_once('<') {
         out.push_str(before);
+        if let Some((link, behind)) = anchor(after) {
+            out.push_str(&link);
+            rest = behind;
+            continue;
+        }
         // A tag has no other one inside: so no text is looked through twice.
         let end = after.find(['<', '>']).filter(|end| after[*end..].starts_with('>'));
         let tag = end.map(|end| (&after[..end], &after[end + 1..])).filter(|(tag, _)| {
@@ -137,6 +145,13 @@ pub(super) fn without_tags(text: &str) -> String {
         }
     }
     out + rest
+}
+
+/// Reads `a href="…">label</a>` as a link, and returns what follows it.
+fn anchor(text: &str) -> Option<(String, &str)> {
+    let (element, rest) = text.strip_prefix("a href=")?.split_once('<')?;
+    let (attributes, label) = element.split_once('>')?;
+    Some((markdown::link(label, attributes.split(['"', '\'']).nth(1)?), rest.strip_prefix("/a>")?))
 }
 
 /// Whether a tag is Feishu's `at user_id="all"`, or `at id=all` of a card.

@@ -18,11 +18,11 @@ pub(super) fn text(fields: &Fields, language: Language) -> Option<String> {
             ["all", "here"].into_iter().find(is_in_text).map(|name| format!("@{name}"))
         }
     });
-    markdown::joined(
-        text.into_iter()
-            .chain(blocks)
-            .chain(objects(fields, "attachments").filter_map(|fields| attachment(fields, language))),
-    )
+    // Mattermost also takes attachments in `props`, beside the text of its side panel.
+    let holders = [fields].into_iter().chain(fields.get("props").and_then(Value::as_object));
+    let attachments = holders.flat_map(|all| objects(all, "attachments")).filter_map(|one| attachment(one, language));
+    let card = inner(fields, ["props", "card"]).map(str::to_owned);
+    markdown::joined(text.into_iter().chain(blocks).chain(attachments).chain(card))
 }
 
 fn attachment(fields: &Fields, language: Language) -> Option<String> {
@@ -190,7 +190,7 @@ pub(super) fn mrkdwn(text: &str) -> String {
         // Between two signs is code; three of them have an empty part between.
         out.push_str(&if at % 2 == 1 { unescaped(part) } else { marks(&links(&to_emoji(&channel_mentions(part)))) });
     }
-    out
+    markdown::with_closed_fence(out)
 }
 
 /// Splits at backticks, except those in the label of a link.

@@ -53,6 +53,26 @@ fn links_are_kept_and_other_controls_are_marked() {
 }
 
 #[test]
+fn a_link_outlasts_a_cut_an_open_fence_and_an_unusual_place() {
+    let url = "https://a.example/";
+    let card = |text: &str| json!({"msgtype": "actionCard", "actionCard": {"text": text, "singleTitle": "Go", "singleURL": url}});
+    let feishu = |text: &str| json!({"msg_type": "interactive", "card": {"elements": [{"content": text, "href": {"u": {"url": url}}}]}});
+    for body in [
+        card(&"长".repeat(6_000)),
+        card("```\nlog"),
+        feishu("[Go]($u)"),
+        feishu(&format!("<a href='{url}'>Go</a>")),
+        json!({"text": "```\nlog", "potentialAction": [{"name": "Go", "targets": [{"uri": url}]}]}),
+        json!({"content": "x", "embeds": [{"title": "Go", "url": url}]}),
+        json!({"text": "x", "props": {"attachments": [{"actions": [{"text": "Go", "url": url}]}]}}),
+    ] {
+        let text = posted(&body).text.unwrap();
+        assert!(text.ends_with(&format!("[Go]({url})")) && text.matches("```").count().is_multiple_of(2), "{text}");
+    }
+    says(&json!({"message": "x", "url": url}), Manners::Text, &format!("x\n{url}"));
+}
+
+#[test]
 fn a_text_is_a_text() {
     let read = |content_type, body: &[u8]| read(content_type, body, Language::English);
     let plain = |text: &str| Posted::new(Manners::Text, Some(text.to_owned()));
