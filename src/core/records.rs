@@ -593,7 +593,7 @@ records! {
     243 Press(message: u64, id: u64) => Press = 1, Long, "presses", since 5;
     /// What became of it.
     244 PressResult(message: u64, id: u64) => PressResult = 1, Long, "press_results", since 5;
-    /// The presses without a result, each with its user.
+    /// The presses without a result, each with its message's revision when it arrived here.
     245 PendingPress(message: u64, id: u64) => Reference, Small, "pending_presses", since 5;
     /// The same by bot, in order.
     246 QueuedPress(bot: UserId, order: u64) => QueuedPress = 1, Small, "queued_presses", since 5;

@@ -140,3 +140,25 @@ async fn an_admin_lets_a_bot_write_to_anyone() {
     assert_eq!(owner.audited("bot.allow_direct").await.len(), 2);
     server.stop().await;
 }
+
+#[tokio::test]
+async fn a_decision_outlasts_archiving_and_a_bot_without_a_working_token_takes_no_press() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (admin, channel) = (owner.invite("admin", &[]).await, owner.channel("public", &[]).await);
+    let (bot, paused, revoked) =
+        (owner.bot(&[&channel]).await, admin.bot(&[&channel]).await, owner.bot(&[&channel]).await);
+    let orphans = [paused.offer(&channel, json!({})).await, revoked.offer(&channel, json!({})).await];
+    super::staff::change(&owner, &admin, json!({"role": "member"})).await;
+    owner.api.delete(&format!("/bots/{}", revoked.id)).await.expect(200);
+    for message in orphans {
+        owner.press(&message, json!({})).await.refused(409, "bot_unavailable");
+    }
+    let (message, path) = (bot.offer(&channel, json!({})).await, format!("/channels/{channel}"));
+    owner.press(&message, json!({})).await.expect(200);
+    owner.api.patch(&path, 1, json!({"archived": true})).await.expect(200);
+    bot.api.patch(&format!("{message}/actions"), 0, json!({"body": "x"})).await.refused(409, "channel_archived");
+    bot.complete(&bot.presses().await[0], json!({"actions": {"buttons": []}})).await.expect(204);
+    owner.api.patch(&path, 2, json!({"archived": false})).await.expect(200);
+    owner.press(&message, json!({})).await.refused(409, "button_not_found");
+    server.stop().await;
+}

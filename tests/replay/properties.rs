@@ -28,6 +28,23 @@ struct Watched {
     sends: Sends,
 }
 
+/// The conversation of a command that puts something on a message.
+fn about_message(command: &mut Command) -> Option<&mut u64> {
+    Some(match command {
+        Command::React(c) => &mut c.channel,
+        Command::PinMessage(c) => &mut c.channel,
+        Command::SaveMessage(c) => &mut c.channel,
+        Command::ConfirmMessage(c) => &mut c.channel,
+        Command::PressButton(c) => &mut c.channel,
+        Command::UpdateActions(c) => &mut c.channel,
+        Command::CastVote(c) => &mut c.channel,
+        Command::ClosePoll(c) => &mut c.channel,
+        Command::MarkUnread(c) => &mut c.channel,
+        Command::ReportMessage(c) => &mut c.channel,
+        _ => return None,
+    })
+}
+
 impl Watched {
     fn run(mut self, steps: &[Step]) -> Self {
         self.node.begin_epoch();
@@ -114,14 +131,6 @@ impl Watched {
             }
             Command::EditMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::DeleteMessage(c) => hides(&mut c.channel, &hidden_channel),
-            Command::React(c) => hides(&mut c.channel, &hidden_channel),
-            Command::PinMessage(c) => hides(&mut c.channel, &hidden_channel),
-            Command::SaveMessage(c) => hides(&mut c.channel, &hidden_channel),
-            Command::ConfirmMessage(c) => hides(&mut c.channel, &hidden_channel),
-            Command::PressButton(c) => hides(&mut c.channel, &hidden_channel),
-            Command::UpdateActions(c) => hides(&mut c.channel, &hidden_channel),
-            Command::CastVote(c) => hides(&mut c.channel, &hidden_channel),
-            Command::ClosePoll(c) => hides(&mut c.channel, &hidden_channel),
             Command::CloseConversation(c) => hides(&mut c.channel, &hidden_channel),
             Command::SaveDraft(c) => hides(&mut c.channel, &hidden_stream),
             Command::FollowThread(c) => hides(&mut c.thread, &hidden_stream),
@@ -134,7 +143,9 @@ impl Watched {
             Command::PutMember(c) => hides(&mut c.channel, &hidden_channel) | hides(&mut c.user, &hidden_user),
             Command::SetManager(c) => hides(&mut c.channel, &|id| hidden_channel(id) && !is_left_alone(view, id)),
             Command::CreateUsers(c) => some(&mut c.channels),
-            Command::OpenDirect(c) => hides(&mut c.user, &hidden_user),
+            Command::OpenDirect(c) if view.get(&Key::BotReach(UserId(actor))).unwrap().is_none() => {
+                hides(&mut c.user, &hidden_user)
+            }
             Command::OpenGroup(c) => (1..).zip(&mut c.people).fold(false, |any, (number, id)| {
                 let found = hides(id, &hidden_user);
                 *id += if found { number } else { 0 }; // several whom nobody knows are not one
@@ -145,8 +156,6 @@ impl Watched {
                 let target = hides(&mut c.message.channel, &hidden_stream);
                 c.sources.iter_mut().fold(target, |any, from| any | hides(&mut from.channel, &hidden_stream))
             }
-            Command::MarkUnread(c) => hides(&mut c.channel, &hidden_channel),
-            Command::ReportMessage(c) => hides(&mut c.channel, &hidden_channel),
             Command::SuspendMember(c) => hides(&mut c.channel, &hidden_channel),
             Command::SetSlowMode(c) => hides(&mut c.channel, &hidden_channel),
             Command::AllowReplies(c) => hides(&mut c.channel, &hidden_channel),
@@ -157,7 +166,7 @@ impl Watched {
             }
             Command::SetOutgoing(c) => c.spec.iter_mut().any(|spec| some(&mut spec.channels)),
             Command::CreateInvite(c) => some(&mut c.channels),
-            _ => false,
+            other => about_message(other).is_some_and(|channel| hides(channel, &hidden_channel)),
         };
         if changed {
             let code = |envelope| refused(machine::check(view, envelope, self.node.now_ms));
@@ -247,6 +256,10 @@ struct Authority<'a> {
 }
 
 impl Authority<'_> {
+    fn completes_press(&self) -> bool {
+        matches!(self.command, Command::UpdateActions(c) if c.completion.is_some())
+    }
+
     fn role(&self) -> Option<Role> {
         if self.actor.is_operator() {
             return Some(Role::Owner);
@@ -391,7 +404,7 @@ impl Authority<'_> {
             self.view.row::<rows::Channel>(Key::Channel(id)).unwrap().map(|row| (row.kind(), row.archived))
         };
         match *key {
-            Key::Message(..) if self.puts_back() || self.decides() => {}
+            Key::Message(..) if self.puts_back() || self.decides() || self.completes_press() => {}
             Key::Message(id, _) => {
                 // In a thread that holds which holds in its channel.
                 let id = ChannelId(holdfast::core::access::stream(self.view, id).unwrap().channel.id);

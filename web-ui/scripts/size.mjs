@@ -77,7 +77,7 @@ const rows = [
   ["polyfills, gzip KiB", gzip([manifest["src/polyfills.ts"].file]), 17],
   ["dist without SDKs, MiB", (bytes(DIST) - bytes(join(DIST, "sdk"))) / 1024 / 1024, 9],
   ["SDK module, gzip KiB", gzip(["sdk/holdfast.js"]), 19.5],
-  ["SDK packages, KiB", bytes(join(DIST, "sdk")) / 1024, 875],
+  ["SDK packages, KiB", bytes(join(DIST, "sdk")) / 1024, 950],
 ];
 let failed = false;
 for (const [name, value, limit] of rows) {

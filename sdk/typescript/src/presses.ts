@@ -47,7 +47,7 @@ export class Presses {
     private readonly connection: Connection,
     private readonly outbox: Outbox,
     private readonly turns: Serial,
-    private readonly handle: (press: Press) => unknown,
+    private readonly handler: (press: Press) => unknown,
   ) {
     for (;;) {
       const result = connection.store.load<Result>(`press-${this.results.length}`);
@@ -113,7 +113,7 @@ export class Presses {
   private async runHandler(press: Press): Promise<Completion> {
     this.connection.checkOpen();
     try {
-      const completion = toCompletion(await this.handle(press));
+      const completion = toCompletion(await this.handler(press));
       if (completion) return completion;
       const detail = "A press handler returns nothing, or JSON with only outcome, notice, body and actions.";
       this.connection.onError(new ApiError({ code: "invalid_completion", detail }));

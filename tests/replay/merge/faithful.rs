@@ -11,8 +11,7 @@ const NOT_COMPARED: &str = "Addition AiUsage Audit Call CallOfAll ChannelHead Ch
     FeedEvent FeedOriginal FeedRow Files Heard LastSent Mailed Pair Pin Reaction Reactions Receipt ReceiptRequest Rollout Rules Saved Sent \
     SyslogDelivered TailMark ThreadAt Transcript UnreadFrom";
 /// Rows that hold such a number, or the time at which they were applied.
-const COMPARED_BY_KEY: &str =
-    "BotReach Delivery Factor Feed Following Membership OpenBot OwnFiles Press PressResult Question Report Thread";
+const COMPARED_BY_KEY: &str = "BotReach Delivery Factor Feed Following Membership OpenBot OwnFiles PendingPress Press PressResult Question Report Thread";
 
 /// A restore and the rules in force belong to their log, a suspension may be over, and an app grants no rights late.
 fn is_mergeable(envelope: &Envelope) -> bool {

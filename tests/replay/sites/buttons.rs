@@ -1,7 +1,7 @@
 //! Buttons that are pressed apart: at separated sites, at a branch, and in a diverged tail.
 
 use holdfast::core::chat::buttons::is_superseded;
-use holdfast::core::command::{Actor, Command, PutMember};
+use holdfast::core::command::{Actor, Command, PutMember, UpdateActions};
 use holdfast::core::merge;
 
 use super::traps::{converge, pass, three};
@@ -75,4 +75,20 @@ fn the_presses_and_results_of_a_diverged_tail_are_kept() {
     assert_eq!(pending(&active, bot), [(1, true), (3, false)]);
     assert_eq!(message(&active.node.view, (channel, 3)).body, "rejected");
     crate::replay::buttons::check(&active.node.view);
+}
+
+#[test]
+fn a_withdrawal_supersedes_only_the_presses_that_had_not_arrived() {
+    let (mut sites, bot, channel) = offered();
+    presses(&mut sites[0], "mia", (channel, 1), 1);
+    pass(&mut sites, 1_000);
+    presses(&mut sites[1], "adam", (channel, 1), 2);
+    pass(&mut sites, 1_000);
+    let data = Some(r#"{"holdfast.actions":{"buttons":[]}}"#.to_owned());
+    sites[0].ok(
+        by(bot),
+        Command::UpdateActions(Box::new(UpdateActions { channel, seq: 1, data, ..UpdateActions::default() })),
+    );
+    converge(&mut sites);
+    assert_eq!(pending(&sites[0], bot), [(1, false), (2, true)]);
 }

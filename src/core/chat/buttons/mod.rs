@@ -11,16 +11,17 @@ pub(crate) mod row;
 
 pub use definition::{Button, ButtonStyle, DATA_KEY, FormField, FormFieldType, MessageActions};
 
-use super::{Context, Reply, Ruled, bots, copies, earlier, extras, files, marks, polls};
+use super::{Context, Reply, Ruled, bots, copies, earlier, extras, files, marks, polls, sponsors};
 use crate::access::Seat;
 use crate::command::{PressButton, UpdateActions};
 use crate::event::Event;
-use crate::ids::{ChannelId, UserId};
+use crate::ids::{ChannelId, SessionId, UserId};
 use crate::keys::Key;
 use crate::limits::{MESSAGE_BYTES_MAX, MESSAGE_DATA_BYTES_MAX, PRESS_NOTICE_CHARS_MAX};
 use crate::refusal::{Current, Refusal, RefusalCode, at_most};
 use crate::rows::{self, Press, PressResult, PressState};
-use crate::view::{View, ViewError, ViewExt};
+use crate::sites;
+use crate::view::{Direction, View, ViewError, ViewExt};
 
 type Place = (ChannelId, u64);
 
@@ -48,12 +49,15 @@ pub fn of_message(view: &dyn View, place: Place, message: &rows::Message) -> Res
     Ok(extras::of_message(view, place)?.and_then(|row| MessageActions::from_data(&row.data)))
 }
 
-/// Whether a bot must not act on a pending press, because another press on the same version has changed the message.
+/// Whether a bot must not act on a pending press, because this node would have refused it, or another press has decided the message.
 pub fn is_superseded(view: &dyn View, message: &rows::Message, id: u64, press: &Press) -> Result<bool, ViewError> {
     let (place, input) = ((ChannelId(press.channel), press.seq), &press.input);
     let is_current = input.revision == revision(view, place, message)?;
+    // A change after the press arrived here may be the work of its own handler, which must be able to run again.
+    let on_arrival = view.row::<rows::Reference>(Key::PendingPress(message.id, id))?.map(|row| row.id);
+    let missed_change = !is_current && (on_arrival != Some(input.revision) || message.edited_ms < press.at_ms);
     // A branch's own checks are not trusted.
-    if crate::sites::presses::is_from_branch(view, Key::Press(message.id, id))? {
+    if missed_change || sites::presses::is_from_branch(view, Key::Press(message.id, id))? {
         return Ok(!of_message(view, place, message)?.is_some_and(|now| {
             now.allows(UserId(press.user)) && now.button(&input.button).is_some() && (is_current || now.concurrent)
         }));
@@ -98,8 +102,17 @@ fn check_press(ctx: &Context<'_>, command: &PressButton, message: &rows::Message
     Ok(())
 }
 
-/// Whether a bot is enabled and in the channel. It need not be connected.
+/// Whether a bot is in the channel, and is not disabled, paused or revoked. It need not be connected.
 pub fn can_respond(view: &dyn View, bot: UserId, channel: ChannelId) -> Result<bool, ViewError> {
+    if let Some(row) = view.row::<rows::Bot>(Key::Bot(bot))? {
+        // A site outside the bot's zone cannot know whether it has a token.
+        let has_secrets =
+            sites::own(view)?.map_or(Ok(true), |site| sites::zones::may_hold(view, &site, site.number, bot.0))?;
+        let tokens = Key::UserSession(bot, SessionId(0))..=Key::UserSession(bot, SessionId(u64::MAX));
+        if !sponsors::is_admin(view, row.creator)? || has_secrets && view.scan(tokens, Direction::Up, 1)?.is_empty() {
+            return Ok(false);
+        }
+    }
     Ok(view.row::<rows::User>(Key::User(bot))?.is_some_and(|row| !row.disabled)
         && view.get(&Key::Member(channel, bot))?.is_some())
 }
@@ -113,7 +126,7 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateActions) -> Ruled<Re
     }
     if let Some(end) = &command.completion {
         ctx.changes.get(&Key::Press(message.id, end.press))?.ok_or(RefusalCode::PressNotFound)?;
-        at_most(end.notice.chars().count(), PRESS_NOTICE_CHARS_MAX, "characters")?;
+        at_most(end.notice.chars().count(), PRESS_NOTICE_CHARS_MAX, "characters in a notice")?;
         if end.state() == PressState::Pending {
             return Err(RefusalCode::InvalidCommand.into());
         }
@@ -123,7 +136,8 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateActions) -> Ruled<Re
     }
     let is_outdated = ctx.late_ms > 0 && message.edited_ms > ctx.now_ms;
     if (command.body.is_some() || command.data.is_some()) && !is_outdated {
-        if ctx.late_ms == 0 {
+        // A decision is recorded even in a channel that was archived since the press, or its buttons would work again.
+        if ctx.late_ms == 0 && command.completion.is_none() {
             ctx.acting_seat(&stream.channel)?.edit()?;
         }
         rewrite(ctx, command, &message)?;

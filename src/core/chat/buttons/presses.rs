@@ -55,7 +55,8 @@ pub(crate) fn put(ctx: &mut Context<'_>, message: &Message, id: u64, press: &Pre
     let slot = Key::QueuedPress(bot, press.order);
     if ctx.changes.get(&Key::PressResult(message.id, id))?.is_none() && ctx.changes.get(&slot)?.is_none() {
         ctx.changes.put(slot, QueuedPress { message: message.id, press: id })?;
-        ctx.changes.put(Key::PendingPress(message.id, id), Reference { id: press.user })?;
+        let revision = super::revision(&ctx.changes, (ChannelId(press.channel), press.seq), message)?;
+        ctx.changes.put(Key::PendingPress(message.id, id), Reference { id: revision })?;
         ctx.events.push(Event::PressCreated { user: bot });
     }
     announce(ctx, press)
