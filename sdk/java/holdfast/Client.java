@@ -315,10 +315,10 @@ public final class Client implements AutoCloseable {
       connection.checkOpen();
       try {
         handler.handle(value);
-      } catch (Exception error) {
+      } catch (Exception | Error error) {
         // An event that was interrupted by close() comes again at the next start.
         connection.checkOpen();
-        connection.report(error);
+        connection.report(Threads.recoverable(error));
       }
     }
   }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.json.JSONArray;
 import org.json.JSONObject;
 
 /** Handles each press in the bot's queue once. See "Presses" in DESIGN.md. */
@@ -78,17 +79,23 @@ final class Presses {
   }
 
   private void drain() {
-    List<String> previous = new ArrayList<>();
+    List<String> tried = new ArrayList<>();
     while (true) {
-      Long site = connection.nodes.site;
-      List<Press> listed = fetch();
-      List<String> ids = listed.stream().map(press -> press.id).collect(Collectors.toList());
-      // A press that cannot be completed waits for the next wake-up.
-      if (previous.containsAll(ids)) return;
-      for (Press press : listed) {
-        if (!previous.contains(press.id)) complete(press, decide(press), site);
+      Long site;
+      Press press;
+      JSONObject completion;
+      // Any handler may change a message, so each press is fetched in its own turn.
+      synchronized (turn) {
+        site = connection.nodes.site;
+        List<Press> listed = fetch();
+        // A press that cannot be completed waits for the next wake-up.
+        tried.retainAll(listed.stream().map(one -> one.id).collect(Collectors.toList()));
+        press = listed.stream().filter(one -> !tried.contains(one.id)).findFirst().orElse(null);
+        if (press == null) return;
+        completion = decide(press);
       }
-      previous = ids;
+      tried.add(press.id);
+      complete(press, completion, site);
     }
   }
 
@@ -99,26 +106,24 @@ final class Presses {
       if (result.optString("id").equals(press.id)) return result.optJSONObject("completion");
       number = Math.max(number, result.optLong("number") + 1);
     }
-    synchronized (turn) {
-      JSONObject result = Json.of("number", number, "id", press.id, "completion", runHandler(press));
-      results.put(number % RESULTS_MAX, result);
-      connection.store.save("press-" + number % RESULTS_MAX, () -> result);
-      return result.optJSONObject("completion");
-    }
+    JSONObject result = Json.of("number", number, "id", press.id, "completion", runHandler(press));
+    results.put(number % RESULTS_MAX, result);
+    connection.store.save("press-" + number % RESULTS_MAX, () -> result);
+    return result.optJSONObject("completion");
   }
 
   private JSONObject runHandler(Press press) {
     connection.checkOpen();
     try {
       JSONObject value = Json.with(handler.handle(press));
-      if (COMPLETION_FIELDS.containsAll(Json.names(value))) return Json.parse(value.toString());
+      if (value.has("actions") || COMPLETION_FIELDS.containsAll(Json.names(value))) return Json.parse(value.toString());
       String detail = "A press handler returns null, or JSON with only outcome, notice, body and actions.";
       connection.report(new ApiException("invalid_completion", detail));
       return Json.of();
-    } catch (Exception error) {
+    } catch (Exception | Error error) {
       // A press that was interrupted by close() comes again at the next start.
       connection.checkOpen();
-      connection.report(error);
+      connection.report(Threads.recoverable(error));
       return Json.of("outcome", "failed");
     }
   }
@@ -145,7 +150,12 @@ final class Presses {
     boolean updates = completion.has("body") || completion.has("actions");
     String notUpdated = press.user.optString("locale").equals("zh-CN") ? NOT_UPDATED_ZH : NOT_UPDATED;
     JSONObject bare = Json.of("outcome", outcome, "notice", updates && done ? notUpdated : null);
-    if (!updates || !completion.has("notice")) return Arrays.asList(completion, bare);
-    return Arrays.asList(completion, Json.with(completion, "outcome", outcome, "notice", null), bare);
+    if (!updates) return Arrays.asList(completion, bare);
+    JSONObject update =
+        Json.of("outcome", outcome, "body", completion.opt("body"), "actions", completion.opt("actions"));
+    JSONObject actions = completion.optJSONObject("actions");
+    JSONArray buttons = actions == null ? null : actions.optJSONArray("buttons");
+    if (buttons == null || buttons.length() > 0) return Arrays.asList(completion, update, bare);
+    return Arrays.asList(completion, update, Json.with(bare, "actions", Json.of("buttons", buttons)), bare);
   }
 }

@@ -32,6 +32,12 @@ final class Threads {
     }
   }
 
+  /** A handler's failure as an exception. Throws an error of the whole process, so that no more input is consumed. */
+  static Exception recoverable(Throwable error) {
+    if (error instanceof OutOfMemoryError || error instanceof LinkageError) throw (Error) error;
+    return error instanceof Exception ? (Exception) error : new ExecutionException(error);
+  }
+
   private static Thread create(Runnable task) {
     Thread thread = new Thread(task, "holdfast");
     thread.setDaemon(true);

@@ -33,6 +33,15 @@ class HandlerRunner:
         self._loop: asyncio.AbstractEventLoop | None = None
 
     def call(self, handler: Callable[[T], object], value: T) -> object:
+        try:
+            return self._call(handler, value)
+        except (Exception, SystemExit):
+            raise
+        except BaseException as error:
+            # asyncio.CancelledError and gevent.Timeout would otherwise end the thread.
+            raise RuntimeError(f"The handler raised {error!r}") from error
+
+    def _call(self, handler: Callable[[T], object], value: T) -> object:
         result = handler(value)
         # A lambda may return a task of another loop, which runs by itself.
         if not inspect.isawaitable(result) or asyncio.isfuture(result):

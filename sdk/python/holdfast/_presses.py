@@ -25,10 +25,12 @@ def fallbacks_of(press: Press, completion: Json) -> list[Json]:
     attempts = [completion]
     bare = {"outcome": completion["outcome"] if completion.get("outcome") in ("failed", "superseded") else "done"}
     update = {name: completion[name] for name in ("body", "actions") if name in completion}
-    if update and "notice" in completion:
+    if update:
         attempts.append({**bare, **update})
     if update and bare["outcome"] == "done":
         bare["notice"] = NOT_UPDATED_ZH if press["user"].get("locale") == "zh-CN" else NOT_UPDATED
+    if isinstance(update.get("actions"), dict) and update["actions"].get("buttons") == []:
+        attempts.append({**bare, "actions": {"buttons": []}})
     return [*attempts, bare]
 
 
@@ -78,16 +80,19 @@ class Presses:
                 self._connection.close()
 
     def _drain(self) -> None:
-        previous: set[str] = set()
+        tried: set[str] = set()
         while True:
-            site, listed = self._connection.nodes.site, self.fetch()
-            # A press that cannot be completed waits for the next wake-up.
-            fresh = [press for press in listed if press["id"] not in previous]
-            if not fresh:
-                return
-            previous = {press["id"] for press in listed}
-            for press in fresh:
-                self._complete(press, self._decide(press), site)
+            # Any handler may change a message, so each press is fetched in its own turn.
+            with self._turn:
+                site, listed = self._connection.nodes.site, self.fetch()
+                # A press that cannot be completed waits for the next wake-up.
+                tried &= {press["id"] for press in listed}
+                press = next((press for press in listed if press["id"] not in tried), None)
+                if not press:
+                    return
+                completion = self._decide(press)
+            tried.add(press["id"])
+            self._complete(press, completion, site)
 
     def _decide(self, press: Press) -> Json:
         if press["superseded"]:
@@ -96,11 +101,10 @@ class Presses:
             if result["id"] == press["id"]:
                 return cast(Json, result["completion"])
         number = max((result["number"] + 1 for result in self._results.values()), default=0)
-        with self._turn:
-            completion = self._run_handler(press)
-            result = {"number": number, "id": press["id"], "completion": completion}
-            self._results[number % RESULTS_MAX] = result
-            self._connection.store.save(f"press-{number % RESULTS_MAX}", result)
+        completion = self._run_handler(press)
+        result = {"number": number, "id": press["id"], "completion": completion}
+        self._results[number % RESULTS_MAX] = result
+        self._connection.store.save(f"press-{number % RESULTS_MAX}", result)
         return completion
 
     def _run_handler(self, press: Press) -> Json:
@@ -112,7 +116,7 @@ class Presses:
             self._connection.check_open()
             self._connection.report(error)
             return {"outcome": "failed"}
-        if isinstance(value, dict) and value.keys() <= COMPLETION_FIELDS:
+        if isinstance(value, dict) and ("actions" in value or value.keys() <= COMPLETION_FIELDS):
             with suppress(TypeError, ValueError):
                 return cast(Json, json.loads(encode(value)))
         if value is not None:

@@ -19,17 +19,19 @@ interface Result {
 
 /** The completion, and what to try if the server refuses it. The outcome stays, because the handler did run. */
 function fallbacksOf(press: Press, completion: Completion): Completion[] {
-  const { notice, body, actions } = completion;
+  const { body, actions } = completion;
   const outcome = completion.outcome === "failed" || completion.outcome === "superseded" ? completion.outcome : "done";
   if (body === undefined && actions === undefined) return [completion, { outcome }];
   const notUpdated = press.user.locale === "zh-CN" ? NOT_UPDATED_ZH : NOT_UPDATED;
   const bare: Completion = { outcome, notice: outcome === "done" ? notUpdated : undefined };
-  return notice === undefined ? [completion, bare] : [completion, { outcome, body, actions }, bare];
+  const removal = actions?.buttons?.length === 0 ? [{ ...bare, actions: { buttons: [] } }] : [];
+  return [completion, { outcome, body, actions }, ...removal, bare];
 }
 
 function toCompletion(value: unknown): Completion | undefined {
   if (value == null) return {};
-  if (typeof value !== "object" || Object.keys(value).some((name) => !COMPLETION_FIELDS.includes(name))) return;
+  if (typeof value !== "object") return;
+  if (!("actions" in value) && Object.keys(value).some((name) => !COMPLETION_FIELDS.includes(name))) return;
   try {
     return JSON.parse(JSON.stringify({ ...value }));
   } catch {
@@ -85,15 +87,20 @@ export class Presses {
   }
 
   private async drain(): Promise<void> {
-    let previous: string[] = [];
+    let tried: string[] = [];
     for (;;) {
-      const { site } = this.connection.nodes;
-      const listed = await this.fetch();
-      // A press that cannot be completed waits for the next wake-up.
-      const fresh = listed.filter(({ id }) => !previous.includes(id));
-      if (fresh.length === 0) return;
-      previous = listed.map(({ id }) => id);
-      for (const press of fresh) await this.complete(press, await this.decide(press), site);
+      // Any handler may change a message, so each press is fetched in its own turn.
+      const next = await this.turns.run(async () => {
+        const { site } = this.connection.nodes;
+        const listed = await this.fetch();
+        // A press that cannot be completed waits for the next wake-up.
+        tried = tried.filter((id) => listed.some((press) => press.id === id));
+        const press = listed.find(({ id }) => !tried.includes(id));
+        return press && { press, site, completion: await this.decide(press) };
+      });
+      if (!next) return;
+      tried.push(next.press.id);
+      await this.complete(next.press, next.completion, next.site);
     }
   }
 
@@ -102,12 +109,10 @@ export class Presses {
     const known = this.results.find(({ id }) => id === press.id);
     if (known) return known.completion;
     const number = Math.max(0, ...this.results.map((result) => result.number + 1));
-    return this.turns.run(async () => {
-      const result = { number, id: press.id, completion: await this.runHandler(press) };
-      this.results[number % RESULTS_MAX] = result;
-      this.connection.store.save(`press-${number % RESULTS_MAX}`, result);
-      return result.completion;
-    });
+    const result = { number, id: press.id, completion: await this.runHandler(press) };
+    this.results[number % RESULTS_MAX] = result;
+    this.connection.store.save(`press-${number % RESULTS_MAX}`, result);
+    return result.completion;
   }
 
   private async runHandler(press: Press): Promise<Completion> {

@@ -71,7 +71,7 @@ final class Adapter {
         client.onPress(press -> {
           report(name, "presses", press.json);
           client.reply(press.message, "pressed");
-          if (press.buttonId.equals("throw")) throw new Exception("thrown");
+          if (press.buttonId.equals("throw")) throw new AssertionError("thrown");
           return press.message.data.optJSONObject("completion");
         });
         return null;

@@ -9,6 +9,7 @@ import { problem } from "../proxy.mjs";
 import { isBatch } from "../suite.mjs";
 
 const BUTTONS = ["go", "throw"].map((id) => ({ id, label: id }));
+const NOT_UPDATED = "The bot handled this, but could not update the message.";
 export const DECIDED = { body: "decided", actions: { buttons: [] }, notice: "谢谢" };
 
 const pathOf = ({ channel_id, seq }) => `/channels/${channel_id}/messages/${seq}`;
@@ -32,6 +33,7 @@ export async function resultOf(user, message) {
 }
 
 export function pressCases(each) {
+  backlogCase(each);
   each("a press is completed truthfully, whatever its handler does", async ({ installation, user, open }) => {
     const bot = await installation.addBot(user);
     const client = await open({ token: bot.token });
@@ -49,8 +51,10 @@ export function pressCases(each) {
     for (const [completion, expected] of [
       [DECIDED, ["done", "谢谢", "decided"]],
       [{ ...DECIDED, notice: "-".repeat(201) }, ["done", "", "decided"]],
-      [{ body: " " }, ["done", "The bot handled this, but could not update the message.", ...unchanged]],
+      [{ body: " " }, ["done", NOT_UPDATED, ...unchanged]],
       [{ body: "a message", seq: 1 }, ["done", "", ...unchanged]],
+      [{ ...DECIDED, body: " " }, ["done", NOT_UPDATED, "offer"]],
+      [{ ...DECIDED, unknown: 1 }, ["done", "", "decided"]],
     ]) {
       const message = await offer(client, bot, completion);
       await press(user, message);
@@ -60,7 +64,7 @@ export function pressCases(each) {
     assert.deepEqual([updated.body, ...buttonsOf(updated)], ["new", "go"]);
     assert.deepEqual(
       [client.presses.length, client.errors.length, client.errors[3].code],
-      [6, 4, "invalid_completion"],
+      [8, 6, "invalid_completion"],
     );
 
     const stranger = await installation.addUser();
@@ -88,6 +92,27 @@ export function pressCases(each) {
     await client.call("start");
     assert.deepEqual(await resultOf(user, messages[1]), ["superseded", "", "offer", "go", "throw"]);
     assert.deepEqual([client.presses, client.errors], [[], []]);
+  });
+}
+
+function backlogCase(each) {
+  each("a press in a backlog has its current message", async ({ installation, user, open }) => {
+    const bot = await installation.addBot(user);
+    const client = await open({ token: bot.token });
+    const [first, deleted, edited] = [await offer(client, bot), await offer(client, bot), await offer(client, bot)];
+    for (const message of [first, deleted, edited]) await press(user, message);
+    bot.fault(async (request, forward) => {
+      if (!isCompletion(request)) return forward();
+      bot.fault();
+      await installation.api(bot.token, "DELETE", pathOf(deleted), undefined, { "if-match": '"1"' });
+      await installation.api(bot.token, "PATCH", `${pathOf(edited)}/actions`, { body: "edited" });
+      return forward();
+    });
+    await client.call("handlePresses");
+    await client.call("start");
+    await until("the last press", () => client.presses.at(-1)?.message.id === edited.id);
+    const seen = client.presses.map(({ message, message_changed }) => `${message.body} ${message_changed}`);
+    assert.deepEqual(seen, ["offer false", "edited true"]);
   });
 }
 
@@ -141,21 +166,23 @@ export function leaveBotCase(each) {
       async () => (await user.api("GET", `/channels/${bot.channel}/messages`)).items[1],
     );
 
+    await assert.rejects(press(approver, form, "ask", { from: "2027-03-01", days: "1" }), /press_not_allowed/);
     let attempts = 0;
     bot.fault((request, forward) => (isCompletion(request) && request.node === node ? void attempts++ : forward()));
     await press(user, form, "ask", { from: "2027-03-01", days: "3" });
     await until("the handler's result", () => attempts > 0);
     await together(() => node.stop());
     const request = `${user.name} asks for 3 days from 2027-03-01.`;
-    assert.deepEqual(await resultOf(user, form), ["done", "", request, "Approved", "Rejected"]);
+    assert.deepEqual(await resultOf(user, form), ["done", "", "Sent for approval."]);
+    const direct = (await approver.api("POST", "/channels/direct", { user_id: bot.id })).channel.id;
+    const [approval] = (await approver.api("GET", `/channels/${direct}/messages`)).items;
 
     await kill();
-    await assert.rejects(press(user, form, "Approved"), /press_not_allowed/);
-    assert.equal((await press(approver, form, "Approved")).mine.state, "pending");
+    assert.equal((await press(approver, approval, "Approved")).mine.state, "pending");
     start();
     const decision = `${request} Approved by ${approver.name}.`;
-    assert.deepEqual(await resultOf(approver, form), ["done", "", decision]);
-    assert.deepEqual(await user.history(bot.channel), ["!leave", decision]);
+    assert.deepEqual(await resultOf(approver, approval), ["done", "", decision]);
+    assert.deepEqual(await approver.directHistory(), [decision]);
     assert.deepEqual(await user.directHistory(), [decision]);
     await together(() => node.serve());
     await together(() => installation.settle());

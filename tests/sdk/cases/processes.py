@@ -118,5 +118,20 @@ class Processes(unittest.TestCase):
         self.expect_error("invalid_option", self.open, handle)
         self.expect_error("invalid_option", client.on_message, lambda message: (yield))
 
+    def test_a_cancelled_handler_does_not_stop_the_client(self):
+        client, errors = self.open(), []
+        client.on_error(errors.append)
+
+        @client.on_event
+        def handle(event):
+            if event["event"] == "message.created":
+                raise SystemExit if errors else asyncio.CancelledError
+
+        client.start()
+        client.send(CHANNEL, "cancel")
+        client.enqueue(CHANNEL, "exit")
+        client.run()
+        self.assertEqual([type(error.__cause__) for error in errors], [asyncio.CancelledError])
+
 
 unittest.main()
