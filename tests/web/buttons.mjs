@@ -48,6 +48,7 @@ for (const kind of PLACES) {
     assert.equal(await phone.locator(".bu-row button").count(), 1);
     await button(form, zh.submit).tap();
     await form.getByText(zh.problems.required).waitFor();
+    await form.getByLabel("天数").and(phone.locator(":focus")).waitFor();
     await form.getByLabel("类型").selectOption("病假");
     await form.getByLabel("天数").fill("２。5");
     await form.getByLabel("<b>事由</b>").pressSequentially("rest\nper doctor");
@@ -87,3 +88,42 @@ for (const kind of PLACES) {
     assert.deepEqual([await pending(), await theirs.getByText("Payroll").count()], [[], 0]);
   });
 }
+
+test("entries and a press outlast a changed message and a visit to another channel", async () => {
+  const place = await createPlace("channel", olivia.token, { name: "rooms", member_ids: [bot.user.id] });
+  const notes = [..."abcdefghi"].map((id) => ({ id, label: `Note ${id}`, type: "multiline" }));
+  const offer = (...options) => ({
+    actions: { buttons: [{ id: "book", label: "Book", fields: [{ id: "room", label: "Room", type: "select", options }, ...notes] }] },
+  });
+  const { seq } = await place.say(token, "Free rooms", offer("East", "West"));
+  await place.open(desk);
+  const [row, form] = [place.row(desk, "Free rooms"), desk.getByRole("dialog", { name: "Book" })];
+  const leaveAndReturn = async () => {
+    await form.getByLabel("Note a").press("Escape");
+    await desk.locator("[data-row]", { hasText: "leave-channel" }).click();
+    await row.waitFor({ state: "detached" });
+    await desk.goBack();
+  };
+  await button(row, "Book").click();
+  await form.getByLabel("Room").selectOption("East");
+  await form.getByLabel("Note a").fill("kept");
+  await ask(token, "PATCH", `/channels/${place.id}/messages/${seq}/actions`, { body: "Free rooms: one", ...offer("West") });
+  await row.getByText("Free rooms: one").waitFor();
+  await button(form, en.submit).click();
+  const isInView = (note) => note.getBoundingClientRect().bottom <= note.closest("[role=dialog]").getBoundingClientRect().bottom;
+  await until("the refusal in view", () => form.getByText(en.changed).evaluate(isInView));
+  await leaveAndReturn();
+  await button(row, "Book").click();
+  await desk.getByText(en.changed).waitFor({ state: "detached" });
+  const held = [];
+  await desk.route(/\/presses\?/, (route) => held.push(route));
+  await button(form, en.submit).click();
+  await leaveAndReturn();
+  await row.getByText(en.sending).waitFor();
+  await (await until("the press", () => held[0])).continue();
+  await row.getByText(en.states.pending).waitFor();
+  const { room, a } = (await complete({})).values;
+  assert.deepEqual([room, a], ["", "kept"]);
+  await button(row, "Book").click();
+  assert.equal(await form.getByLabel("Note a").inputValue(), "");
+});

@@ -1,5 +1,5 @@
 // The buttons below a bot's message, and what became of the user's last press.
-import { Button, type ButtonProps } from "@mantine/core";
+import { Button, type ButtonProps, Modal } from "@mantine/core";
 import { useInViewport } from "@mantine/hooks";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -8,10 +8,10 @@ import type { Message } from "../api/types";
 import { useNames } from "../chat/names";
 import { useLive, useStore } from "../store/live";
 import { channelOf } from "../store/place";
-import { DraftModal } from "../ui/DraftModal";
 import { ErrorNote } from "../ui/feedback";
 import { type Actions, actionsOf, type ButtonDefinition, type PressStatus } from "./definition";
 import { PressForm } from "./PressForm";
+import { useDrafts } from "./use-drafts";
 import { usePress } from "./use-press";
 
 const LOOKS: Record<string, ButtonProps> = {
@@ -22,18 +22,27 @@ const LOOKS: Record<string, ButtonProps> = {
 const NAMED_MAX = 3;
 
 export function MessageButtons({ message }: { message: Message }) {
+  const { t } = useTranslation();
+  const drafts = useDrafts(message.id);
   const { ref, inViewport } = useInViewport();
   const actions = actionsOf(message);
-  const { status, press, error, sending } = usePress(message, inViewport);
+  const { status, press, error, clearRefusal, isSending } = usePress(message, inViewport);
   /** The open form, with the version of the message that the user saw. */
   const [form, setForm] = useState<{ button: ButtonDefinition; version: number } | null>(null);
   const isAllowed = useLive(({ me }) => actions.user_ids?.includes(me.id) ?? true);
   const isArchived = useLive(({ channels }) => channels[channelOf(message)]?.channel.archived ?? true);
-  const isOff = !isAllowed || isArchived || Boolean(sending || status?.pending || status?.bot_unavailable);
+  const isOff = !isAllowed || isArchived || isSending || Boolean(status?.pending || status?.bot_unavailable);
   const { version } = message;
-  const choose = (button: ButtonDefinition) =>
-    button.fields?.length ? setForm({ button, version }) : press({ button_id: button.id, values: {}, version });
+  const choose = (button: ButtonDefinition) => {
+    clearRefusal();
+    if (button.fields?.length) setForm({ button, version });
+    else press({ button_id: button.id, values: {}, version });
+  };
   const mine = status?.mine;
+  const entriesOf = (id: string) =>
+    drafts.get(id) ?? (mine?.button_id === id && mine.state !== "done" ? mine.values : {});
+  const isErrorObsolete =
+    error?.code === "press_pending" ? !status?.pending : error?.retryable && actions.buttons.length === 0;
   return (
     <div className="bu-card" ref={ref}>
       <div className="bu-row">
@@ -53,20 +62,27 @@ export function MessageButtons({ message }: { message: Message }) {
         ))}
       </div>
       {!isAllowed && actions.buttons.length > 0 ? <AllowedUsers ids={actions.user_ids ?? []} /> : null}
-      <Outcome actions={actions} status={status} isSending={sending !== null} />
+      <Outcome actions={actions} status={status} isSending={isSending} />
       {form ? (
-        <DraftModal opened title={form.button.label} onClose={() => setForm(null)}>
+        <Modal
+          opened
+          closeOnClickOutside={false}
+          closeButtonProps={{ "aria-label": t("common.cancel") }}
+          title={form.button.label}
+          onClose={() => setForm(null)}
+        >
           <PressForm
             fields={form.button.fields ?? []}
-            initial={mine?.button_id === form.button.id && mine.state !== "done" ? mine.values : {}}
-            isSending={sending !== null}
+            initial={entriesOf(form.button.id)}
+            onChange={(values) => drafts.set(form.button.id, values)}
+            isSending={isSending}
             onSubmit={(values) =>
               press({ button_id: form.button.id, values, version: form.version }, () => setForm(null))
             }
+            error={error && <PressError error={error} />}
           />
-          <PressError error={error} />
-        </DraftModal>
-      ) : error?.code === "press_pending" && !status?.pending ? null : (
+        </Modal>
+      ) : isErrorObsolete ? null : (
         <PressError error={error} />
       )}
     </div>

@@ -1,6 +1,6 @@
 // The form that a button opens.
 import { Button, NativeSelect, Textarea, TextInput } from "@mantine/core";
-import { type FormEvent, useState } from "react";
+import { type FormEvent, type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Field, Values } from "./definition";
 
@@ -13,26 +13,42 @@ function problemOf({ type, required }: Field, value: string) {
   return type === "number" && !/^[-－]?[\d０-９]+([.．。][\d０-９]+)?$/.test(text) ? "number" : null;
 }
 
+const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: "center" });
+
 interface Props {
   fields: Field[];
   initial: Values;
   isSending: boolean;
+  error: ReactNode;
+  onChange: (values: Values) => void;
   onSubmit: (values: Values) => void;
 }
 
-export function PressForm({ fields, initial, isSending, onSubmit }: Props) {
+export function PressForm({ fields, initial, isSending, error, onChange, onSubmit }: Props) {
   const { t } = useTranslation();
   const [values, setValues] = useState(() => new Map(Object.entries(initial)));
   const [isChecked, setChecked] = useState(false);
-  const textOf = ({ id }: Field) => values.get(id) ?? "";
+  const textOf = ({ id, type, options }: Field) => {
+    const text = values.get(id) ?? "";
+    // The bot may have removed the option of an earlier entry.
+    return type === "select" && !options?.includes(text) ? "" : text;
+  };
+  const change = (next: Map<string, string>) => {
+    setValues(next);
+    onChange(Object.fromEntries(next));
+  };
   const submit = (event: FormEvent) => {
     event.preventDefault();
     setChecked(true);
-    if (isSending || fields.some((field) => problemOf(field, textOf(field)))) return;
+    const inputs = event.currentTarget.querySelectorAll<HTMLElement>("input, select, textarea");
+    const invalid = inputs[fields.findIndex((field) => problemOf(field, textOf(field)))];
+    invalid?.focus();
+    if (invalid) return reveal(invalid);
+    if (isSending) return;
     onSubmit(Object.fromEntries(fields.map((field) => [field.id, textOf(field)])));
   };
   return (
-    <form className="hf-stack" data-unsaved={fields.some(textOf) ? "" : undefined} onSubmit={submit}>
+    <form className="hf-stack" onSubmit={submit}>
       {fields.map((field, at) => {
         const { id, type } = field;
         const problem = isChecked && problemOf(field, textOf(field));
@@ -44,7 +60,7 @@ export function PressForm({ fields, initial, isSending, onSubmit }: Props) {
           error: problem && t(`buttons.problems.${problem}`),
           value: textOf(field),
           onChange: ({ currentTarget }: { currentTarget: { value: string } }) =>
-            setValues(new Map(values).set(id, currentTarget.value)),
+            change(new Map(values).set(id, currentTarget.value)),
         };
         if (type === "select") return <NativeSelect key={id} data={["", ...(field.options ?? [])]} {...props} />;
         if (type === "multiline") return <Textarea key={id} rows={4} {...props} />;
@@ -54,6 +70,7 @@ export function PressForm({ fields, initial, isSending, onSubmit }: Props) {
       <Button type="submit" loading={isSending}>
         {t("buttons.submit")}
       </Button>
+      {error ? <div ref={reveal}>{error}</div> : null}
     </form>
   );
 }

@@ -1,6 +1,6 @@
 // The presses on a message, and the user's press on its way to the server.
-import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
-import { useEffect, useRef } from "react";
+import { useMutation, useMutationState, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useEffect } from "react";
 import { newClientId } from "../../../sdk/typescript/src/client-id";
 import { http, unwrap } from "../api/client";
 import { toApiError } from "../api/errors";
@@ -8,6 +8,7 @@ import { idQuery } from "../api/message-id";
 import type { Message } from "../api/types";
 import { shared } from "../ui/shared";
 import type { Values } from "./definition";
+import { useDrafts } from "./use-drafts";
 
 const PRESSES = "/api/v1/channels/{channel_id}/messages/{seq}/presses";
 /** Together they outlast a failover. */
@@ -24,6 +25,10 @@ interface Input {
   values: Values;
   version: number;
 }
+
+type PressBody = Input & { client_id: string };
+
+const contentOf = ({ button_id, values }: Input) => JSON.stringify([button_id, values]);
 
 export function usePress({ id, channel_id, seq }: Message, isVisible: boolean) {
   const queries = useQueryClient();
@@ -46,22 +51,33 @@ export function usePress({ id, channel_id, seq }: Message, isVisible: boolean) {
       if (changedPress.get()?.channel_id === channel_id && changedPress.get()?.seq === seq) void refresh();
     }),
   );
+  const drafts = useDrafts(id);
+  const mutationKey = ["press", id];
   const request = useMutation({
-    mutationFn: (body: Input & { client_id: string }) =>
-      unwrap(http.POST(PRESSES, { params: { path, query: idQuery(id) }, body })),
+    mutationKey,
+    gcTime: Number.POSITIVE_INFINITY,
+    mutationFn: (body: PressBody) => unwrap(http.POST(PRESSES, { params: { path, query: idQuery(id) }, body })),
     networkMode: "always",
     retry: (failures, error) => failures < RETRIES && toApiError(error).retryable,
     retryDelay: RETRY_MS,
-    onSuccess: (now) => queries.setQueryData(["presses", id], now),
+    onSuccess: (now, { button_id }) => {
+      drafts.remove(button_id);
+      queries.setQueryData(["presses", id], now);
+    },
     onSettled: () => void refresh(),
   });
-  const error = request.error && toApiError(request.error);
-  const last = useRef({ content: "", client_id: "" });
+  // The cache also has a press from before the user left the conversation.
+  const [last] = useMutationState({ filters: { mutationKey } }).slice(-1);
+  const error = last?.error ? toApiError(last.error) : null;
   /** Repeating a press that got no response uses its client ID again. */
   const press = (input: Input, onSuccess = () => {}) => {
-    const content = JSON.stringify([input.button_id, input.values]);
-    if (!error?.retryable || content !== last.current.content) last.current = { content, client_id: newClientId() };
-    request.mutate({ ...input, client_id: last.current.client_id }, { onSuccess });
+    const lost = error?.retryable ? (last?.variables as PressBody) : null;
+    const client_id = lost && contentOf(lost) === contentOf(input) ? lost.client_id : newClientId();
+    request.mutate({ ...input, client_id }, { onSuccess });
   };
-  return { status: status.data, press, error, sending: request.isPending ? request.variables.button_id : null };
+  const clearRefusal = () => {
+    const cache = queries.getMutationCache();
+    if (error && !error.retryable) for (const old of cache.findAll({ mutationKey })) cache.remove(old);
+  };
+  return { status: status.data, press, error, clearRefusal, isSending: last?.status === "pending" };
 }
