@@ -160,7 +160,7 @@ step("a long input shows its progress and what was left out, and code stays unch
   last.answer("NONE");
   (await model.next()).answer("Sorted: [3, 17, 42] 【1】\n~~~\ncurl https://made-up.example.lan/x\n~~~");
   const answer = row(page, "Sorted: [3, 17, 42]");
-  await shows(answer, "curl https://made-up.example.lan/x");
+  await shows(answer.locator("pre"), "curl https://made-up.example.lan/x");
   await shows(answer, inLanguage("A linked message or channel was not read", "有链接的消息或频道未读取"));
   assert.deepEqual([await answer.getByRole("link").count(), await answer.locator("[data-citation]").count()], [0, 1]);
   await look("omission");

@@ -37,11 +37,11 @@ export function applyAnswerRules(html: string, rules: AnswerRules, label: (numbe
     button.setAttribute("aria-label", label(number));
     return button;
   };
-  const withButtons = (piece: string) => {
+  const withButtons = (piece: string, at: number, pieces: string[]) => {
     if (!isCitation(piece, rules.citations)) return [piece];
     const parts = piece.split(/(\d+)/).map((part, index) => (index % 2 === 1 ? toButton(Number(part)) : part));
-    // A list keeps its brackets, because it may be a list of plain numbers.
-    return parts.length === 3 ? parts.slice(1, 2) : parts;
+    // A list keeps its brackets, because it may be a list of plain numbers. So does what may be an index: `argv[1]`.
+    return parts.length === 3 && !/\w$/.test(pieces[at - 1] ?? "") ? parts.slice(1, 2) : parts;
   };
   const visit = (parent: Node) => {
     for (const node of [...parent.childNodes]) {

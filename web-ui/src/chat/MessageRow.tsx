@@ -195,7 +195,7 @@ export function Body({ message }: { message: BodyFields }) {
   const me = useLive((state) => state.me.id);
   const labels = useMentionLabels(message.mentions);
   const automatic = message.transcript ? NO_LINKS : message.automatic;
-  const rendered = renderMarkdown(message.body, callsOf(message, me, labels));
+  const rendered = renderMarkdown(message.body, callsOf(message, me, labels), message.automatic?.kind === "ai");
   const namesChannels = !isEmbedded && /[#＃]\S/.test(message.body);
   const channels = useLive(
     (state) => (namesChannels ? Object.values(state.channels) : []),

@@ -54,12 +54,12 @@ const PLAIN_ATTRIBUTES = [
 const CACHE_MAX = 600;
 const cache = new Map<string, string>();
 
-/** Safe HTML of a message body. */
-export function renderMarkdown(body: string, calls: readonly Call[] = []): string {
-  const key = calls.length > 0 ? `${JSON.stringify(calls)}${body}` : body;
+/** Safe HTML of a message body. `isAnswer`: a model wrote it. */
+export function renderMarkdown(body: string, calls: readonly Call[] = [], isAnswer = false): string {
+  const key = JSON.stringify([calls, isAnswer]) + body;
   const held = cache.get(key);
   if (held !== undefined) return held;
-  const html = DOMPurify.sanitize(markdown.render(body, { calls }), {
+  const html = DOMPurify.sanitize(markdown.render(body, { calls, isAnswer }), {
     ALLOWED_TAGS,
     ALLOWED_ATTR: ["href", ...PLAIN_ATTRIBUTES],
     // Every other value is held against the pattern of addresses, and dropped in browsers when it is none.

@@ -46,6 +46,7 @@ export function chatMarkup(): Markdown {
     md.block.ruler.at(name, guarded, INTERRUPTS);
   }
   md.block.ruler.at("fence", fence, { alt: [...INTERRUPTS.alt, "list"] });
+  md.block.ruler.at("table", table, { alt: ["paragraph", "reference"] });
   // What interrupts quotes also ends tables, whose rows look like columns.
   md.block.ruler.before("code", "pasted_cells", pastedCells, { alt: ["paragraph"] });
   md.block.ruler.before("code", "pasted_columns", pastedColumns, { alt: ["paragraph"] });
@@ -90,6 +91,31 @@ function link(state: StateInline, silent: boolean): boolean {
   return !empty && originalLink(state, false);
 }
 
+const originalTable = blockRule("table");
+const CELL = /(?:\\.|`[^`]*`|[^|])*\|/g;
+
+/** The library drops cells beyond the heading's. In such a row a pipe in code is text, and the last cell takes the rest. */
+function table(state: StateBlock, startLine: number, endLine: number, silent: boolean): boolean {
+  const from = state.tokens.length;
+  if (!originalTable(state, startLine, endLine, silent)) return false;
+  const tokens = state.tokens.slice(from);
+  const cells = tokens.filter(({ type }) => type === "inline");
+  const columns = tokens.filter(({ type }) => type === "th_open").length;
+  for (let row = 1; row * columns < cells.length; row += 1) {
+    const line = lineText(state, startLine + 1 + row)
+      .trim()
+      .replace(/^\||\|$/g, "");
+    if (line.replace(/\\\|/g, "").split("|").length <= columns) continue;
+    const texts = [...(`${line} |`.match(CELL) ?? [])];
+    texts.push(texts.splice(columns - 1).join(""));
+    cells.slice(row * columns, (row + 1) * columns).forEach((cell, column) => {
+      cell.content = (texts[column] ?? "").slice(0, -1).replace(/\\\|/g, "|").trim();
+    });
+  }
+  return true;
+}
+
+const originalFence = blockRule("fence");
 const FENCE = /^(`{3,})[ \t]*(.*)$/;
 
 /**
@@ -97,6 +123,8 @@ const FENCE = /^(`{3,})[ \t]*(.*)$/;
  * the code, and the last ones may stand at the end of a line: CommonMark would hide the one and miss the other.
  */
 function fence(state: StateBlock, startLine: number, endLine: number, silent: boolean): boolean {
+  // Models write CommonMark.
+  if (state.env.isAnswer) return originalFence(state, startLine, endLine, silent);
   if ((state.sCount[startLine] ?? 0) - state.blkIndent >= 4) return false;
   const [, marks = "", behind = ""] = FENCE.exec(lineText(state, startLine)) ?? [];
   if (marks === "" || behind.includes("`") || startLine + 1 >= endLine) return false;
@@ -229,7 +257,8 @@ const CODE_COLUMNS = 60;
 
 function drawTokens(renderer: Renderer, escapeHtml: (text: string) => string): void {
   const code = (tokens: Token[], index: number) => {
-    const { content = "", info: language = "" } = tokens[index] ?? {};
+    const { content = "", info = "" } = tokens[index] ?? {};
+    const language = info.trim();
     const lines = content.split("\n");
     const scrolls = lines.length > CODE_LINES || lines.some((line) => line.length > CODE_COLUMNS);
     const label = language === "" ? "" : ` data-language="${escapeHtml(language)}"`;

@@ -92,7 +92,7 @@ function Entry({ item: { message, sender_name }, ticket }: { item: CaseMessage; 
   const { t } = useTranslation();
   const [showsThread, setShowsThread] = useState(false);
   const { body, automatic, files, thread } = message;
-  const rendered = renderMarkdown(body);
+  const rendered = renderMarkdown(body, [], automatic?.kind === "ai");
   const html = automatic ? applyAnswerRules(rendered, { ...automatic, citations: [] }, String) : rendered;
   return (
     <article>
