@@ -2,7 +2,7 @@
 //! again when somebody needs it.
 
 use std::fs;
-use std::io;
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
@@ -29,7 +29,7 @@ const PARTIAL_MARK: &str = "\u{c}";
 /// The text of a file for a reader, such as a model.
 #[derive(Debug)]
 pub struct FileText {
-    /// A UTF-8 text file with its layout; otherwise a paragraph a line.
+    /// A text file with its layout; otherwise a paragraph a line.
     pub text: String,
     /// Part of the file is missing: it is too large or damaged, or has scanned pages.
     pub is_partial: bool,
@@ -288,7 +288,11 @@ impl Derived {
         if !is_plain || fs::metadata(self.blobs.path(hash)).ok()?.len() > limits::FILE_TEXT_BYTES_MAX as u64 {
             return None;
         }
-        io::read_to_string(self.blobs.open_checked(hash).ok()?.0).ok().filter(|text| !text.contains('\0'))
+        let mut bytes = Vec::new();
+        self.blobs.open_checked(hash).ok()?.0.read_to_end(&mut bytes).ok()?;
+        let utf_8 = str::from_utf8(&bytes).ok().filter(|text| !text.contains('\0')).map(str::to_owned);
+        let text = utf_8.or_else(|| crate::text::plain(&bytes))?;
+        (!text.contains('\0') && text.len() <= limits::FILE_TEXT_BYTES_MAX).then_some(text)
     }
 
     /// [`Self::text`] in the form that other nodes store.

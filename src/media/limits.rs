@@ -86,3 +86,10 @@ pub const PREVIEW_XML_DEPTH_MAX: usize = 100;
 pub const PREVIEW_STYLE_DEPTH_MAX: usize = 10;
 /// Bytes of a preview as JSON. The limits above keep it below this.
 pub const PREVIEW_JSON_BYTES_MAX: u64 = 16 << 20;
+
+/// Empty or repeated cells in a row that an extracted text keeps.
+pub(crate) const FILE_TEXT_CELL_RUN_MAX: usize = 256;
+/// An image of so many square points may be a scanned page. A5 has 250,000.
+pub(crate) const PDF_SCAN_AREA_MIN: f32 = 200_000.0;
+/// So little text on a scanned page is a page number or the scanner's stamp.
+pub(crate) const PDF_STAMP_BYTES_MAX: usize = 48;

@@ -14,8 +14,8 @@ async fn text(desk: &Desk, name: &str, kind: Kind) -> String {
 async fn office_files_give_their_paragraphs() {
     let desk = Desk::new();
     let letter = text(&desk, "letter.docx", Kind::Document).await;
-    assert_eq!(letter, "磐信会议纪要\n服务器在星期五更新。 Budget & plan\n表格");
-    assert_eq!(text(&desk, "list.xlsx", Kind::Document).await, "姓名 工号 4711");
+    assert_eq!(letter, "磐信会议纪要\n服务器在星期五更新。 Budget & plan\n\t表格");
+    assert_eq!(text(&desk, "list.xlsx", Kind::Document).await, "姓名\t工号\t4711");
     assert_eq!(text(&desk, "show.pptx", Kind::Document).await, "第一页\n第二页");
     assert_eq!(text(&desk, "letter.odt", Kind::Document).await, "标题\n第一段 one");
 }
@@ -65,5 +65,5 @@ async fn a_workbook_gives_its_comments_text_boxes_and_charts() {
         std::io::Write::write_all(&mut archive, part.as_bytes()).unwrap();
     }
     let looked = Desk::new().look("list.xlsx", &archive.finish().unwrap().into_inner()).await;
-    assert_eq!(looked.text.as_deref(), Some("姓名 工号 4711\n待核实\nchecked\n文本框\n销量\n华东\n华南"));
+    assert_eq!(looked.text.as_deref(), Some("姓名\t工号\t4711\n待核实\nchecked\n文本框\n销量\n华东\n华南"));
 }

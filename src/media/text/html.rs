@@ -40,6 +40,7 @@ fn after_tag<'a>(tag: &'a str, words: &mut Words) -> &'a str {
     let name = name.to_ascii_lowercase();
     if matches!(name.as_str(), "td" | "th") {
         words.say(" ");
+        words.end_cells(usize::from(inside.starts_with('/')));
     } else if !INLINE.contains(&name.as_str()) {
         words.end();
     }
@@ -134,7 +135,7 @@ mod tests {
         let page = "<!DOCTYPE html><html><head><title>磐信</title><style>p { color: red }</style></head>\
             <body><!-- a > b --><p class=\"x\">Hello&nbsp;<b>wor</b>ld &amp; &#x4f60;&#22909;</p>\
             <SCRIPT>if (a < b) alert(\"no\")</SCRIPT><p>1 < 2 & 3<br>next<table><tr><td>a</td><td>b</td></tr></table>";
-        assert_eq!(text(page), "磐信\nHello world & 你好\n1 < 2 & 3\nnext\na b");
+        assert_eq!(text(page), "磐信\nHello world & 你好\n1 < 2 & 3\nnext\na\tb");
     }
 
     #[test]

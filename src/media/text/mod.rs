@@ -1,4 +1,4 @@
-//! The text inside files, for the search: paragraphs apart, blanks together, nothing of how it looks.
+//! The text inside files, for search and assistants: a line for each paragraph or table row, and tabs between cells.
 
 mod cmap;
 pub(crate) mod decode;
@@ -26,6 +26,8 @@ pub(super) struct Words {
     text: String,
     /// Whether a blank stands before what comes next.
     is_apart: bool,
+    /// Table cells that have ended since the last character.
+    ended_cells: usize,
     /// Part of the file was skipped: it is too large, damaged or scanned.
     is_partial: bool,
 }
@@ -37,7 +39,9 @@ impl Words {
             if c.is_whitespace() || c.is_control() {
                 self.is_apart = true;
             } else if !matches!(c, '\u{ad}' | '\u{200b}' | '\u{feff}') {
-                if self.is_apart && !self.text.is_empty() && !self.text.ends_with('\n') {
+                if self.ended_cells > 0 {
+                    self.text.extend(std::iter::repeat_n('\t', std::mem::take(&mut self.ended_cells)));
+                } else if self.is_apart && !self.text.is_empty() && !self.text.ends_with('\n') {
                     self.text.push(' ');
                 }
                 self.is_apart = false;
@@ -46,8 +50,14 @@ impl Words {
         }
     }
 
+    /// Ends table cells. Empty ones count, so that each value stays in its column.
+    fn end_cells(&mut self, count: usize) {
+        self.ended_cells = (self.ended_cells + count).min(limits::FILE_TEXT_CELL_RUN_MAX);
+    }
+
     /// Ends a paragraph.
     fn end(&mut self) {
+        self.ended_cells = 0;
         if !self.text.is_empty() && !self.text.ends_with('\n') {
             self.text.push('\n');
         }
@@ -70,7 +80,7 @@ impl Words {
 
 /// The text of a file; none when it has no words, or nothing here that reads it.
 pub(super) fn read(file: &mut File, kind: Kind, media_type: &str) -> io::Result<Option<String>> {
-    Ok(extract(file, kind, media_type)?.0)
+    Ok(extract(file, kind, media_type)?.0.map(|text| text.replace('\t', " ")))
 }
 
 /// The text of a file, and whether part of it is missing.
@@ -111,7 +121,7 @@ fn unless_unreadable(read: Option<()>, words: &mut Words) -> io::Result<()> {
 pub(super) fn of_html(page: &str) -> Option<String> {
     let mut words = Words::default();
     html::read(page, &mut words);
-    words.finish()
+    words.finish().map(|text| text.replace('\t', " "))
 }
 
 pub(super) fn whole(file: &mut File) -> io::Result<Vec<u8>> {
@@ -124,7 +134,7 @@ pub(super) fn whole(file: &mut File) -> io::Result<Vec<u8>> {
 }
 
 /// A text in whatever encoding it is saved.
-fn plain(bytes: &[u8]) -> Option<String> {
+pub(super) fn plain(bytes: &[u8]) -> Option<String> {
     match (decode::decode(bytes), declared(bytes)) {
         (Some(found), _) if found.encoding.name().starts_with("UTF-") => Some(found.text),
         (_, Some(encoding)) => Some(encoding.decode(bytes).0.into_owned()),

@@ -86,17 +86,32 @@ fn part(name: &str) -> Option<(usize, u32)> {
 
 /// Takes in what the cells of a spreadsheet show, a row as a paragraph.
 pub(super) fn sheets(bytes: &[u8], words: &mut Words) {
-    let Ok(Some(sheets)) = workbook::sheets(bytes) else { return };
-    for row in sheets.into_iter().flatten() {
-        for cell in row.cells {
-            words.say(&cell);
-            words.say(" ");
+    let Ok(Some(mut sheets)) = workbook::read(bytes) else { return };
+    words.is_partial |= sheets.iter().any(|sheet| sheet.is_too_wide);
+    sheets.retain(|sheet| !sheet.is_hidden && !sheet.rows.is_empty());
+    for sheet in &sheets {
+        if sheets.len() > 1 {
+            words.say(&format!("# {}", sheet.name));
+            words.end();
         }
-        words.end();
-        if words.is_full() {
-            return;
+        for row in &sheet.rows {
+            for cell in &row.cells {
+                words.say(cell);
+                words.end_cells(1);
+            }
+            words.end();
+            if words.is_full() {
+                return;
+            }
         }
     }
+}
+
+/// The further columns that a cell fills, by an attribute that counts all of them.
+fn extra_columns(tag: &BytesStart<'_>, name: &str) -> usize {
+    let found = tag.attributes().flatten().find(|one| local(one.key.into_inner()) == name);
+    let count = found.and_then(|one| one.value.parse::<usize>().ok()).unwrap_or(1);
+    count.clamp(1, limits::FILE_TEXT_CELL_RUN_MAX) - 1
 }
 
 /// Where a reader is in a part.
@@ -108,6 +123,10 @@ struct Place {
     is_open_document: bool,
     in_text: u32,
     in_row: bool,
+    /// Where the text of the current OpenDocument cell starts.
+    cell_start: usize,
+    /// The further columns that the current cell spans or is repeated in.
+    extra_columns: usize,
     /// In the names of a chart's series or categories, where `v` elements have text.
     in_labels: bool,
 }
@@ -159,11 +178,30 @@ impl Place {
             ("tracked-changes", true) | ("Fallback", false) => self.unseen += 1,
             ("p" | "h", true) | ("t", false) => self.in_text += 1,
             ("s" | "tab" | "line-break", true) | ("tab" | "br" | "cr", false) => words.say(" "),
-            ("table-row", true) => self.in_row = true,
+            ("noBreakHyphen", false) if self.unseen == 0 => words.say("-"),
+            ("table-row", true) | ("tr", false) => self.in_row = true,
+            ("gridSpan", false) => self.extra_columns = extra_columns(tag, "val"),
+            ("table-cell" | "covered-table-cell", true) => {
+                (self.cell_start, self.extra_columns) =
+                    (words.text.len(), extra_columns(tag, "number-columns-repeated"));
+            }
             ("strCache", false) => self.in_labels = true,
             ("v", false) if self.in_labels => self.in_text += 1,
             _ => {}
         }
+    }
+
+    fn end_repeated_cell(&mut self, words: &mut Words) {
+        let range = self.cell_start..words.text.len();
+        for _ in 0..std::mem::take(&mut self.extra_columns) {
+            if words.is_full() {
+                return;
+            }
+            let text = words.text[range.clone()].to_owned();
+            words.end_cells(1);
+            words.say(&text);
+        }
+        words.end_cells(1);
     }
 
     fn end(&mut self, name: &str, words: &mut Words) {
@@ -174,7 +212,10 @@ impl Place {
                 self.in_text = self.in_text.saturating_sub(1);
                 if self.in_row { words.say(" ") } else { words.end() }
             }
-            ("table-row", true) => {
+            ("table-cell" | "covered-table-cell", true) => self.end_repeated_cell(words),
+            ("tc", false) => words.end_cells(1 + std::mem::take(&mut self.extra_columns)),
+            ("p", false) if self.in_row => words.say(" "),
+            ("table-row", true) | ("tr", false) => {
                 self.in_row = false;
                 words.end();
             }
@@ -213,7 +254,7 @@ mod tests {
         let part = "<office:document-content><text:tracked-changes><text:p>gone</text:p></text:tracked-changes>\
             <text:h>标题</text:h><text:p>a<text:span>b</text:span><text:s/>c</text:p><table:table-row><table:table-cell><text:p>1</text:p>\
             </table:table-cell><table:table-cell><text:p>2</text:p></table:table-cell></table:table-row></office:document-content>";
-        assert_eq!(text(part), "标题\nab c\n1 2");
+        assert_eq!(text(part), "标题\nab c\n1\t2");
     }
 
     #[test]

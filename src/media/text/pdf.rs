@@ -18,7 +18,7 @@ use crate::limits;
 /// Takes in the words of a PDF; nothing of one that cannot be opened without a password.
 pub(super) fn read(bytes: Vec<u8>, words: &mut Words) {
     let Ok(pdf) = Pdf::new(bytes) else { return };
-    let mut reader = Reader { fonts: HashMap::new(), forms: 0, depth: 0 };
+    let mut reader = Reader { fonts: HashMap::new(), forms: 0, depth: 0, has_large_image: false };
     for page in pdf.pages().iter() {
         // Not by the page itself: it would keep them.
         let content = content(page.raw());
@@ -28,6 +28,8 @@ pub(super) fn read(bytes: Vec<u8>, words: &mut Words) {
         text.finish();
         // A page that draws an image and has no text was probably scanned.
         words.is_partial |= words.text.len() == before && content.split(u8::is_ascii_whitespace).any(|op| op == b"Do");
+        words.is_partial |=
+            std::mem::take(&mut reader.has_large_image) && words.text.len() <= before + limits::PDF_STAMP_BYTES_MAX;
         annotations(page.raw(), words);
         if words.is_full() {
             return;
@@ -80,6 +82,8 @@ struct Reader {
     forms: usize,
     /// Drawings around the one that is read.
     depth: usize,
+    /// The current page has an image of about its own size.
+    has_large_image: bool,
 }
 
 impl Reader {
@@ -133,6 +137,8 @@ impl Reader {
     fn form(&mut self, name: &Name<'_>, resources: &Resources<'_>, page: &mut Page<'_>) {
         let Some(form) = resources.get_x_object(name) else { return };
         let is_form = form.dict().get::<Name<'_>>("Subtype").is_some_and(|kind| *kind == *b"Form");
+        let [a, b, c, d, ..] = page.style.page.0;
+        self.has_large_image |= !is_form && (a * d - b * c).abs() >= limits::PDF_SCAN_AREA_MIN;
         if !is_form || self.depth >= limits::PDF_FORMS_DEEP_MAX || self.forms >= limits::PDF_FORMS_MAX {
             return;
         }

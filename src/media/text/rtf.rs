@@ -172,7 +172,8 @@ impl<'a> Reader<'a> {
             ("plain", _) => (self.group.is_deleted, self.group.is_hidden, self.group.font) = (false, false, None),
             _ if !self.is_read() => {}
             ("par" | "row" | "sect" | "page", _) => self.words.end(),
-            ("tab" | "line" | "cell" | "nestcell" | "footnote" | "annotation" | "shptxt", _) => self.words.say(" "),
+            ("cell", _) => self.words.end_cells(1),
+            ("tab" | "line" | "nestcell" | "footnote" | "annotation" | "shptxt", _) => self.words.say(" "),
             ("emdash" | "endash", _) => self.words.say("–"),
             ("lquote" | "rquote", _) => self.words.say("'"),
             ("ldblquote" | "rdblquote", _) => self.words.say("\""),
