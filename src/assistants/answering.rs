@@ -100,7 +100,7 @@ async fn try_answer(
 
 fn quote_passages(app: &App, question: &Question, scope: &Scope, query: &Query) -> Result<Answer, ApiError> {
     let (view, hits) = (app.node.projection(), query.find(app, scope, PASSAGES)?);
-    let heading = Language::of_user(view, scope.asker())?.pick("These may help:", "以下内容可能有帮助：");
+    let heading = Language::of_question(view, question).pick("These may help:", "以下内容可能有帮助：");
     let mut answer = fixed_answer(question, AutomaticKind::Passages, if hits.is_empty() { "" } else { heading });
     for (number, hit) in (1..).zip(&hits) {
         let quoted = format!("{:.SOURCE_CHARS_MAX$}", hit.text);
@@ -117,11 +117,12 @@ fn quote_passages(app: &App, question: &Question, scope: &Scope, query: &Query) 
 }
 
 async fn ask_model(
-    job: Job,
+    mut job: Job,
     question: &Question,
     assistant: &Assistant,
     stop: &CancellationToken,
 ) -> Result<(), ApiError> {
+    job.language = Language::of_question(job.service.view(), question);
     let service = &job.service;
     let name = prompt::escape(&senders::name(service.view(), UserId(question.responder))?);
     let role = format!("You are {name}, an assistant in a team chat.\n\n{}", assistant.instructions);
@@ -192,7 +193,7 @@ async fn log(
     question: &Question,
     Outcome { text, mark, usage }: Outcome,
 ) -> Result<(), ProposeError> {
-    let language = Language::of_user(service.view(), UserId(question.asker)).unwrap_or(Language::English);
+    let language = Language::of_question(service.view(), question);
     let body = match mark.end() {
         _ if !text.trim().is_empty() => &text,
         AnswerEnd::Failed => sentence(&mark.code, language),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use holdfast_core::assistants::row::{Automatic, AutomaticKind, Source};
+use holdfast_core::assistants::row::{AnswerEnd, Automatic, AutomaticKind, Source};
 use holdfast_core::chat::{extras, threads};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
@@ -30,6 +30,10 @@ impl Exchange {
 
     fn cited(&self) -> impl Iterator<Item = &Source> {
         self.mark.sources.iter().filter(|source| source.number > 0)
+    }
+
+    fn shares_citation(&self, other: &Self) -> bool {
+        self.cited().any(|one| other.cited().any(|source| source.id == one.id))
     }
 
     pub(crate) fn answer_text(&self) -> String {
@@ -71,12 +75,16 @@ pub(crate) fn exchanges(view: &dyn View, (stream, seq): Place) -> Result<Vec<Exc
     Ok(found)
 }
 
-/// The earlier questions whose files and references are read again: those back to the last one that was answered, and those whose
-/// files that answer cites.
+/// The earlier questions whose files and references are read again: those back to the last one that was answered or stopped, those
+/// before it on the same source, and those whose files that answer cites.
 pub(crate) fn continued(view: &dyn View, place: Place) -> Result<Vec<Place>, ViewError> {
-    let all = exchanges(view, place)?;
-    let answered = all.iter().position(Exchange::is_answered);
-    let mut places: Vec<_> = all.iter().take(answered.map_or(all.len(), |at| at + 1)).map(|one| one.place).collect();
+    let mut all = exchanges(view, place)?;
+    all.retain(|one| !retrieval::is_courtesy(view, one.place));
+    let answered = all.iter().position(|one| one.is_answered() || one.mark.end() == AnswerEnd::Stopped);
+    let count = answered.map_or(all.len(), |at| {
+        at + 1 + all[at + 1..].iter().take_while(|earlier| earlier.shares_citation(&all[at])).count()
+    });
+    let mut places: Vec<_> = all.iter().take(count).map(|one| one.place).collect();
     for source in answered.iter().flat_map(|at| all[*at].cited()) {
         if source.file.is_some() && source.stream == place.0.0 {
             places.extend(source.locate(view)?.map(|(seq, _)| (place.0, seq)));

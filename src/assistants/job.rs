@@ -41,6 +41,8 @@ pub(crate) struct Job {
     pub(crate) scope: Scope,
     /// The whole text so far.
     pub(crate) draft: Draft,
+    /// Of the notes on what was left out.
+    pub(crate) language: Language,
     /// Replaces the connection's model unless empty.
     model: String,
     ticket: Ticket,
@@ -101,6 +103,7 @@ impl Job {
             service: service.clone(),
             scope,
             draft: Draft::default(),
+            language: Language::of_user(view, user)?,
             model: model.to_owned(),
             ticket,
             sent,
@@ -157,8 +160,7 @@ impl Job {
 
     /// The omissions in the user's language.
     pub(crate) fn omission_sentences(&self) -> Vec<String> {
-        let language = Language::of_user(self.service.view(), self.scope.asker()).unwrap_or(Language::English);
-        self.omissions.lock().iter().map(|omission| omission.sentence(language)).collect()
+        self.omissions.lock().iter().map(|omission| omission.sentence(self.language)).collect()
     }
 
     /// Shows that so many of so many bytes have been read.

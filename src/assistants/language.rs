@@ -1,5 +1,6 @@
 //! The two languages of answers and of the sentences that the server writes.
 
+use holdfast_core::assistants::row::Question;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
@@ -24,6 +25,16 @@ impl Language {
         let settings = view.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
         let locale = if user.locale.is_empty() { &settings.default_locale } else { &user.locale };
         Ok(if locale == "zh-CN" { Self::Chinese } else { Self::English })
+    }
+
+    /// As [`Self::of_user`], but Chinese if an asker without a language writes it. Latin letters, as in "VPN", prove nothing.
+    pub(crate) fn of_question(view: &dyn View, question: &Question) -> Self {
+        let asker = view.row::<rows::User>(Key::User(UserId(question.asker)));
+        let is_unset = matches!(asker, Ok(Some(row)) if row.locale.is_empty());
+        match question.message(view) {
+            Ok(Some(message)) if is_unset && Self::other_than(&message.body) == Self::English => Self::Chinese,
+            _ => Self::of_user(view, UserId(question.asker)).unwrap_or(Self::English),
+        }
     }
 
     /// The language that a text is not written in. A Chinese character weighs as much as two English words: Chinese chat borrows many.

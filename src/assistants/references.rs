@@ -11,7 +11,9 @@ use holdfast_core::view::{View, ViewError};
 use holdfast_core::{access, rows, sites};
 use url::Url;
 
-use crate::limits::{CHANNEL_MESSAGES, HITS, READING_FILES_MAX, READING_MESSAGES_MAX};
+use crate::limits::{
+    CHANNEL_MESSAGES, DOCUMENT_BATCH_MS, HITS, READING_FILES_MAX, READING_MESSAGES_MAX, RECENT_MESSAGES,
+};
 use crate::material::Material;
 use crate::omission::Omission;
 use crate::retrieval::{self, Place, Query};
@@ -39,6 +41,9 @@ struct Finder<'a> {
 impl References {
     pub(crate) fn find(app: &App, scope: &Scope, query: &Query) -> Result<Self, ApiError> {
         let (view, (stream, seq)) = (app.node.projection(), query.place);
+        if retrieval::is_courtesy(view, query.place) {
+            return Ok(Self::default());
+        }
         let questions = [vec![query.place], crate::history::continued(view, query.place)?].concat();
         let mut finder = Finder { view, scope, found: Self::default(), channels: BTreeSet::new() };
         for place in questions.iter().rev() {
@@ -47,15 +52,19 @@ impl References {
             finder.add_question(*place)?;
         }
         finder.add_named_files(app, query)?;
+        for place in questions.iter().skip(1) {
+            let text = retrieval::message(view, *place)?.body.clone();
+            finder.add_named_files(app, &Query { place: *place, text, embedding: None })?;
+        }
         let root = threads::root(view, stream)?.map(|root| (root.channel_id, root.seq));
         if let Some(root) = root {
             finder.add(root, true)?;
             finder.add_latest((stream, seq - 1), READING_MESSAGES_MAX, true)?;
-        } else if retrieval::files(view, (stream, seq - 1))?.files.iter().any(|file| file.width == 0)
-            && !retrieval::is_dialogue(view, scope)?
-        {
-            // People often send a document first, and then ask about it.
-            finder.add((stream, seq - 1), true)?;
+        } else if !retrieval::is_dialogue(view, scope)? {
+            finder.add_preceding_documents(query.place)?;
+        }
+        for (place, files) in &finder.found.messages {
+            finder.found.has_unread_files |= retrieval::files(view, *place)?.files.len() > files.len();
         }
         Ok(Self { questions: if root.is_some() { vec![query.place] } else { questions }, ..finder.found })
     }
@@ -94,12 +103,16 @@ impl Finder<'_> {
         if !self.scope.allows(self.view, place.0)? || retrieval::read(self.view, place)?.is_none() {
             return Ok(false);
         }
-        if self.found.messages.iter().all(|(known, _)| *known != place) {
-            let count: usize = self.found.messages.iter().map(|(_, files)| files.len()).sum();
-            let room = if with_files { READING_FILES_MAX - count } else { 0 };
-            let files = &retrieval::files(self.view, place)?.files;
-            self.found.has_unread_files |= files.len() > room;
-            self.found.messages.push((place, files.iter().take(room).cloned().collect()));
+        let messages = &mut self.found.messages;
+        let known = messages.iter().position(|(known, _)| *known == place);
+        let count: usize = messages.iter().map(|(_, files)| files.len()).sum();
+        let room = if with_files { READING_FILES_MAX - count } else { 0 };
+        let files = retrieval::files(self.view, place)?.files.iter().take(room).cloned().collect();
+        match known {
+            // A channel's messages are added without their files.
+            Some(at) if messages[at].1.is_empty() => messages[at].1 = files,
+            Some(_) => {}
+            None => messages.push((place, files)),
         }
         Ok(true)
     }
@@ -115,6 +128,22 @@ impl Finder<'_> {
     fn add_latest(&mut self, (stream, last_seq): Place, count: usize, with_files: bool) -> Result<(), ViewError> {
         (self.first_of_latest(last_seq, count)..=last_seq)
             .try_for_each(|seq| self.add((stream, seq), with_files).map(drop))
+    }
+
+    /// People often send one or more documents first, and then ask about them.
+    fn add_preceding_documents(&mut self, (stream, seq): Place) -> Result<(), ViewError> {
+        let mut last = None;
+        for place in (1..seq).rev().take(RECENT_MESSAGES).map(|seq| (stream, seq)) {
+            let Some(hit) = retrieval::read(self.view, place)? else { break };
+            let (sender, sent_ms) = *last.get_or_insert((hit.message.sender, hit.message.created_ms));
+            let is_in_batch =
+                hit.message.sender == sender && sent_ms.abs_diff(hit.message.created_ms) <= DOCUMENT_BATCH_MS;
+            if !is_in_batch || retrieval::files(self.view, place)?.files.iter().all(|file| file.width > 0) {
+                break;
+            }
+            self.add(place, true)?;
+        }
+        Ok(())
     }
 
     fn add_replies(&mut self, root: Place, with_files: bool) -> Result<(), ViewError> {

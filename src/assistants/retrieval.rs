@@ -58,6 +58,19 @@ pub(crate) fn is_findable(view: &dyn View, place: Place) -> bool {
     is_written_by_person(view, place) && matches!(is_question(), Ok(false))
 }
 
+/// Whether a message only greets or thanks, and has no file or quote.
+pub(crate) fn is_courtesy(view: &dyn View, place: Place) -> bool {
+    let check = || {
+        let extras = extras::of_message(view, place)?.unwrap_or_default();
+        let mut text = message(view, place)?.body.clone();
+        for called in extras.calls.iter().flat_map(|calls| &calls.people) {
+            text = text.replace(&format!("@{}", called.name), "");
+        }
+        Ok::<_, ApiError>(extras.quote == 0 && files(view, place)?.files.is_empty() && crate::desk::is_courtesy(&text))
+    };
+    matches!(check(), Ok(true))
+}
+
 /// The name of a message's author, and of whoever forwarded it.
 pub(crate) fn author(view: &dyn View, place: Place, row: &rows::Message) -> Result<String, ViewError> {
     let sender = senders::name(view, UserId(row.sender))?;

@@ -250,3 +250,16 @@ test("a question is answered once after kill -9", async () => {
   await company.drain();
   assert.equal((await user.answerTo(question)).body, "Scripted answer.");
 });
+
+test("reasoning in the tags of other models is dropped", async () => {
+  const [user, direct] = await company.addAsker();
+  for (const reasoning of [
+    "[THINK]Hm[/THINK]",
+    "◁think▷Hm◁/think▷",
+    "<seed:think>Hm</seed:think>",
+    "<|channel|>analysis<|message|>Hm<|end|><|start|>assistant<|channel|>final<|message|>",
+  ]) {
+    model.script = (call) => call.answer(...reasoning, "[T] is not [THINK]");
+    assert.equal((await user.ask(direct, "Why?")).body, "[T] is not [THINK]");
+  }
+});

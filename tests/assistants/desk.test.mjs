@@ -31,6 +31,13 @@ const auditOf = async (desk) =>
     .filter(({ action, target_id }) => target_id === desk.id && action.startsWith("case."))
     .reverse();
 
+test("a visitor who has chosen no language and writes Chinese gets the offer in Chinese", async () => {
+  const [[, desk], guest] = [await openDesk({ assistant_id: null }), await company.addUser("guest", null)];
+  const channel = await guest.openCase(desk);
+  await guest.ask(channel, "工资单");
+  assert.match((await guest.history(channel)).map(({ body }) => body).join(), /需要转人工吗/);
+});
+
 test("a case goes from the greeting through rules and the assistant to a person, and starts again", async () => {
   const [channel, desk] = await openDesk({ greeting: "Welcome" });
   assert.equal(await visitor.openCase(desk), channel);

@@ -1,5 +1,5 @@
-// Writes a PDF. Each page is a list of lines, or null for a scanned page.
-export function makePdf(pages) {
+// Writes a PDF. Each page is a list of lines, or null for a scanned page, which may have a stamp.
+export function makePdf(pages, stamp = "") {
   const stream = (entries, data) => `<<${entries}/Length ${data.length}>>\nstream\n${data}\nendstream`;
   const resources = "/Font<</F<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>>>/XObject<</Scan 3 0 R>>";
   const objects = [
@@ -10,7 +10,9 @@ export function makePdf(pages) {
       `<</Type/Page/Parent 2 0 R/MediaBox[0 0 600 800]/Contents ${5 + 2 * index} 0 R/Resources<<${resources}>>>>`,
       stream(
         "",
-        lines ? `BT /F 10 Tf 14 TL 40 780 Td ${lines.map((line) => `(${line}) '`).join("\n")} ET` : "/Scan Do",
+        lines
+          ? `BT /F 10 Tf 14 TL 40 780 Td ${lines.map((line) => `(${line}) '`).join("\n")} ET`
+          : `q 600 0 0 800 0 0 cm /Scan Do Q BT /F 10 Tf (${stamp}) Tj ET`,
       ),
     ]),
   ];

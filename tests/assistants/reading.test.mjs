@@ -1,5 +1,6 @@
 // The model reads all that a question refers to, or both it and the user are told.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { avoidMidnight, outcomeOf, suite, times, until } from "./company.mjs";
 import { makePdf } from "./pdf.mjs";
 import { FAILURES } from "./scripted-model.mjs";
@@ -105,6 +106,7 @@ test("scans and text beyond the limits are reported to the user, the model and M
   const user = await company.addUser("member", "zh-CN");
   const cases = [
     ["scan.pdf", makePdf([null]), /未能读取 `scan.pdf`/, /No text could be read from `scan.pdf`/],
+    ["stamped.pdf", makePdf([null], "Scanned with an app"), /只读取了一部分/, /Only part of `stamped.pdf`/],
     ["mixed.pdf", makePdf([[CLAUSE], null]), /`mixed.pdf` 只读取了一部分/, /Only part of `mixed.pdf`/],
     [
       "huge.txt",
@@ -159,4 +161,62 @@ test("an answer that exceeds a message keeps its notice, and a follow-up sees wh
   assert.deepEqual([outcomeOf(answer), answer.body.startsWith("> No text")], ["cut", true]);
   assert.match((await user.ask(direct, "Continue")).body, /Only the start and end/);
   assert(lastPrompt().includes("(part left out)") && lastPrompt().includes(answer.body.slice(-50)));
+});
+
+test("tables keep their columns, and text keeps its layout in any encoding", async () => {
+  const fixture = (name) => readFileSync(new URL(`../fixtures/media/${name}`, import.meta.url));
+  for (const [name, content, expected] of [
+    ["list.xlsx", fixture("list.xlsx"), "姓名\t工号\t4711"],
+    ["contract.docx", fixture("office/contract.docx"), "螺栓\tM6\n\tM8"],
+    ["export.html", "<table><tr><td>Ann</td><td></td><td>500</td></tr></table>", "Ann\t\t500"],
+    ["export.txt", Buffer.from("\ufeffAnn\t\t500\r\n  Bo", "utf16le"), "Ann\t\t500\n  Bo"],
+  ]) {
+    const [user, direct] = await company.addAsker();
+    await user.answerTo(await user.sendFile(direct, name, content));
+    assert(lastPrompt().includes(expected), lastPrompt());
+  }
+});
+
+test("follow-ups read a linked or named file again, but thanks do not", async () => {
+  const channel = await owner.createChannel([], { name: "leases" });
+  const source = await owner.sendFile(channel, "lease.txt", `Narwhal ${longText(30)}`);
+  await owner.indexed(source, "narwhal");
+  model.script = (call) => call.answer("Noted [1]");
+  for (const reference of [owner.linkTo(source), "lease.txt", "lease.txt in #leases"]) {
+    const [user, direct] = await company.addAsker();
+    await owner.api("PUT", `/channels/${channel}/members/${user.id}`, {});
+    for (const text of [reference, "Who signs?", "Thanks!", "When?"]) {
+      const before = model.calls.length;
+      await user.ask(direct, text);
+      const read = factsIn(
+        model.calls
+          .slice(before)
+          .map(({ prompt }) => prompt)
+          .join(),
+      );
+      assert.equal(read.length === 30, text !== "Thanks!", `${reference}: ${text}`);
+    }
+  }
+});
+
+test("stopping a follow-up ends the reading of earlier input", async () => {
+  const [user, direct] = await company.addAsker();
+  await user.answerTo(await user.sendFile(direct, "long.txt", longText(30)));
+  model.hold();
+  const question = await user.say(direct, "Another subject");
+  await model.next();
+  await user.api("DELETE", `/answers/${question.id}`);
+  await user.answerTo(question);
+  model.release((call) => call.answer("Noted"));
+  const before = model.calls.length;
+  await user.ask(direct, "Another subject");
+  assert.equal(model.calls.length, before + 1);
+});
+
+test("documents that are sent in a row are all read", async () => {
+  const channel = await owner.createChannel([assistant]);
+  await owner.sendFile(channel, "first.txt", longText(30));
+  await owner.sendFile(channel, "second.txt", "fact30x");
+  model.script = repeatFacts;
+  assert.equal(factsIn((await owner.ask(channel, "@ada compare these")).body).length, 31);
 });

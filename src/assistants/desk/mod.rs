@@ -36,6 +36,11 @@ enum Pending {
     FollowUp,
 }
 
+/// Whether a text only greets or thanks. "Yes" and "ok" may answer a question.
+pub(crate) fn is_courtesy(text: &str) -> bool {
+    matches!(intent::classify(text), Intent::Greeting | Intent::Thanks | Intent::Farewell | Intent::Noted)
+}
+
 /// The messages before `seq`, newest first.
 fn recent(view: &dyn View, stream: ChannelId, seq: u64) -> Result<Vec<Numbered>, ViewError> {
     let range = Key::Message(stream, 0)..=Key::Message(stream, seq.saturating_sub(1));
@@ -122,7 +127,7 @@ fn fixed_reply(view: &dyn View, question: &Question) -> Result<Option<Action>, A
         Intent::Thanks => ("You are welcome.", "不客气。"),
         Intent::Farewell => ("Goodbye.", "再见。"),
     };
-    let reply = Language::of_user(view, UserId(question.asker))?.pick(english, chinese);
+    let reply = Language::of_question(view, question).pick(english, chinese);
     Ok(Some(Action::Answer(fixed_answer(question, AutomaticKind::Greeting, reply))))
 }
 
@@ -136,7 +141,7 @@ pub(crate) fn with_offer(view: &dyn View, question: &Question, mut answer: Answe
     if !has_fourth_rules(view).unwrap_or(false) {
         return Answer { hand_over: true, ..answer };
     }
-    let language = Language::of_user(view, UserId(question.asker)).unwrap_or(Language::English);
+    let language = Language::of_question(view, question);
     if answer.body.is_empty() {
         answer.body.push_str(language.pick("No answer was found.", "没有找到相关内容。"));
     }

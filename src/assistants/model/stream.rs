@@ -12,6 +12,16 @@ use crate::sanitise::markdown::Markdown;
 
 const OPEN: &str = "<think>";
 const CLOSE: &str = "</think>";
+/// The tags around reasoning at the start of an answer.
+const TAGS: [(&str, &str); 7] = [
+    (OPEN, CLOSE),
+    ("<thinking>", "</thinking>"),
+    ("<thought>", "</thought>"),
+    ("<seed:think>", "</seed:think>"),
+    ("[THINK]", "[/THINK]"),
+    ("◁think▷", "◁/think▷"),
+    ("<|channel|>analysis", "<|channel|>final<|message|>"),
+];
 
 /// How a server sends a model's reasoning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -98,17 +108,17 @@ impl Completion {
     }
 
     fn push(&mut self, text: &str) {
-        let mut from = self.content.floor_char_boundary(self.content.len().saturating_sub(CLOSE.len()));
+        let mut from = self.content.floor_char_boundary(self.content.len().saturating_sub(self.closing_tag().len()));
         self.pieces += 1;
         self.content.push_str(text);
         while !self.quotes_tags
-            && let Some(at) = self.content[from..].find(CLOSE).map(|at| from + at)
+            && let Some(at) = self.content[from..].find(self.closing_tag()).map(|at| from + at)
         {
             self.quotes_tags = !self.ends_reasoning(at);
             if !self.quotes_tags {
                 let form = if self.is_in_tags() { ReasoningForm::Tags } else { ReasoningForm::ClosingTag };
                 self.reasoning.get_or_insert(form);
-                self.content.drain(..at + CLOSE.len());
+                self.content.drain(..at + self.closing_tag().len());
                 from = 0;
             }
         }
@@ -138,8 +148,17 @@ impl Completion {
         self.starts_in_reasoning && self.reasoning.is_none() && self.end != Some(AnswerEnd::Done)
     }
 
+    fn open_tags(&self) -> Option<(&'static str, &'static str)> {
+        let content = self.content.trim_start();
+        TAGS.into_iter().find(|(open, _)| content.starts_with(open))
+    }
+
+    fn closing_tag(&self) -> &'static str {
+        self.open_tags().map_or(CLOSE, |(_, close)| close)
+    }
+
     fn is_in_tags(&self) -> bool {
-        self.content.trim_start().starts_with(OPEN)
+        self.open_tags().is_some()
     }
 
     pub(super) fn cut(&mut self) {
@@ -161,6 +180,7 @@ impl Completion {
     pub(crate) fn text(&self) -> &str {
         let text = match self.reasoning {
             _ if self.is_in_tags() || self.awaits_closing_tag() => "",
+            _ if self.end.is_none() && TAGS.iter().any(|(open, _)| open.starts_with(self.content.trim_start())) => "",
             Some(_) => self.content.trim_start_matches(['\r', '\n']),
             None => &self.content,
         };

@@ -12,6 +12,7 @@ use holdfast_core::assistants::{accounts, cases, settings};
 use holdfast_core::chat::senders;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
+use holdfast_core::machine::has_fourth_rules;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewExt as _};
@@ -188,10 +189,15 @@ pub(super) async fn act(
     Place(id): Place<ChannelId>,
     Json(body): Json<CaseUpdate>,
 ) -> JsonResult<Case> {
-    service
-        .app
-        .act(user.caller(), Action::UpdateCase(UpdateCase { channel: id.0, action: body.action.into() }).into())
-        .await?;
+    let update = UpdateCase { channel: id.0, action: body.action.into() };
+    let view = service.view();
+    if update.action() == CaseAction::Close && !has_fourth_rules(view)? {
+        let (case, caller) = (cases::visible(view, id, user.id())?, user.id().0);
+        if ![case.visitor, case.assignee].contains(&caller) && cases::is_staff(view, case.desk, caller)? {
+            return Err(Refusal::from(RefusalCode::UpgradePending).into());
+        }
+    }
+    service.app.act(user.caller(), Action::UpdateCase(update).into()).await?;
     get(State(service), user, Place(id)).await
 }
 
