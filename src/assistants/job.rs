@@ -20,7 +20,7 @@ use tokio::sync::watch;
 
 use crate::failure::{Failure, refusal, too_long};
 use crate::language::Language;
-use crate::limits::{PIECES_MAX, RIGHTS_CHECK};
+use crate::limits::{OVERLOAD_PAUSES, PIECES_MAX, RIGHTS_CHECK};
 use crate::model::Client;
 use crate::model::stream::Completion;
 use crate::omission::{self, Omission};
@@ -198,6 +198,8 @@ impl Job {
         }
         let usual = shared.calibration.budget(&client.server.model, client.prompt_tokens());
         let (mut budget, mut is_halved) = (self.reduced_budget.lock().unwrap_or(usual).min(usual), false);
+        // A first request fails at once. After it, a failure would discard work.
+        let mut pauses = OVERLOAD_PAUSES.into_iter().filter(|_| !before.sources.is_empty());
         loop {
             let (build, scope, earlier) = (build.clone(), self.scope.clone(), before.sources.clone());
             let checked = move |app: &App| {
@@ -215,6 +217,13 @@ impl Job {
                 let mut sent = self.sent.lock();
                 *sent = Sent { usage: sent.usage.clone(), ..before.clone() };
                 draft.send_modify(|line| (line.text, line.state) = (written.clone(), AnswerState::Thinking));
+                continue;
+            }
+            if reply.as_ref().is_err_and(|failure| failure.code == "model_overloaded")
+                && let Some(pause) = pauses.next()
+            {
+                draft.send_modify(|line| (line.text, line.state) = (written.clone(), AnswerState::Thinking));
+                tokio::time::sleep(pause).await;
                 continue;
             }
             *shared.chat_failure.lock() = reply.as_ref().err().map(Failure::redacted);

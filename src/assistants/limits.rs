@@ -105,3 +105,7 @@ pub(crate) const CASE_SCAN_ROWS: usize = 1_000;
 
 /// Documents that one person sends in a row within this time are read together.
 pub(crate) const DOCUMENT_BATCH_MS: u64 = 5 * 60_000;
+
+/// The pauses before a later piece is sent again to an overloaded model server.
+pub(crate) const OVERLOAD_PAUSES: [Duration; 3] =
+    [Duration::from_secs(1), Duration::from_secs(5), Duration::from_secs(20)];

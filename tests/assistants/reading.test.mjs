@@ -129,12 +129,15 @@ test("scans and text beyond the limits are reported to the user, the model and M
   }
 });
 
-test("long notes are condensed, and an overflow leads to smaller pieces", async () => {
+test("long notes are condensed, an overflow leads to smaller pieces, and an overload to a retry", async () => {
   const verbose = (call) => call.answer(`${factsIn(call.prompt).join(" ")} ${CLAUSE.repeat(25)}`);
+  let requests = 0;
+  const busyOnce = (call) => (++requests === 2 ? FAILURES.model_overloaded(call) : repeatFacts(call));
   const small = (call) => (call.promptTokens > 1_600 ? FAILURES.model_context(call) : repeatFacts(call));
   for (const [script, count] of [
     [verbose, 80],
     [small, 7],
+    [busyOnce, 30],
   ]) {
     const [user, direct] = await company.addAsker();
     model.script = script;
