@@ -78,9 +78,15 @@ impl Words {
     }
 }
 
+/// A text with one blank between the cells of a row, for previews.
+fn without_columns(text: &str) -> String {
+    let row = |line: &str| Vec::from_iter(line.split('\t').filter(|cell| !cell.is_empty())).join(" ");
+    Vec::from_iter(text.split('\n').map(row)).join("\n")
+}
+
 /// The text of a file; none when it has no words, or nothing here that reads it.
 pub(super) fn read(file: &mut File, kind: Kind, media_type: &str) -> io::Result<Option<String>> {
-    Ok(extract(file, kind, media_type)?.0.map(|text| text.replace('\t', " ")))
+    Ok(extract(file, kind, media_type)?.0.as_deref().map(without_columns))
 }
 
 /// The text of a file, and whether part of it is missing.
@@ -121,7 +127,7 @@ fn unless_unreadable(read: Option<()>, words: &mut Words) -> io::Result<()> {
 pub(super) fn of_html(page: &str) -> Option<String> {
     let mut words = Words::default();
     html::read(page, &mut words);
-    words.finish().map(|text| text.replace('\t', " "))
+    words.finish().as_deref().map(without_columns)
 }
 
 pub(super) fn whole(file: &mut File) -> io::Result<Vec<u8>> {

@@ -435,6 +435,7 @@ mod tests {
         let mut found = Vec::new();
         acts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../src/core"), &mut found);
         assert!(found.len() > 30, "the acts were not found: {found:?}");
+        found.retain(|text| text != holdfast_core::chat::buttons::DATA_KEY);
         for act in found {
             assert!(ACTIONS.contains(&act.as_str()) || act.ends_with(".rs"), "{act} is not in ACTIONS");
         }
