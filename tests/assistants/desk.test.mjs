@@ -114,7 +114,7 @@ test("an offer ends with a no, another answer or the case, and works without a m
     await visitor.say(channel, "好的");
     await untilAnswered();
     const { state, hand_over_offered } = await visitor.get(`/cases/${channel}`);
-    assert.deepEqual([state, hand_over_offered], [reply ? "automatic" : "closed", false]);
+    assert.deepEqual([state, hand_over_offered], [reply ? "automatic" : "closed", undefined]);
   }
   await visitor.ask(channel, "Zeppelin?");
   await visitor.say(channel, "好的");

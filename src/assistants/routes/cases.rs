@@ -47,7 +47,9 @@ pub(super) struct Case {
     back_ms: Option<u64>,
     /// How often a reply did not help.
     unhelpful: u32,
-    /// The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes".
+    /// The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes". Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
     hand_over_offered: bool,
     /// For staff, while it waits: the start of the visitor's last question.
     preview: Option<String>,

@@ -6408,8 +6408,8 @@ export interface components {
             channel_id: string;
             desk_id: string;
             desk_name: string;
-            /** @description The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes". */
-            hand_over_offered: boolean;
+            /** @description The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes". Absent: no. */
+            hand_over_offered?: boolean;
             /** @description For staff: a knowledge channel in which the user can save a reply. */
             knowledge_channel_id?: string | null;
             /** @description While it waits: its place in the queue, from 1. */
@@ -8706,8 +8706,8 @@ export interface components {
                 channel_id: string;
                 desk_id: string;
                 desk_name: string;
-                /** @description The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes". */
-                hand_over_offered: boolean;
+                /** @description The desk has offered a person. The visitor accepts with the action `hand_over`, or by sending "yes". Absent: no. */
+                hand_over_offered?: boolean;
                 /** @description For staff: a knowledge channel in which the user can save a reply. */
                 knowledge_channel_id?: string | null;
                 /** @description While it waits: its place in the queue, from 1. */
