@@ -17,6 +17,10 @@ use markdown::Markdown;
 
 /// Defanging can change how the rest parses. Only a text that was built to keep doing so needs more passes.
 const PASSES_MAX: usize = 8;
+const ADDRESS_MARKS: [char; 4] = ['/', ':', '\\', '?'];
+/// Schemes that browsers and phones open even if only a word follows.
+const SCHEMES: &str =
+    "callto data facetime file ftp http https javascript mailto sip skype smb sms ssh tel ws wss xmpp";
 
 pub(crate) struct Sanitised {
     pub(crate) text: String,
@@ -95,9 +99,9 @@ fn defang(text: &str, markdown: &Markdown, allowed: &Allowed) -> Sanitised {
         kept.push(range.start..end);
         links.extend(known.into_iter().filter(|one| addresses::is_http(one)).map(str::to_owned));
     }
-    let inline = markdown.links.iter().filter(|(_, target)| !target.is_empty()).map(|link| (link, "]("));
-    // A line such as `[ERROR_CODE]: timeout` is a definition too, but names no address.
-    let defined = markdown.definitions.iter().filter(|(_, target)| target.contains(['/', ':', '\\', '?']));
+    // `f[0](x)` is a link too, and `[ERROR_CODE]: timeout` a definition, but neither names an address.
+    let inline = markdown.links.iter().filter(|(_, target)| is_foreign_target(target)).map(|link| (link, "]("));
+    let defined = markdown.definitions.iter().filter(|(_, target)| target.contains(ADDRESS_MARKS));
     for ((range, target), mark) in inline.chain(defined.map(|link| (link, "]:"))) {
         let gaps = text[range.clone()].match_indices(mark).map(|(at, _)| range.start + at + 1);
         gaps.filter(|at| !allowed.contains(target) && !markdown.is_code(*at)).for_each(|at| insertions.space(at));
@@ -113,6 +117,22 @@ fn defang(text: &str, markdown: &Markdown, allowed: &Allowed) -> Sanitised {
         }
     }
     Sanitised { text: insertions.apply(text), links }
+}
+
+/// Some clients add a scheme to a bare host name or email address.
+fn is_foreign_target(target: &str) -> bool {
+    !is_xml_name(&target.to_ascii_lowercase())
+        && (target.contains(ADDRESS_MARKS) || target.contains(['@', '%']) || is_host(target))
+}
+
+/// `xs:element`, in lower case.
+fn is_xml_name(name: &str) -> bool {
+    name.split_once(':').is_some_and(|(prefix, local)| {
+        prefix.chars().all(|c| c.is_ascii_alphanumeric())
+            && !SCHEMES.split(' ').any(|scheme| scheme == prefix)
+            && local.starts_with(|c: char| c.is_ascii_alphabetic())
+            && local.strip_suffix('/').unwrap_or(local).chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))
+    })
 }
 
 /// Whether a client could take more than punctuation and citation marks for part of the URL before this text.
@@ -142,10 +162,10 @@ fn defang_autolink(text: &str, at: usize, insertions: &mut Insertions) {
     }
 }
 
-/// `<tel:1>`, but not `Vec<std::string>`.
+/// `<tel:1>`, but not `Vec<std::string>` or `<xs:element>`.
 fn is_autolink(after: &str) -> bool {
     let name = after.split([' ', '\n', '<', '>']).next().unwrap_or_default();
     let has_scheme = name.starts_with(|c: char| c.is_ascii_alphabetic())
         && name.split_once(':').is_some_and(|(scheme, rest)| scheme.len() > 1 && !rest.starts_with(':'));
-    after[name.len()..].starts_with('>') && (has_scheme || name.contains('@'))
+    after[name.len()..].starts_with('>') && (has_scheme && !is_xml_name(name) || name.contains('@'))
 }

@@ -14,6 +14,7 @@ const PROSE: &[&str] = &[
     "`jdbc:mysql://db`", "`git@git.corp.lan`", "``a ` http://b.lan``", "`</think>`", "`[x](y)`", "it@a.lan", "<https://a.lan/x>",
     "https://a.lan/x.", "https://a.lan/x[1]", "见https://a.lan/x，然后", "[this](https://a.lan/x)s", "(https://a.lan/x)",
     "http://a.lan/财务/报销（新）.html", "**https://a.lan/x**", "https://a.lan/A_(b)", "[mail](mailto:it@a.lan)",
+    "f[0](x)", "handlers[name](a,b)", "[注意](重要)", "<xs:element>", "<soap:Body/>",
 ];
 const CODE: &[&str] =
     &["v = [10, 20]", "if seen[key]:", "curl http://b.lan", "f[0](x)", "a@b.lan", "\"</think>\"", "x```"];
@@ -67,7 +68,7 @@ proptest! {
         let text = sanitise(&answer, &allowed()).text;
         let (mut rest, markdown) = (text.chars(), Markdown::parse(&text));
         prop_assert!(answer.chars().all(|c| rest.any(|kept| kept == c)));
-        prop_assert!(markdown.links.iter().all(|(_, target)| target.is_empty()), "{}", text);
+        prop_assert!(markdown.links.iter().all(|(_, target)| !target.contains(['/', ':', '\\'])), "{}", text);
         prop_assert!(text.match_indices("//b.lan").all(|(at, _)| markdown.is_code(at)), "{}", text);
     }
 }
@@ -78,6 +79,7 @@ fn foreign_links_are_defanged() {
         ("https://a.lan/x?q=secret", "https[://]a.lan/x?q=secret"),
         ("it@a.lan, x@a.lan //b.lan", "it@a.lan, x[@]a.lan /[/]b.lan"),
         ("https://a.lan/x秘密 http://a.lan/秘密", "https://a.lan/x 秘密 http[://]a.lan/秘密"),
+        ("[x](b.lan) <HTTP:host> <app:a.b>", "[x] (b.lan) < HTTP:host> < app:a.b>"),
         ("[x][9](tel:1) <mailto:a@b.lan>", "[x][9] (tel:1) < mailto[:]a[@]b.lan>"),
         ("```\nhttp://b.lan\n```\nhttp://b.lan", "```\nhttp://b.lan\n```\nhttp[://]b.lan"),
     ] {
