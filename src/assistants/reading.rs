@@ -46,18 +46,18 @@ pub(crate) async fn answer(job: &Job, place: Place, role: String) -> Result<Answ
         return Ok(end);
     }
     let mut notes = reading.take_notes(job, None).await?;
-    for _ in 0..NOTE_ROUNDS_MAX {
+    for round in 0.. {
         if let Some(end) = reading.conclude(job, Some(notes.clone()), false).await? {
             return Ok(end);
+        }
+        if round == NOTE_ROUNDS_MAX {
+            break;
         }
         let condensed = reading.take_notes(job, Some(notes.clone())).await?;
         if condensed.len() >= notes.len() {
             break;
         }
         notes = condensed;
-    }
-    if let Some(end) = reading.conclude(job, Some(notes.clone()), false).await? {
-        return Ok(end);
     }
     job.omit([Omission::Notes]);
     reading.conclude(job, Some(notes), true).await?.ok_or_else(too_long)

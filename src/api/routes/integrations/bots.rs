@@ -6,7 +6,7 @@ use holdfast_base::tokens::{TokenKind, new_token, token_hash};
 use holdfast_core::chat::{Reply, forms, pictures};
 use holdfast_core::command::{Command, NewUser, OpenBot, SetBotReach, SetBotToken};
 use holdfast_core::event::User;
-use holdfast_core::ids::{ChannelId, SessionId, UserId};
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Role};
 use holdfast_core::view::{Direction, View as _, ViewError, ViewExt as _};
@@ -65,12 +65,10 @@ pub(crate) struct BotToken {
 
 fn shown(view: &Projection, id: UserId, row: &rows::Bot) -> Result<Option<Bot>, ViewError> {
     let Some(user) = view.row::<rows::User>(Key::User(id))? else { return Ok(None) };
-    let sessions = Key::UserSession(id, SessionId(0))..=Key::UserSession(id, SessionId(u64::MAX));
-    let ended = view.scan(sessions, Direction::Up, 1)?.is_empty();
     let last_used_ms = (row.used_ms > 0).then_some(row.used_ms);
     Ok(Some(Bot {
         user: pictures::user(view, &user)?,
-        ended,
+        ended: !holdfast_core::chat::bots::has_token(view, id)?,
         open: holdfast_core::chat::bots::is_open(view, id)?,
         writes_to_anyone: holdfast_core::chat::bots::writes_to_anyone(view, id)?,
         paused: !holdfast_core::chat::sponsors::is_admin(view, row.creator)?,

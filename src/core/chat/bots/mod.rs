@@ -82,7 +82,7 @@ fn set_permission(ctx: &mut Context<'_>, key: Permission, id: UserId, is_on: boo
     ctx.require_admin()?;
     let bot = ctx.changes.row::<rows::Bot>(Key::Bot(id))?.ok_or(RefusalCode::UserNotFound)?;
     // Without a token, `creator` is whoever revoked it.
-    let holder = if sessions::of_user(&ctx.changes, id)?.is_empty() { 0 } else { bot.creator };
+    let holder = if has_token(&ctx.changes, id)? { bot.creator } else { 0 };
     match (ctx.changes.get(&key(id))?.is_some(), is_on) {
         (false, true) => grant(ctx, key, id, holder)?,
         (true, false) => ctx.changes.delete(key(id))?,
@@ -90,6 +90,11 @@ fn set_permission(ctx: &mut Context<'_>, key: Permission, id: UserId, is_on: boo
     }
     ctx.audit(Act { action, kind: "user", target: id.0, before: None, after: None });
     Ok(Reply::Done)
+}
+
+/// Whether the bot has a token that has not been revoked.
+pub fn has_token(view: &dyn View, bot: UserId) -> Result<bool, ViewError> {
+    Ok(!sessions::of_user(view, bot)?.is_empty())
 }
 
 /// Stores a permission, with the admin who got the bot's last token. The bot's own ID stands for none.

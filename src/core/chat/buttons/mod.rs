@@ -11,17 +11,17 @@ pub(crate) mod row;
 
 pub use definition::{Button, ButtonStyle, DATA_KEY, FormField, FormFieldType, MessageActions};
 
-use super::{Context, Reply, Ruled, bots, copies, earlier, extras, files, marks, polls, sponsors};
+use super::{Context, Reply, Ruled, bots, copies, earlier, extras, files, marks, messages, polls, sponsors};
 use crate::access::Seat;
 use crate::command::{PressButton, UpdateActions};
 use crate::event::Event;
-use crate::ids::{ChannelId, SessionId, UserId};
+use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
-use crate::limits::{MESSAGE_BYTES_MAX, MESSAGE_DATA_BYTES_MAX, PRESS_NOTICE_CHARS_MAX};
+use crate::limits::{MESSAGE_DATA_BYTES_MAX, PRESS_NOTICE_CHARS_MAX};
 use crate::refusal::{Current, Refusal, RefusalCode, at_most};
 use crate::rows::{self, Press, PressResult, PressState};
 use crate::sites;
-use crate::view::{Direction, View, ViewError, ViewExt};
+use crate::view::{View, ViewError, ViewExt};
 
 type Place = (ChannelId, u64);
 
@@ -108,8 +108,7 @@ pub fn can_respond(view: &dyn View, bot: UserId, channel: ChannelId) -> Result<b
         // A site outside the bot's zone cannot know whether it has a token.
         let has_secrets =
             sites::own(view)?.map_or(Ok(true), |site| sites::zones::may_hold(view, &site, site.number, bot.0))?;
-        let tokens = Key::UserSession(bot, SessionId(0))..=Key::UserSession(bot, SessionId(u64::MAX));
-        if !sponsors::is_admin(view, row.creator)? || has_secrets && view.scan(tokens, Direction::Up, 1)?.is_empty() {
+        if !sponsors::is_admin(view, row.creator)? || has_secrets && !bots::has_token(view, bot)? {
             return Ok(false);
         }
     }
@@ -162,12 +161,7 @@ fn rewrite(ctx: &mut Context<'_>, command: &UpdateActions, old: &rows::Message) 
     {
         return Err(RefusalCode::Forbidden.into());
     }
-    if body.trim().is_empty() && ctx.changes.get(&Key::Files(place.0, place.1))?.is_none() {
-        return Err(RefusalCode::MessageEmpty.into());
-    }
-    if body.len() > MESSAGE_BYTES_MAX {
-        return Err(RefusalCode::MessageTooLong.into());
-    }
+    messages::check_new_body(&ctx.changes, place, body)?;
     at_most(data.len(), MESSAGE_DATA_BYTES_MAX, "bytes")?;
     if (body, data) == (&old.body, &before.data) {
         return Ok(());

@@ -220,15 +220,20 @@ fn editable(ctx: &Context<'_>, id: ChannelId, target: (u64, u32)) -> Ruled<(Arc<
     Ok((message, seat))
 }
 
-/// Changes one's own message.
-pub(crate) fn edit(ctx: &mut Context<'_>, command: &EditMessage) -> Ruled<Reply> {
-    let has_files = || ctx.changes.get(&Key::Files(ChannelId(command.channel), command.seq));
-    if command.body.trim().is_empty() && has_files()?.is_none() {
+/// Checks the text that is to replace that of a message.
+pub(super) fn check_new_body(view: &dyn View, (channel, seq): (ChannelId, u64), body: &str) -> Ruled<()> {
+    if body.trim().is_empty() && view.get(&Key::Files(channel, seq))?.is_none() {
         return Err(RefusalCode::MessageEmpty.into());
     }
-    if command.body.len() > limits::MESSAGE_BYTES_MAX {
+    if body.len() > limits::MESSAGE_BYTES_MAX {
         return Err(RefusalCode::MessageTooLong.into());
     }
+    Ok(())
+}
+
+/// Changes one's own message.
+pub(crate) fn edit(ctx: &mut Context<'_>, command: &EditMessage) -> Ruled<Reply> {
+    check_new_body(&ctx.changes, (ChannelId(command.channel), command.seq), &command.body)?;
     let id = ChannelId(command.channel);
     let (message, _) = editable(ctx, id, (command.seq, command.version))?;
     let comes_from_elsewhere = || extras::of_message(&ctx.changes, (id, command.seq));
