@@ -18,6 +18,7 @@ pub mod request_id;
 
 pub mod log_ring;
 pub(crate) mod redact;
+pub mod startup;
 pub mod support;
 pub mod work;
 mod zip;
