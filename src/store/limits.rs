@@ -49,11 +49,22 @@ pub const LOG_ARCHIVE_READABLE_BYTES_MAX: usize = 64 << 10;
 
 // ---- The applied state (`projection`) ----
 
-/// sled's page cache. Explicit, because sled reads a container's limit only from cgroup v1; our own cache of decoded rows
-/// sits above it, so this needs to hold the inner nodes and the hot leaves only.
+/// The memory of sled's page cache. Our own cache of decoded rows sits above it, so it needs to hold only inner nodes and hot leaves.
 pub const STATE_STORE_CACHE_BYTES: u64 = 64 << 20;
-/// How often sled's flusher runs. It is kept on although checkpoints flush themselves: sled collects garbage only there.
+/// The capacity that sled is given for that. It counts a page's bytes on disk, and none of the pages that were read last.
+pub(crate) const STATE_STORE_CAPACITY_BYTES: u64 = STATE_STORE_CACHE_BYTES / 3;
+/// The average entries of a sled leaf, which splits at 17.
+pub(crate) const STATE_PAGE_ENTRIES: usize = 12;
+/// Bytes of a page per access that sled's cache is told of. It then overlooks at most 16,384 times as much.
+pub(crate) const STATE_PAGE_TOUCH_BYTES: usize = 2_048;
+/// Kept for compatibility: sled's flusher thread does not run.
 pub const STATE_STORE_FLUSH_MS: u64 = 1_000;
+/// Writes that drive garbage collection, per changed entry. Two keep the file under 2.5 times its live data; more gain nothing.
+pub(crate) const STATE_COLLECT_WRITES_PER_ENTRY: usize = 3;
+/// The size above which a group of small pairs is split. Every change of a pair rewrites its group.
+pub(crate) const STATE_GROUP_BYTES: usize = 2_000;
+/// The longest value in a group. Together with a full group it stays below [`STATE_VALUE_BYTES_MAX`].
+pub(crate) const STATE_GROUPED_VALUE_BYTES_MAX: usize = 1_000;
 /// Pairs applied to sled at once: it locks readers out meanwhile, for a few milliseconds at this size.
 pub const STATE_STEP_PAIRS: usize = 128;
 /// Bytes of a checkpoint between two syncs. On a journalling file system the log's fsync waits for what others have
@@ -93,13 +104,17 @@ pub const OVERLAY_BYTES: usize = 64 << 20;
 pub const OVERLAY_BYTES_MAX: usize = 192 << 20;
 /// Stored pairs read from the store at a time by a scan: large enough to amortise the seek, small enough to hold no one up.
 pub const STATE_SCAN_PAGE: usize = 256;
+/// Rows between two progress reports of a verification: a few milliseconds.
+pub(crate) const STATE_REPORT_ROWS: u64 = 4_096;
 /// The rows of one snapshot chunk before compression: small enough to re-send after a broken link.
 pub const SNAPSHOT_CHUNK_BYTES: usize = 1 << 20;
 /// The compression level of snapshot chunks: checkpoints wait while they are written, and senders want the processor.
 pub const SNAPSHOT_ZSTD_LEVEL: i32 = 1;
 /// Snapshots kept: the newest, and one more in case it turns out damaged.
 pub const SNAPSHOTS_KEPT: usize = 2;
-/// One batch of a snapshot being loaded: large enough for speed, small beside the memory of a small machine.
+/// Threads that decode a snapshot being loaded. One more stores the rows, and could not keep up with a larger number.
+pub(crate) const SNAPSHOT_LOAD_THREADS_MAX: usize = 4;
+/// Bytes of a snapshot that are loaded between two syncs, so that a log on the same disk never waits for all of it.
 pub const SNAPSHOT_LOAD_BATCH_BYTES: usize = 16 << 20;
 
 // ---- write path ----

@@ -7,6 +7,7 @@ use std::sync::mpsc::{SyncSender, sync_channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use holdfast_base::ops::startup::{self, Step};
 use holdfast_core::entry::{Entry, Origin};
 use parking_lot::{Mutex, RwLock};
 
@@ -128,9 +129,6 @@ impl From<LogError> for StartError {
     }
 }
 
-/// How often a long replay says how far it is.
-const REPLAY_REPORT_EVERY: Duration = Duration::from_secs(5);
-
 impl Node {
     /// Starts a node as a standby that follows nobody: see [`Node::activate`], [`Node::follow`]. Blocks until the state is
     /// up to date with what is known to be committed: the whole log of a node alone; of others what they had applied.
@@ -195,7 +193,7 @@ impl Node {
         } else {
             applied
         };
-        let replayed = replay(&mut applier, (applied, known))?;
+        let replayed = replay(&mut applier, &options.data, (applied, known))?;
         shared.watermark.begin(shared.projection.applied());
         shared.gate.commit(known);
         let backlog = (known < last && shared.consensus.is_none()).then_some((known + 1, last));
@@ -364,7 +362,7 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
 
 /// Applies the entries after `range.0` up to `range.1`; returns how many. Reading, which verifies every record, has a
 /// thread of its own: the two halves cost about the same, and a start should not take longer than it must.
-fn replay(applier: &mut Applier, range: (u64, u64)) -> Result<u64, StartError> {
+fn replay(applier: &mut Applier, data: &Path, range: (u64, u64)) -> Result<u64, StartError> {
     let (applied, last) = range;
     if applied >= last {
         return Ok(0);
@@ -375,7 +373,6 @@ fn replay(applier: &mut Applier, range: (u64, u64)) -> Result<u64, StartError> {
         .name("replay-read".to_owned())
         .spawn(move || read_ahead(entries, &chunks))
         .map_err(StartError::Thread)?;
-    let mut said = Instant::now();
     let mut wakes = Vec::new();
     let mut events = Vec::new();
     let mut count = 0;
@@ -388,10 +385,7 @@ fn replay(applier: &mut Applier, range: (u64, u64)) -> Result<u64, StartError> {
         applier.commit(index).map_err(StartError::Replay)?;
         applier.sink.publish(&events, index, &mut wakes);
         events.clear();
-        if said.elapsed() >= REPLAY_REPORT_EVERY {
-            tracing::info!(index, of = last, "replaying the log");
-            said = Instant::now();
-        }
+        startup::report(data, Step::ReplayLog, count, last - applied);
     }
     if reader.join().is_err() {
         return Err(StartError::Replay("the thread that reads the log panicked".to_owned()));

@@ -189,6 +189,7 @@ impl Shared {
         let cached = self.cache.begin(Arc::new(touched));
         self.lists.begin(Arc::new(plan.units.iter().filter_map(|unit| UnitKey::list_of(&unit.rows.0)).collect()));
         let applying = Instant::now();
+        self.store.set_format(format);
         self.store.apply(plan.batch)?;
         let syncing = Instant::now();
         self.store.sync()?;

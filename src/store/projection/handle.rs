@@ -305,13 +305,13 @@ impl Projection {
         })
     }
 
-    /// Writes a last checkpoint, so that the next start replays nothing. Clones that still live read on; nothing may be
+    /// Writes a last checkpoint, so that the next start replays and verifies nothing. Clones that still live read on; nothing may be
     /// committed any more.
     ///
     /// # Errors
     /// [`ProjectionError`] when the store fails.
     pub fn close(self) -> Result<(), ProjectionError> {
-        self.checkpoint().map(|_| ())
+        self.checkpoint().map(|_| self.shared.store.close())
     }
 }
 

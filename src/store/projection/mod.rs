@@ -4,8 +4,12 @@
 
 mod cache;
 mod checkpoint;
+mod clean_stop;
+mod entries;
 mod error;
 mod filter;
+mod garbage;
+mod groups;
 mod handle;
 mod loaded;
 pub mod memory_view;

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use holdfast_base::ops::startup::{self, Step};
 use holdfast_core::view::{Direction, StateHash};
 
 use super::error::ProjectionError;
@@ -78,6 +79,10 @@ impl Options {
         &self.identity
     }
 
+    pub(super) fn report(&self, step: Step, done: u64, total: u64) {
+        startup::report(self.state.parent().unwrap_or(&self.state), step, done, total);
+    }
+
     #[cfg(test)]
     pub(crate) fn with_boot_id(mut self, boot_id: &str) -> Self {
         boot_id.clone_into(&mut self.identity.boot_id);
@@ -90,9 +95,9 @@ impl Options {
 pub enum OpenOutcome {
     /// There was none: it is empty.
     Created,
-    /// It was there and is trusted: the machine has run on since it was written.
+    /// It was there and is trusted: it was closed cleanly, or the machine has run on since it was written.
     Opened,
-    /// The machine was started since it was written; every row was read and the hash is right.
+    /// The machine went down while it was open; every row was read and the hash is right.
     Checked,
     /// It was rebuilt.
     Rebuilt {
@@ -118,7 +123,7 @@ pub struct Opened {
 }
 
 impl Projection {
-    /// Opens the stored state, or creates an empty one. When the machine was started since the state was written, it reads
+    /// Opens the stored state, or creates an empty one. If the machine went down while the state was open, it reads
     /// all of it first and compares the hash: a power cut may have left what sled does not notice, and rows that are
     /// wrong would spread to everything computed from them.
     ///
@@ -126,13 +131,15 @@ impl Projection {
     /// [`ProjectionError::Damaged`] when it cannot be trusted: see [`Projection::rebuild`];
     /// [`ProjectionError::FormatTooNew`], [`ProjectionError::WrongCluster`], [`ProjectionError::Io`]. Nothing is changed.
     pub fn open(options: &Options) -> Result<Opened, ProjectionError> {
+        options.report(Step::OpenState, 0, 0);
         let store = SledStore::open(&options.state)?;
         if store.existed() && store.get(META_KEY).map_err(|e| e.into_damage(&options.state))?.is_none() {
             // sled takes a data file it cannot read at all for a new one.
             let what = "its files are there, but not the row that says what they hold".to_owned();
             return Err(ProjectionError::Damaged { path: options.state.clone(), what });
         }
-        Self::open_on(Box::new(store), options)
+        let was_closed = store.was_closed;
+        Self::check_and_start(Box::new(store), options, was_closed)
     }
 
     /// Moves the state aside (to `state.damaged-<unix ms>`; an older one goes) and starts from the newest good snapshot, or
@@ -169,8 +176,10 @@ impl Projection {
             return Err(ProjectionError::NotEmpty { path: options.state.clone() });
         }
         let load = || {
-            let store = SledStore::open(&options.state)?;
-            snapshot::load(&store, dir, &options.identity)?;
+            let mut store = SledStore::open(&options.state)?;
+            store.is_loading = true;
+            snapshot::load(&store, dir, options)?;
+            store.is_loading = false;
             Ok(store)
         };
         let store = load().inspect_err(|_| {
@@ -196,7 +205,7 @@ impl Projection {
     pub fn open_in_memory_from_snapshots(options: &Options) -> Result<Opened, ProjectionError> {
         for dir in snapshot::list_snapshots(&options.snapshots)?.into_iter().rev() {
             let store = MemoryStore::default();
-            match snapshot::load(&store, &dir, &options.identity) {
+            match snapshot::load(&store, &dir, options) {
                 Ok(()) => return Self::open_on(Box::new(store), options),
                 Err(error) => tracing::warn!(%error, "a snapshot is not usable"),
             }
@@ -206,14 +215,23 @@ impl Projection {
 
     /// Opens the state on any store.
     pub(crate) fn open_on(store: Box<dyn Store>, options: &Options) -> Result<Opened, ProjectionError> {
-        let (applied, hash, outcome) = check(&*store, options).map_err(|e| e.into_damage(&options.state))?;
+        Self::check_and_start(store, options, false)
+    }
+
+    fn check_and_start(store: Box<dyn Store>, options: &Options, was_closed: bool) -> Result<Opened, ProjectionError> {
+        let (applied, hash, outcome) =
+            check(&*store, options, was_closed).map_err(|e| e.into_damage(&options.state))?;
         let owner = Owner { identity: options.identity.clone(), sizes: options.sizes, fatal: options.fatal.clone() };
         let projection = Self::start(Shared::new(store, (applied, hash), owner))?;
         Ok(Opened { projection, applied, state_hash: hash, outcome })
     }
 }
 
-fn check(store: &dyn Store, options: &Options) -> Result<(Applied, StateHash, OpenOutcome), ProjectionError> {
+fn check(
+    store: &dyn Store,
+    options: &Options,
+    was_closed: bool,
+) -> Result<(Applied, StateHash, OpenOutcome), ProjectionError> {
     let Some(bytes) = store.get(META_KEY)? else {
         if !store.scan((Bound::Unbounded, Bound::Unbounded), Direction::Up, 1)?.is_empty() {
             let what = "there are rows, but not the row that says what they are".to_owned();
@@ -228,9 +246,23 @@ fn check(store: &dyn Store, options: &Options) -> Result<(Applied, StateHash, Op
     if !meta.boot_id.is_empty() && meta.boot_id == options.identity.boot_id {
         return Ok((applied, hash, OpenOutcome::Opened));
     }
-    tracing::info!("the machine restarted since the state was written: verifying the whole state");
-    let mut found = StateHash::default();
+    if !was_closed {
+        verify(store, options, applied.index, hash)?;
+    }
+    // So that a start after a crash within this boot verifies nothing.
+    write_meta(store, &Meta { boot_id: options.identity.boot_id.clone(), ..meta })?;
+    Ok((applied, hash, if was_closed { OpenOutcome::Opened } else { OpenOutcome::Checked }))
+}
+
+/// Compares all rows with the recorded hash.
+fn verify(store: &dyn Store, options: &Options, index: u64, hash: StateHash) -> Result<(), ProjectionError> {
+    tracing::info!("the machine restarted without a clean stop: verifying the whole state");
+    let (mut found, mut rows, expected) = (StateHash::default(), 0_u64, estimate_rows(options, index));
     scan::walk(store, |key, bytes| {
+        if rows.is_multiple_of(limits::STATE_REPORT_ROWS) {
+            options.report(Step::VerifyState, rows, expected.max(rows + limits::STATE_REPORT_ROWS));
+        }
+        rows += 1;
         found.add(&key, bytes);
         Ok(())
     })?;
@@ -238,9 +270,15 @@ fn check(store: &dyn Store, options: &Options) -> Result<(Applied, StateHash, Op
         let what = "the hash of its rows is not the recorded one".to_owned();
         return Err(ProjectionError::Damaged { path: options.state.clone(), what });
     }
-    // So that the next start need not read it all again.
-    write_meta(store, &Meta { boot_id: options.identity.boot_id.clone(), ..meta })?;
-    Ok((applied, hash, OpenOutcome::Checked))
+    Ok(())
+}
+
+/// The rows of the newest snapshot, and the usual one and a half for each later record.
+fn estimate_rows(options: &Options, index: u64) -> u64 {
+    let newest = snapshot::list_snapshots(&options.snapshots).unwrap_or_default().pop();
+    let manifest = newest.and_then(|dir| snapshot::read_manifest(&dir).ok());
+    let (rows, at) = manifest.map_or((0, 0), |manifest| (manifest.counts.values().sum(), manifest.index));
+    rows + index.saturating_sub(at) / 2 * 3
 }
 
 /// Writes the meta row alone.

@@ -46,7 +46,7 @@ impl Projection {
                 (Some(scratch), None) => Self::open(&options(scratch)),
                 (None, _) => {
                     let (store, options) = (MemoryStore::default(), options(data));
-                    let loaded = base.map(|base| snapshot::load(&store, base, options.identity())).transpose();
+                    let loaded = base.map(|base| snapshot::load(&store, base, &options)).transpose();
                     loaded.and_then(|_| Self::open_on(Box::new(store), &options))
                 }
             };

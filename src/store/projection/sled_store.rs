@@ -5,14 +5,17 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_core::view::Direction;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 
 use super::error::ProjectionError;
+use super::garbage::Collector;
 use super::redo::{self, Control};
 use super::store::{Batch, ByteRange, Pairs, Store, is_possible};
+use super::{clean_stop, entries, groups};
 use crate::limits;
 
 const LOCK_LOOK_AGAIN_MS: u64 = 20;
@@ -22,13 +25,23 @@ const CONF_CHECKSUM_BYTES: u64 = 4;
 /// Left in the directory by a failure while the store was in use; holds its words.
 const FAILED: &str = "failed";
 
-/// One open sled database, one tree.
+/// One open sled database.
 pub(crate) struct SledStore {
     db: Option<sled::Db>,
     file: File,
     path: PathBuf,
     existed: bool,
     control: Mutex<Control>,
+    collector: Mutex<Option<Collector>>,
+    /// Held by a step for writing, and by a scan for reading.
+    steps: RwLock<()>,
+    makes_groups: AtomicBool,
+    /// Whether the marker of a clean stop is on disk.
+    is_marked: AtomicBool,
+    /// Whether it was closed cleanly before this open.
+    pub(super) was_closed: bool,
+    /// While it is filled from a snapshot, batches need not be atomic: nothing reads it, and without a meta row it is never used.
+    pub(super) is_loading: bool,
 }
 
 /// The words of a caught panic.
@@ -37,7 +50,7 @@ pub(crate) fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
     text.or_else(|| panic.downcast_ref::<String>().cloned()).unwrap_or_else(|| "a panic without words".to_owned())
 }
 
-fn fenced<T>(op: &'static str, call: impl FnOnce() -> sled::Result<T>) -> Result<T, ProjectionError> {
+pub(super) fn fenced<T>(op: &'static str, call: impl FnOnce() -> sled::Result<T>) -> Result<T, ProjectionError> {
     match catch_unwind(AssertUnwindSafe(call)) {
         Ok(Ok(value)) => Ok(value),
         Ok(Err(cause)) => Err(ProjectionError::Store { op, cause: cause.to_string() }),
@@ -57,10 +70,11 @@ impl SledStore {
         check_never_failed(path)?;
         let existed = check_files(path)?;
         remove_unfinished_snapshots(path)?;
+        let was_closed = clean_stop::take(path)?;
         let config = sled::Config::new()
             .path(path)
-            .cache_capacity(limits::STATE_STORE_CACHE_BYTES)
-            .flush_every_ms(Some(limits::STATE_STORE_FLUSH_MS))
+            .cache_capacity(limits::STATE_STORE_CAPACITY_BYTES)
+            .flush_every_ms(None)
             .use_compression(false);
         let db = open_unlocked(&config, path)?;
         let blobs = path.join("blobs");
@@ -70,8 +84,19 @@ impl SledStore {
         }
         let name = path.join("db");
         let file = File::open(&name).map_err(|e| ProjectionError::io("open", &name, &e))?;
-        let control = Mutex::new(Control::default());
-        let store = Self { db: Some(db), file, path: path.to_owned(), existed, control };
+        let store = Self {
+            db: Some(db),
+            file,
+            path: path.to_owned(),
+            existed,
+            control: Mutex::default(),
+            collector: Mutex::default(),
+            steps: RwLock::default(),
+            makes_groups: AtomicBool::new(false),
+            is_marked: AtomicBool::new(false),
+            was_closed,
+            is_loading: false,
+        };
         store.complete().map_err(|e| e.into_damage(path))?;
         Ok(store)
     }
@@ -107,7 +132,7 @@ impl SledStore {
         let mut unsynced = 0;
         for (place, step) in steps.into_iter().enumerate() {
             control.in_steps = place < last;
-            let mut changes = sled::Batch::default();
+            let (mut changes, entries) = (sled::Batch::default(), step.len());
             changes.insert(redo::CONTROL_KEY, control.to_bytes());
             for (key, change) in step {
                 match change {
@@ -120,7 +145,10 @@ impl SledStore {
                     None => changes.remove(key),
                 }
             }
+            let no_scans = self.steps.write();
             fenced("apply", || db.apply_batch(changes))?;
+            drop(no_scans);
+            self.collect_garbage(entries)?;
             if unsynced >= limits::STATE_SYNC_BYTES {
                 // For the same reason as in the redo file; what makes the batch durable is the sync at its end.
                 self.sync_file()?;
@@ -128,6 +156,14 @@ impl SledStore {
             }
         }
         Ok(())
+    }
+
+    fn collect_garbage(&self, entries: usize) -> Result<(), ProjectionError> {
+        let (db, mut collector) = (self.db()?, self.collector.lock());
+        fenced("collect garbage", || match &mut *collector {
+            Some(collector) => collector.collect(&self.file, entries),
+            none => none.insert(Collector::open(db)?).collect(&self.file, entries),
+        })
     }
 
     /// sled's flush only hands the pages to the kernel; fsync is per inode, so any handle will do.
@@ -140,7 +176,7 @@ impl SledStore {
         self.existed
     }
 
-    fn db(&self) -> Result<&sled::Db, ProjectionError> {
+    pub(super) fn db(&self) -> Result<&sled::Db, ProjectionError> {
         self.db.as_ref().ok_or(ProjectionError::Store { op: "use", cause: "the store is closed".to_owned() })
     }
 }
@@ -212,28 +248,34 @@ fn remove_unfinished_snapshots(path: &Path) -> Result<(), ProjectionError> {
 
 impl Store for SledStore {
     fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, ProjectionError> {
-        let db = self.db()?;
-        fenced("get", || Ok(db.get(key)?.map(|value| value.to_vec())))
+        entries::get(self.db()?, key)
     }
 
     fn scan(&self, range: ByteRange, direction: Direction, limit: usize) -> Result<Pairs, ProjectionError> {
         if !is_possible(&range) {
             return Ok(Vec::new());
         }
-        let db = self.db()?;
-        fenced("scan", || {
-            let found = db.range(range).filter(|item| !item.as_ref().is_ok_and(|(key, _)| key == redo::CONTROL_KEY));
-            let pair =
-                |item: sled::Result<(sled::IVec, sled::IVec)>| item.map(|(key, value)| (key.to_vec(), value.to_vec()));
-            match direction {
-                Direction::Up => found.take(limit).map(pair).collect(),
-                Direction::Down => found.rev().take(limit).map(pair).collect(),
-            }
-        })
+        let _no_steps = self.steps.read();
+        entries::scan(self.db()?, range, direction, limit)
     }
 
-    fn apply(&self, batch: Batch) -> Result<(), ProjectionError> {
-        let mut control = self.control.lock();
+    fn apply(&self, mut batch: Batch) -> Result<(), ProjectionError> {
+        let (db, mut control) = (self.db()?, self.control.lock());
+        if self.is_marked.swap(false, Ordering::Relaxed) {
+            clean_stop::take(&self.path)?;
+        }
+        if self.makes_groups.load(Ordering::Relaxed) {
+            batch = groups::plan(batch, |key| {
+                Ok(entries::next(db, key)?.map(|(key, value)| (key.to_vec(), value.to_vec())))
+            })?;
+        }
+        if self.is_loading {
+            let write = |(key, change): (Vec<u8>, Option<Vec<u8>>)| match change {
+                Some(value) => db.insert(key, value).map(drop),
+                None => db.remove(key).map(drop),
+            };
+            return fenced("load", || batch.into_iter().try_for_each(write));
+        }
         control.number += 1;
         let steps = if batch.len() <= limits::STATE_STEP_PAIRS {
             vec![batch]
@@ -260,11 +302,23 @@ impl Store for SledStore {
         // Without the mark the next start fails the same way, and this is tried again.
         let _ = std::fs::write(self.path.join(FAILED), why);
     }
+
+    fn set_format(&self, format: u32) {
+        self.makes_groups.fetch_or(format >= groups::FORMAT_MIN, Ordering::Relaxed);
+    }
+
+    fn close(&self) {
+        let _no_batches = self.control.lock();
+        self.is_marked.store(true, Ordering::Relaxed);
+        if let Err(error) = clean_stop::mark(&self.path) {
+            tracing::warn!(%error, "cannot record the clean stop: the state will be verified after a reboot");
+        }
+    }
 }
 
 impl Drop for SledStore {
     fn drop(&mut self) {
-        let db = self.db.take();
+        let db = (self.collector.get_mut().take(), self.db.take());
         // sled's own drop flushes and may panic on a failed disk; the failure was or will be reported by a real call.
         let _ = catch_unwind(AssertUnwindSafe(|| drop(db)));
     }

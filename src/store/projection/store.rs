@@ -42,6 +42,12 @@ pub(crate) trait Store: Send + Sync + 'static {
     /// The store failed with these words: the next open must refuse it as damaged. Reports nothing, as the process is
     /// about to stop for the failure itself.
     fn distrust(&self, why: &str);
+
+    /// Allows what only versions that know this state format can read. Precedes the batch that records the format.
+    fn set_format(&self, _format: u32) {}
+
+    /// Records that everything is synced, and that nothing more will be applied.
+    fn close(&self) {}
 }
 
 /// Whether the range can hold any key at all (maps panic on reversed ranges).

@@ -19,7 +19,7 @@ use holdfast_core::records::Layout;
 use holdfast_core::rows::Value;
 
 use super::error::ProjectionError;
-use super::store::{Batch, ByteRange};
+use super::store::ByteRange;
 use crate::limits::{
     STATE_BLOCK_ROWS, STATE_BLOCK_ZSTD_LEVEL, STATE_COMPRESS_FROM_BYTES, STATE_UNIT_BYTES_MAX, STATE_VALUE_BYTES_MAX,
 };
@@ -240,7 +240,11 @@ impl Packer {
     }
 
     /// Adds the pairs of the pushed rows to a batch; no rows remove the unit. `old_parts` is how many pairs it took before.
-    pub(super) fn put(&mut self, batch: &mut Batch, (unit, old_parts): (UnitKey, u16)) -> Result<(), ProjectionError> {
+    pub(super) fn put(
+        &mut self,
+        batch: &mut impl Extend<(Vec<u8>, Option<Vec<u8>>)>,
+        (unit, old_parts): (UnitKey, u16),
+    ) -> Result<(), ProjectionError> {
         let values = if self.content.is_empty() { Vec::new() } else { self.values(unit)? };
         self.content.clear();
         let parts = u16::try_from(values.len()).map_err(|_| damaged(unit, "too long to store"))?;

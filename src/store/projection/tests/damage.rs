@@ -7,7 +7,7 @@ use holdfast_core::view::{Direction, StateHash};
 
 use super::*;
 
-/// A state of some hundred rows at index 400, closed.
+/// A state of some hundred rows at index 400, as a crash leaves it.
 fn sound(dir: &Path) -> StateHash {
     let projection = open(dir);
     for index in 1..=400 {
@@ -17,7 +17,7 @@ fn sound(dir: &Path) -> StateHash {
         }
     }
     let hash = projection.state_hash().1;
-    projection.close().unwrap();
+    projection.checkpoint().unwrap();
     hash
 }
 
@@ -182,6 +182,41 @@ fn a_changed_row_is_found_after_a_restart_of_the_machine() {
     let error = Projection::open(&options(dir.path())).err().expect("another boot id again, so it is checked");
     assert_eq!(error.code(), "state_damaged");
     assert!(error.to_string().contains("hash of its rows"), "{error}");
+}
+
+#[test]
+fn only_a_state_that_is_unchanged_since_a_clean_stop_skips_the_check() {
+    let (dir, copied) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    sound(dir.path());
+    let boot = |id: &str| Projection::open(&options(dir.path()).with_boot_id(id)).unwrap();
+    boot("1").projection.close().unwrap();
+    copy(dir.path(), copied.path());
+    assert_eq!(open_checked(copied.path()).unwrap().outcome, OpenOutcome::Checked);
+    assert_eq!(boot("2").outcome, OpenOutcome::Opened);
+    assert_eq!(boot("2").outcome, OpenOutcome::Opened, "a crash without a reboot");
+    assert_eq!(boot("3").outcome, OpenOutcome::Checked, "a power cut");
+    let progress = holdfast_base::ops::startup::current(dir.path()).unwrap();
+    assert_eq!(progress.step, holdfast_base::ops::startup::Step::VerifyState);
+
+    let projection = boot("3").projection;
+    projection.clone().close().unwrap();
+    projection.commit(at(401), &send(&projection, 1, 200)).unwrap();
+    projection.checkpoint().unwrap();
+    drop(projection);
+    assert_eq!(boot("4").outcome, OpenOutcome::Checked, "written after it was closed");
+}
+
+#[test]
+fn a_wrong_row_that_a_snapshot_finds_has_the_state_rebuilt() {
+    let dir = tempfile::tempdir().unwrap();
+    sound(dir.path());
+    let quiet = Options::new(dir.path(), CLUSTER, Arc::new(|_| ())).with_boot_id("this boot");
+    let projection = Projection::open(&quiet).unwrap().projection;
+    projection.shared.store.apply([(Key::ChannelHead(ChannelId(1)).encode().to_vec(), None)].into()).unwrap();
+    let info = snapshot::SnapshotInfo { site: 0, chain: [7; 32] };
+    assert!(snapshot::write_snapshot(&projection.hold_checkpoints(), quiet.snapshots_dir(), info, |_| {}).is_err());
+    assert!(projection.close().is_err());
+    assert!(Projection::open(&quiet).err().expect("it must be refused").is_rebuildable());
 }
 
 /// Replaces the meta row of a sound state.

@@ -5,6 +5,7 @@ mod crash;
 mod damage;
 mod filters;
 mod golden;
+mod growth;
 mod measure;
 mod model;
 mod race;

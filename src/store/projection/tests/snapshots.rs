@@ -222,9 +222,9 @@ fn rows_of_an_earlier_version_are_written_anew_when_a_snapshot_is_loaded() {
     let hash = projection.state_hash();
     assert_eq!(projection.full_state_hash().unwrap(), hash, "what changed was taken off in the bytes that are there");
     let taken = take(&projection, dir.path());
-    projection.close().unwrap();
+    drop(projection);
 
-    // After a start of the machine all of it is read and compared.
+    // After a power cut all of it is read and compared.
     let again = Projection::open(&options(dir.path()).with_boot_id("another boot")).unwrap();
     assert_eq!((again.outcome, again.state_hash), (OpenOutcome::Checked, hash.1));
     let other = tempfile::tempdir().unwrap();

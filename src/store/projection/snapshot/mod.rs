@@ -5,9 +5,12 @@
 //! the order of their keys: key length (u8), key, value length (u32, little-endian), value, both as
 //! [`Key::encode`](holdfast_core::keys::Key::encode) and [`Value::encode`](holdfast_core::rows::Value::encode) write them.
 
+mod load;
+mod read;
+
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{Read, Write};
+use std::io::{BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -15,25 +18,19 @@ use data_encoding::HEXLOWER;
 use holdfast_core::entry::Digest;
 use holdfast_core::keys::Key;
 use holdfast_core::records::{FORMAT, FORMAT_LEAST};
-use holdfast_core::rows::Value;
 use holdfast_core::view::StateHash;
+pub(crate) use load::load;
 use serde::{Deserialize, Serialize};
 
 use super::checkpoint::CheckpointHold;
 use super::error::ProjectionError;
-use super::handle::Applied;
 use super::meta::{META_KEY, Meta};
-use super::open::{Identity, write_meta};
+use super::open::Identity;
 use super::scan;
-use super::store::{Batch, Store};
-use super::unit::{Packer, UnitKey};
+use super::store::Store;
 use crate::limits;
 
 const MANIFEST: &str = "manifest.json";
-/// No manifest of ours comes near; it stops a damaged directory from taking memory.
-const MANIFEST_BYTES_MAX: u64 = 64 << 20;
-/// A chunk ends after the row that fills it, and a row is far smaller than this.
-const CHUNK_BYTES_MAX: usize = limits::SNAPSHOT_CHUNK_BYTES + limits::STATE_UNIT_BYTES_MAX;
 
 /// What only the caller knows about a snapshot.
 #[derive(Clone, Copy, Debug)]
@@ -144,12 +141,13 @@ pub fn write_snapshot(
     std::fs::create_dir(&temporary).map_err(io("create", &temporary))?;
     let store = &*hold.shared.store;
     let mut writer = ChunkWriter::new(&temporary, progress)?;
-    scan::walk(store, |key, bytes| writer.row(key, bytes)).map_err(|e| match e {
+    let fail = |error| match error {
         error @ ProjectionError::Store { .. } => hold.shared.fail(error),
         other => other,
-    })?;
+    };
+    scan::walk(store, |key, bytes| writer.row(key, bytes)).map_err(fail)?;
     let meta = stored_meta(store, &hold.shared.identity, &temporary)?;
-    let manifest = writer.finish(&meta, info)?;
+    let manifest = writer.finish(&meta, info).map_err(fail)?;
     let bytes = serde_json::to_vec_pretty(&manifest).map_err(|e| damaged(&temporary, e.to_string()))?;
     write_synced(&temporary.join(MANIFEST), &bytes)?;
     sync_dir(&temporary)?;
@@ -356,10 +354,9 @@ pub fn list_snapshots(snapshots: &Path) -> Result<Vec<PathBuf>, ProjectionError>
 /// [`ProjectionError::SnapshotDamaged`] naming the manifest, [`ProjectionError::FormatTooNew`].
 pub fn read_manifest(dir: &Path) -> Result<Manifest, ProjectionError> {
     let path = dir.join(MANIFEST);
-    let mut bytes = Vec::new();
     let file = File::open(&path).map_err(|e| damaged(&path, e.to_string()))?;
-    file.take(MANIFEST_BYTES_MAX).read_to_end(&mut bytes).map_err(|e| damaged(&path, e.to_string()))?;
-    let value: serde_json::Value = serde_json::from_slice(&bytes).map_err(|e| damaged(&path, e.to_string()))?;
+    let value: serde_json::Value =
+        serde_json::from_reader(BufReader::new(file)).map_err(|e| damaged(&path, e.to_string()))?;
     let format = value.get("format").and_then(serde_json::Value::as_u64).unwrap_or(0) as u32;
     if format > FORMAT {
         return Err(ProjectionError::FormatTooNew { path, found: format, known: FORMAT });
@@ -377,146 +374,10 @@ pub fn read_manifest(dir: &Path) -> Result<Manifest, ProjectionError> {
 /// [`ProjectionError::SnapshotDamaged`] naming the part, [`ProjectionError::FormatTooNew`].
 pub fn verify_snapshot(dir: &Path) -> Result<Manifest, ProjectionError> {
     let manifest = read_manifest(dir)?;
-    visit(dir, &manifest, |_, _| Ok(()))?;
-    Ok(manifest)
-}
-
-/// Visits every row of a snapshot, verifying on the way; what only shows at the end is an error at the end.
-fn visit(
-    dir: &Path,
-    manifest: &Manifest,
-    mut row: impl FnMut(Key, (&[u8], &Value)) -> Result<(), ProjectionError>,
-) -> Result<(), ProjectionError> {
-    let mut hash = StateHash::default();
-    let mut counts = BTreeMap::<String, u64>::new();
-    let mut last = None;
+    let mut totals = read::Totals::default();
     for chunk in &manifest.chunks {
-        let path = dir.join(&chunk.name);
-        let content = read_chunk(&path, chunk)?;
-        let mut rest = content.as_slice();
-        while !rest.is_empty() {
-            let (key, bytes, after) = split_row(rest).ok_or_else(|| damaged(&path, "a row does not parse"))?;
-            if last.is_some_and(|last| last >= key) {
-                return Err(damaged(&path, "rows out of order"));
-            }
-            let value = Value::decode(&key, bytes).map_err(|e| damaged(&path, format!("{key:?}: {e}")))?;
-            hash.add(&key, bytes);
-            match counts.get_mut(key.kind_name()) {
-                Some(count) => *count += 1,
-                None => drop(counts.insert(key.kind_name().to_owned(), 1)),
-            }
-            row(key, (bytes, &value))?;
-            last = Some(key);
-            rest = after;
-        }
+        totals.append(&dir.join(&chunk.name), read::visit_chunk(dir, chunk, |_, _| Ok(()))?)?;
     }
-    let path = dir.join(MANIFEST);
-    if HEXLOWER.encode(&hash.to_bytes()) != manifest.state_hash {
-        return Err(damaged(&path, "the rows have another hash than it says"));
-    }
-    if counts != manifest.counts {
-        return Err(damaged(&path, "there are other numbers of rows than it says"));
-    }
-    Ok(())
-}
-
-fn read_chunk(path: &Path, chunk: &Chunk) -> Result<Vec<u8>, ProjectionError> {
-    if !chunk.name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'.') {
-        return Err(damaged(path, "a name that no chunk has"));
-    }
-    let mut frame = Vec::new();
-    let file = File::open(path).map_err(|e| damaged(path, e.to_string()))?;
-    file.take(chunk.size + 1).read_to_end(&mut frame).map_err(|e| damaged(path, e.to_string()))?;
-    if frame.len() as u64 != chunk.size {
-        return Err(damaged(path, format!("it should be {} bytes long", chunk.size)));
-    }
-    if blake3::hash(&frame).to_hex().as_str() != chunk.blake3 {
-        return Err(damaged(path, "its hash is not the one in the manifest"));
-    }
-    let mut content = Vec::new();
-    let decoder =
-        zstd::stream::read::Decoder::with_buffer(frame.as_slice()).map_err(|e| damaged(path, e.to_string()))?;
-    let mut bounded = decoder.take(CHUNK_BYTES_MAX as u64);
-    bounded.read_to_end(&mut content).map_err(|e| damaged(path, e.to_string()))?;
-    Ok(content)
-}
-
-fn split_row(bytes: &[u8]) -> Option<(Key, &[u8], &[u8])> {
-    let (len, rest) = bytes.split_first()?;
-    let (key, rest) = rest.split_at_checked(usize::from(*len))?;
-    let (len, rest) = rest.split_first_chunk()?;
-    let (value, rest) = rest.split_at_checked(u32::from_le_bytes(*len) as usize)?;
-    Some((Key::decode(key)?, value, rest))
-}
-
-/// Loads a snapshot into an empty store. The meta row comes last: what an error or a kill leaves behind has none, and is
-/// refused by every later open.
-pub(crate) fn load(store: &dyn Store, dir: &Path, identity: &Identity) -> Result<(), ProjectionError> {
-    let manifest = read_manifest(dir)?;
-    if manifest.cluster != HEXLOWER.encode(&identity.cluster) {
-        return Err(ProjectionError::WrongCluster { path: dir.join(MANIFEST), found: manifest.cluster });
-    }
-    let mut loader = Loader {
-        store,
-        packer: Packer::new()?,
-        batch: Batch::new(),
-        bytes: 0,
-        unit: None,
-        changed: StateHash::default(),
-        encoded: Vec::new(),
-    };
-    visit(dir, &manifest, |key, row| loader.row(key, row))?;
-    let changed = loader.finish()?;
-    store.sync()?;
-    let hash: Option<Digest> =
-        HEXLOWER.decode(manifest.state_hash.as_bytes()).ok().and_then(|bytes| bytes.try_into().ok());
-    let hash = hash.ok_or_else(|| damaged(&dir.join(MANIFEST), "its state hash is not 32 bytes"))?;
-    let applied = Applied { index: manifest.index, epoch: manifest.epoch };
-    let meta = identity.meta(applied, StateHash::from_bytes(hash).plus(changed));
-    write_meta(store, &Meta { format: meta.format.max(manifest.format), ..meta })
-}
-
-/// Collects rows into units, and units into batches. Rows of an earlier version get the bytes of the present one: those are what
-/// the running hash of the state subtracts when such a row changes.
-struct Loader<'a> {
-    store: &'a dyn Store,
-    packer: Packer,
-    batch: Batch,
-    bytes: usize,
-    unit: Option<UnitKey>,
-    /// What the new bytes change in the hash of the state.
-    changed: StateHash,
-    /// Working memory.
-    encoded: Vec<u8>,
-}
-
-impl Loader<'_> {
-    fn row(&mut self, key: Key, (bytes, value): (&[u8], &Value)) -> Result<(), ProjectionError> {
-        self.encoded.clear();
-        value.append(&mut self.encoded);
-        if self.encoded != bytes {
-            self.changed.subtract(&key, bytes);
-            self.changed.add(&key, &self.encoded);
-        }
-        let unit = UnitKey::of(&key);
-        self.bytes += bytes.len();
-        if let Some(whole) = self.unit.replace(unit).filter(|before| *before != unit) {
-            self.packer.put(&mut self.batch, (whole, 0))?;
-        }
-        self.packer.push(unit, (UnitKey::slot(&key), &self.encoded));
-        if self.bytes < limits::SNAPSHOT_LOAD_BATCH_BYTES {
-            return Ok(());
-        }
-        self.bytes = 0;
-        self.store.apply(std::mem::take(&mut self.batch))
-    }
-
-    /// Stores what is left. Returns what the new bytes change in the hash of the state.
-    fn finish(mut self) -> Result<StateHash, ProjectionError> {
-        if let Some(unit) = self.unit.take() {
-            self.packer.put(&mut self.batch, (unit, 0))?;
-        }
-        self.store.apply(self.batch)?;
-        Ok(self.changed)
-    }
+    totals.check(dir, &manifest)?;
+    Ok(manifest)
 }
