@@ -127,7 +127,9 @@ impl Tokenizer for Terms {
 
 impl TokenStream for TermStream {
     fn advance(&mut self) -> bool {
-        let Some((term, _)) = self.terms.get(self.next..).and_then(|rest| rest.split_once('\n')) else { return false };
+        // Terms are too short for the vectorised search of `str::find`.
+        let rest = &self.terms[self.next..];
+        let Some(term) = rest.bytes().position(|byte| byte == b'\n').map(|end| &rest[..end]) else { return false };
         self.token.position = self.next;
         self.token.text.clear();
         self.token.text.push_str(term);

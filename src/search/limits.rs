@@ -88,8 +88,8 @@ pub const SEARCH_RECENT_MS: u64 = 1_500;
 pub const SEARCH_CATCH_UP_MS_MAX: u64 = 1_000;
 /// Changed messages that wait for the index in memory (32 bytes each). Beyond that it reads from the log what has changed.
 pub const SEARCH_WAITING_MAX: usize = 500_000;
-/// Records of the log that are looked through at once for changed messages.
-pub const SEARCH_LOG_RECORDS: u64 = 50_000;
+/// Records of the log that are looked through at once for changed messages. Their segment is too large for a small merge.
+pub const SEARCH_LOG_RECORDS: u64 = 120_000;
 /// Records without a message after which the index notes how far it is all the same: the log must still have what follows.
 pub const SEARCH_POSITION_RECORDS: u64 = 5_000;
 /// How long the index is filled from old messages before it takes the new ones, in milliseconds: they are found meanwhile, too.
@@ -98,8 +98,10 @@ pub const SEARCH_FILL_MS: u64 = 1_000;
 pub const SEARCH_RECENT_MESSAGES: u64 = SEARCH_MERGE_MESSAGES_MAX as u64 / 2;
 /// Messages that are read among that many, to estimate where the newest begin.
 pub const SEARCH_RECENT_SAMPLES: u64 = 200;
-/// Memory in which the index gathers texts before they go to the disk; the least that the library takes, and enough for a second.
-pub const SEARCH_BUFFER_BYTES: usize = 15_000_000;
+/// Memory in which the index gathers texts before they go to the disk. Only a backlog fills it, and then saves a level of merges.
+pub const SEARCH_BUFFER_BYTES: usize = 64_000_000;
+/// Documents that are passed to the indexing thread at once, since each handover wakes a thread. Up to 10,000 batches wait.
+pub(crate) const SEARCH_BATCH_BYTES: usize = 2_000;
 /// Frequent words of a prefix that are read side by side in one segment, at about 2 KB each. Further ones are read at once.
 pub const SEARCH_BEGINNING_WORDS_MAX: usize = 4_096;
 /// How far the index steps back (`nice`): while chat needs the whole machine it only just goes on, and catches up afterwards.

@@ -12,7 +12,8 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewExt};
 use holdfast_store::oplog::{LogPosition, LogReader};
-use tantivy::indexer::IndexWriterOptions;
+use tantivy::indexer::{IndexWriterOptions, UserOperation};
+use tantivy::schema::Value as _;
 use tantivy::{IndexWriter, TantivyDocument};
 
 use super::attached::{Attached, Attachments, Place};
@@ -24,14 +25,17 @@ use super::merges::Merges;
 use super::position::Position;
 use super::rebuild::first_pass;
 use crate::limits::{
-    PAGE_CHUNK_ROWS, SEARCH_BUFFER_BYTES, SEARCH_MERGE_SMALL_MESSAGES_MAX, SEARCH_NICE, SEARCH_POSITION_RECORDS,
-    SEARCH_RECENT_MESSAGES,
+    PAGE_CHUNK_ROWS, SEARCH_BATCH_BYTES, SEARCH_BUFFER_BYTES, SEARCH_MERGE_SMALL_MESSAGES_MAX, SEARCH_NICE,
+    SEARCH_POSITION_RECORDS, SEARCH_RECENT_MESSAGES,
 };
 
 /// An index that is written.
 pub(super) struct Writing {
     pub(super) opened: Arc<Opened>,
     pub(super) writer: IndexWriter<TantivyDocument>,
+    /// Operations that the writer gets together, and the memory of their documents. Empty between calls.
+    batch: Vec<UserOperation>,
+    batch_bytes: usize,
     /// How far it is with what was put in since the last commit.
     pub(super) at: Position,
     /// How far the last commit is.
@@ -80,6 +84,8 @@ impl Writing {
         Ok(Self {
             opened,
             writer,
+            batch: Vec::new(),
+            batch_bytes: 0,
             committed: at.clone(),
             at,
             channels,
@@ -107,25 +113,23 @@ impl Writing {
         for change in changes.iter().filter(|change| change.at > known) {
             let Some(row) = view.row::<rows::Message>(Key::Message(change.channel, change.seq))? else { continue };
             if !change.is_new {
-                self.writer.delete_term(self.opened.fields.id_term(row.id));
-                self.is_changed = true;
+                self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));
             }
             let place = (change.channel, change.seq);
             let attached = if change.may_have_files { files.of(view, place)? } else { Vec::new() };
             self.add(view, place, (&row, &attached))?;
         }
-        Ok(())
+        self.submit()
     }
 
     /// Takes messages whose files were read since.
     pub(super) fn take_again(&mut self, view: &impl View, files: &Attachments) -> Result<(), SearchError> {
         for place in files.take_ready() {
             let Some(row) = view.row::<rows::Message>(Key::Message(place.0, place.1))? else { continue };
-            self.writer.delete_term(self.opened.fields.id_term(row.id));
-            self.is_changed = true;
+            self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));
             self.add(view, place, (&row, &files.of(view, place)?))?;
         }
-        Ok(())
+        self.submit()
     }
 
     fn add(
@@ -144,9 +148,17 @@ impl Writing {
         };
         let place = (channel, place);
         if let Some(document) = self.opened.fields.document(place, message, &self.opened.numbers) {
-            self.writer.add_document(document)?;
-            self.is_changed = true;
+            let texts = document.get_all(self.opened.fields.text).filter_map(|text| text.as_str());
+            self.batch_bytes += size_of::<UserOperation>() + texts.map(str::len).sum::<usize>();
+            self.batch.push(UserOperation::Add(document));
         }
+        if self.batch_bytes < SEARCH_BATCH_BYTES { Ok(()) } else { self.submit() }
+    }
+
+    fn submit(&mut self) -> Result<(), SearchError> {
+        self.is_changed |= !self.batch.is_empty();
+        self.batch_bytes = 0;
+        self.writer.run(self.batch.drain(..))?;
         Ok(())
     }
 
@@ -176,6 +188,7 @@ impl Writing {
                 filled.messages += 1;
             }
         }
+        self.submit()?;
         self.at.filled = if rows.len() == PAGE_CHUNK_ROWS { Some(filled) } else { filled.next_pass() };
         if self.at.filled.is_none() && filled.messages > SEARCH_MERGE_SMALL_MESSAGES_MAX as u64 {
             self.writer.set_merge_policy(Box::new(Merges::new(true)));
