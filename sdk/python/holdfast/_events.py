@@ -52,7 +52,7 @@ class Events:
                 except Exception as error:
                     self._connection.recover(error)
         finally:
-            # A handler may have called sys.exit.
+            # The error handler may have called sys.exit.
             self._connection.close()
             if self._unsaved:
                 self._save()

@@ -32,6 +32,7 @@ class Runtime:
         connection.on_error = lambda error: handlers.error(error)
         self.replies = Replies()
         self.thread: threading.Thread | None = None
+        self.exit: SystemExit | None = None
         self._runner = HandlerRunner()
         self._start_lock = threading.Lock()
         self._turn = threading.Lock()
@@ -77,18 +78,28 @@ class Runtime:
 
     def _handle_press(self, press: Press) -> object:
         with self.replies.deliver(f"press:{press['id']}", is_press=True):
-            return self._handlers.press and self._runner.call(self._handlers.press, press)
+            try:
+                return self._handlers.press and self._runner.call(self._handlers.press, press)
+            except SystemExit as error:
+                self.exit = error
+                self.close()
+                return {"outcome": "failed" if error.code else "done"}
 
     def _dispatch(self, event: Json, user_id: str) -> bool:
         if event["event"] in WAKE_EVENTS:
             self.wake_presses()
         with self._turn:
-            if event["event"] != "message.created":
-                self._call_handlers(self._handlers.event, event)
-                return False
-            with self.replies.deliver(origin_of(event["message"])):
-                self._call_handlers(self._handlers.event, event)
-                return self._dispatch_message(event["message"], user_id)
+            try:
+                if event["event"] != "message.created":
+                    self._call_handlers(self._handlers.event, event)
+                    return False
+                with self.replies.deliver(origin_of(event["message"])):
+                    self._call_handlers(self._handlers.event, event)
+                    return self._dispatch_message(event["message"], user_id)
+            finally:
+                # After the other handlers, so that the event does not come again at every start.
+                if self.exit:
+                    self.close()
 
     def _dispatch_message(self, message: Message, user_id: str) -> bool:
         if message["sender_id"] == user_id or message.get("deleted_ms") or message.get("copy_of"):
@@ -103,6 +114,8 @@ class Runtime:
             self.connection.check_open()
             try:
                 self._runner.call(handler, value)
+            except SystemExit as error:
+                self.exit = error
             except Exception as error:
                 # An event that was interrupted by `close` comes again at the next start.
                 self.connection.check_open()

@@ -117,6 +117,8 @@ class Client:
         while runtime.thread and runtime.thread.is_alive():
             # On Windows, Ctrl-C does not interrupt a wait.
             runtime.thread.join(1)
+        if runtime.exit and runtime.exit.code:
+            raise runtime.exit
         if not has_code(self._connection.failure, "closed"):
             self._connection.check_open()
 

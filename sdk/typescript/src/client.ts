@@ -95,7 +95,11 @@ export class Client {
 
   /** Receives the errors of handlers and background work, which are otherwise logged. */
   onError(handler: (error: unknown) => void): void {
-    this.connection.onError = (error) => queueMicrotask(() => handler(error));
+    this.connection.onError = (error) => {
+      Promise.resolve(error)
+        .then(handler)
+        .catch((failure) => console.error("holdfast:", failure));
+    };
   }
 
   /** Starts events and sends the stored outbox. Resolves once no later event can be missed. */

@@ -118,6 +118,20 @@ class Processes(unittest.TestCase):
         self.expect_error("invalid_option", self.open, handle)
         self.expect_error("invalid_option", client.on_message, lambda message: (yield))
 
+    def test_exit_passes_on_its_status_and_its_event_does_not_come_again(self):
+        def handle(event):
+            if event["event"] == "message.created":
+                sys.exit(int(event["message"]["body"]))
+
+        for status in (3, 4):
+            client = self.open(storage=FileStorage("exit"))
+            client.on_event(handle)
+            client.start()
+            self.open().send(CHANNEL, str(status))
+            with self.assertRaises(SystemExit) as caught:
+                client.run()
+            self.assertEqual(caught.exception.code, status)
+
     def test_a_cancelled_handler_does_not_stop_the_client(self):
         client, errors = self.open(), []
         client.on_error(errors.append)
