@@ -259,12 +259,16 @@ pub(super) fn answered(ctx: &mut Context<'_>, rings: &mut SentRings, id: Channel
 fn enter(ctx: &mut Context<'_>, rings: &mut SentRings, id: ChannelId, state: CaseState, assignee: u64) -> Ruled<()> {
     let old = get(&ctx.changes, id)?.ok_or(RefusalCode::CaseNotFound)?;
     let channel = access::channel(&ctx.changes, id)?;
+    // Staff who took the case at one site while it was closed at another are still members.
+    let reopens = old.state() == CaseState::Closed && has_fourth_rules(&ctx.changes)?;
     let members = Key::Member(id, UserId(0))..=Key::Member(id, UserId(u64::MAX));
     for (key, member) in ctx.changes.rows::<rows::Member>(members, Direction::Up, usize::MAX)? {
         // Whoever was called in must not read the visitor's next visit.
         let user = key.rank() as u64;
         if ![old.visitor, old.desk].contains(&user)
-            && (user == old.assignee || state == CaseState::Closed)
+            && (user == old.assignee
+                || state == CaseState::Closed
+                || reopens && is_staff(&ctx.changes, old.desk, user)?)
             && channels::is_member(ctx, id, UserId(user))?
         {
             channels::take_out(ctx, &channel, (UserId(user), &member))?;
@@ -283,6 +287,35 @@ fn enter(ctx: &mut Context<'_>, rings: &mut SentRings, id: ChannelId, state: Cas
     let keeps_time = state == CaseState::Automatic || is_queued(state) && is_queued(old.state());
     let since_ms = if keeps_time && has_fourth_rules(&ctx.changes)? { old.since_ms } else { ctx.now_ms };
     Ok(store(ctx, id, Case { state: state.into(), assignee, since_ms, unhelpful: 0, ..old })?)
+}
+
+/// Removes users whom a command has taken off the staff from their cases, which then wait again.
+pub(crate) fn release_former_staff(ctx: &mut Context<'_>, rings: &mut SentRings) -> Ruled<()> {
+    let removed = Vec::from_iter(ctx.events.iter().filter_map(|event| match event {
+        Event::MemberRemoved { channel_id, user_id } => Some((Some(*channel_id), user_id.0)),
+        _ => None,
+    }));
+    if removed.is_empty() || !has_fourth_rules(&ctx.changes)? {
+        return Ok(());
+    }
+    let (queued, mut waiting) =
+        (Key::QueuedCase(0, ChannelId(0))..=Key::QueuedCase(u64::MAX, ChannelId(u64::MAX)), None);
+    for (_, row) in ctx.changes.rows::<Reference>(queued, Direction::Up, usize::MAX)? {
+        let id = ChannelId(row.id);
+        let Some((old, case)) = get(&ctx.changes, id)?.zip(current(&ctx.changes, id)?) else { continue };
+        if case.assignee == old.assignee || !removed.contains(&(staff_channel(&ctx.changes, old.desk)?, old.assignee)) {
+            continue;
+        }
+        let member = ctx.changes.row::<rows::Member>(Key::Member(id, UserId(old.assignee)))?;
+        if let Some(member) = member.filter(|_| old.assignee != old.visitor) {
+            let channel = access::channel(&ctx.changes, id)?;
+            channels::take_out(ctx, &channel, (UserId(old.assignee), &member))?;
+        }
+        store(ctx, id, case)?;
+        waiting = waiting.or((case.state() == CaseState::Waiting).then_some(case));
+    }
+    // An entry has the ID for one message.
+    waiting.map_or(Ok(()), |case| tell_staff(ctx, rings, &case, None))
 }
 
 /// A mention of the assignee, or else of everybody, reaches staff on pages, phones and by email. It has no text of the visitor's, not even the name.
