@@ -26,6 +26,7 @@ pub mod routes;
 mod rules;
 mod sanitise;
 mod summary;
+mod tables;
 mod translation;
 mod worker;
 

@@ -191,15 +191,20 @@ impl<'a> Builder<'a> {
     pub(crate) fn add_from(&mut self, number: usize, hit: &SourceHit, from: usize) -> Result<usize, ViewError> {
         let Some(entry) = self.entry(number, hit, ", one of several parts")? else { return Ok(hit.text.len()) };
         let (from, room) = (hit.text.floor_char_boundary(from), self.room.saturating_sub(entry.tokens()));
-        // A part repeats the end of the previous one, so that no statement is torn apart.
-        let start = from - fitting_end(&hit.text[..from], PART_TOKENS_MIN.min(room / 8)).len();
-        let end = start + fitting(&hit.text[start..], room).len();
+        // A part of a table repeats its headings. Other parts repeat the end of the previous one, so that no statement is torn apart.
+        let headings = hit.file.as_ref().and_then(|(_, name)| crate::tables::headings(name, &hit.text, from));
+        let overlap = if headings.is_some() { 0 } else { PART_TOKENS_MIN.min(room / 8) };
+        let start = from - fitting_end(&hit.text[..from], overlap).len();
+        let reminder = headings.map_or_else(String::new, |rows| {
+            format!("(The table began:)\n{}\n(It continues:)\n", fitting(&rows, room / 8).trim_end())
+        });
+        let end = start + fitting(&hit.text[start..], room.saturating_sub(estimate(&reminder))).len();
         let may_split = room >= PART_TOKENS_MIN && (self.entries.is_empty() || hit.file.is_some());
         if end < hit.text.len() && !may_split {
             return Ok(from);
         }
         let extent = if end - start == hit.text.len() { "" } else { entry.extent };
-        let entry = Entry { extent, text: hit.text[start..end].to_owned(), ..entry };
+        let entry = Entry { extent, text: reminder + &hit.text[start..end], ..entry };
         self.spend(entry.tokens());
         self.entries.push(entry);
         Ok(end)

@@ -65,6 +65,13 @@ fn general(value: f64) -> String {
     format!("{value:.14e}").parse::<f64>().unwrap_or(value).to_string()
 }
 
+/// `36:00`, `09:30:15`.
+pub(super) fn duration(days: f64) -> String {
+    let (seconds, sign) = ((days.abs() * 86_400.0).round() as u64, if days < 0.0 { "-" } else { "" });
+    let text = format!("{sign}{:02}:{:02}", seconds / 3_600, seconds / 60 % 60);
+    if seconds.is_multiple_of(60) { text } else { format!("{text}:{:02}", seconds % 60) }
+}
+
 /// A moment in a cell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Moment {

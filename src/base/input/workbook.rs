@@ -221,6 +221,10 @@ const fn truth(value: bool) -> &'static str {
 }
 
 fn date(at: ExcelDateTime, code: &str) -> String {
+    // A time of day is stored as a duration since day 0.
+    if at.is_duration() || (0.0..1.0).contains(&at.as_f64()) {
+        return shown::duration(at.as_f64());
+    }
     let (year, month, day, hour, minute, second, _) = at.to_ymd_hms_milli();
     shown::date(Moment { year, month, day, hour, minute, second }, code)
 }
@@ -362,6 +366,14 @@ mod tests {
     use std::io::Write as _;
 
     use super::*;
+
+    #[test]
+    fn times_and_durations_get_no_date() {
+        use calamine::ExcelDateTimeType::{DateTime, TimeDelta};
+        let cells = [(1.5, TimeDelta), (-0.000_706, TimeDelta), (9.5 / 24.0, DateTime), (46_374.5, DateTime)];
+        let shown = cells.map(|(days, kind)| date(ExcelDateTime::new(days, kind, false), "General"));
+        assert_eq!(shown, ["36:00", "-00:01:01", "09:30", "2026-12-18 12:00"]);
+    }
 
     /// An archive with these files, as spreadsheets are.
     fn archive(files: &[(&str, &str)]) -> Vec<u8> {

@@ -3,6 +3,7 @@
 use quick_xml::escape::resolve_predefined_entity;
 
 use super::Words;
+use crate::limits::FILE_TEXT_CELL_RUN_MAX;
 
 /// Elements whose content nobody reads.
 const UNSEEN: &[&str] = &["script", "style", "template", "noscript", "svg"];
@@ -12,21 +13,57 @@ const INLINE: &[&str] = &[
     "mark", "q", "s", "samp", "small", "span", "strong", "sub", "sup", "time", "tt", "u", "var", "wbr", "img",
 ];
 
+/// Places cells in their columns. End tags are optional, and cells may span rows and columns.
+#[derive(Default)]
+struct Table {
+    /// The column of the current cell, and the one after it.
+    column: usize,
+    next: usize,
+    /// For each column, the rows from the current one on that an earlier cell covers.
+    covered: Vec<usize>,
+}
+
+impl Table {
+    fn begin_cell(&mut self, tag: &str, words: &mut Words) {
+        let tag = tag.to_ascii_lowercase();
+        let span = |name| {
+            let value = tag.split_once(name)?.1.trim_start_matches(['=', ' ', '"', '\'']);
+            value.split(|c: char| !c.is_ascii_digit()).next()?.parse::<usize>().ok()
+        };
+        let column = self.next + self.covered.iter().skip(self.next).take_while(|rows| **rows > 0).count();
+        words.say(" ");
+        words.end_cells(column - self.column);
+        (self.column, self.next) = (column, column + span("colspan").unwrap_or(1).clamp(1, FILE_TEXT_CELL_RUN_MAX));
+        self.covered.resize(self.next.min(FILE_TEXT_CELL_RUN_MAX).max(self.covered.len()), 0);
+        let rows = span("rowspan").unwrap_or(1);
+        self.covered.iter_mut().take(self.next).skip(column).for_each(|covered| *covered = rows);
+    }
+
+    fn end_row(&mut self, ends_table: bool) {
+        if ends_table {
+            self.covered.clear();
+        } else if self.next > 0 {
+            self.covered.iter_mut().for_each(|rows| *rows = rows.saturating_sub(1));
+        }
+        (self.column, self.next) = (0, 0);
+    }
+}
+
 pub(super) fn read(page: &str, words: &mut Words) {
-    let mut rest = page;
+    let (mut rest, mut table) = (page, Table::default());
     while let Some(at) = rest.find('<') {
         let (text, tag) = rest.split_at(at);
         say(text, words);
         if words.is_full() {
             return;
         }
-        rest = after_tag(tag, words);
+        rest = after_tag(tag, &mut table, words);
     }
     say(rest, words);
 }
 
 /// What follows behind the tag or comment at the beginning.
-fn after_tag<'a>(tag: &'a str, words: &mut Words) -> &'a str {
+fn after_tag<'a>(tag: &'a str, table: &mut Table, words: &mut Words) -> &'a str {
     if let Some(comment) = tag.strip_prefix("<!--") {
         return comment.split_once("-->").map_or("", |(_, rest)| rest);
     }
@@ -38,11 +75,15 @@ fn after_tag<'a>(tag: &'a str, words: &mut Words) -> &'a str {
     let (inside, rest) = tag[1..].split_once('>').unwrap_or((&tag[1..], ""));
     let name = inside.trim_start_matches('/').split(|c: char| !c.is_ascii_alphanumeric()).next().unwrap_or_default();
     let name = name.to_ascii_lowercase();
-    if matches!(name.as_str(), "td" | "th") {
-        words.say(" ");
-        words.end_cells(usize::from(inside.starts_with('/')));
-    } else if !INLINE.contains(&name.as_str()) {
-        words.end();
+    match (name.as_str(), inside.starts_with('/')) {
+        ("td" | "th", false) => table.begin_cell(inside, words),
+        ("tr" | "table", _) => {
+            table.end_row(name == "table");
+            words.end();
+        }
+        (name, _) if INLINE.contains(&name) => {}
+        _ if table.next > 0 => words.say(" "),
+        _ => words.end(),
     }
     if UNSEEN.contains(&name.as_str()) && !inside.starts_with('/') && !inside.ends_with('/') {
         return after_end(rest, &name);
@@ -136,6 +177,13 @@ mod tests {
             <body><!-- a > b --><p class=\"x\">Hello&nbsp;<b>wor</b>ld &amp; &#x4f60;&#22909;</p>\
             <SCRIPT>if (a < b) alert(\"no\")</SCRIPT><p>1 < 2 & 3<br>next<table><tr><td>a</td><td>b</td></tr></table>";
         assert_eq!(text(page), "磐信\nHello world & 你好\n1 < 2 & 3\nnext\na\tb");
+    }
+
+    #[test]
+    fn cells_stay_in_their_columns() {
+        let page =
+            "<table><tr><td ROWSPAN=2>a<td><p>b</p><td>c</tr><tr><td>d<td>e<tr><td colspan=\"2\">f<td>g</table>h";
+        assert_eq!(text(page), "a\tb\tc\n\td\te\nf\t\tg\nh");
     }
 
     #[test]

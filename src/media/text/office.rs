@@ -107,10 +107,14 @@ pub(super) fn sheets(bytes: &[u8], words: &mut Words) {
     }
 }
 
+fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
+    let found = tag.attributes().flatten().find(|one| local(one.key.into_inner()) == name)?;
+    Some(quick_xml::escape::unescape(&found.value).ok()?.into_owned())
+}
+
 /// The further columns that a cell fills, by an attribute that counts all of them.
 fn extra_columns(tag: &BytesStart<'_>, name: &str) -> usize {
-    let found = tag.attributes().flatten().find(|one| local(one.key.into_inner()) == name);
-    let count = found.and_then(|one| one.value.parse::<usize>().ok()).unwrap_or(1);
+    let count = attribute(tag, name).and_then(|count| count.parse::<usize>().ok()).unwrap_or(1);
     count.clamp(1, limits::FILE_TEXT_CELL_RUN_MAX) - 1
 }
 
@@ -122,7 +126,11 @@ struct Place {
     /// Whether only `t` elements have text, as in Microsoft's formats. In OpenDocument all within a paragraph is text.
     is_open_document: bool,
     in_text: u32,
-    in_row: bool,
+    /// Above 1 in a nested table, which stays within its cell.
+    row_depth: u32,
+    /// Where the text of the current OpenDocument row starts, and how often it is repeated.
+    repeated_row: (usize, usize),
+    is_spreadsheet: bool,
     /// Where the text of the current OpenDocument cell starts.
     cell_start: usize,
     /// The further columns that the current cell spans or is repeated in.
@@ -179,7 +187,17 @@ impl Place {
             ("p" | "h", true) | ("t", false) => self.in_text += 1,
             ("s" | "tab" | "line-break", true) | ("tab" | "br" | "cr", false) => words.say(" "),
             ("noBreakHyphen", false) if self.unseen == 0 => words.say("-"),
-            ("table-row", true) | ("tr", false) => self.in_row = true,
+            ("table-row", true) | ("tr", false) => {
+                self.row_depth += 1;
+                let rows = attribute(tag, "number-rows-repeated").and_then(|rows| rows.parse::<usize>().ok());
+                self.repeated_row = (words.text.len(), rows.unwrap_or(1).saturating_sub(1));
+            }
+            ("spreadsheet", true) => self.is_spreadsheet = true,
+            ("table", true) if self.is_spreadsheet => {
+                words.say(&format!("# {}", attribute(tag, "name").unwrap_or_default()));
+                words.end();
+            }
+            ("gridSpan" | "table-cell" | "covered-table-cell", _) if self.row_depth > 1 => {}
             ("gridSpan", false) => self.extra_columns = extra_columns(tag, "val"),
             ("table-cell" | "covered-table-cell", true) => {
                 (self.cell_start, self.extra_columns) =
@@ -204,21 +222,33 @@ impl Place {
         words.end_cells(1);
     }
 
+    fn end_row(&mut self, words: &mut Words) {
+        self.row_depth = self.row_depth.saturating_sub(1);
+        let (start, mut repeats) = std::mem::take(&mut self.repeated_row);
+        if self.row_depth > 0 {
+            return;
+        }
+        words.end();
+        let row = start..words.text.len();
+        while repeats > 0 && !row.is_empty() && !words.is_full() {
+            words.text.extend_from_within(row.clone());
+            repeats -= 1;
+        }
+    }
+
     fn end(&mut self, name: &str, words: &mut Words) {
         match (local(name), self.is_open_document) {
             ("tracked-changes", true) | ("Fallback", false) => self.unseen = self.unseen.saturating_sub(1),
             ("t", false) => self.in_text = self.in_text.saturating_sub(1),
             ("p" | "h", true) => {
                 self.in_text = self.in_text.saturating_sub(1);
-                if self.in_row { words.say(" ") } else { words.end() }
+                if self.row_depth > 0 { words.say(" ") } else { words.end() }
             }
+            ("tc" | "table-cell" | "covered-table-cell", _) if self.row_depth > 1 => {}
             ("table-cell" | "covered-table-cell", true) => self.end_repeated_cell(words),
             ("tc", false) => words.end_cells(1 + std::mem::take(&mut self.extra_columns)),
-            ("p", false) if self.in_row => words.say(" "),
-            ("table-row", true) | ("tr", false) => {
-                self.in_row = false;
-                words.end();
-            }
+            ("p", false) if self.row_depth > 0 => words.say(" "),
+            ("table-row", true) | ("tr", false) => self.end_row(words),
             ("strCache", false) => self.in_labels = false,
             ("v", false) if self.in_labels => {
                 self.in_text = self.in_text.saturating_sub(1);
@@ -255,6 +285,15 @@ mod tests {
             <text:h>标题</text:h><text:p>a<text:span>b</text:span><text:s/>c</text:p><table:table-row><table:table-cell><text:p>1</text:p>\
             </table:table-cell><table:table-cell><text:p>2</text:p></table:table-cell></table:table-row></office:document-content>";
         assert_eq!(text(part), "标题\nab c\n1\t2");
+    }
+
+    #[test]
+    fn tables_keep_repeated_rows_sheet_names_and_the_columns_after_a_nested_table() {
+        let part = "<office:document-content><spreadsheet><table name=\"R&amp;D\"><table-row number-rows-repeated=\"2\">\
+            <table-cell><p>1</p></table-cell></table-row><table-row number-rows-repeated=\"999999\"/></table></spreadsheet>";
+        assert_eq!(text(part), "# R&D\n1\n1");
+        let cell = |text: &str| format!("<tc><p><t>{text}</t></p></tc>");
+        assert_eq!(text(&format!("<tr><tc><tr>{}{}</tr></tc>{}</tr>", cell("a"), cell("b"), cell("c"))), "a b\tc");
     }
 
     #[test]
