@@ -7,6 +7,7 @@ test.each([
   ["- one\n- two", "one two"],
   ["> 会议纪要\n\n见[链接](https://example.test/a)", "会议纪要 见链接"],
   ["```sh\nls -l\n```", "ls -l"],
+  ["call f[0](x)", "call f[0](x)"],
   ["snake_case_name and 2*3*4", "snake_case_name and 2*3*4"],
   ["*a*_b c_ and * d * and *e *", "ab c and * d * and *e *"],
 ])("%j reads %j", (body, line) => expect(excerpt(body)).toBe(line));

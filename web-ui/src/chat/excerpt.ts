@@ -22,7 +22,7 @@ export const notificationText = ({ body, file }: Notification): string => excerp
 export function excerpt(body: string): string {
   const text = body
     .replace(/^\s*(```|~~~).*$/gm, "")
-    .replace(/!?\[([^\]]*)\]\([^)]*\)/g, "$1")
+    .replace(/!?\[([^\]]*)\]\((?=[^)]*[:/#])[^)]*\)/g, "$1")
     .replace(/^\s*(?:#{1,6}|>|[-*+]|\d+[.)])\s+/gm, "")
     .replace(/(\*\*|__|~~|`)(.+?)\1/g, "$2")
     .replace(WORD_OR_EMPHASIS, (word, _mark, emphasised?: string) => emphasised ?? word)

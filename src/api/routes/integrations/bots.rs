@@ -9,7 +9,7 @@ use holdfast_core::event::User;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Role};
-use holdfast_core::view::{Direction, View as _, ViewError, ViewExt as _};
+use holdfast_core::view::{Direction, ViewError, ViewExt as _};
 use holdfast_services::actions::Caller;
 use holdfast_store::projection::Projection;
 use serde::{Deserialize, Serialize};
