@@ -241,6 +241,11 @@ impl Http {
         Ok(Self { sender, authority: endpoint.authority.clone() })
     }
 
+    /// Whether the server has not closed it, as it does with an idle one.
+    pub(crate) fn is_open(&self) -> bool {
+        !self.sender.is_closed()
+    }
+
     /// One request, once; gives the status, the seconds of `Retry-After`, and the body.
     ///
     /// # Errors

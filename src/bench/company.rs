@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::comparison::{Bound, Outcome, median, median_of, ratio};
 
 /// From this size on, a tenth of the people fill a page's first list of people.
-const TELLING_PEOPLE_MIN: u64 = 2_000;
+pub(crate) const TELLING_PEOPLE_MIN: u64 = 2_000;
 
 /// A part of a company's day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -71,6 +71,8 @@ pub struct Day {
     pub back_seconds: f64,
     /// Pages that could not resume then, and fetched everything again.
     pub refetches: u64,
+    /// The memory of each further online person, without the store's caches. Measured on a single server, from 2,000 people.
+    pub online_bytes: Option<f64>,
 }
 
 impl Day {
@@ -94,6 +96,7 @@ impl Day {
             send_p99_ms: median_of(days, |day| day.send_p99_ms),
             back_seconds: median(days.iter().map(|day| day.back_seconds)),
             refetches: days.iter().map(|day| day.refetches).sum(),
+            online_bytes: None,
         }
     }
 
@@ -127,6 +130,7 @@ impl Company {
             ("all back after the failover, s", Some(large.back_seconds), 10.0),
             ("send p99, ms", large.send_p99_ms, 100.0),
             ("memory at work, GB", large.cost(Period::Work).map(|cost| cost.rss_mb / 1e3), 2.0),
+            ("memory per further online person, KB", large.online_bytes.map(|bytes| bytes / 1e3), 25.0),
         ]);
         let outcome = |(name, value, bound)| Outcome::new(name, value, Some(Bound::AtMost(bound)));
         Self { small, large, outcomes: rows.into_iter().filter_map(outcome).collect() }

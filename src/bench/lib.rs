@@ -23,6 +23,7 @@ pub(crate) mod gaps;
 pub(crate) mod growth;
 pub mod limits;
 pub mod machine;
+pub(crate) mod meter;
 pub(crate) mod nodes;
 pub(crate) mod pace;
 pub mod pair;
@@ -43,6 +44,7 @@ pub(crate) mod station;
 pub(crate) mod stats;
 pub mod text;
 pub(crate) mod verify;
+pub(crate) mod years;
 
 use std::fmt;
 use std::path::PathBuf;
@@ -53,10 +55,12 @@ use serde_json::json;
 pub use error::BenchError;
 pub use report::BenchReport;
 pub use sites::Carrier;
+pub use years::Step;
 
 use crate::limits::{
     BENCH_BODY_BYTES_MAX, BENCH_COMPANY_PEOPLE_MIN, BENCH_COMPANY_SECONDS, BENCH_COMPARISON_SECONDS,
-    BENCH_GROW_NODES_BEFORE, BENCH_IMPORT_PEOPLE, BENCH_SECONDS,
+    BENCH_GROW_NODES_BEFORE, BENCH_IMPORT_PEOPLE, BENCH_SECONDS, BENCH_YEARS_IDLE_SECONDS, BENCH_YEARS_PEOPLE_MAX,
+    BENCH_YEARS_PEOPLE_MIN,
 };
 
 /// What is measured.
@@ -94,6 +98,8 @@ pub enum Scenario {
     Sites,
     /// Assistants with a scripted model: sources, the first token, stopping, and sends while the model hangs.
     Assistants,
+    /// A server with years of history, at two sizes: requests, starts, restores and idling.
+    Years,
 }
 
 /// What is done to the active node of a pair.
@@ -140,7 +146,7 @@ pub enum System {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -157,6 +163,7 @@ impl Scenario {
         Self::Peers,
         Self::Sites,
         Self::Assistants,
+        Self::Years,
     ];
 
     /// Its name on the command line.
@@ -179,6 +186,7 @@ impl Scenario {
             Self::Peers => "peers",
             Self::Sites => "sites",
             Self::Assistants => "assistants",
+            Self::Years => "years",
         }
     }
 }
@@ -247,8 +255,12 @@ pub struct BenchOptions {
     pub systems: Vec<System>,
     /// The brokers to measure in place of the direct link (`sites`).
     pub carriers: Vec<Carrier>,
-    /// An older program to compare a single server and a pair with (`send`).
+    /// An older program to compare a single server and a pair with (`send`), or a restore (`years`).
     pub baseline: Option<PathBuf>,
+    /// The folder in which aged data directories are kept for further runs (`years`).
+    pub keep: Option<PathBuf>,
+    /// The steps to run (`years`); empty: all.
+    pub steps: Vec<Step>,
     /// The program to start; otherwise this one.
     pub program: Option<PathBuf>,
 }
@@ -282,6 +294,8 @@ impl BenchOptions {
             systems: Vec::new(),
             carriers: Vec::new(),
             baseline: None,
+            keep: None,
+            steps: Vec::new(),
             program: None,
         }
     }
@@ -334,6 +348,7 @@ impl BenchOptions {
         self.check_comparison()?;
         self.check_pair()?;
         self.check_import()?;
+        self.check_years()?;
         if self.url.is_some() && self.no_tls {
             return wrong("--no-tls is for the server that is started; with --url the URL says it");
         }
@@ -346,7 +361,7 @@ impl BenchOptions {
     fn check_own_server(&self) -> Result<(), BenchError> {
         let why = match self.scenario {
             Scenario::Backup | Scenario::Search => "stops the server, so it only works on one",
-            Scenario::Restart | Scenario::Company => "kills the server, so it only works on one",
+            Scenario::Restart | Scenario::Company | Scenario::Years => "kills the server, so it only works on one",
             Scenario::Failover => "breaks the nodes of a pair",
             Scenario::Grow => "adds nodes to a cluster",
             Scenario::Peers | Scenario::Sites | Scenario::Assistants => {
@@ -373,21 +388,44 @@ impl BenchOptions {
             Scenario::Company if self.clients.is_some() => {
                 Err(BenchError::options("company takes --people, not --clients"))
             }
-            Scenario::Import | Scenario::Directory | Scenario::Company => Ok(()),
+            Scenario::Import | Scenario::Directory | Scenario::Company | Scenario::Years => Ok(()),
             _ if self.people.is_some() => {
-                Err(BenchError::options("--people is for the scenarios import, directory and company"))
+                Err(BenchError::options("--people is for the scenarios import, directory, company and years"))
             }
             _ => Ok(()),
         }
     }
 
+    fn check_years(&self) -> Result<(), BenchError> {
+        let wrong = |detail: &str| Err(BenchError::options(detail));
+        if self.scenario != Scenario::Years {
+            let is_unused = self.keep.is_none() && self.steps.is_empty();
+            return if is_unused { Ok(()) } else { wrong("--keep and --steps are for the scenario years") };
+        }
+        if self.people.is_some_and(|people| !(BENCH_YEARS_PEOPLE_MIN..=BENCH_YEARS_PEOPLE_MAX).contains(&people)) {
+            return wrong(&format!("years needs {BENCH_YEARS_PEOPLE_MIN} to {BENCH_YEARS_PEOPLE_MAX} --people"));
+        }
+        if self.clients.is_some() || self.body_bytes.is_some() {
+            return wrong("years has a fixed mix: leave out --clients and --body-bytes");
+        }
+        if self.baseline.is_some() && !self.has_step(Step::Restore) {
+            return wrong("--baseline compares restores: add restore to --steps");
+        }
+        Ok(())
+    }
+
+    fn has_step(&self, step: Step) -> bool {
+        self.steps.is_empty() || self.steps.contains(&step)
+    }
+
     fn check_pair(&self) -> Result<(), BenchError> {
         let wrong = |detail: &str| Err(BenchError::options(detail));
         let failover = self.scenario == Scenario::Failover;
-        let has_rounds = self.is_comparison() || matches!(self.scenario, Scenario::Company | Scenario::Search);
+        let has_rounds =
+            self.is_comparison() || matches!(self.scenario, Scenario::Company | Scenario::Search | Scenario::Years);
         if !failover && (self.rounds.is_some() && !has_rounds || self.fault != Fault::Kill) {
             return wrong(
-                "--rounds and --fault are for the scenario failover; --rounds also for company, search, peers, sites and assistants, and for send with --cluster or --baseline",
+                "--rounds and --fault are for the scenario failover; --rounds also for company, search, years, peers, sites and assistants, and for send with --cluster or --baseline",
             );
         }
         if self.rounds == Some(0) {
@@ -420,8 +458,8 @@ impl BenchOptions {
             return wrong("--cluster must be 3 or 5");
         }
         if let Some(baseline) = &self.baseline {
-            if !matches!(self.scenario, Scenario::Send | Scenario::Sites) {
-                return wrong("--baseline is for the scenario send, and for sites");
+            if !matches!(self.scenario, Scenario::Send | Scenario::Sites | Scenario::Years) {
+                return wrong("--baseline is for the scenario send, and for sites and years");
             }
             if !baseline.is_file() {
                 return wrong(&format!("--baseline {}: no such file", baseline.display()));
@@ -445,7 +483,7 @@ impl BenchOptions {
     const fn is_comparison(&self) -> bool {
         match self.scenario {
             Scenario::Peers | Scenario::Sites | Scenario::Assistants => true,
-            Scenario::Company => false,
+            Scenario::Company | Scenario::Years => false,
             _ => self.cluster.is_some() || self.baseline.is_some(),
         }
     }
@@ -477,6 +515,7 @@ impl BenchOptions {
     fn seconds(&self) -> u64 {
         self.seconds.unwrap_or(match self.scenario {
             Scenario::Company => BENCH_COMPANY_SECONDS,
+            Scenario::Years => BENCH_YEARS_IDLE_SECONDS,
             _ if self.is_comparison() => BENCH_COMPARISON_SECONDS,
             _ => BENCH_SECONDS,
         })
@@ -489,6 +528,7 @@ impl BenchOptions {
             "body_bytes": self.body_bytes, "rate": self.rate, "url": self.url, "no_tls": self.no_tls,
             "messages": self.messages, "file_bytes": self.file_bytes, "connections": self.connections, "pair": self.needs_pair(),
             "channels": self.channels, "people": self.people, "rounds": self.rounds, "fault": self.fault.name(), "witness": self.needs_pair() && self.witness,
+            "steps": self.steps, "keep": self.keep.as_ref().map(|path| path.to_string_lossy()),
             "cluster": self.cluster, "systems": self.systems, "carriers": self.carriers, "baseline": self.baseline.as_ref().map(|path| path.to_string_lossy()),
         })
     }
@@ -580,6 +620,8 @@ mod tests {
         assert!(of(Scenario::Failover, |options| options.rounds = Some(0)).contains("--rounds"));
         assert!(of(Scenario::Company, |options| options.clients = Some(6)).contains("not --clients"));
         assert!(of(Scenario::Company, |options| options.people = Some(99)).contains("at least 100"));
+        assert!(of(Scenario::Send, |options| options.steps = vec![Step::Idle]).contains("years"));
+        assert!(of(Scenario::Years, |options| options.people = Some(2)).contains("--people"));
         assert!(of(Scenario::Import, |options| options.people = Some(10_001)).contains("at most 10000"));
         for scenario in Scenario::ALL.into_iter().skip_while(|scenario| *scenario != Scenario::Restart) {
             assert!(of(scenario, |options| options.url = Some("http://127.0.0.1:1".to_owned())).contains("--url"));

@@ -228,7 +228,7 @@ pub const BENCH_COMPANY_STALL_SECONDS: u64 = 150;
 pub const BENCH_PEERS_ROUNDS: u64 = 5;
 /// Its clients that send one message at a time: ten pairs.
 pub const BENCH_LONE_CLIENTS: usize = 20;
-/// How long the search index may take to catch up after a burst before the run fails.
+/// How long the search index may make no progress before the run fails.
 pub const BENCH_INDEXED_SECONDS_MAX: u64 = 300;
 
 /// Messages in the backlog of `sites`.
@@ -260,3 +260,34 @@ pub const BENCH_MODEL_TOKEN_MS: u64 = 30;
 pub const BENCH_QUESTION_SECONDS_MAX: u64 = 60;
 /// Seconds of light use in which a new process returns the memory that only its start needed, up to 50 MB.
 pub const BENCH_START_MEMORY_SECONDS: u64 = 4;
+
+// ---- years of history ----
+
+/// Messages in the `years` scenario: about two years of 50 people.
+pub const BENCH_YEARS_MESSAGES: u64 = 1_000_000;
+/// People who write them. With few, each has a long history.
+pub const BENCH_YEARS_PEOPLE: u64 = 50;
+/// The fewest for whom there are direct conversations.
+pub const BENCH_YEARS_PEOPLE_MIN: u64 = 3;
+/// The most: each must write in nearly every round, because only then is their WebSocket read.
+pub const BENCH_YEARS_PEOPLE_MAX: u64 = 1_000;
+/// Messages in one round of writing: their events fit into a session's queue in the server.
+pub const BENCH_YEARS_ROUND_MESSAGES: u64 = 5_000;
+/// Connections for reactions, threads and files: a round's requests take about seven fsyncs.
+pub const BENCH_YEARS_HTTP_CONNECTIONS: usize = 128;
+/// Messages, and files, that are read back after each step.
+pub const BENCH_YEARS_SAMPLES: u64 = 100;
+/// How often each person requests each list: CPU time has a resolution of 10 ms.
+pub const BENCH_YEARS_ROUNDS: u64 = 20;
+/// The most messages with which sends are measured: several checkpoints and index commits.
+pub const BENCH_YEARS_SENDS_MAX: u64 = 100_000;
+/// How long the idle server is measured: one round of its maintenance.
+pub const BENCH_YEARS_IDLE_SECONDS: u64 = 60;
+/// The wait before that. A minute after its start, a server catches up on maintenance that earlier writes have made due.
+pub const BENCH_YEARS_WARMUP_SECONDS: u64 = 65;
+/// Scratch space per message: the data directory, a backup, and a restore or a standby.
+pub const BENCH_YEARS_DISK_BYTES: u64 = 1_500;
+/// The time between two samples of a process's counters and memory.
+pub const BENCH_METER_MS: u64 = 20;
+/// The load, in cores, below which a server has finished its background work.
+pub const BENCH_SETTLED_CORES: f64 = 0.1;

@@ -82,6 +82,13 @@ pub fn own_bytes(pid: u32) -> Option<u64> {
     bytes_in(&status(pid)?, "RssAnon:")
 }
 
+/// The bytes that a process has read from files, and those that it has written to disk.
+pub(crate) fn io_bytes(pid: u32) -> Option<(u64, u64)> {
+    let io = std::fs::read_to_string(format!("/proc/{pid}/io")).ok()?;
+    let counter = |name: &str| io.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok());
+    counter("rchar:").zip(counter("write_bytes:"))
+}
+
 /// Raises the peak of each process, in MB, to the memory that `bytes` reads now.
 pub(crate) fn raise_peaks(peaks_mb: &mut [f64], pids: &[u32], bytes: fn(u32) -> Option<u64>) {
     for (peak, pid) in peaks_mb.iter_mut().zip(pids) {

@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::error::BenchError;
-use crate::limits::{BENCH_COMMAND_SECONDS_MAX, BENCH_END_SECONDS_MAX, BENCH_POLL_MS};
+use super::progress::Progress;
+use crate::limits::{BENCH_COMMAND_SECONDS_MAX, BENCH_END_SECONDS_MAX, BENCH_POLL_MS, BENCH_STATUS_MS};
 
 /// How to start a process.
 #[derive(Clone, Debug)]
@@ -183,6 +184,23 @@ impl Process {
                 }
                 None => tokio::time::sleep(Duration::from_millis(BENCH_POLL_MS)).await,
             }
+        }
+    }
+
+    /// Waits for a command to end by itself, and returns its output. `activity` names it in progress and errors.
+    ///
+    /// # Errors
+    /// It ended with an error.
+    pub(crate) async fn wait(&mut self, activity: &str, progress: &mut Progress) -> Result<String, BenchError> {
+        loop {
+            let status = self.ended();
+            let output = || std::fs::read_to_string(&self.launch.log).unwrap_or_default();
+            match status {
+                Some(status) if status.success() => return Ok(output()),
+                Some(status) => return Err(self.failed(format!("{activity} ended with {status}"))),
+                None => progress.say(|| format!("{activity}: {}", output().lines().last().unwrap_or("running"))),
+            }
+            tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
         }
     }
 

@@ -14,7 +14,7 @@ use super::finding::SearchFigures;
 use super::gaps::FailoverFigures;
 use super::growth::Growth;
 use super::machine::Machine;
-use super::peers::Peers;
+use super::peers::{AfterBurst, Peers};
 use super::stats::Stats;
 use super::verify::Verdict;
 
@@ -99,6 +99,10 @@ pub struct BenchReport {
     pub sites: Option<super::sites::SiteFigures>,
     /// What only `assistants` finds.
     pub assistants: Option<super::assistants::AssistantFigures>,
+    /// What only `years` finds.
+    pub years: Option<super::years::Years>,
+    /// The sends of `send` with their indexing included.
+    pub searchable: Option<AfterBurst>,
     /// What only `import` finds.
     pub import: Option<ImportFigures>,
     /// What only `directory` finds.
@@ -165,6 +169,8 @@ impl BenchReport {
             peers: None,
             sites: None,
             assistants: None,
+            years: None,
+            searchable: None,
             import: None,
             screens: None,
             phases: None,
@@ -237,12 +243,14 @@ impl BenchReport {
 
     /// Writes the tables that only one scenario has.
     fn write_tables(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.searchable.iter().try_for_each(|searchable| writeln!(f, "{searchable}"))?;
         self.phases.iter().try_for_each(|phases| abuse::write_table(f, phases))?;
         self.comparison.iter().try_for_each(|comparison| write!(f, "{comparison}"))?;
         self.growth.iter().try_for_each(|growth| write!(f, "{growth}"))?;
         self.company.iter().try_for_each(|company| write!(f, "{company}"))?;
         self.sites.iter().try_for_each(|sites| write!(f, "{sites}"))?;
         self.assistants.iter().try_for_each(|assistants| write!(f, "{assistants}"))?;
+        self.years.iter().try_for_each(|years| write!(f, "{years}"))?;
         self.peers.iter().try_for_each(|peers| write!(f, "{peers}"))
     }
 

@@ -62,6 +62,8 @@ impl Scratch {
 pub(crate) struct Server {
     process: Process,
     data: PathBuf,
+    /// How long a start may take.
+    patience: Duration,
     /// Dropped after the process. A member of a pair lives in the pair's.
     _scratch: Option<Scratch>,
 }
@@ -71,7 +73,7 @@ impl Server {
         let scratch = Scratch::new()?;
         let data = scratch.path().join("data");
         let launch = own_launch(options, &data)?;
-        Ok(Self { process: Process::start(launch)?, data, _scratch: Some(scratch) })
+        Ok(Self { _scratch: Some(scratch), ..Self::launch(launch, data)? })
     }
 
     /// One that is started as told on the data directory `data`, which somebody else removes.
@@ -79,7 +81,18 @@ impl Server {
     /// # Errors
     /// It could not be started.
     pub(crate) fn launch(launch: Launch, data: PathBuf) -> Result<Self, BenchError> {
-        Ok(Self { process: Process::start(launch)?, data, _scratch: None })
+        Ok(Self {
+            process: Process::start(launch)?,
+            data,
+            patience: Duration::from_secs(BENCH_START_SECONDS_MAX),
+            _scratch: None,
+        })
+    }
+
+    /// The same with another time that a start may take.
+    #[must_use]
+    pub(crate) fn with_patience(self, patience: Duration) -> Self {
+        Self { patience, ..self }
     }
 
     /// From the next start on it serves `data`, a directory beside the one that it had.
@@ -135,7 +148,7 @@ impl Server {
     pub(crate) async fn ready(&mut self) -> Result<String, BenchError> {
         let url = self.address().await?;
         let endpoint = Endpoint::new(&url, &Trust::AnyCertificate)?;
-        let deadline = Instant::now() + Duration::from_secs(BENCH_START_SECONDS_MAX);
+        let deadline = Instant::now() + self.patience;
         while !is_ready(&endpoint).await {
             self.wait_for_start(deadline).await?;
         }
@@ -147,7 +160,7 @@ impl Server {
     /// # Errors
     /// It ended, or took too long.
     pub(crate) async fn address(&mut self) -> Result<String, BenchError> {
-        let deadline = Instant::now() + Duration::from_secs(BENCH_START_SECONDS_MAX);
+        let deadline = Instant::now() + self.patience;
         let address = self.data.join("run/address");
         loop {
             if let Some(url) = std::fs::read_to_string(&address).ok().filter(|url| url.ends_with('\n')) {
@@ -162,7 +175,7 @@ impl Server {
             return Err(self.process.failed(format!("the server ended while starting ({status})")));
         }
         if Instant::now() > deadline {
-            return Err(self.process.failed(format!("the server was not ready after {BENCH_START_SECONDS_MAX} s")));
+            return Err(self.process.failed(format!("the server was not ready after {} s", self.patience.as_secs())));
         }
         tokio::time::sleep(Duration::from_millis(BENCH_POLL_MS)).await;
         Ok(())
@@ -217,13 +230,14 @@ async fn is_ready(endpoint: &Endpoint) -> bool {
 }
 
 /// A signed-in person.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Person {
     /// The user's id, as text.
     pub id: String,
     /// The sign-in name.
     pub name: String,
     /// The session's token.
+    #[serde(skip)]
     pub token: Rc<str>,
 }
 
@@ -260,31 +274,45 @@ impl Target {
     /// # Errors
     /// It cannot be reached, started or set up.
     pub(crate) async fn new(options: &BenchOptions, progress: &mut Progress) -> Result<Self, BenchError> {
-        let (run, joined) = (uuid::Uuid::new_v4().as_u128() as u32, Cell::new(0));
         if let Some(url) = &options.url {
             let token = options.token.as_deref();
             let token = token.ok_or_else(|| BenchError::options("--url needs --token, an administrator's token"))?;
             let trust = options.ca_file.clone().map_or(Trust::AnyCertificate, Trust::CaFile);
             let nodes = Nodes::new(url, trust)?;
-            return Ok(Self { nodes, admin: token.into(), started: Started::Nothing, run, joined });
+            return Ok(Self::of(nodes, token.into(), Started::Nothing));
         }
         if let Some(count) = options.cluster_nodes() {
             let (cluster, admin) = Cluster::start(options, count, progress).await?;
             let nodes = Nodes::new(cluster.url(0), Trust::AnyCertificate)?;
             nodes.learn((1..count).map(|node| cluster.url(node)));
-            return Ok(Self { nodes, admin, started: Started::Cluster(Box::new(cluster)), run, joined });
+            return Ok(Self::of(nodes, admin, Started::Cluster(Box::new(cluster))));
         }
         if options.needs_pair() {
             let (pair, admin) = Pair::start(options, progress).await?;
             let nodes = Nodes::new(pair.url(0), Trust::AnyCertificate)?;
             nodes.learn([pair.url(1)]);
-            return Ok(Self { nodes, admin, started: Started::Pair(Box::new(pair)), run, joined });
+            return Ok(Self::of(nodes, admin, Started::Pair(Box::new(pair))));
         }
         progress.say(|| "starting a server".to_owned());
-        let mut server = Server::start(options)?;
+        Self::on_server(Server::start(options)?, false).await
+    }
+
+    /// Takes over a server that is starting. Signs in as its owner if an earlier run has set it up, and otherwise sets it up.
+    ///
+    /// # Errors
+    /// It did not start, or refused.
+    pub(crate) async fn on_server(mut server: Server, is_set_up: bool) -> Result<Self, BenchError> {
         let nodes = Nodes::new(&server.ready().await?, Trust::AnyCertificate)?;
-        let admin = set_up(&nodes.endpoint(), server.data()).await?;
-        Ok(Self { nodes, admin, started: Started::Server(Box::new(server)), run, joined })
+        let admin = if is_set_up {
+            sign_in(&mut Http::connect(&nodes.endpoint()).await?, OWNER).await?
+        } else {
+            set_up(&nodes.endpoint(), server.data()).await?
+        };
+        Ok(Self::of(nodes, admin, Started::Server(Box::new(server))))
+    }
+
+    fn of(nodes: Rc<Nodes>, admin: Rc<str>, started: Started) -> Self {
+        Self { nodes, admin, started, run: uuid::Uuid::new_v4().as_u128() as u32, joined: Cell::new(0) }
     }
 
     /// An HTTP connection to the node that took the latest connection.
@@ -443,9 +471,7 @@ impl Target {
     /// # Errors
     /// The server refused, or does not know the person.
     pub(crate) async fn sign_in(&self, http: &mut Http, person: &mut Person) -> Result<(), BenchError> {
-        let body = json!({"username": person.name, "password": PASSWORD});
-        let answer = http.call(Call::post("/api/v1/login", None, body)).await?;
-        person.token = text(&answer, "/token")?.into();
+        person.token = sign_in(http, &person.name).await?;
         Ok(())
     }
 
@@ -482,13 +508,19 @@ pub(crate) struct NewChannel<'a> {
 
 /// The password of everyone: these accounts live as long as the scratch directory, or on a server given for testing.
 const PASSWORD: &str = "bench: nine llamas over the harbour";
+const OWNER: &str = "bench-owner";
+
+async fn sign_in(http: &mut Http, name: &str) -> Result<Rc<str>, BenchError> {
+    let answer = http.call(Call::post("/api/v1/login", None, json!({"username": name, "password": PASSWORD}))).await?;
+    Ok(text(&answer, "/token")?.into())
+}
 
 /// Sets a fresh server up and gives the owner's token.
 pub(super) async fn set_up(endpoint: &Endpoint, data: &Path) -> Result<Rc<str>, BenchError> {
     let token = read_setup_token(data)?;
     let body = json!({
         "token": token, "organisation": "Benchmark", "time_zone": "UTC", "locale": "en",
-        "username": "bench-owner", "display_name": "Bench", "password": PASSWORD,
+        "username": OWNER, "display_name": "Bench", "password": PASSWORD,
     });
     let answer = Http::connect(endpoint).await?.call(Call::post("/api/v1/setup", None, body)).await?;
     Ok(text(&answer, "/token")?.into())

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use holdfast_bench::BenchOptions;
+use holdfast_bench::{BenchOptions, Step};
 
 use super::{CliError, Output};
 
@@ -44,6 +44,8 @@ pub enum Scenario {
     Sites,
     /// Assistants with a scripted model: finding sources, the first token, stopping, and sends while the model hangs
     Assistants,
+    /// A server with years of history, at two sizes: requests, idling, starts, sends, a snapshot, a restore and the fill of a standby
+    Years,
 }
 
 /// What is done to the active node.
@@ -107,6 +109,7 @@ Examples:
   holdfast bench grow --messages 2000000 --file-bytes 2000000000
   holdfast bench backup --messages 10000000 --file-bytes 10000000000
   holdfast bench search --messages 10000000
+  holdfast bench years --messages 10000000 --keep ./aged
   holdfast bench abuse --seconds 5
   holdfast bench import --seconds 60
   holdfast bench send --url https://10.0.0.5:8443 --token hf_...")]
@@ -114,7 +117,7 @@ pub struct BenchArgs {
     /// What to measure
     #[arg(value_enum)]
     pub scenario: Scenario,
-    /// Seconds to measure, after a warm-up [default: 10; company: 60; peers, sites, assistants, and send with --cluster or --baseline: 5]
+    /// Seconds to measure, after a warm-up [default: 10; company, and idling in years: 60; peers, sites, assistants, and send with --cluster or --baseline: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
     /// Clients: senders (send and assistants, default 200; failover, backup, import and grow, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
@@ -135,7 +138,7 @@ pub struct BenchArgs {
     /// Start the server with plain HTTP
     #[arg(long, conflicts_with = "url")]
     pub no_tls: bool,
-    /// Messages stored before measuring [default: history, backup, grow and sites 1000000, restart 10000000, search and assistants 100000]
+    /// Messages stored before measuring [default: history, backup, grow, sites and years 1000000, restart 10000000, search and assistants 100000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     pub messages: Option<u64>,
     /// Bytes of files stored before measuring (backup, grow) [default: 1000000000]
@@ -153,10 +156,10 @@ pub struct BenchArgs {
     /// Channels of the abusive account (abuse) [default: 4900]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=5_000))]
     pub channels: Option<u16>,
-    /// People to import (import, directory), or who are online (company; at least 100) [default: 10000; company: 1000]
+    /// People to import (import, directory), who are online (company; at least 100), or who write the history (years) [default: 10000; company: 1000; years: 50]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=250_000))]
     pub people: Option<u64>,
-    /// Number of times the active node or leader fails (failover), or each case is measured (company, search, peers, sites, assistants; send with --cluster or --baseline) [default: 10; peers: 5; sites, assistants and send: 3; company and search: 1]
+    /// Number of times the active node or leader fails (failover), or each case is measured (company, search, peers, sites, assistants, years; send with --cluster or --baseline) [default: 10; years: 20; peers: 5; sites, assistants and send: 3; company and search: 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
     /// How the active node fails (failover) [default: kill]
@@ -177,9 +180,15 @@ pub struct BenchArgs {
     /// Measure these brokers against the direct link, and the cost of the change feed (sites; Debian packages redis-server, nats-server)
     #[arg(long, value_delimiter = ',', value_parser = ["redis", "nats"])]
     pub carrier: Vec<String>,
-    /// Compare a single server and a pair with those of an older holdfast binary (send; sites: a single server)
+    /// Compare a single server and a pair with those of an older holdfast binary (send; sites: a single server; years: a restore)
     #[arg(long, value_name = "PROGRAM")]
     pub baseline: Option<PathBuf>,
+    /// Keep the aged data directories in this folder, and use those that are already there (years)
+    #[arg(long, value_name = "FOLDER")]
+    pub keep: Option<PathBuf>,
+    /// The steps to run, separated by commas (years) [default: all]
+    #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = Step::ALL.map(|(name, _)| name))]
+    pub steps: Vec<String>,
     /// Print one JSON object instead of text
     #[arg(long)]
     pub json: bool,
@@ -205,6 +214,7 @@ impl Scenario {
             Self::Peers => holdfast_bench::Scenario::Peers,
             Self::Sites => holdfast_bench::Scenario::Sites,
             Self::Assistants => holdfast_bench::Scenario::Assistants,
+            Self::Years => holdfast_bench::Scenario::Years,
         }
     }
 }
@@ -260,6 +270,11 @@ pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
             .collect(),
         // A bare file name would be looked up in PATH.
         baseline: args.baseline.as_ref().map(std::path::absolute).transpose().map_err(CliError::failed)?,
+        keep: args.keep.clone(),
+        steps: Step::ALL
+            .into_iter()
+            .filter_map(|(name, step)| args.steps.iter().any(|chosen| chosen == name).then_some(step))
+            .collect(),
         ..BenchOptions::new(args.scenario.measured())
     };
     if args.scenario == Scenario::People {
@@ -313,6 +328,8 @@ mod tests {
             systems: Vec::new(),
             carrier: Vec::new(),
             baseline: None,
+            keep: None,
+            steps: Vec::new(),
             json: false,
         };
         assert_eq!(parse("bench send").unwrap(), expected);

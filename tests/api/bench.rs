@@ -1,6 +1,6 @@
 //! The load generator against a server that fails under it, and whole runs that back up and restore, search, and abuse the server.
 
-use holdfast::bench::{self, BenchOptions, Scenario};
+use holdfast::bench::{self, BenchOptions, Scenario, Step};
 use holdfast::ops::metrics::{DURABLE_INDEX, SESSIONS};
 
 use crate::support::server::free_port;
@@ -144,4 +144,41 @@ async fn every_kind_of_abuse_reaches_the_server_and_is_measured() {
         let of_stranger = ["invalid_webhook", "failed_sign_ins"].contains(&phase.name);
         assert_eq!((phase.requests.refused > 0, phase.requests.accepted > 0), (of_stranger, !of_stranger), "{report}");
     }
+}
+
+#[test]
+fn years_of_history_are_generated_measured_kept_and_verified() {
+    let folder = tempfile::tempdir().unwrap();
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        keep: Some(folder.path().to_owned()),
+        messages: Some(1_000),
+        people: Some(3),
+        rounds: Some(1),
+        seconds: Some(1),
+        no_tls: true,
+        ..BenchOptions::new(Scenario::Years)
+    };
+    let kept = folder.path().join("years-100");
+    std::fs::create_dir(&kept).unwrap();
+    assert!(bench::run(options.clone()).unwrap_err().to_string().contains("was not created by"));
+    std::fs::remove_dir(&kept).expect("it is still there, and empty");
+
+    let report = bench::run(BenchOptions { baseline: options.program.clone(), ..options.clone() }).unwrap();
+    assert!(report.passed(), "{report}");
+    for name in
+        ["page start", "mentions", "until searchable", "clean stop", "time / baseline", "fill: time", "idle: CPU"]
+    {
+        assert!(report.to_string().contains(name), "{name}: {report}");
+    }
+
+    // The measured sends must not be in the kept directories, and a missing message or reaction must fail the run.
+    let file = kept.join("history.json");
+    let history = std::fs::read_to_string(&file).unwrap();
+    let history = history.replace(r#""messages":82"#, r#""messages":83"#).replace(r#"count",1"#, r#"count",2"#);
+    std::fs::write(file, history).unwrap();
+    let report = bench::run(BenchOptions { steps: vec![Step::Generate], ..options }).unwrap();
+    assert_eq!((report.lost, report.duplicated, report.errors), (Some(1), Some(0), 1), "{report}");
+    let years = report.years.unwrap();
+    assert!(years.small.reused && years.large.reused && years.large.costs.is_empty());
 }

@@ -14,6 +14,7 @@ holdfast=$1 seconds=$2
 "$holdfast" bench idle
 "$holdfast" bench history --seconds "$seconds"
 "$holdfast" bench restart
+"$holdfast" bench years --messages 10000000 --seconds 600
 "$holdfast" bench search --messages 10000000
 "$holdfast" bench assistants --messages 10000000
 "$holdfast" bench abuse

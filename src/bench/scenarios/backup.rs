@@ -60,12 +60,10 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
     let body = run.body(BENCH_RESTART_BODY_BYTES);
     verdict += check::channels(&run.target, &made.watched, body, (&made.crew.books, &mut run.progress)).await?;
     run.report.judge(verdict);
-    let mut faults = read_back(run).await?;
+    let mut faults = Vec::from_iter(Jobs::new(run).await?.verify(&mut run.progress).await?);
 
     let restored = restore(run, &places).await?;
-    let manifest = places.repository.join("manifests").join(format!("{}.json", made.name));
-    let manifest = std::fs::read(&manifest).map_err(BenchError::on_path("read", &manifest))?;
-    faults.extend(differences(&serde_json::from_slice(&manifest).unwrap_or_default(), &restored, files));
+    faults.extend(differences(&read_manifest(&places.repository, &made.name)?, &restored, files));
     let verdict = compare_restored(run, &mut filler, &made).await?;
     run.report.judge(verdict);
     run.report.backup.verified = Some(faults.is_empty() && verdict == Verdict::default());
@@ -78,7 +76,6 @@ pub(super) async fn run(run: &mut Run<'_>) -> Result<(), BenchError> {
 struct Places {
     repository: PathBuf,
     restored: PathBuf,
-    log: PathBuf,
 }
 
 impl Places {
@@ -86,12 +83,12 @@ impl Places {
         let data = own_server(run)?.data();
         let repository = data.with_file_name("repository");
         std::fs::create_dir(&repository).map_err(BenchError::on_path("create", &repository))?;
-        Ok(Self { repository, restored: data.with_file_name("restored"), log: data.with_file_name("restore.log") })
+        Ok(Self { repository, restored: data.with_file_name("restored") })
     }
 }
 
-fn own_server<'r>(run: &'r mut Run<'_>) -> Result<&'r mut Server, BenchError> {
-    run.target.server().ok_or_else(|| BenchError::options("backup only works on a server that it starts itself"))
+pub(super) fn own_server<'r>(run: &'r mut Run<'_>) -> Result<&'r mut Server, BenchError> {
+    run.target.server().ok_or_else(|| BenchError::options("this only works on a server that it starts itself"))
 }
 
 /// Stops the server, puts files into its store, and starts it again. Gives their number and bytes.
@@ -120,32 +117,58 @@ async fn store_files(run: &mut Run<'_>) -> Result<(u64, u64), BenchError> {
 }
 
 /// Jobs of the server's backups, through the API.
-struct Jobs {
+pub(super) struct Jobs {
     http: Http,
     admin: Rc<str>,
 }
 
 impl Jobs {
-    async fn new(run: &Run<'_>) -> Result<Self, BenchError> {
+    pub(super) async fn new(run: &Run<'_>) -> Result<Self, BenchError> {
         Ok(Self { http: run.target.http().await?, admin: run.target.admin.clone() })
     }
 
     /// Makes a directory the only target.
-    async fn add_target(&mut self, repository: &Path) -> Result<(), BenchError> {
+    pub(super) async fn add_target(&mut self, repository: &Path) -> Result<(), BenchError> {
         let path = format!("/api/v1/admin/backups/targets/{TARGET}");
         let body = json!({"place": {"kind": "directory", "path": repository}});
         let call = Call { method: Method::PUT, path: &path, token: Some(&self.admin), body: Some(body) };
         self.http.call(call).await.map(drop)
     }
 
+    pub(super) async fn remove_target(&mut self) -> Result<(), BenchError> {
+        let path = format!("/api/v1/admin/backups/targets/{TARGET}");
+        self.http.call(Call { method: Method::DELETE, ..Call::get(&path, &self.admin) }).await.map(drop)
+    }
+
+    /// Reads every part of the repository back. Returns what is wrong.
+    pub(super) async fn verify(&mut self, progress: &mut Progress) -> Result<Option<String>, BenchError> {
+        let job = self.run(json!({"kind": "verify", "backup": null}), progress).await?;
+        Ok((job["state"] != "done").then(|| format!("the backup is damaged: {}", job["outcome"])))
+    }
+
     /// Begins a job and waits for its end, however it ends.
     async fn run(&mut self, work: Value, progress: &mut Progress) -> Result<Value, BenchError> {
+        let path = self.begin(work).await?;
+        self.wait(&path, &[], progress).await
+    }
+
+    /// Begins a job, and returns its path.
+    pub(super) async fn begin(&mut self, work: Value) -> Result<String, BenchError> {
         let body = json!({"work": work, "target": TARGET});
         let begun = self.http.call(Call::post("/api/v1/admin/backups/jobs", Some(&self.admin), body)).await?;
-        let path = format!("/api/v1/admin/backups/jobs/{}", begun["jobs"][0]["id"]);
+        Ok(format!("/api/v1/admin/backups/jobs/{}", begun["jobs"][0]["id"]))
+    }
+
+    /// Waits until a job has ended or is in one of these phases.
+    pub(super) async fn wait(
+        &mut self,
+        path: &str,
+        phases: &[&str],
+        progress: &mut Progress,
+    ) -> Result<Value, BenchError> {
         loop {
-            let job = self.http.call(Call::get(&path, &self.admin)).await?;
-            if !job["outcome"].is_null() {
+            let job = self.http.call(Call::get(path, &self.admin)).await?;
+            if !job["outcome"].is_null() || phases.iter().any(|phase| job["progress"]["phase"] == *phase) {
                 return Ok(job);
             }
             progress.say(|| told(&job));
@@ -207,18 +230,14 @@ async fn back_up(run: &mut Run<'_>, places: &Places) -> Result<Made, BenchError>
     (run.report.rate_per_s, run.report.rate_of) = (Some(crew.stats.rates_per_s().0), "sends");
     run.measure_disk();
 
-    let outcome = &job["outcome"];
-    if job["state"] != "done" {
-        let detail = format!("{} ({})", outcome["text"], outcome["code"]);
-        return Err(BenchError::Protocol { op: "make a backup".to_owned(), detail });
-    }
+    let (name, outcome) = (backup_name(&job)?.to_owned(), &job["outcome"]);
     let at = |name: &str| job[name].as_f64().unwrap_or_default();
     let (bytes, ms) = (outcome["bytes"].as_u64().unwrap_or(0), at("finished_ms") - at("started_ms"));
     let figures = &mut run.report.backup;
     figures.send_p99_ms_during = crew.stats.latencies_ms().map(|[_, _, p99, _]| p99);
     (figures.backup_bytes, figures.backup_ms) = (Some(bytes), Some(ms));
     figures.backup_mb_per_s = Some(mb_per_s(bytes, ms));
-    Ok(Made { name: text(outcome, "/backup")?.to_owned(), watched, crew, before })
+    Ok(Made { name, watched, crew, before })
 }
 
 /// The highest number of a channel that one of its senders knows.
@@ -227,11 +246,39 @@ fn last_acknowledged(watched: &Watched, books: &[Rc<RefCell<Book>>]) -> u64 {
     watched.senders.iter().filter_map(of).max().unwrap_or(0)
 }
 
-/// Reads every part of the repository back. Gives what is wrong.
-async fn read_back(run: &mut Run<'_>) -> Result<Vec<String>, BenchError> {
-    let mut jobs = Jobs::new(run).await?;
-    let job = jobs.run(json!({"kind": "verify", "backup": null}), &mut run.progress).await?;
-    Ok(if job["state"] == "done" { Vec::new() } else { vec![format!("the backup is damaged: {}", job["outcome"])] })
+/// The name of the backup that an ended job has made.
+pub(super) fn backup_name(job: &Value) -> Result<&str, BenchError> {
+    let outcome = &job["outcome"];
+    if job["state"] != "done" {
+        let detail = format!("{} ({})", outcome["text"], outcome["code"]);
+        return Err(BenchError::Protocol { op: "make a backup".to_owned(), detail });
+    }
+    text(outcome, "/backup")
+}
+
+pub(super) fn read_manifest(repository: &Path, backup: &str) -> Result<Value, BenchError> {
+    let path = repository.join("manifests").join(format!("{backup}.json"));
+    let manifest = std::fs::read(&path).map_err(BenchError::on_path("read", &path))?;
+    Ok(serde_json::from_slice(&manifest).unwrap_or_default())
+}
+
+/// Starts `holdfast restore` into `data`. It reads the repository from the disk, not from the page cache.
+pub(super) fn start_restore(options: &BenchOptions, repository: &Path, data: &Path) -> Result<Process, BenchError> {
+    forget_cached(repository);
+    let args =
+        ["restore".into(), "--json".into(), "--from".into(), repository.into(), "--data".into(), data.into()].into();
+    Process::start(Launch {
+        program: options.program()?,
+        args,
+        env: Vec::new(),
+        log: data.with_file_name("restore.log"),
+    })
+}
+
+/// Waits for a restore, and returns its report.
+pub(super) async fn finish_restore(process: &mut Process, progress: &mut Progress) -> Result<Value, BenchError> {
+    let output = process.wait("restoring", progress).await?;
+    printed(&output).ok_or_else(|| process.failed("the restore printed no report".to_owned()))
 }
 
 /// Removes the server's data, restores it from the repository, and starts it. Gives the report of the restore.
@@ -239,24 +286,10 @@ async fn restore(run: &mut Run<'_>, places: &Places) -> Result<Value, BenchError
     let server = own_server(run)?;
     server.end().await?;
     std::fs::remove_dir_all(server.data()).map_err(BenchError::on_path("remove", server.data()))?;
-    forget_cached(&places.repository);
-    let (from, to) = (places.repository.clone().into(), places.restored.clone().into());
-    let args = ["restore".into(), "--json".into(), "--from".into(), from, "--data".into(), to].into();
-    let launch = Launch { program: run.options.program()?, args, env: Vec::new(), log: places.log.clone() };
-    let output = || std::fs::read_to_string(&places.log).unwrap_or_default();
-
+    let mut process = start_restore(run.options, &places.repository, &places.restored)?;
     let started = Instant::now();
-    let mut process = Process::start(launch)?;
-    let status = loop {
-        if let Some(status) = process.ended() {
-            break status;
-        }
-        run.progress.say(|| format!("restoring: {}", output().lines().last().unwrap_or("reading the repository")));
-        tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
-    };
+    let report = finish_restore(&mut process, &mut run.progress).await?;
     let restore_ms = started.elapsed().as_secs_f64() * 1_000.0;
-    let report = printed(&output()).filter(|_| status.success());
-    let report = report.ok_or_else(|| process.failed(format!("the restore ended with {status}")))?;
 
     let options = run.options;
     let server = own_server(run)?;

@@ -13,12 +13,14 @@ mod grow;
 mod history;
 mod idle;
 mod import;
+mod indexing;
 mod peers;
 mod phones;
 mod restart;
 mod search;
 mod send;
 mod sites;
+mod years;
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -59,6 +61,7 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         Scenario::Peers => return Box::pin(peers::run(options)).await,
         Scenario::Sites => return Box::pin(sites::run(options)).await,
         Scenario::Assistants => return Box::pin(assistants::run(options)).await,
+        Scenario::Years => return Box::pin(years::run(options)).await,
         _ => {}
     }
     if options.is_comparison() {
@@ -78,7 +81,7 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         Scenario::Import => Box::pin(import::run(&mut run)).await?,
         Scenario::Directory => Box::pin(directory::run(&mut run)).await?,
         Scenario::Grow => return Box::pin(grow::run(run)).await,
-        Scenario::Company | Scenario::Peers | Scenario::Sites | Scenario::Assistants => {
+        Scenario::Company | Scenario::Peers | Scenario::Sites | Scenario::Assistants | Scenario::Years => {
             unreachable!("they start their own servers, above")
         }
     }
@@ -210,9 +213,13 @@ impl<'a> Run<'a> {
     async fn start(options: &'a BenchOptions) -> Result<Self, BenchError> {
         let mut progress = Progress::stderr();
         let target = Box::pin(Target::new(options, &mut progress)).await?;
+        Ok(Self::on(options, target, progress))
+    }
+
+    fn on(options: &'a BenchOptions, target: Target, progress: Progress) -> Self {
         let machine = Machine::here(target.data());
         let report = BenchReport::new(options.scenario.name().to_owned(), machine, options.to_json());
-        Ok(Self { options, target, progress, report })
+        Self { options, target, progress, report }
     }
 
     /// Ends what was started.

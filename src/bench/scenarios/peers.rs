@@ -1,21 +1,18 @@
 //! The same sends and fan-out on Holdfast, NATS and mosquitto in turn, on a fresh server every time and without TLS.
 
 use std::rc::Rc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::compare_send::{clients, observe, with_latencies};
+use super::indexing::Burst;
 use super::send::{Manner, people_in_twos};
 use super::{Run, fanout};
 use crate::BenchOptions;
 use crate::check::Watched;
-use crate::client::Call;
 use crate::comparison::{Case, Comparison, Sample, Writes};
 use crate::crew::Crew;
 use crate::error::BenchError;
-use crate::limits::{
-    BENCH_BODY_BYTES, BENCH_FILL_WINDOW, BENCH_INDEXED_SECONDS_MAX, BENCH_LONE_CLIENTS, BENCH_PEERS_ROUNDS,
-    BENCH_SEND_WINDOW, BENCH_STATUS_MS,
-};
+use crate::limits::{BENCH_BODY_BYTES, BENCH_FILL_WINDOW, BENCH_LONE_CLIENTS, BENCH_PEERS_ROUNDS, BENCH_SEND_WINDOW};
 use crate::machine::Machine;
 use crate::peers::{AfterBurst, Peers};
 use crate::progress::Progress;
@@ -104,7 +101,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
             [Case::Single].into_iter().chain(brokers.iter().map(|broker| broker.case)).map(|case| (load, case)),
         );
     }
-    let rounds = options.rounds.unwrap_or(BENCH_PEERS_ROUNDS);
+    let (rounds, mut bursts) = (options.rounds.unwrap_or(BENCH_PEERS_ROUNDS), Vec::new());
     for round in 1..=rounds {
         for &(load, case) in &cases {
             let name = format!("round {round} of {rounds}, {}, {case}", load.name());
@@ -121,10 +118,11 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         }
         // A machine that gets faster or slower over time favours no case.
         cases.reverse();
+        let (burst, part) = Box::pin(burst(options)).await?;
+        report.add_part("burst", part);
+        bursts.extend(burst);
     }
-    let (burst, part) = Box::pin(burst(options)).await?;
-    report.add_part("burst", part);
-    peers.burst = Some(burst);
+    peers.burst = AfterBurst::median(&bursts);
     peers.judge();
     report.peers = Some(peers);
     Ok(report)
@@ -172,38 +170,16 @@ async fn measure_broker(broker: &Broker, load: Load, options: &BenchOptions) -> 
 }
 
 /// Sends at full speed for twice the time of a measurement, then waits until the last message is found.
-async fn burst(options: &BenchOptions) -> Result<(AfterBurst, BenchReport), BenchError> {
+async fn burst(options: &BenchOptions) -> Result<(Option<AfterBurst>, BenchReport), BenchError> {
     let mut run = Run::start(options).await?;
     let (watched, mut crew) = connect(&mut run, Load::Pairs).await?;
-    let cpu_before = run.target.cpu_seconds().unwrap_or(0.0);
+    let burst = Burst::begin(&run);
     crew.enter(Phase::Load);
     tokio::time::sleep(Duration::from_secs(2 * options.seconds())).await;
     crew.enter(Phase::Drain);
-    let ended = Instant::now();
     crew.drain(1, &mut run.progress).await;
     crew.leave().await;
-    until_indexed(&mut run, &watched[0]).await?;
-    let cpu_seconds = run.target.cpu_seconds().unwrap_or(0.0) - cpu_before;
-    let server_cpu_us = cpu_seconds * 1e6 / crew.stats.acknowledged.get().max(1) as f64;
-    let after = AfterBurst { found_seconds: ended.elapsed().as_secs_f64(), server_cpu_us };
+    let after = burst.end(&mut run, &watched[0].reader, crew.stats.acknowledged.get()).await?;
     run.report.count(&crew.stats);
     Ok((after, run.finish().await))
-}
-
-/// Sends one more message, and waits until a search finds it.
-pub(super) async fn until_indexed(run: &mut Run<'_>, watched: &Watched) -> Result<(), BenchError> {
-    let started = Instant::now();
-    // The index takes messages in the order of the log.
-    let (mut http, token) = (run.target.http().await?, &watched.reader.token);
-    let last = serde_json::json!({"client_id": uuid::Uuid::new_v4().to_string(), "body": "zyzzyva"});
-    http.call(Call::post(&format!("/api/v1/channels/{}/messages", watched.channel), Some(token), last)).await?;
-    while http.call(Call::get("/api/v1/search?q=zyzzyva", token)).await?["items"][0].is_null() {
-        if started.elapsed().as_secs() > BENCH_INDEXED_SECONDS_MAX {
-            let detail = format!("not found within {BENCH_INDEXED_SECONDS_MAX} s");
-            return Err(BenchError::Protocol { op: "search after a burst".to_owned(), detail });
-        }
-        run.progress.say(|| "waiting for the search index".to_owned());
-        tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
-    }
-    Ok(())
 }

@@ -15,8 +15,8 @@ use crate::crew::{Crew, Usage};
 use crate::error::BenchError;
 use crate::finding::sought;
 use crate::limits::{
-    BENCH_FILL_CONNECTIONS, BENCH_RESTART_BODY_BYTES, BENCH_SEARCH_CLIENTS, BENCH_SEARCH_MERGE_SECONDS,
-    BENCH_SEARCH_MESSAGES, BENCH_SEARCH_RATE, BENCH_SEARCH_SEND_CLIENTS, BENCH_SEARCH_SEND_RATE, BENCH_STATUS_MS,
+    BENCH_FILL_CONNECTIONS, BENCH_RESTART_BODY_BYTES, BENCH_SEARCH_CLIENTS, BENCH_SEARCH_MESSAGES, BENCH_SEARCH_RATE,
+    BENCH_SEARCH_SEND_CLIENTS, BENCH_SEARCH_SEND_RATE, BENCH_STATUS_MS,
 };
 use crate::machine;
 use crate::progress::Progress;
@@ -191,14 +191,7 @@ pub(super) async fn start_anew(run: &mut Run<'_>, token: &str, index: Index) -> 
 pub(super) async fn make_anew(run: &mut Run<'_>, token: &str) -> Result<(), BenchError> {
     let started = start_anew(run, token, Index::Kept).await?;
     // Its parts are still being merged, which belongs to making it.
-    for _ in 0..BENCH_SEARCH_MERGE_SECONDS {
-        let Some(before) = run.target.cpu_seconds() else { break };
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        if run.target.cpu_seconds().is_none_or(|now| now - before < 0.1) {
-            break;
-        }
-        run.progress.say(|| "the parts of the index are merged".to_owned());
-    }
+    super::indexing::settle(run, Duration::from_secs(1)).await;
     run.report.search.index_filled_ms = Some(started.elapsed().as_secs_f64() * 1_000.0);
     run.report.search.index_bytes = run.target.data().map(|data| machine::allocated_bytes(&data.join("search")));
     Ok(())

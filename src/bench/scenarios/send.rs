@@ -6,6 +6,7 @@ use std::rc::Rc;
 use tokio::sync::{Notify, oneshot};
 
 use super::Run;
+use super::indexing::Burst;
 use crate::check::Watched;
 use crate::crew::Crew;
 use crate::error::BenchError;
@@ -77,12 +78,14 @@ pub(super) async fn run(run: &mut Run<'_>, end: Option<oneshot::Receiver<()>>) -
         None => None,
     };
     let mut crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
+    let burst = Burst::begin(run);
     let usage = match end {
         Some(end) => crew.measure_during(&run.target, &mut run.progress, async move |_| end.await).await.0,
         None => crew.measure(run.options.seconds(), &run.target, &mut run.progress).await,
     };
     crew.drain(1, &mut run.progress).await;
     crew.leave().await;
+    run.report.searchable = burst.end(run, &watched[0].reader, crew.stats.acknowledged.get()).await?;
     run.report.used(usage);
     run.report.connections = Some(clients as u64);
     run.report.raw_body_bytes = Some(crew.stats.acknowledged.get() * body.bytes as u64);

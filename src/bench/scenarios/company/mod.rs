@@ -1,8 +1,9 @@
 //! A company's day, with the requests of the web client: everybody starts, works, reads an announcement, votes, rests, and returns after a
 //! failover. It is played with a tenth of the people and with all, because no cost per person may grow with the company.
 
+mod memory;
 mod organisation;
-mod page;
+pub(super) mod page;
 
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -15,7 +16,7 @@ use self::page::{Office, Page};
 use super::Run;
 use super::idle::source;
 use crate::client::Call;
-use crate::company::{Company, Cost, Day, Period};
+use crate::company::{Company, Cost, Day, Period, TELLING_PEOPLE_MIN};
 use crate::error::BenchError;
 use crate::finding::sought;
 use crate::limits::{BENCH_COMPANY_PEOPLE, BENCH_COMPANY_STALL_SECONDS, BENCH_OTHER_FILES, BENCH_TRY_MS};
@@ -78,13 +79,32 @@ async fn play(options: &BenchOptions, people: usize) -> Result<(Day, BenchReport
         run.progress.tell(&format!("round {round} of {rounds}: {people} people back after {:.1} s", day.back_seconds));
         days.push(day);
     }
-    let day = Day::median(&days);
+    let mut day = Day::median(&days);
+    // With fewer people, the allocator's noise is larger than their memory.
+    if day.people >= TELLING_PEOPLE_MIN {
+        day.online_bytes = with_stage(&mut run, &organisation, 0, async |stage| stage.measure_memory().await).await?;
+    }
     (run.report.connections, run.report.refetches) = (Some(people as u64), Some(day.refetches));
     Ok((day, run.finish().await))
 }
 
 async fn play_day(run: &mut Run<'_>, organisation: &Organisation, round: u64) -> Result<Day, BenchError> {
-    let &Organisation { ref employees, general, news } = organisation;
+    let day = with_stage(run, organisation, round, async |stage| {
+        stage.play(organisation.news).await?;
+        Ok(Day { refetches: stage.office.stats.refetches.get(), ..stage.day.clone() })
+    })
+    .await?;
+    Ok(Day { send_p99_ms: run.report.p99_ms, ..day })
+}
+
+/// Runs `work` with a page for each person, and closes the pages afterwards.
+async fn with_stage<T>(
+    run: &mut Run<'_>,
+    organisation: &Organisation,
+    round: u64,
+    work: impl AsyncFnOnce(&mut Stage<'_, '_>) -> Result<T, BenchError>,
+) -> Result<T, BenchError> {
+    let &Organisation { ref employees, general, .. } = organisation;
     let (first, nodes) = match &mut run.target.started {
         Started::Cluster(cluster) => (0, cluster.in_sync(&mut run.progress).await.map(|_| cluster.count())?),
         Started::Pair(pair) => (pair.whole(&mut run.progress).await?, 1),
@@ -95,14 +115,13 @@ async fn play_day(run: &mut Run<'_>, organisation: &Organisation, round: u64) ->
     let pages = employees.iter().cloned().enumerate().map(page).collect();
     let day = Day { people: employees.len() as u64, ..Day::default() };
     let mut stage = Stage { pages, office: office.clone(), run, day, picker: Picker::new(round), general };
-    let played = stage.play(news).await;
+    let played = Box::pin(work(&mut stage)).await;
     let mut tasks = office.tasks.take();
     tasks.shutdown().await;
-    let Stage { run, day, .. } = stage;
+    let Stage { run, .. } = stage;
     run.report.count(&office.stats);
-    played?;
     *run.report.acknowledged.get_or_insert(0) += office.stats.acknowledged.get();
-    Ok(Day { send_p99_ms: run.report.p99_ms, refetches: office.stats.refetches.get(), ..day })
+    played
 }
 
 /// A day that is being played.

@@ -25,10 +25,10 @@ use crate::socket::{Hello, SharedBuffer, Socket, Turn, shared_buffer};
 use crate::stats::{Latency, Stats, add};
 
 /// What a page fetches when it is opened, and when it could not resume.
-const START: &str = include_str!("start.txt");
+pub(crate) const START: &str = include_str!("start.txt");
 /// What it fetches after it has resumed.
 const RESUME: [&str; 4] = ["/notifications", "/planned", "/moderation", "/drafts"];
-const SOCKET_QUERY: &str = "?notifications=true&selective=true";
+pub(crate) const SOCKET_QUERY: &str = "?notifications=true&selective=true";
 /// Between two pings to a single server, and to a node of several.
 const PING_SECONDS: [u64; 2] = [25, 5];
 /// How long somebody who leaves is away: long enough for the others to be told.
@@ -181,6 +181,19 @@ impl Page {
             office.tasks.borrow_mut().spawn_local(async move {
                 page.office.stats.fault_if(page.listen(socket).await);
             });
+            Ok(())
+        });
+    }
+
+    /// Loads the page, connects, and closes it again.
+    pub(super) fn visit(self: &Rc<Self>) {
+        let page = self.clone();
+        self.office.spawn(async move {
+            let _place = page.office.arrivals.acquire().await;
+            page.load().await?;
+            page.connect(Reach::Only(page.node.get())).await?;
+            page.outgoing.take();
+            page.known.take();
             Ok(())
         });
     }

@@ -24,11 +24,11 @@ use crate::scenarios::{Run, cluster};
 use crate::server::NewChannel;
 
 /// A file that was sent.
-struct File {
-    hash: BlobHash,
+pub(crate) struct File {
+    pub(crate) hash: BlobHash,
     bytes: u64,
     /// Where it is downloaded.
-    path: String,
+    pub(crate) path: String,
 }
 
 /// All files.
@@ -55,7 +55,12 @@ async fn connect_all(run: &mut Run<'_>) -> Result<Vec<Http>, BenchError> {
 }
 
 /// Uploads a file and sends it in a message.
-async fn send_file(http: &mut Http, token: &str, channel: u64, mut noise: Noise) -> Result<File, BenchError> {
+pub(crate) async fn send_file(
+    http: &mut Http,
+    token: &str,
+    channel: u64,
+    mut noise: Noise,
+) -> Result<File, BenchError> {
     let mut content = Vec::new();
     noise.read_to_end(&mut content).map_err(|error| BenchError::io("make a file", &error))?;
     let (hash, bytes) = (BlobHash::of(&content), content.len() as u64);

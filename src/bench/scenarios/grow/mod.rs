@@ -1,7 +1,7 @@
 //! `grow`: a cluster of three with many messages and files grows to five nodes under a steady load. Then, on a fresh
 //! cluster, the lag of a replica of a replica.
 
-mod files;
+pub(super) mod files;
 mod probe;
 mod replicas;
 

@@ -174,11 +174,7 @@ impl<'a> Stored<'a> {
 
     /// As after a real outage, the sender has indexed its own messages.
     async fn until_indexed(&mut self) -> Result<(), BenchError> {
-        let (run, reader) = (&mut self.run, self.bystanders[0].clone());
-        let channel = run.target.direct(&mut run.target.http().await?, &reader, &reader).await?;
-        super::peers::until_indexed(run, &Watched { channel, reader, senders: Vec::new(), receivers: Vec::new() })
-            .await
-            .map(drop)
+        super::indexing::until_indexed(&mut self.run, &self.bystanders[0]).await.map(drop)
     }
 
     /// Reads all messages back from the peer. They come from one site, so they have the same `seq` there.
