@@ -17,7 +17,7 @@ use holdfast_api::{AtMachine, ClientAddress, ThroughProxy};
 use holdfast_base::ops::datadir::with_short_path;
 use holdfast_base::tls::ServerTls;
 use holdfast_services::auth::shares::{Party, Pool, Shares};
-use holdfast_services::realtime::takeover::Takeover;
+use holdfast_services::realtime::takeover::{Stream, Takeover};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::upgrade::OnUpgrade;
@@ -40,6 +40,13 @@ pub(super) struct Admission {
     pub(super) connections_max: usize,
     /// Reverse proxies whose `X-Forwarded-For` is believed.
     pub(super) trusted_proxies: Arc<[IpAddr]>,
+}
+
+/// A connection to a port with TLS.
+enum Accepted<S> {
+    Tls(Box<S>),
+    /// The client speaks plain HTTP.
+    Plain(TcpStream),
 }
 
 /// What every connection needs. Clones share it.
@@ -156,21 +163,31 @@ impl Listener {
         let Some(tls) = self.tls.clone() else {
             return self.serve_http(Counted::new(stream, counted), peer.ip()).await;
         };
-        let turn = self.shares.of(Party::at(peer.ip())).enter(Pool::Handshakes).await;
-        let Ok(place) = self.handshakes.clone().acquire_owned().await else { return };
-        let permit = (turn, place);
+        // The handshake and its result are boxed. Otherwise this task would reserve room for several copies of the TLS state.
+        match Box::pin(self.handshake(&tls, stream, peer)).await {
+            Some(Accepted::Tls(stream)) => self.serve_http(Counted::new(stream, counted), peer.ip()).await,
+            Some(Accepted::Plain(stream)) => {
+                let elsewhere = Self { router: Router::new().fallback(to_https), ..self };
+                elsewhere.serve_http(Counted::new(stream, counted), peer.ip()).await;
+            }
+            None => {} // no TLS, no trust in our certificate, or too slow: nothing to say and nobody to say it to
+        }
+    }
+
+    async fn handshake(
+        &self,
+        tls: &ServerTls,
+        stream: TcpStream,
+        peer: SocketAddr,
+    ) -> Option<Accepted<impl Stream + use<>>> {
+        let _turn = self.shares.of(Party::at(peer.ip())).enter(Pool::Handshakes).await;
+        let _place = self.handshakes.acquire().await.ok()?;
         let patience = Duration::from_secs(limits::TLS_HANDSHAKE_SECONDS_MAX);
         if let Ok(true) = tokio::time::timeout(patience, speaks_http(&stream)).await {
-            drop(permit);
-            let elsewhere = Self { router: Router::new().fallback(to_https), ..self };
-            return elsewhere.serve_http(Counted::new(stream, counted), peer.ip()).await;
+            return Some(Accepted::Plain(stream));
         }
         let handshake = tls.acceptor().accept_with(stream, ServerTls::bound_buffers);
-        let Ok(Ok(stream)) = tokio::time::timeout(patience, handshake).await else {
-            return; // no TLS, no trust in our certificate, or too slow: nothing to say and nobody to say it to
-        };
-        drop(permit);
-        self.serve_http(Counted::new(stream, counted), peer.ip()).await;
+        Some(Accepted::Tls(Box::new(tokio::time::timeout(patience, handshake).await.ok()?.ok()?)))
     }
 
     async fn serve_http<S>(self, stream: S, address: IpAddr)

@@ -229,18 +229,20 @@ impl AnswerSink for Session {
 pub async fn serve<S: AsyncRead + AsyncWrite + Unpin>(context: SessionContext, stream: S, arrival: Arrival) {
     let mut socket = Socket::new(stream);
     let patience = Duration::from_secs(limits::WS_HELLO_SECONDS_MAX);
-    let greeted = match tokio::time::timeout(patience, greet(&context, &mut socket, arrival)).await {
+    // The greeting and the close are boxed: the task lives for days, and is as large as its largest state.
+    let greeted = match Box::pin(tokio::time::timeout(patience, greet(&context, &mut socket, arrival))).await {
         Ok(greeted) => greeted,
         Err(_) => Err(CloseReason::HelloTimeout),
     };
-    match greeted {
+    let reason = match greeted {
         Ok(session) => {
             let reason = converse(&context, &mut socket, &session).await;
             context.hub.leave(&session);
-            socket.close(reason).await;
+            reason
         }
-        Err(reason) => socket.close(reason).await,
-    }
+        Err(reason) => reason,
+    };
+    Box::pin(socket.close(reason)).await;
 }
 
 /// Waits for `hello` and connects the session to the hub.
