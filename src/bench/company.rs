@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::comparison::{Bound, Outcome, median, median_of, ratio};
 
 /// From this size on, a tenth of the people fill a page's first list of people.
-pub(crate) const TELLING_PEOPLE_MIN: u64 = 2_000;
+const TELLING_PEOPLE_MIN: u64 = 2_000;
 
 /// A part of a company's day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -71,7 +71,7 @@ pub struct Day {
     pub back_seconds: f64,
     /// Pages that could not resume then, and fetched everything again.
     pub refetches: u64,
-    /// The memory of each further online person, without the store's caches. Measured on a single server, from 2,000 people.
+    /// The memory of each further online person, without the store's caches. Measured on a single server, from 500 people.
     pub online_bytes: Option<f64>,
 }
 

@@ -182,3 +182,18 @@ fn years_of_history_are_generated_measured_kept_and_verified() {
     let years = report.years.unwrap();
     assert!(years.small.reused && years.large.reused && years.large.costs.is_empty());
 }
+
+#[test]
+fn sends_are_also_measured_until_they_are_searchable() {
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        clients: Some(2),
+        rate: Some(100),
+        seconds: Some(1),
+        ..BenchOptions::new(Scenario::Send)
+    };
+    let report = bench::run(options).unwrap();
+    assert!(report.passed() && report.to_string().contains("until searchable"), "{report}");
+    let total_cpu_us = report.searchable.unwrap().server_cpu_us * report.acknowledged.unwrap() as f64;
+    assert!(total_cpu_us.round() >= (report.server_cpu_seconds.unwrap() * 1e6).round(), "{report}");
+}

@@ -8,13 +8,17 @@ use crate::comparison::median;
 use crate::error::BenchError;
 use crate::machine;
 
-/// Memory readings per size. The allocator returns freed memory with a delay.
+/// With fewer people, the allocator's noise is as large as their memory.
+pub(super) const PEOPLE_MIN: u64 = 500;
+/// Memory readings per size, of which the median counts.
 const READINGS: u32 = 5;
 
 impl Stage<'_, '_> {
     /// Bytes per person. `None` with several nodes.
     pub(super) async fn measure_memory(&mut self) -> Result<Option<f64>, BenchError> {
         let Some(server) = self.run.target.server() else { return Ok(None) };
+        // Otherwise memory that the start has freed is returned during the measurement, and hides growth.
+        server.process().set_variable("MIMALLOC_PURGE_DELAY", "0");
         let (url, pid) = (server.end_and_start().await?, server.pid());
         self.run.target.nodes.moved(&url)?;
         let (pages, office) = (self.pages.clone(), self.office.clone());

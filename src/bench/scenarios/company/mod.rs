@@ -16,7 +16,7 @@ use self::page::{Office, Page};
 use super::Run;
 use super::idle::source;
 use crate::client::Call;
-use crate::company::{Company, Cost, Day, Period, TELLING_PEOPLE_MIN};
+use crate::company::{Company, Cost, Day, Period};
 use crate::error::BenchError;
 use crate::finding::sought;
 use crate::limits::{BENCH_COMPANY_PEOPLE, BENCH_COMPANY_STALL_SECONDS, BENCH_OTHER_FILES, BENCH_TRY_MS};
@@ -80,8 +80,7 @@ async fn play(options: &BenchOptions, people: usize) -> Result<(Day, BenchReport
         days.push(day);
     }
     let mut day = Day::median(&days);
-    // With fewer people, the allocator's noise is larger than their memory.
-    if day.people >= TELLING_PEOPLE_MIN {
+    if day.people >= memory::PEOPLE_MIN {
         day.online_bytes = with_stage(&mut run, &organisation, 0, async |stage| stage.measure_memory().await).await?;
     }
     (run.report.connections, run.report.refetches) = (Some(people as u64), Some(day.refetches));

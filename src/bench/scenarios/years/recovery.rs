@@ -7,13 +7,14 @@ use serde_json::{Value, json};
 
 use super::mix::FILE_BYTES;
 use super::{Aged, launch_server, patience};
-use crate::archive::differences;
+use crate::archive::{differences, printed};
 use crate::client::{Call, text};
 use crate::error::BenchError;
 use crate::limits::BENCH_STATUS_MS;
 use crate::meter::Meter;
 use crate::pair::{Place, environment};
 use crate::process::Launch;
+use crate::scan::as_number;
 use crate::scenarios::backup::{Jobs, backup_name, finish_restore, read_manifest, start_restore};
 use crate::server::{Scratch, Server, own_launch, serve_args};
 use crate::years::{Cost, FILL, RESTORE};
@@ -77,7 +78,7 @@ impl Aged<'_> {
         run_command(&second, &["pair", "join", text(&invited, "/invitation")?, "--yes"], &data).await?;
         let mut standby = launch_server(second, &data, self.history.messages)?;
         let (mut sender, mut receiver) = (self.meter()?, Meter::from_launch(standby.pid()));
-        sender.during(async || receiver.during(async || self.until_protected(&mut standby).await).await).await?;
+        sender.during(async || receiver.during(async || self.until_filled(&mut standby).await).await).await?;
         self.record(sender.cost("fill: active", 1));
         self.record(receiver.cost(FILL, 1));
         run_command(&first, &["switchover"], &self.data).await?;
@@ -97,13 +98,20 @@ impl Aged<'_> {
         Ok(Launch { args, env: environment(place, no_tls), ..own_launch(self.run.options, data)? })
     }
 
-    async fn until_protected(&mut self, standby: &mut Server) -> Result<(), BenchError> {
+    /// Waits until the pair is protected, and the standby has also applied what it has received.
+    async fn until_filled(&mut self, standby: &mut Server) -> Result<(), BenchError> {
         let (mut http, started) = (self.run.target.http().await?, Instant::now());
         loop {
             standby.process().check_running("the standby")?;
             let pair = http.call(Call::get("/api/v1/admin/pair", &self.run.target.admin)).await?;
             if pair["status"]["protected"] == true {
-                return Ok(());
+                let launch = own_launch(self.run.options, standby.data())?;
+                // It fails until the standby has opened its admin socket.
+                let status = run_command(&launch, &["status", "--json"], standby.data()).await.unwrap_or_default();
+                let applied = printed(&status).and_then(|status| as_number(&status["applied_index"]));
+                if applied.is_some() && applied >= as_number(&pair["status"]["committed_index"]) {
+                    return Ok(());
+                }
             }
             let state = format!("after {} s: {}", started.elapsed().as_secs(), text(&pair, "/status/summary")?);
             if started.elapsed() > patience(self.history.messages) {
@@ -115,8 +123,8 @@ impl Aged<'_> {
     }
 }
 
-async fn run_command(member: &Launch, args: &[&str], data: &Path) -> Result<(), BenchError> {
+async fn run_command(member: &Launch, args: &[&str], data: &Path) -> Result<String, BenchError> {
     let mut command = member.with_args(args);
     command.args.extend(["--data".into(), data.into()]);
-    command.output().await.map(drop)
+    command.output().await
 }
