@@ -12,7 +12,7 @@ pub const PEER_HELLO_BYTES_MAX: usize = 4 << 10;
 pub const PEER_CONTROL_BYTES_MAX: usize = 4 << 10;
 /// Bytes of a message on a log link: a log frame of 4 MiB, or several smaller ones, with its head.
 pub const PEER_LOG_BYTES_MAX: usize = 8 << 20;
-/// Bytes of a message on a snapshot link: a chunk of 1 MiB, or the manifest of a large state.
+/// Bytes of a message on a snapshot link: a chunk of 1 MiB, or a manifest. A larger manifest travels in parts.
 pub const PEER_SNAPSHOT_BYTES_MAX: usize = 4 << 20;
 /// Bytes of a message on a blob link: a part, or a page of a list.
 pub const PEER_BLOB_BYTES_MAX: usize = 1 << 20;

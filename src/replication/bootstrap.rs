@@ -8,21 +8,22 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::free_bytes;
 use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
-use holdfast_base::ops::work::{AtWork, WorkName, WorkProgress};
+use holdfast_base::ops::startup;
+use holdfast_base::ops::work::{AtWork, WorkName, WorkProgress, WorkUnit};
 use holdfast_core::failover::{Epoch, Member};
 use holdfast_core::ids::Hlc;
-use holdfast_store::node::{Node, Role};
+use holdfast_store::node::Node;
 use holdfast_store::oplog::{Ancestry, Lineage, LogOptions, LogPosition, LogWriter, RecordPosition};
-use holdfast_store::projection::snapshot::{self, Chunk, Manifest, SnapshotInfo};
+use holdfast_store::projection::snapshot::{self, Chunk, Manifest};
 use holdfast_store::test_limits::scaled;
 
 use super::context::{Context, Restart};
 use super::files;
 use super::link::{Link, LinkError};
 use super::rejoin::{self, BootstrapReady};
+use super::snapshot_source::{LINEAGE, MANIFEST, MANIFEST_PART};
 use super::wire::{Class, SnapshotMessage};
 use crate::limits;
 
@@ -80,9 +81,8 @@ async fn fetch_all(
     let dir = context.place.bootstrap().join("snapshots");
     create_private_dir(&dir).map_err(here)?;
     let (_, mut link) = context.dial(active, Class::Snapshot).await?;
-    // Making the snapshot may take a while; the system's keepalive notices a peer that is gone.
-    link.receiver().set_silence_max(Some(Duration::from_secs(limits::SNAPSHOT_WAIT_SECONDS_MAX)));
-    let mut offered = ask(&mut link, begun(&dir)).await?;
+    link.receiver().set_silence_max(Some(silence_max()));
+    let mut offered = ask(&mut link, preferred_index(&dir, node)).await?;
     if offered.index < node.log().last_durable_index() || !reaches_far_enough(context, &offered) {
         offered = ask(&mut link, 0).await?;
     }
@@ -97,20 +97,38 @@ async fn fetch_all(
         return Err(here(ENDS_EARLIER));
     }
     let place = dir.join(format!("{:020}", offered.index));
-    let manifest = keep_manifest(&dir, &place, &offered)?;
-    fetch_chunks(context, active, (&place, &manifest, at_work)).await?;
+    let (to, offer) = (place.clone(), offered.clone());
+    let manifest = blocking(context, move || keep_manifest(&dir, &to, &offer)).await?;
+    fetch_chunks(context, active, (&place, manifest, at_work)).await?;
     // A node of a cluster takes no records meanwhile, so it fetches the files afterwards.
     if !node.is_clustered() {
         files::fetch_missing(context, active, at_work).await?;
     }
-    let own = context.place.clone();
-    // A node of a cluster passes requests through meanwhile, so its restart must be short.
-    if node.is_clustered() && !node.is_inline() {
-        blocking(context, move || rejoin::prepare_state(&own, &place)).await.map_err(here)?;
-    } else {
-        blocking(context, move || snapshot::verify_snapshot(&place)).await.map_err(here)?;
-    }
+    load(context, node, place, at_work).await?;
     finish(context, node, &offered, &lineage).map_err(here)
+}
+
+fn silence_max() -> Duration {
+    Duration::from_secs(scaled(limits::SNAPSHOT_WAIT_SECONDS_MAX, 10))
+}
+
+/// Builds the new state, which verifies the snapshot and keeps the restart short. A standby without space for two states only
+/// verifies it, and loads it after the restart.
+async fn load(context: &Context, node: &Node, dir: PathBuf, at_work: &AtWork) -> Result<(), Failed> {
+    let place = context.place.clone();
+    if node.is_inline() || !(node.is_clustered() || has_room(context, node)) {
+        return blocking(context, move || rejoin::verify_received(&place, &dir)).await.map_err(here);
+    }
+    let mut loading = std::pin::pin!(blocking(context, move || rejoin::prepare_state(&place, &dir)));
+    let interval = Duration::from_millis(limits::SNAPSHOT_LOAD_PROGRESS_MS);
+    loop {
+        if let Ok(loaded) = tokio::time::timeout(interval, &mut loading).await {
+            return loaded.map_err(here);
+        }
+        if let Some(percent) = startup::current(&context.place.bootstrap()).and_then(|progress| progress.percent()) {
+            at_work.tell(WorkProgress { done: percent, total: 100, unit: WorkUnit::Items });
+        }
+    }
 }
 
 /// Why a snapshot cannot take the place of a log that is damaged, but equals the active's.
@@ -120,9 +138,6 @@ const ENDS_EARLIER: &str = "the snapshot ends before what this node holds alread
 fn reaches_far_enough(context: &Context, offered: &Offered) -> bool {
     context.cluster.get().is_none_or(|cluster| cluster.accepts_snapshot(offered.epoch.0, offered.index))
 }
-
-/// The chunk name under which a node gives its log's lineage. Version 0.2 has no such chunk.
-const LINEAGE: &str = "lineage";
 
 /// What is known of the history that ends with the snapshot: the other node's lineage, and a comparison of the two logs.
 async fn fetch_lineage(
@@ -148,6 +163,7 @@ pub(super) fn has_room(context: &Context, node: &Node) -> bool {
 }
 
 /// A snapshot that the active offers.
+#[derive(Clone)]
 struct Offered {
     index: u64,
     epoch: Epoch,
@@ -160,16 +176,37 @@ async fn ask(link: &mut Link, have_index: u64) -> Result<Offered, Failed> {
     link.sender().send(&SnapshotMessage::Want { have_index }).await?;
     match link.receiver().receive().await? {
         SnapshotMessage::Is { index, epoch, hlc, chain, manifest } => {
+            let manifest = if manifest.is_empty() { fetch_manifest(link, index).await? } else { manifest };
             Ok(Offered { index, epoch, hlc, chain, manifest })
         }
         _ => Err(here("the active has no snapshot to offer")),
     }
 }
 
-/// The index of the snapshot that an earlier try began; 0 when there is none.
-fn begun(dir: &Path) -> u64 {
-    let newest = snapshot::list_snapshots(dir).unwrap_or_default().pop();
-    newest.and_then(|dir| dir.file_name()?.to_str()?.parse().ok()).unwrap_or(0)
+/// Fetches a manifest that is too large for one message.
+async fn fetch_manifest(link: &mut Link, index: u64) -> Result<Bytes, Failed> {
+    let mut manifest = Vec::new();
+    loop {
+        let name = format!("{MANIFEST_PART}{}", manifest.len());
+        link.sender().send(&SnapshotMessage::GetChunk { index, name }).await?;
+        match link.receiver().receive().await? {
+            SnapshotMessage::Chunk { bytes } if bytes.is_empty() => return Ok(manifest.into()),
+            SnapshotMessage::Chunk { bytes } => manifest.extend_from_slice(&bytes),
+            _ => return Err(here("the snapshot is no longer there; another one is asked for")),
+        }
+    }
+}
+
+/// Exists beside the snapshot that is being fetched if the other node cannot supply one of its chunks.
+const UNUSABLE: &str = "unusable";
+
+/// The snapshot to ask for: the one that an earlier attempt began, or else any beyond the own log.
+fn preferred_index(dir: &Path, node: &Node) -> u64 {
+    if dir.join(UNUSABLE).exists() {
+        return 0;
+    }
+    let begun = snapshot::list_snapshots(dir).unwrap_or_default().pop();
+    begun.and_then(|dir| dir.file_name()?.to_str()?.parse().ok()).unwrap_or(node.log().last_durable_index() + 1)
 }
 
 /// Puts the manifest in its place; what was fetched of other snapshots goes.
@@ -180,7 +217,8 @@ fn keep_manifest(dir: &Path, place: &Path, offered: &Offered) -> Result<Manifest
         }
     }
     create_private_dir(place).map_err(here)?;
-    write_private(&place.join("manifest.json"), &offered.manifest).map_err(here)?;
+    write_private(&place.join(MANIFEST), &offered.manifest).map_err(here)?;
+    remove_durably(&dir.join(UNUSABLE)).map_err(here)?;
     let manifest = snapshot::read_manifest(place).map_err(here)?;
     let same = manifest.index == offered.index && manifest.epoch == offered.epoch.0;
     if same { Ok(manifest) } else { Err(here("the manifest is of another snapshot than was offered")) }
@@ -190,14 +228,14 @@ fn keep_manifest(dir: &Path, place: &Path, offered: &Offered) -> Result<Manifest
 async fn fetch_chunks(
     context: &Arc<Context>,
     active: Member,
-    (place, manifest, at_work): (&Path, &Manifest, &Arc<AtWork>),
+    (place, manifest, at_work): (&Path, Manifest, &Arc<AtWork>),
 ) -> Result<(), Failed> {
-    let index = manifest.index;
-    let missing: Vec<Chunk> =
-        manifest.chunks.iter().filter(|chunk| !is_there(&place.join(&chunk.name), chunk)).cloned().collect();
-    tracing::info!(index, chunks = manifest.chunks.len(), missing = missing.len(), "fetching the snapshot");
     let bytes = |chunks: &[Chunk]| chunks.iter().map(|chunk| chunk.size).sum::<u64>();
-    let total = bytes(&manifest.chunks);
+    let (index, chunks, total) = (manifest.index, manifest.chunks.len(), bytes(&manifest.chunks));
+    let dir = place.to_owned();
+    let is_missing = move |chunk: &Chunk| !is_there(&dir.join(&chunk.name), chunk);
+    let missing: Vec<Chunk> = blocking(context, move || manifest.chunks.into_iter().filter(is_missing).collect()).await;
+    tracing::info!(index, chunks, missing = missing.len(), "fetching the snapshot");
     at_work.tell(WorkProgress { done: total - bytes(&missing), total, ..WorkProgress::default() });
     let missing = Arc::new(missing);
     in_parallel(context, Class::Snapshot, active, {
@@ -207,6 +245,7 @@ async fn fetch_chunks(
             let (missing, place, next) = (missing.clone(), place.clone(), next.clone());
             let at_work = at_work.clone();
             async move {
+                link.receiver().set_silence_max(Some(silence_max()));
                 while let Some(chunk) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
                     fetch_chunk(&context, &mut link, (index, chunk, &place)).await?;
                     at_work.advance(chunk.size);
@@ -233,14 +272,20 @@ async fn fetch_chunk(
     (index, chunk, place): (u64, &Chunk, &Path),
 ) -> Result<(), Failed> {
     link.sender().send(&SnapshotMessage::GetChunk { index, name: chunk.name.clone() }).await?;
-    let SnapshotMessage::Chunk { bytes } = link.receiver().receive().await? else {
-        return Err(here("the snapshot is no longer there; another one is asked for"));
-    };
-    if !fits(&bytes, chunk) {
-        return Err(here(format!("chunk {} did not arrive as its manifest says", chunk.name)));
+    match link.receiver().receive().await? {
+        SnapshotMessage::Chunk { bytes } if fits(&bytes, chunk) => {
+            let path = place.join(&chunk.name);
+            blocking(context, move || write_private(&path, &bytes)).await.map_err(here)
+        }
+        _ => {
+            let marker = place.with_file_name(UNUSABLE);
+            blocking(context, move || std::fs::write(marker, b"")).await.map_err(here)?;
+            Err(here(format!(
+                "chunk {} is missing or damaged on the other node; requesting a new snapshot",
+                chunk.name
+            )))
+        }
     }
-    let path = place.join(&chunk.name);
-    blocking(context, move || write_private(&path, &bytes)).await.map_err(here)
 }
 
 /// Does one kind of work over several links to the active; the first failure ends it.
@@ -290,88 +335,4 @@ fn finish(context: &Context, node: &Node, offered: &Offered, lineage: &Lineage) 
 /// Runs what waits for the disk where it does not hold up heartbeats.
 pub(super) async fn blocking<T: Send + 'static>(context: &Context, work: impl FnOnce() -> T + Send + 'static) -> T {
     holdfast_base::workers::blocking(context.place.segment_bytes().is_some(), work).await
-}
-
-/// The active's side: offers a snapshot of its epoch, makes one if there is none, hands out its files.
-pub(super) async fn serve_snapshots(context: &Arc<Context>, node: &Node, mut link: Link) -> Result<(), LinkError> {
-    loop {
-        let answer = match link.receiver().receive().await? {
-            SnapshotMessage::Want { have_index } => offer(context, node, have_index).await,
-            SnapshotMessage::GetChunk { name, .. } if name == LINEAGE => {
-                let log = node.log().clone();
-                SnapshotMessage::Chunk { bytes: blocking(context, move || log.lineage().encode()).await.into() }
-            }
-            SnapshotMessage::GetChunk { index, name } => chunk(context, index, name).await,
-            _ => continue,
-        };
-        link.sender().send(&answer).await?;
-    }
-}
-
-async fn offer(context: &Arc<Context>, node: &Node, have_index: u64) -> SnapshotMessage {
-    let applied = node.is_clustered().then(|| Epoch(node.projection().applied().epoch));
-    let Some(epoch) = applied.or(context.active_epoch.get()) else { return SnapshotMessage::Gone };
-    // A leader may need the asking node for its majority.
-    let is_leader = context.cluster.get().is_some_and(|cluster| cluster.leader() == Some(context.member));
-    if node.role() != Role::Active && !is_leader {
-        return SnapshotMessage::Gone; // its first record is not committed yet
-    }
-    let making = context.snapshots.lock().await;
-    let (snapshots, site) = (context.place.data.join("snapshots"), context.place.origin.site);
-    let (node, work) = (node.clone(), context.work.clone());
-    let made = blocking(context, move || {
-        // One of this epoch has this epoch's first record in it: the follower needs that.
-        let usable = |dir: &PathBuf| snapshot::read_manifest(dir).is_ok_and(|it| it.epoch == epoch.0);
-        let wanted = snapshots.join(format!("{have_index:020}"));
-        if have_index > 0 && usable(&wanted) {
-            return offer_of(&node, &wanted);
-        }
-        let at_work = work.begin(WorkName::PairSnapshot);
-        let offered = make(&node, &snapshots, site).and_then(|dir| offer_of(&node, &dir));
-        match &offered {
-            Ok(_) => at_work.done(None),
-            Err(error) => at_work.failed("snapshot_failed", error.clone()),
-        }
-        offered
-    })
-    .await;
-    drop(making);
-    made.unwrap_or_else(|error| {
-        tracing::error!(error, "no snapshot can be made for the standby");
-        SnapshotMessage::Gone
-    })
-}
-
-/// Makes a snapshot of the state as it is. Entries go on being applied meanwhile.
-fn make(node: &Node, snapshots: &Path, site: u16) -> Result<PathBuf, String> {
-    let started = now_ms();
-    let projection = node.projection();
-    projection.checkpoint().map_err(|e| e.to_string())?;
-    let hold = projection.hold_checkpoints();
-    let index = hold.stored().index;
-    let chain = node.log().position_at(index).map_err(|e| e.to_string())?.chain;
-    let dir =
-        snapshot::write_snapshot(&hold, snapshots, SnapshotInfo { site, chain }, |_| {}).map_err(|e| e.to_string())?;
-    tracing::info!(index, milliseconds = now_ms().saturating_sub(started), "a snapshot was made for the standby");
-    Ok(dir)
-}
-
-fn offer_of(node: &Node, dir: &Path) -> Result<SnapshotMessage, String> {
-    let manifest = snapshot::read_manifest(dir).map_err(|e| e.to_string())?;
-    let bytes = std::fs::read(dir.join("manifest.json")).map_err(|e| e.to_string())?;
-    let at = node.log().position_at(manifest.index).map_err(|e| e.to_string())?;
-    let hlc = node.log().last_position().hlc; // not below the clock at the snapshot: enough to go on from
-    Ok(SnapshotMessage::Is {
-        index: manifest.index,
-        epoch: Epoch(manifest.epoch),
-        hlc,
-        chain: at.chain,
-        manifest: bytes.into(),
-    })
-}
-
-async fn chunk(context: &Context, index: u64, name: String) -> SnapshotMessage {
-    let path = context.place.data.join("snapshots").join(format!("{index:020}")).join(name);
-    let read = blocking(context, move || std::fs::read(path)).await;
-    read.map_or(SnapshotMessage::Gone, |bytes| SnapshotMessage::Chunk { bytes: bytes.into() })
 }

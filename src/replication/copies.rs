@@ -1,6 +1,7 @@
 //! Whether both data nodes have every file that the state refers to. Each node finds out for itself and fetches what it lacks.
 //!
 //! - After a start, and whenever the other node returns, all referenced contents are compared.
+//! - In between, one slice is compared at a time. A loss in it starts a complete comparison.
 //! - A content that is referenced later stays open until it is known to be on both nodes. The usual one was copied before its message was
 //!   logged, so it never opens.
 //! - A content that neither node has does not count: no copy could help. The file check raises the alarm for it.
@@ -24,6 +25,7 @@ use utoipa::ToSchema;
 
 use super::bootstrap::{Failed, blocking, here};
 use super::context::Context;
+use super::file_slices::FileSlices;
 use super::files;
 use super::link::Link;
 use super::service::Group;
@@ -222,11 +224,10 @@ impl Group {
 
 /// Compares and fetches, until it is dropped.
 pub(super) async fn keep_complete(context: Arc<Context>, node: Node) {
-    let (mut compared_at, mut lost_at) = (Instant::now(), Instant::now());
+    let (mut slices, mut lost_at) = (FileSlices::new(), Instant::now());
     let mut pause = TICK;
     loop {
         tokio::time::sleep(pause).await;
-        let is_due = compared_at.elapsed() >= Duration::from_secs(limits::FILE_COMPARE_SECONDS);
         let with_lost = lost_at.elapsed() >= LOST_AGAIN;
         let (peer, whole, open) = {
             let mut state = context.copies.refresh(&context, &node);
@@ -236,7 +237,7 @@ pub(super) async fn keep_complete(context: Arc<Context>, node: Node) {
             let Some(peer) = state.peer.filter(|_| state.reached) else { continue };
             let open = state.open.iter().filter(|(_, gap)| with_lost || **gap != Gap::Lost);
             let open: Vec<Content> = open.map(|(content, _)| *content).collect();
-            (peer, (is_due || state.compared != Some(state.wanted)).then_some(state.wanted), open)
+            (peer, (state.compared != Some(state.wanted)).then_some(state.wanted), open)
         };
         let begun = Instant::now();
         let round = Round { context: &context, node: &node, peer };
@@ -244,7 +245,8 @@ pub(super) async fn keep_complete(context: Arc<Context>, node: Node) {
             if let Some(wanted) = whole {
                 round.compare_all().await?;
                 context.copies.state.lock().compared = Some(wanted);
-                compared_at = Instant::now();
+            } else if slices.is_due() {
+                round.compare_slice(&slices.take(&context, &node).await.map_err(here)?).await?;
             }
             round.compare(&open, &mut Listing::new(open.len())).await
         };
@@ -280,6 +282,21 @@ impl Round<'_> {
             after = Some(*last);
             self.compare(&page, &mut listing).await?;
         }
+    }
+
+    /// Files are rarely lost alone, so a new gap in the slice has all of them compared.
+    async fn compare_slice(self, slice: &[Content]) -> Result<(), Failed> {
+        let mut settled = slice.to_vec();
+        {
+            let state = self.context.copies.refresh(self.context, self.node);
+            settled.retain(|content| !state.open.contains_key(content));
+        }
+        let compared = self.compare(&settled, &mut Listing::new(usize::MAX)).await;
+        let mut state = self.context.copies.state.lock();
+        if settled.iter().any(|content| state.open.contains_key(content)) {
+            state.wanted += 1;
+        }
+        compared
     }
 
     /// Finds out where these contents are. They are in the order of their hashes.

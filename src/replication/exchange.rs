@@ -52,6 +52,8 @@ struct NodeReport {
 /// This node's side of the exchange.
 #[derive(Default)]
 pub(crate) struct Exchange {
+    /// When each starting node last announced progress.
+    pub(crate) start_progress_ms: Mutex<BTreeMap<Member, u64>>,
     pub(crate) policies: PolicyStore,
     tls: OnceLock<ServerTls>,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
@@ -101,6 +103,10 @@ impl Group {
             }
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);
+                Some(Vec::new())
+            }
+            crate::cluster::starting::STARTING_PATH => {
+                self.note_start_progress(from);
                 Some(Vec::new())
             }
             invitations::LIST_PATH => serde_json::to_vec(&self.own_invitations()).ok(),

@@ -7,7 +7,6 @@ use holdfast_core::pair;
 use holdfast_core::rows::PairMemberKind;
 use holdfast_store::node::Node;
 
-use super::bootstrap;
 use super::context::Context;
 use super::control;
 use super::files;
@@ -18,6 +17,7 @@ use super::questions;
 use super::salvage;
 use super::service::Group;
 use super::shipper;
+use super::snapshot_source;
 use super::wire::{Class, Hello, Welcome};
 
 /// Takes the links of the peer port.
@@ -85,7 +85,7 @@ impl LinkHandler for Handler {
                     // Its log may be of another history, so it proves nothing to a node that joins.
                     Class::Log if context.cluster.get().is_some_and(|it| it.is_joining() || it.is_refused()) => Ok(()),
                     Class::Log => shipper::serve(context.clone(), node, (member, link)).await,
-                    Class::Snapshot => bootstrap::serve_snapshots(&context, &node, link).await,
+                    Class::Snapshot => snapshot_source::serve(&context, &node, link).await,
                     Class::Blob => files::serve(&context, &node, (member, link)).await,
                     Class::Salvage => salvage::serve(&context, &node, link).await,
                     Class::Jobs => jobs::serve(&context, link).await,

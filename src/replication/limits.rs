@@ -65,7 +65,15 @@ pub const CONTROL_RETRY_MS_MAX: u64 = 1_000;
 pub const CONTROL_SEND_MS_MAX: u64 = 1_000;
 /// Happenings of the pair that the status shows, and that may wait for the audit trail.
 pub const PAIR_NOTICES_MAX: usize = 64;
-/// How long the active may take to make a snapshot for a new standby: ten million messages take about a minute.
+/// Milliseconds between two keepalives while a snapshot for another node is growing.
+pub(crate) const SNAPSHOT_KEEPALIVE_MS: u64 = 5_000;
+/// Bytes of a manifest in one message, which leaves space for its other fields.
+pub(crate) const SNAPSHOT_MANIFEST_PART_BYTES: u64 = PEER_SNAPSHOT_BYTES_MAX as u64 - 128;
+/// Milliseconds between two updates of a fill's progress while its snapshot is loaded.
+pub(crate) const SNAPSHOT_LOAD_PROGRESS_MS: u64 = 1_000;
+/// Seconds between two messages by which a starting node of a cluster shows its progress.
+pub(crate) const START_ANNOUNCE_SECONDS: u64 = 30;
+/// How long a node that makes or sends a snapshot may show no progress.
 pub const SNAPSHOT_WAIT_SECONDS_MAX: u64 = 900;
 /// Links over which a new standby fetches at once: enough to fill a gigabit, few enough to leave the active its cores.
 pub const BOOTSTRAP_LINKS: usize = 4;
@@ -149,7 +157,9 @@ pub const SPLIT_WATCH_DAYS: u64 = 90;
 
 /// How long a standby may take for the files of one message.
 pub const FILE_TAKE_SECONDS_MAX: u64 = 600;
-/// Between two complete comparisons of the files of a pair.
+/// Files that one periodic comparison covers: some tens of milliseconds.
+pub(crate) const FILE_COMPARE_SLICE_FILES: u64 = 10_000;
+/// Between two periodic comparisons.
 pub const FILE_COMPARE_SECONDS: u64 = 300;
 /// How long a switchover or a removal waits for the files of a pair before it is refused, in milliseconds.
 pub const FILE_COMPARE_WAIT_MS: u64 = 2_000;

@@ -327,12 +327,25 @@ fn swap_in(place: &Place, ready: BootstrapReady) -> Result<Option<String>, Rejoi
     Ok(notice)
 }
 
-/// Makes the state from a received snapshot beside the one in use, which verifies the snapshot too.
-pub(super) fn prepare_state(place: &Place, snapshot: &Path) -> Result<(), RejoinError> {
-    let state = place.bootstrap().join("state");
+/// Removes the state of an earlier attempt. That may still be loading, so the returned lock keeps attempts apart.
+fn clear_prepared_state(place: &Place) -> Result<parking_lot::MutexGuard<'static, ()>, RejoinError> {
+    static PREPARING: parking_lot::Mutex<()> = parking_lot::Mutex::new(());
+    let (lock, state) = (PREPARING.lock(), place.bootstrap().join("state"));
     if state.exists() {
         std::fs::remove_dir_all(&state).map_err(failed)?;
     }
+    Ok(lock)
+}
+
+/// Verifies a received snapshot that will be loaded at the next start.
+pub(super) fn verify_received(place: &Place, dir: &Path) -> Result<(), RejoinError> {
+    drop(clear_prepared_state(place)?);
+    snapshot::verify_snapshot(dir).map(drop).map_err(failed)
+}
+
+/// Makes the state from a received snapshot beside the one in use, which verifies the snapshot too.
+pub(super) fn prepare_state(place: &Place, snapshot: &Path) -> Result<(), RejoinError> {
+    let _lock = clear_prepared_state(place)?;
     let options = Options::new(&place.bootstrap(), place.cluster, Arc::new(|_| {}));
     Projection::open_from_snapshot(&options, snapshot).and_then(|opened| opened.projection.close()).map_err(failed)
 }

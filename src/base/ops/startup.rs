@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use super::durable_file::create_private_file;
+use super::lockfile;
 
 /// The published progress, relative to the data directory.
 pub const FILE: &str = "run/startup.json";
@@ -50,6 +51,12 @@ pub struct Progress {
 }
 
 impl Progress {
+    /// Changes whenever the start advances.
+    #[must_use]
+    pub const fn position(&self) -> (Step, u64) {
+        (self.step, self.done)
+    }
+
     /// The share that is done, if the total is known.
     #[must_use]
     pub fn percent(&self) -> Option<u64> {
@@ -130,15 +137,19 @@ pub fn finish(data: &Path) {
     std::fs::remove_file(data.join(FILE)).ok();
 }
 
-/// The latest report of this process for `data`.
+/// The latest report of this process for a directory at or below `root`.
 #[must_use]
-pub fn current(data: &Path) -> Option<Progress> {
-    TRACKERS.lock().get(data).map(|tracker| tracker.progress)
+pub fn current(root: &Path) -> Option<Progress> {
+    let trackers = TRACKERS.lock();
+    let below = trackers.iter().filter(|(data, _)| data.starts_with(root)).map(|(_, tracker)| tracker);
+    below.max_by_key(|tracker| tracker.published).map(|tracker| tracker.progress)
 }
 
-/// What a process that is still running has published for `data`.
+/// What the process that holds the lock of `data` has published.
 #[must_use]
 pub fn read(data: &Path) -> Option<Progress> {
     let progress: Progress = serde_json::from_slice(&std::fs::read(data.join(FILE)).ok()?).ok()?;
-    Path::new("/proc").join(progress.pid.to_string()).exists().then_some(progress)
+    // Checked first, because probing a free lock could keep a starting server from taking it.
+    let is_alive = Path::new("/proc").join(progress.pid.to_string()).exists();
+    (is_alive && lockfile::holder(data).ok()? == Some(Some(progress.pid))).then_some(progress)
 }

@@ -215,6 +215,15 @@ impl LinkSender {
         self.flush().await
     }
 
+    /// Sends an empty frame. Every release skips it, and restarts its limit on silence.
+    ///
+    /// # Errors
+    /// As [`send`](Self::send).
+    pub async fn send_keepalive(&mut self) -> Result<(), LinkError> {
+        self.queue_with(0, |_| None)?;
+        self.flush().await
+    }
+
     /// Flushes and says that nothing more will come. The other direction stays open.
     ///
     /// # Errors

@@ -15,7 +15,7 @@ use crate::limits;
 pub enum SnapshotMessage {
     /// "I need a snapshot."
     Want {
-        /// The index of the one that was begun, so that it is continued if it still exists; 0 for any.
+        /// The preferred index; if there is no such snapshot, any later one will do. 0 asks for a new one.
         have_index: u64,
     },
     /// The one that there is.
@@ -28,7 +28,7 @@ pub enum SnapshotMessage {
         hlc: Hlc,
         /// The chain hash after that record.
         chain: Digest,
-        /// Its manifest, as it is on disk: names, sizes and hashes of the chunks.
+        /// Its manifest, as it is on disk: names, sizes and hashes of the chunks. Empty if it must be fetched in parts.
         manifest: Bytes,
     },
     /// "Send me this file of it."

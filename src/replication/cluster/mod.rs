@@ -11,6 +11,7 @@ mod removal;
 mod report;
 pub(crate) mod share;
 pub(crate) mod split;
+pub(crate) mod starting;
 pub(crate) mod surplus;
 mod survey;
 

@@ -22,6 +22,7 @@ use super::files::{Links, sources, while_reached};
 use crate::bootstrap::blocking;
 use crate::context::Context;
 use crate::copies::{LOST_AGAIN, listed};
+use crate::file_slices::FileSlices;
 use crate::files::fetch_blob;
 use crate::limits;
 
@@ -86,22 +87,23 @@ impl ClusterFiles {
 pub(crate) async fn keep_complete(context: Arc<Context>, node: Node, cluster: Cluster) {
     let mut walk =
         Walk { layout: Arc::default(), context, node, cluster, links: Links::default(), lost_tried: Instant::now() };
-    let mut walked = None::<Instant>;
+    let (mut slices, mut is_walked) = (FileSlices::new(), false);
     loop {
         let begun = Instant::now();
-        let is_due = walked.is_none_or(|at| at.elapsed() >= Duration::from_secs(limits::FILE_COMPARE_SECONDS));
         let done = if !walk.cluster.is_current() {
             Ok(true)
-        } else if is_due || walk.is_outdated() {
-            walked = Some(Instant::now());
+        } else if !is_walked || walk.is_outdated() {
+            is_walked = true;
             walk.all().await
+        } else if slices.is_due() {
+            walk.check_slice(&mut slices).await
         } else {
             walk.open_ones().await
         };
         if done.inspect_err(|error| tracing::warn!(%error, "cannot list the files")).is_ok_and(|is_done| is_done) {
             walk.links = Links::default();
         } else {
-            walked = None;
+            is_walked = false;
         }
         // Contents that cannot be fetched now must not keep it busy.
         sleep((begun.elapsed() * limits::FILE_REST_FACTOR).clamp(Duration::from_millis(CLUSTER_HEALTH_MS), REST_MAX))
@@ -130,6 +132,11 @@ struct Page {
 
 fn bytes(contents: &[Content]) -> u64 {
     contents.iter().map(|content| content.bytes).sum()
+}
+
+async fn disk_mib(context: &Context) -> u64 {
+    let data = context.place.data.clone();
+    blocking(context, move || total_bytes(&data)).await.map_or(1, |bytes| (bytes >> 20).max(1))
 }
 
 impl Walk {
@@ -192,6 +199,20 @@ impl Walk {
         Ok(())
     }
 
+    /// Checks the next slice. Returns false if a whole walk must follow: a file is lost, or the share is due to be counted again.
+    async fn check_slice(&mut self, slices: &mut FileSlices) -> Result<bool, ViewError> {
+        let slice = slices.take(&self.context, &self.node).await?;
+        if slices.has_wrapped() {
+            return Ok(false);
+        }
+        let (lacking, disk_mib) = (self.look(move |_| Ok(slice)).await?.lacking, disk_mib(&self.context).await);
+        let mut state = self.state();
+        let known = state.open.len();
+        lacking.into_iter().for_each(|content| _ = state.open.entry(content).or_default());
+        state.counted.disk_mib = disk_mib;
+        Ok(state.open.len() == known)
+    }
+
     /// Counts the share, then fetches what it lacks. Returns whether that came to its end.
     async fn all(&mut self) -> Result<bool, ViewError> {
         let is_new = self.is_outdated();
@@ -200,9 +221,7 @@ impl Walk {
         if is_new && self.takes_over_from_leaving_node() {
             self.verify().await?;
         }
-        let data = self.context.place.data.clone();
-        let disk_mib =
-            blocking(&self.context, move || total_bytes(&data)).await.map_or(1, |bytes| (bytes >> 20).max(1));
+        let disk_mib = disk_mib(&self.context).await;
         let (mut counted, mut total, mut after) =
             (FileShare { layout: self.layout.version, disk_mib, ..FileShare::default() }, 0, None);
         while let Page { held, mut lacking, last: last @ Some(_) } = self.page(after).await? {

@@ -77,6 +77,21 @@ async fn what_is_never_flushed_is_bounded() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn keepalives_extend_the_wait_for_a_message() {
+    use crate::wire::SnapshotMessage;
+    let (mut here, mut there) = ends(Class::Snapshot);
+    there.receiver().set_silence_max(Some(Duration::from_secs(2)));
+    tokio::spawn(async move {
+        for _ in 0..10 {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            here.sender().send_keepalive().await.unwrap();
+        }
+        here.sender().send(&SnapshotMessage::Gone).await.unwrap();
+    });
+    assert_eq!(there.receiver().receive::<SnapshotMessage>().await.unwrap(), SnapshotMessage::Gone);
+}
+
+#[tokio::test(start_paused = true)]
 async fn silence_is_noticed() {
     let (mut here, mut there) = ends(Class::Control);
     there.receiver().set_silence_max(Some(Duration::from_millis(1_500)));
