@@ -41,11 +41,15 @@ pub const SESSION_DAYS_MAX: u32 = 3_650;
 
 /// How often it is looked whether a local snapshot is due and the log can be trimmed.
 pub const UPKEEP_EVERY_SECONDS: u64 = 60;
-/// A local snapshot is made once a day, ...
+/// A snapshot is worth its cost once the log since the last one has this share of its size.
+pub(crate) const SNAPSHOT_LOG_PERCENT: u64 = 10;
+/// With less log, one is made after this time. It is also how long the verification of a snapshot counts.
+pub(crate) const SNAPSHOT_AGE_MS_MAX: u64 = 7 * SNAPSHOT_EVERY_MS;
+/// A local snapshot is made at most once a day, ...
 pub const SNAPSHOT_EVERY_MS: u64 = 24 * 3_600_000;
 /// ... if there is anything worth it: as many records as lie between two state hashes.
 pub const SNAPSHOT_RECORDS_MIN: u64 = 1_024;
-/// ... and when the log since the last one has grown to this: a rebuild replays it in some minutes.
+/// ... or sooner when the log since the last one has grown to this: a rebuild replays it in some minutes.
 pub const SNAPSHOT_LOG_BYTES: u64 = 1 << 30;
 /// Records before the standby's end that the log keeps for it: it compares positions there when it returns.
 pub const LOG_KEPT_RECORDS: u64 = 10_000;

@@ -7,8 +7,8 @@ mod log_check;
 mod patrol;
 mod pieces;
 mod plan;
+mod verified;
 
-use std::collections::HashSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -28,9 +28,11 @@ use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 pub(crate) use log_check::{LogCheck, LogCheckState, LogChecks};
+pub use verified::VerifiedSnapshots;
 
-use crate::limits::{DISK_PRESSED_PERCENT, SNAPSHOT_EVERY_MS, UPKEEP_EVERY_SECONDS};
+use crate::limits::{DISK_PRESSED_PERCENT, UPKEEP_EVERY_SECONDS};
 use plan::{Facts, Since};
+use verified::Verification;
 
 /// What the upkeep works on.
 #[derive(Clone)]
@@ -47,8 +49,8 @@ pub struct Upkeep {
     pub snapshots: PathBuf,
     /// The site.
     pub site: u16,
-    /// Snapshots that were read back since the start: `(name, its own hash)`.
-    pub verified: Arc<Mutex<HashSet<(u64, String)>>>,
+    /// Snapshots that were read back.
+    pub verified: Arc<Mutex<VerifiedSnapshots>>,
     /// Whether the log was trimmed before the backups had all of it.
     pub ahead_of_backups: Arc<AtomicBool>,
     /// Where it is said what works.
@@ -67,7 +69,8 @@ struct Standing {
 impl Upkeep {
     /// Works until `shutdown`. A snapshot that is being written then is thrown away by the next one.
     pub async fn run(self, shutdown: CancellationToken) {
-        let patrol = tokio::spawn(patrol::run(self.node.log().clone(), self.work.clone(), shutdown.clone()));
+        let log_dir = self.snapshots.with_file_name("log");
+        let patrol = tokio::spawn(patrol::run(self.node.log().clone(), log_dir, self.work.clone(), shutdown.clone()));
         self.keep_up(shutdown).await;
         if let Err(error) = patrol.await {
             tracing::error!(%error, "log scrub was interrupted");
@@ -128,20 +131,22 @@ impl Upkeep {
     fn turn(&self, standing: Standing) -> Result<(), ProjectionError> {
         // First of all: which one must not go when newer ones are written.
         snapshot::keep_base(&self.snapshots, standing.settled, self.node.log().first_index())?;
-        let mut since = self.since()?;
-        if plan::is_snapshot_due(&since) {
+        let refresh = || self.verified.lock().refresh(&self.snapshots, now_ms());
+        let mut snapshots = refresh()?;
+        if plan::is_snapshot_due(&self.since(snapshots.last())) {
             self.make()?;
-            since.age_ms = 0;
+            snapshots = refresh()?;
         }
+        let since = self.since(snapshots.last());
         // A server on which nothing happens makes none when it would be time.
-        let next_ms = SNAPSHOT_EVERY_MS.checked_sub(since.age_ms).map(|rest| now_ms() + rest);
+        let next_ms = since.interval_ms().checked_sub(since.age_ms).map(|rest| now_ms() + rest);
         self.work.comes_again(WorkName::LocalSnapshot, next_ms);
         let pressed = self.disk.check().is_ok_and(|disk| {
             disk.free_bytes < disk.reserve_bytes.saturating_add(disk.reserve_bytes / 100 * DISK_PRESSED_PERCENT)
         });
         let facts = Facts {
             first: self.node.log().first_index(),
-            snapshots: self.verified()?,
+            snapshots: snapshots.iter().filter(|one| self.is_usable(one)).map(|one| one.index).collect(),
             // A node of a cluster that lacks what was trimmed gets a snapshot.
             standby: standing.standby.filter(|_| !(pressed && self.node.is_clustered())),
             backups: self.backups.shipped_index(),
@@ -166,16 +171,18 @@ impl Upkeep {
         Ok(())
     }
 
-    fn since(&self) -> Result<Since, ProjectionError> {
-        let newest = snapshot::list_snapshots(&self.snapshots)?.pop();
-        let manifest = newest.and_then(|dir| snapshot::read_manifest(&dir).ok());
-        let (index, created_ms) = manifest.map_or((0, 0), |manifest| (manifest.index, manifest.created_ms));
-        let after = self.node.log().segments().into_iter().filter(|segment| segment.last > index);
-        Ok(Since {
+    fn since(&self, newest: Option<&Verification>) -> Since {
+        let (index, created_ms) = newest.map_or((0, 0), |newest| (newest.index, newest.created_ms));
+        let bytes_after = self.node.log().segments().into_iter().map(|segment| {
+            let records = segment.last + 1 - segment.first;
+            segment.bytes * segment.last.saturating_sub(index).min(records) / records.max(1)
+        });
+        Since {
             records: self.node.applied_index().saturating_sub(index),
-            bytes: after.map(|segment| segment.bytes).sum(),
+            bytes: bytes_after.sum(),
             age_ms: now_ms().saturating_sub(created_ms),
-        })
+            snapshot_bytes: newest.filter(|newest| newest.is_intact).map_or(0, |newest| newest.bytes),
+        }
     }
 
     fn make(&self) -> Result<(), ProjectionError> {
@@ -197,25 +204,10 @@ impl Upkeep {
         Ok(())
     }
 
-    /// The indexes of the snapshots that were read back and are of this log's history, ascending. Each is read once.
-    fn verified(&self) -> Result<Vec<u64>, ProjectionError> {
-        let mut found = Vec::new();
-        for dir in snapshot::list_snapshots(&self.snapshots)? {
-            let Ok(manifest) = snapshot::read_manifest(&dir) else { continue };
-            let name = (manifest.index, manifest.blake3.clone());
-            let known = self.verified.lock().contains(&name);
-            if !known {
-                if let Err(error) = snapshot::verify_snapshot(&dir) {
-                    tracing::error!(%error, "a local snapshot is damaged; the log is kept for it");
-                    continue;
-                }
-                self.verified.lock().insert(name);
-            }
-            let ours = self.node.log().position_at(manifest.index);
-            if ours.is_ok_and(|position| data_encoding::HEXLOWER.encode(&position.chain) == manifest.chain) {
-                found.push(manifest.index);
-            }
-        }
-        Ok(found)
+    /// Whether a snapshot is intact and of this log's history.
+    fn is_usable(&self, snapshot: &Verification) -> bool {
+        let ours = self.node.log().position_at(snapshot.index);
+        snapshot.is_intact
+            && ours.is_ok_and(|position| data_encoding::HEXLOWER.encode(&position.chain) == snapshot.chain)
     }
 }

@@ -3,7 +3,10 @@
 
 use holdfast_store::test_limits::scaled;
 
-use crate::limits::{LOG_KEPT_RECORDS, SNAPSHOT_EVERY_MS, SNAPSHOT_LOG_BYTES, SNAPSHOT_RECORDS_MIN};
+use crate::limits::{
+    LOG_KEPT_RECORDS, SNAPSHOT_AGE_MS_MAX, SNAPSHOT_EVERY_MS, SNAPSHOT_LOG_BYTES, SNAPSHOT_LOG_PERCENT,
+    SNAPSHOT_RECORDS_MIN,
+};
 
 /// What decides whether a snapshot is made.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -14,12 +17,25 @@ pub(super) struct Since {
     pub(super) bytes: u64,
     /// How old it is, in milliseconds.
     pub(super) age_ms: u64,
+    /// Its size; 0 if there is none, or it is damaged.
+    pub(super) snapshot_bytes: u64,
 }
 
-/// Whether a snapshot is due: after much log soon, after some of it once a day.
+impl Since {
+    const fn has_changed_much(&self) -> bool {
+        self.bytes >= self.snapshot_bytes / 100 * SNAPSHOT_LOG_PERCENT
+    }
+
+    /// The age at which the snapshot is replaced if the log stays as it is.
+    pub(super) const fn interval_ms(&self) -> u64 {
+        if self.has_changed_much() { SNAPSHOT_EVERY_MS } else { SNAPSHOT_AGE_MS_MAX }
+    }
+}
+
+/// Whether a snapshot is due. It rewrites all history, so the larger that is, the more change it waits for.
 pub(super) fn is_snapshot_due(since: &Since) -> bool {
-    since.bytes >= SNAPSHOT_LOG_BYTES
-        || (since.records >= scaled(SNAPSHOT_RECORDS_MIN, 40) && since.age_ms >= scaled(SNAPSHOT_EVERY_MS, 0))
+    (since.bytes >= SNAPSHOT_LOG_BYTES && since.has_changed_much())
+        || (since.records >= scaled(SNAPSHOT_RECORDS_MIN, 40) && since.age_ms >= scaled(since.interval_ms(), 0))
 }
 
 /// What decides how far the log is trimmed.
@@ -81,12 +97,16 @@ mod tests {
     }
 
     #[test]
-    fn snapshots_are_made_daily_and_after_much_log() {
-        let day = Since { records: SNAPSHOT_RECORDS_MIN, bytes: 1, age_ms: SNAPSHOT_EVERY_MS };
+    fn snapshots_follow_change_and_are_made_at_least_weekly() {
+        let day = Since { records: SNAPSHOT_RECORDS_MIN, bytes: 100, age_ms: SNAPSHOT_EVERY_MS, snapshot_bytes: 1_000 };
         assert!(is_snapshot_due(&day));
         assert!(!is_snapshot_due(&Since { records: SNAPSHOT_RECORDS_MIN - 1, ..day }), "an idle server");
         assert!(!is_snapshot_due(&Since { age_ms: SNAPSHOT_EVERY_MS - 1, ..day }));
-        assert!(is_snapshot_due(&Since { records: 1, bytes: SNAPSHOT_LOG_BYTES, age_ms: 0 }));
+        assert!(!is_snapshot_due(&Since { bytes: 99, age_ms: SNAPSHOT_AGE_MS_MAX - 1, ..day }));
+        assert!(is_snapshot_due(&Since { bytes: 99, age_ms: SNAPSHOT_AGE_MS_MAX, ..day }));
+        let burst = Since { records: 1, bytes: SNAPSHOT_LOG_BYTES, age_ms: 0, ..day };
+        assert!(is_snapshot_due(&burst));
+        assert!(!is_snapshot_due(&Since { snapshot_bytes: 11 * SNAPSHOT_LOG_BYTES, ..burst }));
     }
 
     #[test]

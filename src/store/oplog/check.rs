@@ -3,6 +3,7 @@
 
 use std::fs::File;
 use std::path::Path;
+use std::time::SystemTime;
 
 use holdfast_base::ops::page_cache;
 
@@ -41,7 +42,7 @@ impl LogReader {
     /// # Errors
     /// [`LogError::Io`], when a file cannot be read at all.
     pub fn read_through(&self, passed: &mut dyn FnMut(Passed) -> bool) -> Result<bool, LogError> {
-        Ok(self.walk(None, passed)?.is_some())
+        Ok(self.walk(None, None, passed)?.is_some())
     }
 
     /// The same, and follows the hash chain over all records; `None` when `passed` said to stop. A broken chain is told here alone: it is
@@ -53,18 +54,30 @@ impl LogReader {
         let decoder = FrameDecoder::new(Depth::Chain);
         let decoder = decoder.map_err(|e| LogError::io("start decompressor for", Path::new("log"), e))?;
         let mut chain = Chain { decoder, tracker: None, broken: Vec::new() };
-        let damaged = self.walk(Some(&mut chain), passed)?;
+        let damaged = self.walk(Some(&mut chain), None, passed)?;
         Ok(damaged.map(|damaged| ReadThrough { damaged, broken: chain.broken }))
+    }
+
+    /// As [`LogReader::read_through`], but only the segments whose files were modified at or after `since`.
+    ///
+    /// # Errors
+    /// As [`LogReader::read_through`].
+    pub fn read_modified(&self, since: SystemTime, passed: &mut dyn FnMut(Passed) -> bool) -> Result<bool, LogError> {
+        Ok(self.walk(None, Some(since), passed)?.is_some())
     }
 
     fn walk(
         &self,
         mut chain: Option<&mut Chain>,
+        since: Option<SystemTime>,
         passed: &mut dyn FnMut(Passed) -> bool,
     ) -> Result<Option<Vec<Gap>>, LogError> {
         let (mut found, mut upto) = (Vec::new(), 0);
         let truncations = self.damage().truncations();
         for meta in self.metas() {
+            if meta.name.path.metadata().and_then(|file| file.modified()).is_ok_and(|at| Some(at) < since) {
+                continue;
+            }
             let Some(gaps) = walk_segment(&meta, true, (chain.as_deref_mut(), &mut *passed))? else { return Ok(None) };
             if self.damage().truncations() != truncations && !gaps.is_empty() {
                 return Ok(None);
@@ -73,7 +86,9 @@ impl LogReader {
             found.extend(gaps);
             upto = meta.after.index;
         }
-        self.damage().read_up_to(upto, &found);
+        if since.is_none() {
+            self.damage().read_up_to(upto, &found);
+        }
         Ok(Some(found))
     }
 

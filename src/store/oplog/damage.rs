@@ -92,7 +92,7 @@ impl fmt::Display for Found {
 #[derive(Debug)]
 pub struct Damage {
     found: watch::Sender<Option<Found>>,
-    /// When all of the log was read through last, Unix milliseconds; 0: not since the start.
+    /// When all of the log was read through last, Unix milliseconds; 0: not known.
     read_ms: AtomicU64,
     /// How often the open log was truncated.
     truncations: AtomicU64,
@@ -126,7 +126,7 @@ impl Damage {
         self.found.subscribe()
     }
 
-    /// When all of the log was read through last, Unix milliseconds; `None`: not since the start.
+    /// When all of the log was read through last, Unix milliseconds; `None`: not known.
     #[must_use]
     pub fn read_ms(&self) -> Option<u64> {
         Some(self.read_ms.load(Ordering::Relaxed)).filter(|at| *at > 0)
