@@ -5,7 +5,9 @@ use std::io::{BufRead, BufReader, Read, Write};
 use holdfast_base::blobs::BlobHash;
 
 use super::manifest::BlobLine;
-use crate::limits::{BACKUP_BLOB_LINE_BYTES_MAX, BACKUP_BLOB_LIST_BYTES_MAX, BACKUP_ZSTD_LEVEL};
+use crate::limits::{
+    BACKUP_BLOB_LINE_BYTES_MAX, BACKUP_BLOB_LIST_BYTES_MAX, BACKUP_BLOB_LIST_RATIO_MAX, BACKUP_ZSTD_LEVEL,
+};
 
 /// A line of a list, read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,9 +35,14 @@ pub(crate) fn write_blob_list(out: impl Write, lines: &[BlobLine]) -> std::io::R
 ///
 /// # Errors
 /// What is wrong with it, for people.
-pub(crate) fn read_blob_list(source: impl Read, mut visit: impl FnMut(ListedBlob)) -> Result<u64, String> {
+pub(crate) fn read_blob_list(
+    source: impl Read,
+    stored_bytes: u64,
+    mut visit: impl FnMut(ListedBlob),
+) -> Result<u64, String> {
     let unpacked = zstd::stream::read::Decoder::new(source).map_err(|e| e.to_string())?;
-    let mut lines = BufReader::new(unpacked.take(BACKUP_BLOB_LIST_BYTES_MAX));
+    let bytes_max = stored_bytes.saturating_mul(BACKUP_BLOB_LIST_RATIO_MAX).saturating_add(BACKUP_BLOB_LIST_BYTES_MAX);
+    let mut lines = BufReader::new(unpacked.take(bytes_max));
     let (mut count, mut text) = (0, String::new());
     loop {
         text.clear();
@@ -67,14 +74,14 @@ mod tests {
         let mut packed = Vec::new();
         write_blob_list(&mut packed, &lines).unwrap();
         let mut read = Vec::new();
-        assert_eq!(read_blob_list(&packed[..], |blob| read.push(blob.line)), Ok(2));
+        assert_eq!(read_blob_list(&packed[..], 0, |blob| read.push(blob.line)), Ok(2));
         assert_eq!(read, lines);
-        assert!(read_blob_list(&packed[..packed.len() - 3], |_| {}).is_err());
+        assert!(read_blob_list(&packed[..packed.len() - 3], 0, |_| {}).is_err());
         for text in
             ["x\n", "{}\n", "{\"blob\":\"../../x\",\"bytes\":1,\"size\":1,\"blake3\":\"\"}\n", &"9".repeat(5_000)]
         {
             let packed = zstd::encode_all(text.as_bytes(), 1).unwrap();
-            assert!(read_blob_list(&packed[..], |_| {}).is_err(), "{text}");
+            assert!(read_blob_list(&packed[..], 0, |_| {}).is_err(), "{text}");
         }
     }
 }

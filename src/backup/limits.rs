@@ -4,7 +4,9 @@ pub use holdfast_limits::*;
 
 // ---- backup ----
 
-/// Bytes of a backup's manifest: half a million parts. It stops a damaged file from taking memory.
+/// Bytes that a manifest may have in addition for each part in its repository; an entry has about 250.
+pub(crate) const BACKUP_MANIFEST_BYTES_PER_PART: usize = 512;
+/// Bytes that a manifest may have in any repository. It stops a damaged file from taking memory.
 pub const BACKUP_MANIFEST_BYTES_MAX: usize = 64 << 20;
 /// Of 1,000 seconds of a backup, how many may go into syncs of the log that are longer than usual: half of the one in a hundred that a
 /// p99 leaves out, as who sends waits for other things too.
@@ -71,7 +73,9 @@ pub const DRILLS_LOOKED_AT_MAX: usize = 16;
 pub const DRILL_REPORTS_MAX: usize = 1_000;
 /// zstd level of log parts and blob lists: log frames are compressed already, what is left to win is little.
 pub const BACKUP_ZSTD_LEVEL: i32 = 1;
-/// Bytes of a blob list unpacked: twelve million blobs. It stops a forged one from taking memory.
+/// How many times its stored size a blob list may unpack to in addition: each line has a hash, which does not compress.
+pub(crate) const BACKUP_BLOB_LIST_RATIO_MAX: u64 = 16;
+/// Bytes that any blob list may unpack to: twelve million blobs. It stops a forged one from taking memory.
 pub const BACKUP_BLOB_LIST_BYTES_MAX: u64 = 3 << 30;
 /// Bytes of one line of a blob list; ours have about 250.
 pub const BACKUP_BLOB_LINE_BYTES_MAX: u64 = 1 << 10;
@@ -89,3 +93,13 @@ pub const BACKUP_DRILL_BYTES_MAX: usize = 1 << 20;
 pub const BACKUP_PRUNE_SECONDS: u64 = 3_600;
 /// How long a server that stops waits for its backup jobs to notice.
 pub const BACKUP_STOP_MS_MAX: u64 = 3_000;
+/// Stored bytes of snapshot and log that a restore is assumed to load in a millisecond, on two slow cores.
+pub(crate) const RESTORE_STATE_BYTES_PER_MS: u64 = 5_000;
+/// The same for files, which are only copied: about half of a gigabit link.
+pub(crate) const RESTORE_FILE_BYTES_PER_MS: u64 = 50_000;
+/// Milliseconds that a restore is assumed to take whatever its size.
+pub(crate) const RESTORE_FIXED_MS: u64 = 1_000;
+/// How many times the work of a drill a restore may be, for the drill to predict its time.
+pub(crate) const RESTORE_DRILL_SCALE_MAX: u64 = 10;
+/// Milliseconds between two progress reports while a restore builds the state.
+pub(crate) const RESTORE_PROGRESS_MS: u64 = 500;

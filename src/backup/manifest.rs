@@ -8,7 +8,6 @@ use data_encoding::HEXLOWER;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
 use serde::{Deserialize, Serialize};
 
-use crate::limits::BACKUP_MANIFEST_BYTES_MAX;
 pub use crate::target::is_safe_path;
 
 /// The format of manifests that this build writes, and the newest that it reads.
@@ -321,15 +320,11 @@ impl Manifest {
     /// Signs it and gives its bytes.
     ///
     /// # Errors
-    /// [`ManifestError::Malformed`] when it is larger than any build would read.
+    /// [`ManifestError::Malformed`] when it cannot be serialised.
     pub fn signed_bytes(&mut self, signer: &Signer) -> Result<Vec<u8>, ManifestError> {
         self.signer = signer.public_key();
         self.signature = signer.sign(&self.unsigned_bytes()?);
-        let bytes = serde_json::to_vec_pretty(self).map_err(malformed)?;
-        if bytes.len() > BACKUP_MANIFEST_BYTES_MAX {
-            return Err(ManifestError::Malformed(format!("{} bytes are too many", bytes.len())));
-        }
-        Ok(bytes)
+        serde_json::to_vec_pretty(self).map_err(malformed)
     }
 
     fn unsigned_bytes(&self) -> Result<Vec<u8>, ManifestError> {

@@ -13,6 +13,7 @@ use holdfast_backup::restore::{
 };
 use holdfast_base::input::time::{machine_zone, moment, shown};
 use holdfast_base::ops::owner::Owner;
+use holdfast_base::ops::startup;
 use hyper::Method;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -230,11 +231,12 @@ impl Said {
                 let speed = mb(at.bytes_done) / self.started.elapsed().as_secs_f64().max(0.001);
                 format!("{:.0} of {:.0} MB read, {speed:.0} MB/s", mb(at.bytes_done), mb(at.bytes_total))
             }
-            Stage::Opening => "applying the log and comparing".to_owned(),
+            // This process opens no directory but the restored one.
+            Stage::Opening => startup::current(Path::new("/"))
+                .map_or_else(|| "applying the log and comparing".to_owned(), |progress| progress.to_string()),
             Stage::Placing => "moving the directory into place".to_owned(),
         };
         let (lines, stage) = &mut *self.lines.lock();
-        // The last stages may take minutes, of which nothing more is told.
         if std::mem::replace(stage, at.stage) == at.stage { lines.say(&text) } else { lines.say_next(&text) }
     }
 }
@@ -358,7 +360,9 @@ fn preview_text(preview: &RestorePreview) -> String {
     ));
     match preview.estimate_ms {
         Some(ms) => text.push_str(&format!("  about {} s, based on the last drill\n", ms.div_ceil(1_000))),
-        None => text.push_str("  duration unknown: this target has no drill report yet\n"),
+        None => {
+            text.push_str("  duration unknown: this target has no drill report yet for a backup of about this size\n")
+        }
     }
     for warning in &preview.warnings {
         text.push_str(&format!("\nWarning: {warning}\n"));

@@ -182,6 +182,7 @@ step("a check finds a missing file, the backup says that it lacks it, and the fi
     (await ask(people.olivia.token, "GET", "/admin/overview")).findings.some(({ code }) => code === "backup_files_missing"),
   );
   await visit("/admin/backups", "backup-alarm", (t) => t.backups.alarm.backup_files_missing.do);
+  await visit("/admin/backups", "restore-time", (t) => t.backups.restore_time.assumed);
   await visit("/admin", "files-missing", (t) => t.overview.finding.files_missing.title);
   await visit("/admin/files", "files", (t) => t.system.room.private);
   assert.equal(await desk.getByText("salaries").count(), 0, "the name of a private file");

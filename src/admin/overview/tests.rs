@@ -123,6 +123,7 @@ fn usb_target() -> TargetStatus {
         drill_due: false,
         good_drill_ms: Some(NOW - DAY_MS),
         rests_until_ms: None,
+        restore_estimate: None,
     }
 }
 

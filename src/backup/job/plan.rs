@@ -207,7 +207,7 @@ impl Known {
             Err(error) => return Err(error),
         };
         let mut hashes = Vec::new();
-        let read = read_blob_list(file, |blob| {
+        let read = read_blob_list(file, part.size, |blob| {
             hashes.push(blob.hash);
             self.blobs.insert(blob.hash, blob.line);
         });

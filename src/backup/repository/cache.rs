@@ -103,6 +103,10 @@ fn copy(path: &Path, size: u64) -> Option<Vec<u8>> {
 
 fn keep(dir: &Path, name: &str, bytes: &[u8]) {
     let (path, temporary) = (dir.join(name), dir.join(format!("{name}.tmp")));
+    // The newest manifest is fetched every minute, also on an idle server.
+    if fs::read(&path).is_ok_and(|kept| kept == bytes) {
+        return;
+    }
     let _ = fs::write(&temporary, bytes).and_then(|()| fs::rename(&temporary, &path));
 }
 

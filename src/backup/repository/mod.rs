@@ -13,11 +13,12 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use holdfast_base::workers;
+use holdfast_store::test_limits::scaled;
 
 use super::error::BackupError;
 use super::manifest::{Manifest, ManifestError, manifest_path};
 use super::target::{Target, TargetError};
-use crate::limits::{BACKUP_MANIFEST_BYTES_MAX, BACKUP_WORKERS_MAX};
+use crate::limits::{BACKUP_MANIFEST_BYTES_MAX, BACKUP_MANIFEST_BYTES_PER_PART, BACKUP_WORKERS_MAX};
 
 pub use cache::Cache;
 pub use chain::{ChainError, chain};
@@ -52,6 +53,18 @@ impl Listed {
         };
         let blake3 = blake3::hash(bytes).to_hex().to_string();
         Self { name: name.to_owned(), manifest, signer, blake3, pinned: false, drilled: false }
+    }
+}
+
+/// Reads a manifest's bytes. Their limit grows with the number of parts that the repository holds.
+pub(crate) fn read_manifest(place: &dyn Place, name: &str) -> Result<Vec<u8>, TargetError> {
+    let (path, bytes_max) = (manifest_path(name), scaled(BACKUP_MANIFEST_BYTES_MAX as u64, 2 << 10) as usize);
+    match place.read(&path, bytes_max) {
+        Err(TargetError::TooLarge { .. }) => {
+            let parts = place.list("snapshots")?.len() + place.list("log")?.len() + place.list("extras")?.len();
+            place.read(&path, bytes_max + parts * BACKUP_MANIFEST_BYTES_PER_PART)
+        }
+        read => read,
     }
 }
 
@@ -143,7 +156,7 @@ impl Repository {
             if let Some(copy) = copy.map(|bytes| Listed::new(name, &bytes)).filter(|copy| copy.manifest.is_ok()) {
                 return Ok(Some(copy));
             }
-            let bytes = match self.place.read(&manifest_path(name), BACKUP_MANIFEST_BYTES_MAX) {
+            let bytes = match read_manifest(self.place(), name) {
                 Ok(bytes) => bytes,
                 // Removed since it was listed.
                 Err(TargetError::NotFound(_)) => return Ok(None),
@@ -157,6 +170,22 @@ impl Repository {
             Ok(Some(listed))
         })?;
         Ok(listed.into_iter().flatten().collect())
+    }
+
+    /// A digest of all that [`Repository::list_with_drills`] fetches with a complete cache. It parses no manifest.
+    pub(crate) fn listing_digest(&self) -> Result<blake3::Hash, TargetError> {
+        let (manifests, mut hasher) = (self.stored_manifests()?, blake3::Hasher::new());
+        if let Some((newest, _)) = manifests.last() {
+            match read_manifest(self.place(), newest) {
+                Err(TargetError::NotFound(_) | TargetError::TooLarge { .. }) => {}
+                bytes => _ = hasher.update(&bytes?),
+            }
+        }
+        let others = self.place.list("pins")?.into_iter().chain(self.place.list("drills")?);
+        for (path, size) in others.map(|file| (file.path, file.size)).chain(manifests) {
+            hasher.update(path.as_bytes()).update(&size.to_le_bytes());
+        }
+        Ok(hasher.finalize())
     }
 
     fn pins(&self) -> Result<HashSet<String>, TargetError> {

@@ -212,7 +212,8 @@ impl Repository {
             return Err(wrong("the blob list is not what its manifest says".to_owned()));
         }
         let mut blobs = Vec::new();
-        read_blob_list(self.place().open(&part.path)?, |blob| blobs.push((blob.hash, blob.line))).map_err(wrong)?;
+        read_blob_list(self.place().open(&part.path)?, part.size, |blob| blobs.push((blob.hash, blob.line)))
+            .map_err(wrong)?;
         Ok(blobs)
     }
 

@@ -1,6 +1,7 @@
 //! Building a data directory from parts: log segments, the snapshot, files, certificates. Every part is verified while it is
 //! written; what fails is named.
 
+use std::collections::HashMap;
 use std::fs::File;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -9,13 +10,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use holdfast_base::blobs::BlobHash;
 use holdfast_base::ops::durable_file::{create_private_dir, create_private_file};
 use holdfast_base::ops::page_cache::PassingFile;
+use holdfast_store::projection::snapshot::read_manifest;
 use parking_lot::Mutex;
 
 use super::error::RestoreError;
 use super::fetch::{Source, StoredFile, WantedBlob};
 use super::plan::Plan;
+use super::resume;
 use crate::limits;
-use crate::manifest::Part;
+use crate::manifest::{Part, PartKind};
 
 /// One file to be made.
 struct Job {
@@ -42,6 +45,13 @@ pub(super) fn snapshot_dir(dir: &Path, plan: &Plan) -> PathBuf {
     dir.join("snapshots").join(format!("{:020}", plan.snapshot_index()))
 }
 
+/// Removes what an interrupted restore has fetched and this one does not need.
+pub(super) fn remove_unwanted(plan: &Plan, blobs: &[WantedBlob], dir: &Path) -> Result<(), RestoreError> {
+    let snapshot = snapshot_dir(dir, plan);
+    let chunks = plan.snapshot_parts().filter(|part| part.kind == PartKind::SnapshotChunk);
+    resume::remove_unwanted(dir, &chunks.map(|part| snapshot.join(plain_name(&part.path))).collect(), blobs)
+}
+
 /// Reads log, snapshot and certificates into `dir`.
 ///
 /// # Errors
@@ -49,9 +59,18 @@ pub(super) fn snapshot_dir(dir: &Path, plan: &Plan) -> PathBuf {
 pub(super) fn build_state(source: &Source<'_>, plan: &Plan, dir: &Path) -> Result<(), RestoreError> {
     let mut jobs = Vec::new();
     let snapshot = snapshot_dir(dir, plan);
+    make(&snapshot)?;
     for part in plan.snapshot_parts() {
-        jobs.push(Job::of(part, false, snapshot.join(plain_name(&part.path))));
+        let job = Job::of(part, false, snapshot.join(plain_name(&part.path)));
+        if part.kind == PartKind::SnapshotManifest {
+            fetch(source, &job, new_file(&job.to)?)?;
+        } else {
+            jobs.push(job);
+        }
     }
+    // Only the snapshot's own manifest has the hashes of decrypted chunks.
+    let hashes: HashMap<PathBuf, String> =
+        read_manifest(&snapshot)?.chunks.into_iter().map(|chunk| (snapshot.join(chunk.name), chunk.blake3)).collect();
     for log in &plan.log {
         jobs.push(Job::of(&log.part, true, dir.join("log").join(format!("{:020}.seg", log.first))));
     }
@@ -66,7 +85,13 @@ pub(super) fn build_state(source: &Source<'_>, plan: &Plan, dir: &Path) -> Resul
     for job in &jobs {
         job.to.parent().map_or(Ok(()), make)?;
     }
-    in_parallel(jobs.len(), |at| jobs.get(at).map_or(Ok(()), |job| fetch(source, job, new_file(&job.to)?)))
+    let fetch_unless_kept = |job: &Job| {
+        if resume::reuse(&job.to, hashes.get(&job.to).map(String::as_str))? {
+            return source.skip(job.size);
+        }
+        fetch(source, job, new_file(&job.to)?)
+    };
+    in_parallel(jobs.len(), |at| jobs.get(at).map_or(Ok(()), fetch_unless_kept))
 }
 
 /// Reads `blobs` into `dir`.
@@ -101,6 +126,9 @@ fn fetch_blob(source: &Source<'_>, blob: &WantedBlob, dir: &Path) -> Result<(), 
     let name = (blob.stored != blob.hash.0).then_some(blob.hash);
     let blake3 = data_encoding::HEXLOWER.encode(&blob.stored);
     let job = Job { path: blob.path(), size: blob.size, blake3, unpack: false, to: folder.join(&hex), name };
+    if resume::reuse(&job.to, Some(&hex))? {
+        return source.skip(job.size);
+    }
     match (fetch(source, &job, PassingFile::new(new_file(&job.to)?)), &source.skipped) {
         (Err(error), Some(skipped)) if error.is_of_a_file() => {
             skipped.lock().insert(blob.hash);

@@ -110,6 +110,12 @@ impl<'a> Source<'a> {
         if self.is_ended() { Err(RestoreError::Cancelled) } else { Ok(()) }
     }
 
+    /// Takes stored bytes that an interrupted restore has fetched off the total.
+    pub(super) fn skip(&self, bytes: u64) -> Result<(), RestoreError> {
+        self.total.fetch_sub(bytes, Ordering::Relaxed);
+        self.enter(Stage::Reading)
+    }
+
     fn read(&self, bytes: u64) {
         let bytes_done = self.done.fetch_add(bytes, Ordering::Relaxed) + bytes;
         let bytes_total = self.total.load(Ordering::Relaxed);
@@ -283,7 +289,7 @@ pub(super) fn blobs(source: &Source<'_>, plan: &Plan) -> Result<Vec<WantedBlob>,
         for list in manifest.parts.iter().filter(|part| part.kind == PartKind::BlobList) {
             let mut wrong = None;
             source.read_with(&list.into(), |packed| {
-                read_blob_list(packed, |ListedBlob { hash, line }| match line.blake3.parse::<BlobHash>() {
+                read_blob_list(packed, list.size, |ListedBlob { hash, line }| match line.blake3.parse::<BlobHash>() {
                     Ok(stored) => {
                         let (bytes, size, tag) = (line.bytes, line.size, tag.clone());
                         found.insert(hash, WantedBlob { hash, bytes, size, stored: stored.0, tag });

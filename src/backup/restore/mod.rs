@@ -5,6 +5,7 @@
 mod build;
 pub mod desk;
 mod error;
+mod estimate;
 pub mod fetch;
 pub(crate) mod file;
 pub mod first_run;
@@ -14,12 +15,14 @@ pub mod loss;
 mod mounted;
 pub mod open;
 mod plan;
+mod resume;
 pub(crate) mod stage;
 #[cfg(test)]
 mod tests;
 
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::sync::mpsc::{RecvTimeoutError, sync_channel};
+use std::time::{Duration, Instant};
 
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::datadir::DataDir;
@@ -30,6 +33,7 @@ use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
 pub use error::RestoreError;
+pub use estimate::RestoreEstimate;
 pub(crate) use fetch::Tell;
 pub use fetch::{Progress, Stage};
 pub(crate) use open::Counts;
@@ -73,7 +77,8 @@ impl RestoreOptions {
     }
     /// Refuses unless the destination's disk has room, also for who works there meanwhile.
     fn check_room(&self, bytes: u64) -> Result<(), RestoreError> {
-        room_for(&self.destination, bytes, self.in_use.as_ref().map_or(0, |in_use| in_use.spare_bytes))
+        let spare_bytes = self.in_use.as_ref().map_or(0, |in_use| in_use.spare_bytes);
+        room_for(&self.destination, bytes, spare_bytes, stage::leftover_bytes(&self.destination))
     }
 }
 
@@ -153,7 +158,7 @@ pub struct RestorePreview {
     pub bytes: u64,
     /// Whether a private key is needed.
     pub encrypted: bool,
-    /// How long it will take, in milliseconds, from the newest drill; null when there was none.
+    /// How long it will take, in milliseconds, from the newest drill; null when none had a comparable size.
     pub estimate_ms: Option<u64>,
     /// What the operator should know.
     pub warnings: Vec<String>,
@@ -194,13 +199,21 @@ fn try_keys(source: &Source<'_>, plan: &Plan) -> Result<(), RestoreError> {
 pub(crate) fn build_and_open(source: &Source<'_>, checked: &Checked, dir: &Path) -> Result<Opened, RestoreError> {
     build::build_state(source, &checked.plan, dir)?;
     // Opening the state needs a processor, reading the files needs the disks.
-    let read_blobs = || {
-        let read = build::build_blobs(source, &checked.blobs, dir).and_then(|()| source.enter(Stage::Opening));
-        read.inspect_err(|_| source.give_up())
+    let (opening, is_open) = sync_channel::<()>(0);
+    let read_blobs = move || {
+        build::build_blobs(source, &checked.blobs, dir).inspect_err(|_| source.give_up())?;
+        let interval = Duration::from_millis(crate::limits::RESTORE_PROGRESS_MS);
+        loop {
+            source.enter(Stage::Opening)?;
+            if is_open.recv_timeout(interval) != Err(RecvTimeoutError::Timeout) {
+                return Ok(());
+            }
+        }
     };
     let (opened, read) = std::thread::scope(|scope| {
         let reading = scope.spawn(read_blobs);
         let opened = open::open(source, &checked.plan, dir).inspect_err(|_| source.give_up());
+        drop(opening);
         (opened, reading.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     });
     match (opened, read) {
@@ -213,12 +226,12 @@ pub(crate) fn build_and_open(source: &Source<'_>, checked: &Checked, dir: &Path)
 /// Bytes that the destination's disk must have: what is stored unpacks to about twice as much, and a log segment is
 /// reserved.
 pub(crate) fn check_room(place: &Path, bytes: u64) -> Result<(), RestoreError> {
-    room_for(place, bytes, 0)
+    room_for(place, bytes, 0, 0)
 }
 
-fn room_for(place: &Path, bytes: u64, spare_bytes: u64) -> Result<(), RestoreError> {
+fn room_for(place: &Path, bytes: u64, spare_bytes: u64, leftover_bytes: u64) -> Result<(), RestoreError> {
     let there = place.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
-    let free = free_bytes(there).map_err(RestoreError::io("look at the disk of", there))?;
+    let free = free_bytes(there).map_err(RestoreError::io("look at the disk of", there))? + leftover_bytes;
     let needed = bytes + bytes / 2 + crate::limits::LOG_SEGMENT_BYTES + spare_bytes;
     if free < needed {
         return Err(RestoreError::NoRoom { path: there.to_owned(), needed, free });
@@ -229,7 +242,7 @@ fn room_for(place: &Path, bytes: u64, spare_bytes: u64) -> Result<(), RestoreErr
 /// Restores. Blocks; called from a thread that may, within a tokio runtime's context.
 ///
 /// # Errors
-/// [`RestoreError`]; the destination is as it was, and nothing is left beside it.
+/// [`RestoreError`]; the destination is as it was. If the target failed, what was fetched stays beside it for the next attempt.
 pub fn restore(
     options: &RestoreOptions,
     tell: Tell<'_>,
@@ -243,8 +256,14 @@ pub fn restore(
     stage::check_destination(&options.destination, options.force)?;
     let mut checked = check(&source, (&options.moment, options.signer.as_deref()))?;
     options.check_room(checked.bytes)?;
-    let staging = Staging::begin(&options.destination)?;
-    let opened = build_and_open(&source, &checked, staging.dir())?;
+    let mut staging = Staging::resume(&options.destination)?;
+    build::remove_unwanted(&checked.plan, &checked.blobs, staging.dir())?;
+    let opened = build_and_open(&source, &checked, staging.dir());
+    // A server that is in use needs its disk space back.
+    if matches!(opened, Err(RestoreError::Target(_))) && options.in_use.is_none() {
+        staging.keep();
+    }
+    let opened = opened?;
 
     if let Some(skipped) = &source.skipped {
         checked.blobs.retain(|blob| !skipped.lock().contains(&blob.hash));
@@ -380,7 +399,7 @@ pub fn preview(
         records: until.saturating_sub(plan.snapshot_index()),
         bytes: checked.bytes,
         encrypted: plan.is_encrypted(),
-        estimate_ms: estimate(options.repository.place(), (&plan.signer, checked.bytes)),
+        estimate_ms: estimate(options.repository.place(), &checked),
         warnings,
     })
 }
@@ -397,9 +416,10 @@ pub fn check_place(options: &RestoreOptions, preview: &RestorePreview) -> Result
 }
 
 /// How long reading so much takes, if it goes as in the newest drill. Only an estimate: a target that does not tell is fine.
-fn estimate(place: &dyn Place, (signer, bytes): (&str, u64)) -> Option<u64> {
-    let drill = super::drill::newest_good(place, signer).ok()??;
-    (drill.bytes > 0).then(|| (u128::from(drill.took_ms) * u128::from(bytes) / u128::from(drill.bytes)) as u64)
+fn estimate(place: &dyn Place, checked: &Checked) -> Option<u64> {
+    let drill = super::drill::newest_good(place, &checked.plan.signer).ok()??;
+    let estimate = RestoreEstimate::new(checked.bytes, sum(&checked.blobs), Some(&drill));
+    estimate.measured.then_some(estimate.duration_ms)
 }
 
 /// As [`check`], but a missing key is no reason to end.

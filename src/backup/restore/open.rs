@@ -271,14 +271,25 @@ pub struct Counts {
 pub(crate) fn count(state: &Projection) -> Result<Counts, ViewError> {
     let users = Key::User(UserId(0))..=Key::User(UserId(u64::MAX));
     let channels = Key::Channel(ChannelId(0))..=Key::Channel(ChannelId(u64::MAX));
-    let heads = Key::ChannelHead(ChannelId(0))..=Key::ChannelHead(ChannelId(u64::MAX));
-    let heads = state.rows::<rows::ChannelHead>(heads, Direction::Up, usize::MAX)?;
     Ok(Counts {
         users: state.scan(users, Direction::Up, usize::MAX)?.len() as u64,
         channels: state.scan(channels, Direction::Up, usize::MAX)?.len() as u64,
-        messages: heads.iter().map(|(_, head)| head.last_seq).sum(),
+        messages: count_messages(state)?,
         ..Counts::default()
     })
+}
+
+/// Every thread has a head, so they are read in pages.
+fn count_messages(state: &Projection) -> Result<u64, ViewError> {
+    let (mut messages, mut next) = (0, Some(0));
+    while let Some(first) = next {
+        let range = Key::ChannelHead(ChannelId(first))..=Key::ChannelHead(ChannelId(u64::MAX));
+        let heads = state.rows::<rows::ChannelHead>(range, Direction::Up, limits::PAGE_CHUNK_ROWS)?;
+        messages += heads.iter().map(|(_, head)| head.last_seq).sum::<u64>();
+        let Some((Key::ChannelHead(last), _)) = heads.last() else { break };
+        next = last.0.checked_add(1);
+    }
+    Ok(messages)
 }
 
 /// Begins a new epoch on the restored data, under a number that no member of a pair had, and notes the restore in the log, with who
@@ -296,9 +307,13 @@ pub(super) fn begin_again(
     let number = next.unwrap_or(plan.newest().node);
     let epoch = Epoch::new(opened.epoch.number() + limits::RESTORE_EPOCH_STEP, number);
     let (index, at_ms) = (opened.index, opened.at_ms);
-    opened.node.stop(Duration::ZERO);
-    drop(opened);
-    let (node, _) = start(dir, cluster_of(plan)?, number)?;
+    // Only a new number needs a restart.
+    let node = if number == plan.base().node {
+        opened.node.clone()
+    } else {
+        drop(opened);
+        start(dir, cluster_of(plan)?, number)?.0
+    };
     let note = NoteRestore { backup: plan.newest().name(), index, at_ms, by, new_ca };
     let noted = note_restore(&node, epoch, note).and_then(|()| remaining(&node).map_err(RestoreError::state));
     node.stop(Duration::from_secs(1));

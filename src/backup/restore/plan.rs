@@ -3,9 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::limits::BACKUP_MANIFEST_BYTES_MAX;
-use crate::manifest::{BackupKind, Manifest, Part, PartKind, manifest_path};
-use crate::repository::Place;
+use crate::manifest::{BackupKind, Manifest, Part, PartKind};
+use crate::repository::{Place, read_manifest};
 
 use super::error::RestoreError;
 
@@ -140,7 +139,7 @@ impl<'a> Catalogue<'a> {
     /// [`RestoreError::Manifest`], [`RestoreError::Target`].
     pub fn manifest(&mut self, name: &str) -> Result<&(Manifest, blake3::Hash), RestoreError> {
         if !self.read.contains_key(name) {
-            let bytes = self.place.read(&manifest_path(name), BACKUP_MANIFEST_BYTES_MAX)?;
+            let bytes = read_manifest(self.place, name)?;
             let refused = |cause| RestoreError::Manifest { name: name.to_owned(), cause, whole: None };
             let (manifest, found) = Manifest::read(name, &bytes).map_err(refused)?;
             let wanted = self.signer.get_or_insert_with(|| found.clone());

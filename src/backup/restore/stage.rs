@@ -8,26 +8,30 @@ use std::path::{Path, PathBuf};
 
 use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
 use holdfast_base::ops::lockfile::{DataLock, LockError};
+use holdfast_base::ops::startup;
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 
 use super::error::RestoreError;
+use super::resume;
 use crate::target::mount_of;
 
 /// What tells an unfinished restore from anything else.
 const MARKER: &str = "restoring.json";
 
-/// A directory under construction, locked. Dropped without [`Staging::place`], it is removed.
+/// A directory under construction, locked. Dropped without [`Staging::place`] or [`Staging::keep`], it is removed.
 pub(crate) struct Staging {
     dir: PathBuf,
     destination: PathBuf,
     /// Released before anything is removed or placed.
     lock: Option<DataLock>,
+    is_kept: bool,
 }
 
 impl Drop for Staging {
     fn drop(&mut self) {
         drop(self.lock.take());
-        if is_ours(&self.dir) {
+        startup::finish(&self.dir);
+        if !self.is_kept && is_ours(&self.dir) {
             // What cannot be removed now is removed by the next restore.
             let _ = remove_ours(&self.dir);
         }
@@ -41,10 +45,16 @@ fn is_ours(dir: &Path) -> bool {
 
 /// Removes an unfinished restore, the marker last: who is killed in between leaves what the next restore still knows as ours.
 fn remove_ours(dir: &Path) -> io::Result<()> {
+    clear(dir, &[])?;
+    fs::remove_dir_all(dir)
+}
+
+/// Removes everything in `dir` except the marker and the entries in `kept`.
+fn clear(dir: &Path, kept: &[&str]) -> io::Result<()> {
     let marked = |name: &std::ffi::OsStr| name == MARKER || name == format!("{MARKER}.tmp").as_str();
     for entry in fs::read_dir(dir)? {
         let entry = entry?;
-        if marked(&entry.file_name()) {
+        if marked(&entry.file_name()) || kept.iter().any(|name| entry.file_name() == *name) {
             continue;
         }
         if entry.file_type()?.is_dir() {
@@ -53,8 +63,13 @@ fn remove_ours(dir: &Path) -> io::Result<()> {
             fs::remove_file(entry.path())?;
         }
     }
-    sync_dir(dir)?;
-    fs::remove_dir_all(dir)
+    sync_dir(dir)
+}
+
+/// The bytes that an unfinished restore to `destination` occupies. The next one reuses or frees them.
+pub(super) fn leftover_bytes(destination: &Path) -> u64 {
+    let dir = beside(&destination.canonicalize().unwrap_or_else(|_| destination.to_owned()), ".restoring");
+    if is_ours(&dir) { resume::bytes_below(&dir) } else { 0 }
 }
 
 fn first_entry(dir: &Path) -> io::Result<Option<String>> {
@@ -119,12 +134,28 @@ impl Staging {
     /// # Errors
     /// [`RestoreError::StagingForeign`], [`RestoreError::Busy`], [`RestoreError::Io`].
     pub(crate) fn begin(destination: &Path) -> Result<Self, RestoreError> {
+        Self::open(destination, false)
+    }
+
+    /// The same, but keeps what an earlier restore has fetched.
+    pub(super) fn resume(destination: &Path) -> Result<Self, RestoreError> {
+        Self::open(destination, true)
+    }
+
+    /// Leaves the directory for the next restore.
+    pub(super) fn keep(&mut self) {
+        self.is_kept = true;
+    }
+
+    fn open(destination: &Path, resumes: bool) -> Result<Self, RestoreError> {
         let destination = resolved(destination)?;
         let dir = beside(&destination, ".restoring");
         let io = |op| RestoreError::io(op, &dir);
         if is_ours(&dir) {
             drop(DataLock::acquire(&dir).map_err(busy)?);
-            remove_ours(&dir).map_err(io("remove"))?;
+            let cleared =
+                if resumes && resume::is_private(&dir) { clear(&dir, &resume::KEPT) } else { remove_ours(&dir) };
+            cleared.map_err(io("remove"))?;
         } else if first_entry(&dir).map_err(io("read"))?.is_some() {
             return Err(RestoreError::StagingForeign(dir));
         }
@@ -132,7 +163,7 @@ impl Staging {
         let text = b"A restore is being built here. If none runs, this directory can be removed.\n";
         write_private(&dir.join(MARKER), text).map_err(io("write into"))?;
         let lock = DataLock::acquire(&dir).map_err(busy)?;
-        Ok(Self { dir, destination, lock: Some(lock) })
+        Ok(Self { dir, destination, lock: Some(lock), is_kept: false })
     }
 
     /// Removes what an earlier restore to `destination` left unfinished, if there is anything and nobody works on it.
@@ -163,6 +194,7 @@ impl Staging {
     /// [`RestoreError`]; the destination is as it was, unless only the last sync failed.
     pub(super) fn place(mut self, force: bool, now_ms: u64) -> Result<Option<PathBuf>, RestoreError> {
         let io = |op| RestoreError::io(op, &self.dir);
+        startup::finish(&self.dir);
         let folder = fs::File::open(&self.dir).map_err(io("open"))?;
         rustix::fs::syncfs(&folder).map_err(|e| io("sync")(e.into()))?;
         check_destination(&self.destination, force)?;

@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use crate::drill::{DrillFailure, LiveComparison};
 use crate::manifest::{BackupKind, Manifest, ManifestError, PartKind};
 use crate::repository::{Cache, Candidate, Drill, Listed, Repository, windows};
-use crate::restore::Counts;
+use crate::restore::{Counts, RestoreEstimate};
 use crate::target::{self, Patience, TargetError};
 
 /// The clocks of the two nodes may differ by this much without one thinking that the other was ahead.
@@ -184,6 +184,10 @@ pub(super) struct Look {
     pub drill_ms: u64,
     /// When the newest good one was; 0: never.
     pub good_drill_ms: u64,
+    /// How long restoring the newest backup would take.
+    pub restore_estimate: Option<RestoreEstimate>,
+    /// The digest of the listing and the signer that all this was derived from; `None` if something was unreadable.
+    pub derived_from: Option<(blake3::Hash, Option<String>)>,
     /// Why the last look failed.
     pub error: Option<Failure>,
     /// Since when looks fail.
@@ -199,7 +203,7 @@ impl Look {
         (scratch, signer): (&Path, Option<&str>),
         (before, now_ms): (Option<Self>, u64),
     ) -> Self {
-        match Self::try_take(target, (scratch, signer), now_ms) {
+        match Self::try_take(target, (scratch, signer), before.as_ref(), now_ms) {
             Ok(look) => look,
             Err(error) => {
                 let before = before.unwrap_or_default();
@@ -212,10 +216,17 @@ impl Look {
     fn try_take(
         target: &BackupTarget,
         (scratch, signer): (&Path, Option<&str>),
+        before: Option<&Self>,
         now_ms: u64,
     ) -> Result<Self, TargetError> {
         super::mounted::check(target, scratch)?;
         let repository = open(target, scratch, &CancellationToken::new())?;
+        // The scratch folder is in the data directory.
+        let on_data_disk = matches!(&target.place, Some(BackupPlace::Directory(place)) if target::is_same_disk(Path::new(&place.path), scratch));
+        let derived_from = Some((repository.listing_digest()?, signer.map(str::to_owned)));
+        if let Some(same) = before.filter(|before| before.derived_from == derived_from) {
+            return Ok(Self { at_ms: now_ms, on_data_disk, error: None, failing_since_ms: None, ..same.clone() });
+        }
         // Without copies every manifest is fetched: slower, not wrong.
         let cache = Cache::open(scratch).ok();
         let (listed, drills) = repository.list_with_drills(cache.as_ref())?;
@@ -227,15 +238,17 @@ impl Look {
         let signers = signer.into_iter().map(str::to_owned).collect();
         let ours = || drills.iter().filter_map(|drill| drill.by(&signers).ok());
         let newest = |good: bool| ours().filter(|one| one.good || !good).map(|one| one.started_ms).max().unwrap_or(0);
-        // The scratch folder is in the data directory.
-        let on_data_disk = matches!(&target.place, Some(BackupPlace::Directory(place)) if target::is_same_disk(Path::new(&place.path), scratch));
         let (drill_ms, good_drill_ms) = (newest(false), newest(true));
+        let good_drill = ours().filter(|one| one.good).max_by_key(|one| one.started_ms);
+        let is_readable = listed.iter().all(|one| one.manifest.is_ok()) && drills.iter().all(|one| one.report.is_ok());
         Ok(Self {
             at_ms: now_ms,
             backups,
             damaged,
             drill_ms,
             good_drill_ms,
+            restore_estimate: RestoreEstimate::of_newest(&listed, good_drill),
+            derived_from: derived_from.filter(|_| is_readable),
             error: None,
             failing_since_ms: None,
             on_data_disk,

@@ -17,6 +17,7 @@ use crate::crypt::read_identities;
 use crate::job::Notes;
 use crate::limits::BACKUP_NEXT_RUNS;
 use crate::manifest::Signer;
+use crate::restore::RestoreEstimate;
 use crate::target::{self, Level, Patience, Report, TargetError};
 
 /// A target, as this node last saw it.
@@ -45,6 +46,9 @@ pub struct TargetStatus {
     pub good_drill_ms: Option<u64>,
     /// After failures: until when it is left alone.
     pub rests_until_ms: Option<u64>,
+    /// How long restoring the newest backup would take; omitted if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restore_estimate: Option<RestoreEstimate>,
 }
 
 /// When something will be begun.
@@ -218,6 +222,7 @@ fn of(target: &BackupTarget, held: Option<&Held>, (plan, now): (&Plan, u64)) -> 
         newest_full_ms: look.and_then(|look| time(look.newest_ms(now).0)),
         drill_due: held.is_some_and(|held| plan.drill_due(&held.done(now), now)),
         good_drill_ms: look.and_then(|look| time(look.good_drill_ms)),
+        restore_estimate: look.and_then(|look| look.restore_estimate),
         rests_until_ms: held.and_then(|held| time(held.done(now).rests_until_ms())),
     }
 }

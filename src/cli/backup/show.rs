@@ -32,6 +32,7 @@ pub(super) fn status(global: &Global, output: &Output) -> Result<(), CliError> {
     let mut rows = vec![["TARGET", "BACKUPS", "NEWEST", "STATE"].map(str::to_owned).to_vec()];
     rows.extend(array(&status, "/targets").map(target_row));
     shown.push_str(&format!("\n{}", table(&rows)));
+    shown.extend(array(&status, "/targets").filter_map(restore_time));
     for next in array(&status, "/next") {
         shown.push_str(&format!("next: {} {}\n", when(number(next, "/at_ms")), text(next, "/schedule")));
     }
@@ -75,6 +76,14 @@ pub(super) fn all_jobs(global: &Global, output: &Output) -> Result<(), CliError>
 
 pub(super) fn array<'a>(value: &'a Value, pointer: &str) -> impl Iterator<Item = &'a Value> {
     value.pointer(pointer).and_then(Value::as_array).into_iter().flatten()
+}
+
+fn restore_time(target: &Value) -> Option<String> {
+    let estimate = target.get("restore_estimate")?;
+    let minutes = number(estimate, "/duration_ms").div_ceil(60_000);
+    let basis =
+        if estimate["measured"] == true { "based on the last drill" } else { "a rough estimate; a drill measures it" };
+    Some(format!("restore time from {}: about {minutes} min ({basis})\n", text(target, "/name")))
 }
 
 fn target_row(target: &Value) -> Vec<String> {

@@ -6105,6 +6105,7 @@ export interface components {
              * @description When the newest full one was begun, in Unix milliseconds.
              */
             newest_full_ms?: number | null;
+            restore_estimate?: null | components["schemas"]["RestoreEstimate"];
             /**
              * Format: int64
              * @description After failures: until when it is left alone.
@@ -10706,7 +10707,7 @@ export interface components {
             log_damage: components["schemas"]["LogDamage"][];
             /**
              * Format: int64
-             * @description When all of the log was read through last, Unix milliseconds; null: not since the server started.
+             * @description When all of the log was read through last, Unix milliseconds; null: not known.
              */
             log_read_ms?: number | null;
             /** @description What an operator should know. */
@@ -13082,6 +13083,16 @@ export interface components {
              */
             users: number;
         };
+        /** @description The expected time of a restore, without rebuilding the search index. */
+        RestoreEstimate: {
+            /**
+             * Format: int64
+             * @description The time, in milliseconds.
+             */
+            duration_ms: number;
+            /** @description It is scaled from the last successful drill. False: it assumes typical hardware, as no drill had a comparable size. */
+            measured: boolean;
+        };
         /** @description Why a job ended early. */
         RestoreJobFailure: {
             /** @description Stable, for programs. */
@@ -13282,7 +13293,7 @@ export interface components {
             encrypted: boolean;
             /**
              * Format: int64
-             * @description How long it will take, in milliseconds, from the newest drill; null when there was none.
+             * @description How long it will take, in milliseconds, from the newest drill; null when none had a comparable size.
              */
             estimate_ms?: number | null;
             /** @description The full that it rests on. */

@@ -282,7 +282,7 @@ pub(crate) struct NodeStatus {
     log_bytes: u64,
     /// What is known to be damaged in the log.
     log_damage: Vec<LogDamage>,
-    /// When all of the log was read through last, Unix milliseconds; null: not since the server started.
+    /// When all of the log was read through last, Unix milliseconds; null: not known.
     log_read_ms: Option<u64>,
     /// Bytes of the applied state on disk.
     state_bytes: u64,

@@ -5,6 +5,7 @@ mod damage;
 mod drills;
 mod moments;
 mod places;
+mod resume;
 mod texts;
 
 use std::collections::BTreeMap;

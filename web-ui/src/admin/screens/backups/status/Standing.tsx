@@ -14,6 +14,7 @@ import { Advice } from "./Advice";
 import { Alarms } from "./Alarms";
 import { Jobs } from "./Jobs";
 import { Pause } from "./Pause";
+import { RestoreTimes } from "./RestoreTimes";
 import { TargetLines } from "./TargetLines";
 
 /** Which sentence says it all, and how good it is. */
@@ -98,6 +99,10 @@ function StandingFacts({ status, settings }: { status: Status; settings: Setting
     [t("backups.facts.encrypted"), t(settings.recipients.length > 0 ? "console.yes" : "console.no")],
     [t("backups.facts.drill"), drill > 0 ? <When key="drill" ms={drill} /> : t("console.never")],
   ];
+  const used = status.targets.filter(({ enabled }) => enabled);
+  if (used.some((target) => target.restore_estimate)) {
+    facts.push([t("backups.restore_time.name"), <RestoreTimes key="restore" targets={used} />]);
+  }
   if (pair?.paired) {
     const other = t("backups.facts.other_server");
     facts.push([t("backups.facts.made_by"), status.works_here ? t("backups.facts.this_server") : other]);
