@@ -577,17 +577,21 @@ start_server() {
   fail "the server does not get ready" "服务器没有就绪"
 }
 
-# A large installation reads its data for minutes; one that ends again and again does not get ready at all.
+# Gives up after 15 minutes without progress, or when the server exits again and again.
 wait_ready() {
-  ends=0 waited=0
-  while ! "$lib/current/bin/holdfast" status --data "$data" >/dev/null 2>&1 && ! "$link" status --data "$data" >/dev/null 2>&1; do
+  ends=0 waited=0 stalled=0 last_progress=
+  while ! start_progress=$("$lib/current/bin/holdfast" status --data "$data" 2>&1 >/dev/null) && ! "$link" status --data "$data" >/dev/null 2>&1; do
     case $(shown SubState) in
     running) ;;
     *) ends=$((ends + 1)) ;;
     esac
-    waited=$((waited + 1))
-    [ "$ends" -lt 12 ] && [ "$waited" -lt 1800 ] || return 1
-    [ $((waited % 60)) != 0 ] || say "  still starting: it reads its data (journalctl -u holdfast)" "  仍在启动：正在读取数据（journalctl -u holdfast）"
+    waited=$((waited + 1)) stalled=$((stalled + 1))
+    case $start_progress in
+    "$last_progress") ;;
+    *"is starting: "*) stalled=0 last_progress=$start_progress ;;
+    esac
+    [ "$ends" -lt 12 ] && [ "$stalled" -lt 1800 ] || return 1
+    [ $((waited % 60)) != 0 ] || say "  still starting: holdfast status shows the progress" "  仍在启动：可用 holdfast status 查看进度"
     sleep 0.5
   done
 }

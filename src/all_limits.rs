@@ -51,7 +51,7 @@ pub const SHUTDOWN_CONNECTIONS_SECONDS_MAX: u64 = 4;
 
 // ---- the pair ----
 
-/// How long a join command waits for the server on its data directory to start or restart.
+/// How long a join command waits for the server on its data directory to start or restart, without progress.
 pub const JOIN_START_SECONDS_MAX: u64 = 60;
 /// How often it asks meanwhile.
 pub const JOIN_POLL_MS: u64 = 100;

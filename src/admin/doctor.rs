@@ -15,7 +15,7 @@ use holdfast_base::ops::datadir::{DataDirError, loose_modes, read_identity};
 use holdfast_base::ops::disk::{DiskReserve, DiskWatch};
 use holdfast_base::ops::durable_file::create_private_file;
 use holdfast_base::ops::limits::open_files;
-use holdfast_base::ops::lockfile;
+use holdfast_base::ops::{lockfile, startup};
 use holdfast_replication::{Checkup, level_held};
 use holdfast_search::Trouble;
 use serde::Serialize;
@@ -163,7 +163,7 @@ pub(crate) fn examine(options: &DoctorOptions) -> Report {
         check_fsync(&options.data),
         check_open_files(),
         check_search(&options.data, options.now_ms),
-        check_lock(lock),
+        startup::read(&options.data).map_or_else(|| check_lock(lock), check_start),
         check_port(options.listen, running),
     ];
     if let Some(key) = &options.drill_key {
@@ -403,6 +403,11 @@ fn check_lock(holder: Result<Option<Option<u32>>, lockfile::LockError>) -> Check
         Ok(Some(None)) => Check::warn(NAME, "locked by an unknown process", "Find it with: fuser <data>/run/lock"),
         Err(error) => Check::fail(NAME, error.to_string(), "Check the owner of the data directory."),
     }
+}
+
+fn check_start(progress: startup::Progress) -> Check {
+    let found = format!("process {} is starting: {progress}", progress.pid);
+    Check::warn("lock", found, "Wait for it. A restart would begin this step again.")
 }
 
 fn check_port(listen: SocketAddr, running: bool) -> Check {

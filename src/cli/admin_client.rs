@@ -10,6 +10,7 @@ use bytes::Bytes;
 use holdfast_admin::update::service_data;
 use holdfast_base::http::{full_body, handshake};
 use holdfast_base::ops::datadir::{admin_socket, with_short_path};
+use holdfast_base::ops::startup;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;
 use hyper::header::{CONTENT_TYPE, HOST};
@@ -28,6 +29,8 @@ pub enum AdminError {
     NotRunning {
         /// The data directory.
         data: PathBuf,
+        /// How far it is, if one is starting.
+        starting: Option<startup::Progress>,
     },
     /// This user may not open the socket.
     Forbidden {
@@ -91,11 +94,12 @@ fn active_node_hint(problem: &[u8]) -> Option<String> {
 impl fmt::Display for AdminError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            AdminError::NotRunning { data } if *data == service_data(Path::new("/")) => f.write_str(
+            AdminError::NotRunning { starting: Some(progress), .. } => write!(f, "the server is starting: {progress}"),
+            AdminError::NotRunning { data, .. } if *data == service_data(Path::new("/")) => f.write_str(
                 "no server is running on this data directory: start it with systemctl enable --now holdfast; if it does not stay up, \
                  holdfast doctor says why",
             ),
-            AdminError::NotRunning { data } => {
+            AdminError::NotRunning { data, .. } => {
                 let data = data.display();
                 write!(f, "no server is running on this data directory: start it with holdfast serve --data {data}")
             }
@@ -267,7 +271,7 @@ impl AdminClient {
         match error.kind() {
             // Refused: the socket file of a server that was killed.
             io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => {
-                AdminError::NotRunning { data: self.data.clone() }
+                AdminError::NotRunning { data: self.data.clone(), starting: startup::read(&self.data) }
             }
             io::ErrorKind::PermissionDenied => AdminError::Forbidden { socket: self.socket.clone() },
             _ => self.broken(error),

@@ -161,11 +161,15 @@ pub(super) fn wait_for_answer(
     path: &str,
     is_wanted: impl Fn(&Value) -> bool,
 ) -> Result<Value, CliError> {
-    let deadline = Instant::now() + Duration::from_secs(JOIN_START_SECONDS_MAX);
+    let patience = Duration::from_secs(JOIN_START_SECONDS_MAX);
+    let (mut deadline, mut position) = (Instant::now() + patience, None);
     loop {
         match client.request_blocking(Method::GET, path, None) {
             Ok(answer) if is_wanted(&answer) => return Ok(answer),
             Err(error @ AdminError::Forbidden { .. }) => return Err(error.into()),
+            Err(AdminError::NotRunning { starting: Some(progress), .. }) if position != Some(progress.position()) => {
+                (deadline, position) = (Instant::now() + patience, Some(progress.position()));
+            }
             _ if Instant::now() < deadline => std::thread::park_timeout(Duration::from_millis(JOIN_POLL_MS)),
             _ => {
                 let text = format!("the server did not answer within {JOIN_START_SECONDS_MAX} s; see its log");

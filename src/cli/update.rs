@@ -345,7 +345,7 @@ fn apply_file((client, global): (&AdminClient, &Global), args: &ApplyArgs, outpu
 fn go_back(client: &AdminClient, args: &BackArgs, output: &Output) -> Result<(), CliError> {
     let places = managed()?;
     let view = client.request_blocking(Method::GET, ROUTE, None).map_err(|error| match error {
-        AdminError::NotRunning { .. } => CliError::failed(
+        AdminError::NotRunning { starting: None, .. } => CliError::failed(
             "no server is running. To roll back without it, run: sh /opt/holdfast/PREVIOUS-VERSION/install.sh --allow-downgrade",
         ),
         other => other.into(),

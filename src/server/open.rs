@@ -63,6 +63,16 @@ impl Service {
     /// # Errors
     /// [`ServiceError`], with what to do about it.
     pub(crate) async fn open(options: ServiceOptions) -> Result<Self, ServiceError> {
+        let data = options.dir.root().to_owned();
+        let opened = tokio::select! {
+            opened = Box::pin(Self::open_parts(options)) => opened,
+            never = Box::pin(holdfast_replication::announce_start(&data)) => match never {},
+        };
+        holdfast_base::ops::startup::finish(&data);
+        opened
+    }
+
+    async fn open_parts(options: ServiceOptions) -> Result<Self, ServiceError> {
         let (metrics, listen, hub) = (Metrics::install().map_err(failed)?, listen(&options)?, Hub::default());
         let (reach, place) = (reach_of(&options, listen.local_addr().map_err(failed)?), place_of(&options.dir)?);
         let (cluster, rejoined, url) = (place.cluster, settle_log(place.clone()).await?, reach.of_node().to_string());

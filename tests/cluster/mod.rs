@@ -14,6 +14,7 @@ mod feed;
 mod file_copies;
 mod file_faults;
 mod files;
+mod growth;
 mod insight;
 mod join;
 mod lost_log;

@@ -17,7 +17,7 @@ pub(crate) const KEYS_MAX: usize = 16;
 
 /// How long a new version may take to get ready when nothing shows that it is at work.
 pub(crate) const WINDOW_SECONDS: u64 = 60;
-/// How long when it is at work all the time: a large log is read.
+/// How long it may use the processor without reporting progress. With progress there is no limit.
 pub(crate) const WORKING_SECONDS_MAX: u64 = 1_800;
 /// What a process at work takes of a processor between two looks that count, in hundredths of a second: waiting alone takes less.
 pub(crate) const WORK_TICKS: u64 = 100;
@@ -41,7 +41,7 @@ pub(crate) const BACKUP_LOOK: Duration = Duration::from_millis(300);
 pub(crate) const ROLLOUT_LOOK: Duration = Duration::from_millis(500);
 /// How long the leader waits for a node's answer.
 pub(crate) const ROLLOUT_ANSWER: Duration = Duration::from_secs(5);
-/// Milliseconds that one node may take to switch and get in sync: a little longer than its own helper waits.
+/// Milliseconds that a node may show no progress in its turn: a little longer than its own helper waits.
 pub(crate) const ROLLOUT_TURN_MS_MAX: u64 = (WORKING_SECONDS_MAX + 300) * 1_000;
 /// Where a bundle is sent to.
 pub(crate) const UPLOAD_PATH: &str = "/api/v1/admin/update/bundle";

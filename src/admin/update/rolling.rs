@@ -1,6 +1,7 @@
 //! The rolling update of a cluster. The leader gives out the turns in the log; each node prepares itself, and in its turn updates itself as
 //! a single server does. A node trusts no other with the bundle: it checks the signature against its own keys.
 
+use std::collections::BTreeMap;
 use std::io::Read as _;
 
 use futures_util::future::join_all;
@@ -10,7 +11,7 @@ use holdfast_core::cluster::{Rollout, RolloutPhase};
 use holdfast_core::command::{Actor, Command, UpdateAct, UpdateCluster};
 use holdfast_core::keys::Key;
 use holdfast_core::view::ViewExt as _;
-use holdfast_replication::{Cluster, ClusterNode, Question};
+use holdfast_replication::{Cluster, ClusterNode, NodeTrouble, Question};
 use holdfast_store::node::ProposeError;
 use tokio::task::spawn_blocking;
 use tokio_util::sync::CancellationToken;
@@ -27,6 +28,24 @@ use crate::limits::BLOB_CHUNK_BYTES;
 
 fn failed(error: impl std::fmt::Display) -> Trouble {
     Trouble::new("update_failed", error.to_string())
+}
+
+/// How far a node has caught up, as the leader last saw it.
+#[derive(Default)]
+struct CatchUp {
+    applied_index: u64,
+    files_missing: u64,
+    advanced_ms: u64,
+}
+
+impl CatchUp {
+    fn observe(&mut self, node: &ClusterNode) {
+        let has_applied = node.trouble == Some(NodeTrouble::Behind) && node.applied_index > self.applied_index;
+        if has_applied || node.files_missing < self.files_missing {
+            self.advanced_ms = now_ms();
+        }
+        (self.applied_index, self.files_missing) = (node.applied_index, node.files_missing);
+    }
 }
 
 impl Updates {
@@ -114,10 +133,11 @@ impl Updates {
     pub async fn keep_rolling(self, blobs: BlobStore, stopping: CancellationToken) {
         let Some(cluster) = self.parts.group.cluster() else { return };
         let leading = async {
+            let mut catch_ups = BTreeMap::new();
             loop {
                 tokio::time::sleep(ROLLOUT_LOOK).await;
                 if let Some(rollout) = self.rollout().filter(|it| it.phase().is_running() && self.parts.node.leads()) {
-                    self.lead(cluster, &rollout).await;
+                    self.lead(cluster, &rollout, &mut catch_ups).await;
                 }
             }
         };
@@ -137,8 +157,17 @@ impl Updates {
         }
     }
 
-    async fn lead(&self, cluster: &Cluster, rollout: &Rollout) {
+    async fn lead(&self, cluster: &Cluster, rollout: &Rollout, catch_ups: &mut BTreeMap<u16, CatchUp>) {
         let status = cluster.status();
+        for node in &status.nodes {
+            // A new leader has not seen the progress so far, so its wait begins now.
+            let unseen = || CatchUp { advanced_ms: now_ms(), ..CatchUp::default() };
+            catch_ups.entry(node.number).or_insert_with(unseen).observe(node);
+        }
+        let progress_ms = |node: u16| {
+            let caught_up_ms = catch_ups.get(&node).map(|catch_up| catch_up.advanced_ms);
+            caught_up_ms.max(self.parts.group.start_progress_ms(node)).unwrap_or(0)
+        };
         let is_alone = status.nodes.iter().filter(|node| node.voter).count() == 1;
         let see = async |node: &ClusterNode| Seen {
             number: node.number.into(),
@@ -146,6 +175,7 @@ impl Updates {
             is_voter: node.voter,
             is_ready: node.trouble.is_none(),
             may_stop: !node.voter || is_alone || status.tolerated_for_writes > 0 || !cluster.is_fit(node.number),
+            progress_ms: progress_ms(node.number),
             said: self.said_by(node).await,
         };
         let nodes = join_all(status.nodes.iter().map(see)).await;

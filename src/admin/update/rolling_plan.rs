@@ -30,6 +30,8 @@ pub(super) struct Seen {
     pub(super) is_ready: bool,
     /// Its restart would not cost a majority that there is now.
     pub(super) may_stop: bool,
+    /// When it last advanced in starting or catching up, in Unix milliseconds.
+    pub(super) progress_ms: u64,
     /// `None`: it does not answer.
     pub(super) said: Option<Said>,
 }
@@ -98,8 +100,8 @@ fn after_turn(rollout: &Rollout, nodes: &[Seen], now_ms: u64) -> Option<Rollout>
         Some((RunState::Failed | RunState::WentBack, trouble)) => {
             fail(&trouble.clone().unwrap_or_else(|| Trouble::new("update_failed", "the update failed")))
         }
-        _ if now_ms > rollout.turn_ms + ROLLOUT_TURN_MS_MAX => {
-            let text = format!("it was not in sync {} minutes after its turn began", ROLLOUT_TURN_MS_MAX / 60_000);
+        _ if now_ms > rollout.turn_ms.max(node.progress_ms) + ROLLOUT_TURN_MS_MAX => {
+            let text = format!("it is not in sync, and made no progress for {} minutes", ROLLOUT_TURN_MS_MAX / 60_000);
             fail(&Trouble::new("update_not_ready", text))
         }
         _ => None,
@@ -120,6 +122,7 @@ mod tests {
             is_voter: true,
             is_ready: true,
             may_stop: true,
+            progress_ms: 0,
             said: Some(said.clone()),
         };
         (Rollout { started_ms: 5, to: "2".into(), ..Rollout::default() }, (1..=3).map(node).collect())
@@ -191,5 +194,7 @@ mod tests {
         assert_eq!(next(&rollout, &nodes, 10 + ROLLOUT_TURN_MS_MAX), None);
         let late = next(&rollout, &nodes, 11 + ROLLOUT_TURN_MS_MAX).unwrap();
         assert_eq!((late.phase(), next(&late, &nodes, 0)), (RolloutPhase::RollingBack, None));
+        nodes[2].progress_ms = 9 * ROLLOUT_TURN_MS_MAX;
+        assert_eq!(next(&rollout, &nodes, 10 * ROLLOUT_TURN_MS_MAX), None, "it is still rebuilding its state");
     }
 }

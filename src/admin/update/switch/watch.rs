@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use holdfast_base::ops::startup::{self, Progress, Step};
+
 use super::Helper;
 use super::systemd::MainProcess;
 use crate::update::files::read_text;
@@ -28,7 +30,7 @@ impl Helper<'_> {
     pub(super) fn watch(&self, release: &Release) -> Result<(), String> {
         let (begun, data) = (Instant::now(), self.data());
         let (mut ready_since, mut seen) = (None::<Instant>, BTreeSet::new());
-        let (mut worked_at, mut ticks) = (begun, 0);
+        let mut activity = Activity::new(begun);
         loop {
             if self.runs(release) {
                 if ready_since.get_or_insert_with(Instant::now).elapsed() >= STEADY {
@@ -40,10 +42,7 @@ impl Helper<'_> {
             ready_since = None;
             if let Some(process) = process_on(&data) {
                 seen.insert(process);
-                let now = ticks_of(process);
-                if now >= ticks + WORK_TICKS || now < ticks {
-                    (worked_at, ticks) = (Instant::now(), now);
-                }
+                activity.observe(Instant::now(), ticks_of(process), position_of(&data));
             }
             if let Some(main) = self.settings.uses_systemd().then(MainProcess::latest).flatten() {
                 if main.is_final {
@@ -55,13 +54,45 @@ impl Helper<'_> {
             if seen.len() >= DEATHS_MAX {
                 return Err(format!("it was started {} times and ended each time", seen.len()));
             }
-            let is_idle = worked_at.elapsed() >= self.settings.window;
-            if is_idle || waited >= Duration::from_secs(WORKING_SECONDS_MAX).max(self.settings.window) {
+            if activity.has_stalled(Instant::now(), self.settings.window) {
                 return Err(format!("it did not answer within {} s", waited.as_secs()));
             }
             (self.hands.pause)(LOOK);
         }
     }
+}
+
+/// When a starting server last used the processor, and when it last reported progress.
+struct Activity {
+    worked_at: Instant,
+    ticks: u64,
+    advanced_at: Instant,
+    position: Option<(Step, u64)>,
+}
+
+impl Activity {
+    const fn new(now: Instant) -> Self {
+        Self { worked_at: now, ticks: 0, advanced_at: now, position: None }
+    }
+
+    fn observe(&mut self, now: Instant, ticks: u64, position: Option<(Step, u64)>) {
+        if ticks >= self.ticks + WORK_TICKS || ticks < self.ticks {
+            (self.worked_at, self.ticks) = (now, ticks);
+        }
+        if position.is_some() && position != self.position {
+            (self.worked_at, self.advanced_at, self.position) = (now, now, position);
+        }
+    }
+
+    fn has_stalled(&self, now: Instant, window: Duration) -> bool {
+        now - self.worked_at >= window || now - self.advanced_at >= Duration::from_secs(WORKING_SECONDS_MAX).max(window)
+    }
+}
+
+/// The published progress. Root reads it here, so the file must be plain and small.
+fn position_of(data: &Path) -> Option<(Step, u64)> {
+    let progress: Progress = serde_json::from_str(&read_text(&data.join(startup::FILE)).ok()??).ok()?;
+    Some(progress.position())
 }
 
 /// The process that has the data now. It is not asked for its lock: a server that starts at that moment would not get it.
@@ -75,4 +106,28 @@ fn ticks_of(process: u32) -> u64 {
     let stat = std::fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
     let after_name = stat.rsplit_once(')').map_or("", |(_, rest)| rest);
     after_name.split_whitespace().skip(11).take(2).filter_map(|ticks| ticks.parse::<u64>().ok()).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The second of the first day at which the wait ends, with so many ticks and so much progress each second.
+    fn given_up_at(ticks: u64, progress: u64) -> Option<u64> {
+        let begun = Instant::now();
+        let mut activity = Activity::new(begun);
+        (0..86_400).find(|second| {
+            let now = begun + Duration::from_secs(*second);
+            activity.observe(now, second * ticks, Some((Step::LoadSnapshot, second * progress)));
+            activity.has_stalled(now, Duration::from_secs(60))
+        })
+    }
+
+    #[test]
+    fn a_start_times_out_only_without_progress() {
+        assert_eq!(given_up_at(WORK_TICKS, 1), None);
+        assert_eq!(given_up_at(0, 1), None, "a slow disk");
+        assert_eq!(given_up_at(WORK_TICKS, 0), Some(WORKING_SECONDS_MAX), "an endless loop");
+        assert_eq!(given_up_at(0, 0), Some(60));
+    }
 }

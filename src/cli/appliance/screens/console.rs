@@ -1,5 +1,6 @@
 //! What the screen of an installed machine shows: where colleagues reach the server, how it is, and what can be done here.
 
+use holdfast_base::ops::startup::{Progress, Step};
 use holdfast_services::auth::setup_link::SetupLink;
 use jiff::Timestamp;
 
@@ -92,8 +93,12 @@ fn home(ui: &mut Ui, machine: &Machine<'_>, (server, selected): (&Server, &mut u
 
 fn not_answering(ui: &Ui, error: &AdminError, system: &Values) -> Page {
     let page = Page::new("Holdfast");
+    let starting = ui.t("The server is starting ...", "服务器正在启动……");
+    if let AdminError::NotRunning { starting: Some(progress), .. } = error {
+        return page.say(starting).say(start_progress(ui, progress));
+    }
     if system.get("starting") == "yes" {
-        return page.say(ui.t("The server is starting ...", "服务器正在启动……"));
+        return page.say(starting);
     }
     let text = ui.t(
         "The server does not answer. Server log and support bundle tell more:",
@@ -104,6 +109,16 @@ fn not_answering(ui: &Ui, error: &AdminError, system: &Values) -> Page {
         AdminError::NotRunning { .. } => page.say(text).say(system.get("error")),
         other => page.say(text).say(other.to_string()),
     }
+}
+
+fn start_progress(ui: &Ui, progress: &Progress) -> String {
+    let step = match progress.step {
+        Step::OpenState => ui.t("Opening the state", "正在打开状态"),
+        Step::VerifyState => ui.t("Verifying the state", "正在校验状态"),
+        Step::LoadSnapshot => ui.t("Loading a snapshot", "正在加载快照"),
+        Step::ReplayLog => ui.t("Replaying the log", "正在重放操作日志"),
+    };
+    progress.percent().map_or_else(|| step.to_owned(), |percent| format!("{step}  {percent} %"))
 }
 
 /// What changed about the hardware and needs a decision; empty if nothing did.
