@@ -351,7 +351,7 @@ fn restore_and_look(
     report.backup = checked.plan.newest().name();
     report.backup_signer.clone_from(&checked.plan.signer);
     report.index = checked.plan.newest().until.index;
-    restore::check_room(&options.scratch, checked.bytes)?;
+    restore::check_room(&options.scratch, checked.unpacked_bytes())?;
     let staging = Staging::begin(&place(&options.scratch))?;
     let opened = restore::build_and_open(source, &checked, staging.dir())?;
     look(&opened, live, report)?;

@@ -127,7 +127,7 @@ pub fn put_back(
         return Err(RestoreError::ChannelGone(options.channel));
     }
     let checked = check(&source, options)?;
-    check_room(&options.scratch, checked.bytes)?;
+    check_room(&options.scratch, checked.unpacked_bytes())?;
     let staging = Staging::begin(&place(&options.scratch))?;
     let opened = build_and_open(&source, &checked, staging.dir())?;
     same_history(&opened, (live, options))?;

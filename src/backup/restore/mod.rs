@@ -171,6 +171,13 @@ pub(crate) struct Checked {
     pub bytes: u64,
 }
 
+impl Checked {
+    /// The stored bytes, and the state that is built from them, which is about twice as large as its snapshot.
+    pub(crate) fn unpacked_bytes(&self) -> u64 {
+        self.bytes + 2 * self.plan.snapshot_parts().map(|part| part.size).sum::<u64>()
+    }
+}
+
 /// Works out what to read, and checks that all of it is there with the right length and that the keys fit.
 pub(crate) fn check(source: &Source<'_>, (moment, signer): (&Moment, Option<&str>)) -> Result<Checked, RestoreError> {
     source.enter(Stage::Checking)?;
@@ -223,8 +230,7 @@ pub(crate) fn build_and_open(source: &Source<'_>, checked: &Checked, dir: &Path)
     }
 }
 
-/// Bytes that the destination's disk must have: what is stored unpacks to about twice as much, and a log segment is
-/// reserved.
+/// Refuses unless the disk has room for `bytes`, half as much again, and a log segment.
 pub(crate) fn check_room(place: &Path, bytes: u64) -> Result<(), RestoreError> {
     room_for(place, bytes, 0, 0)
 }
@@ -255,7 +261,7 @@ pub fn restore(
     let source = options.source(tell, cancel);
     stage::check_destination(&options.destination, options.force)?;
     let mut checked = check(&source, (&options.moment, options.signer.as_deref()))?;
-    options.check_room(checked.bytes)?;
+    options.check_room(checked.unpacked_bytes())?;
     let mut staging = Staging::resume(&options.destination)?;
     build::remove_unwanted(&checked.plan, &checked.blobs, staging.dir())?;
     let opened = build_and_open(&source, &checked, staging.dir());
@@ -361,7 +367,9 @@ pub fn preview(
     let checked = check_for_preview(&source, options)?;
     let plan = &checked.plan;
     let mut warnings = Vec::new();
-    for check in [stage::check_destination(&options.destination, options.force), options.check_room(checked.bytes)] {
+    for check in
+        [stage::check_destination(&options.destination, options.force), options.check_room(checked.unpacked_bytes())]
+    {
         if let Err(error) = check {
             warnings.push(error.to_string());
         }
