@@ -57,6 +57,8 @@ pub const RECEIPT_TOTAL_MEMBERS_MAX: u32 = 200;
 pub const LINKED_MESSAGES_MAX: usize = 70;
 /// Threads that one follows which a client gets at once, those with the latest answers.
 pub const THREADS_FOLLOWED_SHOWN: usize = 2_000;
+/// Rows read at a time for a list of files: a page of the default size needs one read.
+pub(crate) const FILE_LIST_CHUNK_ROWS: usize = 64;
 
 // ---- outgoing webhooks ----
 

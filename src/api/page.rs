@@ -113,8 +113,10 @@ pub fn walk<R: TypedRow, T>(
     mut look: impl FnMut(u64, &R) -> Looked<T>,
 ) -> Result<Page<T>, ViewError> {
     loop {
-        let rows = view.rows::<R>(keys(after.saturating_add(1)), Direction::Up, limits::PAGE_CHUNK_ROWS)?;
-        let more = rows.len() == limits::PAGE_CHUNK_ROWS;
+        // Chunks grow while few rows match.
+        let chunk = (collector.limit + collector.seen + 1).min(limits::PAGE_CHUNK_ROWS);
+        let rows = view.rows::<R>(keys(after.saturating_add(1)), Direction::Up, chunk)?;
+        let more = rows.len() == chunk;
         for (key, row) in rows {
             after = id_of(&key);
             let goes_on = match look(after, &row)? {

@@ -100,8 +100,6 @@ pub(crate) const MODEL_NAME_CHARS_MAX: usize = 300;
 pub(crate) const CASE_RECENT_MESSAGES: usize = 30;
 /// Bytes of a message that may be a mere courtesy. It bounds the cost of matching.
 pub(crate) const COURTESY_BYTES_MAX: usize = 300;
-/// Cases that are in memory at once while the closed ones are listed.
-pub(crate) const CASE_SCAN_ROWS: usize = 1_000;
 
 /// Documents that one person sends in a row within this time are read together.
 pub(crate) const DOCUMENT_BATCH_MS: u64 = 5 * 60_000;

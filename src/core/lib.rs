@@ -17,6 +17,7 @@ pub mod event;
 pub mod failover;
 pub mod feed;
 pub mod ids;
+pub mod indexes;
 pub mod keys;
 pub mod limits;
 pub mod machine;

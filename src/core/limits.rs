@@ -2,6 +2,19 @@
 
 pub use holdfast_limits::*;
 
+// ---- indexes: these shape the state, so a change needs a new level of the rules ----
+
+/// Entries in a page of an index, about 1.5 KB. A fuller page is split.
+pub const INDEX_PAGE_ENTRIES: usize = 64;
+/// Rows that one command of the build indexes. Other commands wait meanwhile.
+pub const INDEX_BUILD_ROWS_MAX: u32 = 500;
+/// A thread with more replies moves in its followers' lists only once per step.
+pub const INDEX_LONG_THREAD_REPLIES: u64 = 32;
+/// That step.
+pub const INDEX_LONG_THREAD_STEP_MS: u64 = 600_000;
+/// A user's mentions are indexed by conversation from this message on, so that short conversations and threads need no list.
+pub const INDEX_MENTIONS_FROM_SEQ: u64 = 100;
+
 // ---- chat ----
 
 /// Senders whose latest `Sent` rows are kept in memory (up to 30 KiB each). A send by anyone else reads one row from the state.
@@ -98,7 +111,7 @@ pub const USER_GROUPS_MAX: usize = 500;
 pub const RULE_SOURCES_MAX: usize = 20;
 /// People whom one entry adds to, or removes from, a user group or a channel with a rule.
 pub const MEMBER_CHANGES_MAX: usize = 1_000;
-/// Messages of a channel to everybody that the list of mentions looks at.
+/// Messages of a channel to everybody that the list of mentions looks at while the indexes are incomplete.
 pub const CALLS_OF_ALL_LISTED: usize = 200;
 /// Characters of a quoted message that are told with the one that quotes it.
 pub const QUOTE_CHARS_MAX: usize = 300;

@@ -22,7 +22,7 @@ use super::records::FORMAT_SAME_BYTES;
 use super::refusal::{Refusal, RefusalCode, RuleError};
 use super::sites;
 use super::view::{Changes, View, ViewError, ViewExt as _, Write};
-use super::{backups, cluster, merge, pair, rows, updates};
+use super::{backups, cluster, indexes, merge, pair, rows, updates};
 
 /// What one entry did.
 #[derive(Debug)]
@@ -133,7 +133,9 @@ impl Machine {
         let ruled = self.run(&mut ctx, command, view);
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply));
-        match ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, (entry.id(), command), view).map(|()| reply)?)) {
+        let ruled =
+            ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, (entry.id(), command), view).map(|()| reply)?));
+        match ruled.and_then(|reply| Ok(indexes::update(&mut ctx.changes, view).map(|()| reply)?)) {
             Ok(reply) => Ok(Applied {
                 writes: ctx.changes.into_writes(),
                 outcome: Ok(reply),
@@ -242,6 +244,7 @@ impl Machine {
             Command::Feed(c) => crate::feed::run(ctx, c),
             Command::Site(c) => sites::run(ctx, &mut self.sent, c),
             Command::RaiseRules(c) => raise_rules(ctx, c.rules),
+            Command::BuildIndexes(c) => indexes::build::run(ctx, *c),
             Command::PressButton(c) => crate::chat::buttons::press(ctx, c),
             Command::UpdateActions(c) => crate::chat::buttons::update(ctx, c),
             Command::SetBotReach(c) => bots::set_reach(ctx, *c),

@@ -15,6 +15,7 @@ use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, Ke
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
+use super::indexes::row::{IndexPage, IndexProgress};
 use super::keys::{KeyBytes, LookupHash, Part};
 use super::rows::{Addition, App, AppKey, AppRecord, Cluster, ClusterLayout, PlanContent, Rollout, Transcript};
 use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
@@ -48,7 +49,8 @@ use super::sites::row::{
 ///   pinned replies; replies to announcements; the index of confirmation requests; the content of scheduled messages; copies of replies;
 ///   the membership, layout and rolling update of a cluster; sites; the change feed; apps; open bots; the `data` of messages;
 ///   assistants, help desks and automatic replies.
-/// - 5: copies of audit records, zone exits and the upgrade of a site; votes; button presses; the reach of bots; keywords; closed conversations.
+/// - 5: copies of audit records, zone exits and the upgrade of a site; votes; button presses; the reach of bots; keywords; closed conversations;
+///   the indexes of threads, mentions, files and cases.
 pub const FORMAT: u32 = 5;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -572,6 +574,30 @@ records! {
     195 OwnDepartment(user: UserId) => Reference, Small, "own_departments", since 5;
     /// Counts the changes of user groups and membership rules.
     196 GroupsRevision => Reference, Small, "groups_revision", since 5;
+    /// How far the indexes are built; absent: there are none.
+    200 IndexProgress => IndexProgress = 1, Small, "index_progress", since 5;
+    /// A channel's threads with their roots' `seq`, by the arrival of the latest reply.
+    201 ChannelThreads(channel: u64, bound: u64) => IndexPage = 1, Long, "channel_threads", since 5;
+    /// The threads that a user follows, by the time of the latest reply.
+    202 FollowedThreads(user: u64, bound: u64) => IndexPage, Long, "followed_threads", since 5;
+    /// The unread ones among them.
+    203 UnreadThreads(user: u64, bound: u64) => IndexPage, Long, "unread_threads", since 5;
+    /// The followers who have read a long thread, by user ID.
+    204 ThreadReaders(thread: u64, bound: u64) => IndexPage, Long, "thread_readers", since 5;
+    /// The places of a channel's messages and replies that mention everyone, by message ID.
+    205 ChannelMentions(channel: u64, bound: u64) => IndexPage, Long, "channel_mentions", since 5;
+    /// The mentions of a user in a conversation, by `seq`. The list is a hash of the two.
+    206 UserMentions(list: u64, bound: u64) => IndexPage, Long, "user_mentions", since 5;
+    /// The channels of a desk's cases, by their last change of state.
+    207 DeskCases(desk: u64, bound: u64) => IndexPage, Long, "desk_cases", since 5;
+    /// The lookup hashes of the stored contents, by size. There is one list, number 0.
+    208 FilesBySize(list: u64, bound: u64) => IndexPage, Long, "files_by_size", since 5;
+    /// The places of messages with files, by the content's hash. There is one list, number 0.
+    209 FileUses(list: u64, bound: u64) => IndexPage, Long, "file_uses", since 5;
+    /// The places of a channel's replies with files, by message ID.
+    210 ReplyFiles(channel: u64, bound: u64) => IndexPage, Long, "reply_files", since 5;
+    /// The `FileUsage` of a user, or of a channel together with its threads.
+    211 TotalFileUsage(of: u64) => FileUsage, Small, "total_file_usage", since 5;
     /// The slot of a copy of a site's audit record, by time.
     235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
     /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.
@@ -610,6 +636,13 @@ impl Key {
     /// Whether its rows are part of the state hash. [`crate::feed`] says why some are not.
     pub(crate) const fn is_hashed(&self) -> bool {
         !matches!(self, Self::FeedRow(..) | Self::FeedEvent(..) | Self::FeedOriginal(..))
+    }
+
+    /// Whether its rows belong to [`crate::indexes`].
+    #[cfg(any(test, feature = "test-support"))]
+    #[must_use]
+    pub fn is_index(&self) -> bool {
+        (Self::IndexProgress..=Self::TotalFileUsage(u64::MAX)).contains(self)
     }
 
     /// A key of every kind, in order.

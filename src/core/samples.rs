@@ -25,6 +25,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::assistants::samples::rows(),
         polls_and_preferences(),
         buttons(),
+        crate::indexes::samples::rows(),
     ]
     .concat()
 }

@@ -10,7 +10,7 @@ use holdfast_core::command::{Actor, Command, Envelope, RaiseRules, rules_at};
 use holdfast_core::machine::rules_in_force;
 use holdfast_store::node::Node;
 
-use super::{gossip, outgoing, planned};
+use super::{gossip, indexes, outgoing, planned};
 use crate::limits;
 
 /// How often histogram samples are folded into their buckets.
@@ -38,6 +38,7 @@ pub(super) async fn chores(app: AdminState) {
         recheck_sessions(&app),
         Box::pin(app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref())),
         gossip::exchange(&app),
+        Box::pin(indexes::build_when_due(&app)),
         raise_rules(&app.node)
     );
 }

@@ -6,6 +6,7 @@ mod chores;
 mod counted;
 mod fatal;
 mod gossip;
+mod indexes;
 mod listener;
 mod notices;
 mod open;

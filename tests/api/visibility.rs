@@ -2,6 +2,7 @@
 //! `docs/SECURITY.md` is checked cell by cell.
 
 mod events;
+mod growth;
 mod manual;
 mod routes;
 
@@ -54,7 +55,11 @@ struct World {
 impl World {
     /// `removed` is still in the channel.
     async fn new() -> Self {
-        let (server, owner) = Server::start_set_up(Options::plain()).await;
+        Self::with(Options::plain()).await
+    }
+
+    async fn with(options: Options) -> Self {
+        let (server, owner) = Server::start_set_up(options).await;
         let [insider, colleague, removed] =
             [owner.invite("member", &[]).await, owner.invite("member", &[]).await, owner.invite("member", &[]).await];
         let token =

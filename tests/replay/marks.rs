@@ -16,6 +16,7 @@ type Messages = BTreeMap<u64, BTreeMap<u64, rows::Message>>;
 pub(crate) fn agree(node: &Node, messages: &Messages) {
     super::buttons::check(&node.view);
     super::polls::check(&node.view);
+    super::indexes::check(&node.view);
     let mut reactors: BTreeMap<u64, Vec<u32>> = BTreeMap::new();
     let mut saved: BTreeMap<u64, u32> = BTreeMap::new();
     // By channel: how many messages have reactions, a thread, something beside their text.

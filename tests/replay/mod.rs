@@ -10,6 +10,7 @@ mod cards;
 mod crowd;
 mod decency;
 mod forwarding;
+mod indexes;
 mod levels;
 mod marks;
 mod merge;

@@ -67,7 +67,7 @@ impl Watched {
         let entry = self.node.command(envelope);
         let fresh = Machine::default().apply(&entry, &self.node.view).unwrap();
         let before = self.node.view.clone();
-        let applied = self.node.apply(&entry);
+        let mut applied = self.node.apply(&entry);
 
         assert_eq!(fresh.outcome, applied.outcome, "the machine's cache changed an outcome of {envelope:?}");
         assert_eq!(fresh.writes, applied.writes, "the machine's cache changed the writes of {envelope:?}");
@@ -88,6 +88,7 @@ impl Watched {
         let actor = envelope.actor.clone().unwrap_or_default();
         let command = envelope.command.as_ref().unwrap();
         exactly_once(&mut self.sends, (&actor, command), &applied);
+        applied.writes.retain(|write| !write.key.is_index());
         if let Command::App(app) = command {
             return super::apps::check_writes(app, &actor, &applied.writes, &self.node.view);
         }

@@ -65,5 +65,8 @@ pub(crate) fn new_fields(id: u64) -> [(&'static str, Command); 2] {
 pub(crate) fn command(step: Step, actor: Actor, about: (u64, u64)) -> Envelope {
     let samples = samples(about, u64::from(step.a % 2) + 1);
     let command = samples.get(usize::from(step.c) % samples.len()).cloned();
+    if step.b >= 128 && matches!(command, Some(Command::RaiseRules(_))) {
+        return Envelope { actor: Some(Actor::system()), command: Some(super::indexes::sample()) };
+    }
     Envelope { actor: Some(if step.b < 80 { Actor::system() } else { actor }), command }
 }

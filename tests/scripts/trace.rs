@@ -19,7 +19,8 @@ pub(crate) fn of(applied: &Applied) -> String {
     for event in &applied.events {
         let _ = writeln!(out, "event to {}: {}", audience(event.audience()), event_text(event));
     }
-    for write in &applied.writes {
+    // `replay/indexes.rs` checks the indexes.
+    for write in applied.writes.iter().filter(|write| !write.key.is_index()) {
         let _ = writeln!(out, "{}", row_line(write));
     }
     out

@@ -76,6 +76,18 @@ pub(super) async fn stop(mut server: Server) {
     assert_eq!(errors, Vec::<&str>::new());
 }
 
+async fn until_indexed(owner: &Person) {
+    crate::support::until("the indexes are built", async || {
+        let work = owner.api.get("/admin/work").await.expect(200);
+        work["items"]
+            .as_array()?
+            .iter()
+            .any(|one| one["name"] == "history_indexes" && one["state"] == "idle")
+            .then_some(())
+    })
+    .await;
+}
+
 /// One fixture of one version.
 pub(super) struct Case {
     name: &'static str,
@@ -135,6 +147,11 @@ impl Case {
         let server = serve(&data, self.name).await;
         self.compare(&server).await;
         let owner = self.owner(&server).await;
+        // The other member of a pair or cluster has not been updated.
+        if !["pair", "salvaged", "cluster"].contains(&self.name) {
+            until_indexed(&owner).await;
+            self.compare(&server).await;
+        }
         log_in(&server.api(), &owner.username, PASSWORD).await.expect(200);
         day::change_what_is_there(&owner).await;
         day::a_day(&owner).await;

@@ -1,7 +1,5 @@
 //! Staff list and read closed cases. No page is sent before its audit record is in the log.
 
-use std::collections::BTreeMap;
-
 use axum::extract::State;
 use holdfast_api::extract::{Authed, Params, Place};
 use holdfast_api::page::{self, Page, PageParams};
@@ -12,15 +10,14 @@ use holdfast_core::chat::{files, senders};
 use holdfast_core::event::Message;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
-use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewExt as _};
+use holdfast_core::{indexes, rows};
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::JsonResult;
 use super::cases::require_staff;
 use crate::Assistants;
-use crate::limits::CASE_SCAN_ROWS;
 
 /// A case that staff can read without taking it.
 #[derive(Serialize, ToSchema)]
@@ -50,31 +47,21 @@ fn parse_position(cursor: Option<&str>) -> Result<Position, ApiError> {
     Ok((page::cursor(Some(time))?, page::cursor(Some(channel))?))
 }
 
-/// Scans all cases, one small row per desk and visitor. An index would lack those that older versions closed.
 fn closed_before(view: &dyn View, desk: u64, before: Position, limit: usize) -> Result<Page<ClosedCase>, ApiError> {
-    let (mut newest, mut next) = (BTreeMap::new(), Some(0));
-    while let Some(first) = next.take() {
-        let range = Key::Case(ChannelId(first))..=Key::Case(ChannelId(u64::MAX));
-        for (key, case) in view.rows::<row::Case>(range, Direction::Up, CASE_SCAN_ROWS)? {
-            let Key::Case(id) = key else { continue };
-            next = id.0.checked_add(1);
-            let position = (case.since_ms, id.0);
-            let fits = newest.len() <= limit || newest.keys().next() < Some(&position);
-            if case.desk == desk && position < before && fits && closed_cases::get(view, id)?.is_some() {
-                if newest.len() > limit {
-                    newest.pop_first();
-                }
-                newest.insert(position, UserId(case.visitor));
-            }
+    let mut items: Vec<ClosedCase> = Vec::new();
+    for found in indexes::cases::before(view, desk, before)? {
+        let (channel_id, case) = found?;
+        if closed_cases::get(view, channel_id)?.is_none() {
+            continue;
         }
-    }
-    let mut items = Vec::new();
-    for (&(closed_ms, id), &visitor_id) in newest.iter().rev().take(limit) {
+        if let Some(last) = items.last().filter(|_| items.len() == limit) {
+            return Ok(Page { next_cursor: Some(format!("{}-{}", last.closed_ms, last.channel_id.0)), items });
+        }
+        let visitor_id = UserId(case.visitor);
         let visitor_name = senders::name(view, visitor_id)?;
-        items.push(ClosedCase { channel_id: ChannelId(id), visitor_id, visitor_name, closed_ms });
+        items.push(ClosedCase { channel_id, visitor_id, visitor_name, closed_ms: case.since_ms });
     }
-    let last = items.last().filter(|_| newest.len() > limit);
-    Ok(Page { next_cursor: last.map(|case| format!("{}-{}", case.closed_ms, case.channel_id.0)), items })
+    Ok(Page { items, next_cursor: None })
 }
 
 /// The closed cases of a help desk, most recently closed first, for its staff. Each request is audited.

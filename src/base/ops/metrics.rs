@@ -35,6 +35,8 @@ pub const DELIVERIES_TOTAL: &str = "holdfast_deliveries_total";
 pub const SLOW_SESSIONS_TOTAL: &str = "holdfast_slow_sessions_total";
 /// State hashes that differ from the recorded ones (counter); anything but 0 is an alarm.
 pub const STATE_MISMATCHES_TOTAL: &str = "holdfast_state_mismatches_total";
+/// Rows read from the state (counter).
+pub const STATE_ROWS_READ_TOTAL: &str = "holdfast_state_rows_read_total";
 /// 1 on the active node of a pair, and on every serving node of a cluster (gauge).
 pub const ACTIVE: &str = "holdfast_active";
 /// Number of the highest epoch that the node has seen (gauge).
@@ -138,7 +140,7 @@ const fn metric(name: &'static str, kind: Kind, unit: Unit, help: &'static str) 
 }
 
 /// The table. A metric that is not here does not exist.
-const METRICS: [Metric; 51] = [
+const METRICS: [Metric; 52] = [
     metric(LOG_FSYNC_SECONDS, Kind::Histogram(&LATENCY_BUCKETS_SECONDS), Unit::Seconds, "Time of one log fsync."),
     metric(COMMIT_BATCH_ENTRIES, Kind::Histogram(&BATCH_BUCKETS_ENTRIES), Unit::Count, "Entries in one commit batch."),
     metric(
@@ -159,6 +161,7 @@ const METRICS: [Metric; 51] = [
     metric(DELIVERIES_TOTAL, Kind::Counter, Unit::Count, "Events handed to sessions."),
     metric(SLOW_SESSIONS_TOTAL, Kind::Counter, Unit::Count, "Sessions ended because they read too slowly."),
     metric(STATE_MISMATCHES_TOTAL, Kind::Counter, Unit::Count, "State hashes unlike the recorded ones: an alarm."),
+    metric(STATE_ROWS_READ_TOTAL, Kind::Counter, Unit::Count, "Rows read from the state."),
     metric(ACTIVE, Kind::Gauge, Unit::Count, "1 on the active node of a pair, and on every serving node of a cluster."),
     metric(EPOCH, Kind::Gauge, Unit::Count, "Number of the highest epoch seen."),
     metric(

@@ -38,6 +38,7 @@ use crate::clock::now_ms;
 /// | `pair_salvage` | worker | proposes records again that only this node had |
 /// | `pair_files` | worker | fetches files that only the other node has |
 /// | `file_check` | worker | compares the stored files with those that messages refer to, and repairs them |
+/// | `history_indexes` | worker | indexes the threads, mentions, files and cases that an older version stored |
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(missing_docs, reason = "the table above describes them")]
 pub enum WorkName {
@@ -65,6 +66,7 @@ pub enum WorkName {
     PairSalvage,
     PairFiles,
     FileCheck,
+    HistoryIndexes,
 }
 
 impl WorkName {
@@ -96,6 +98,7 @@ impl WorkName {
             Self::PairSalvage => "pair_salvage",
             Self::PairFiles => "pair_files",
             Self::FileCheck => "file_check",
+            Self::HistoryIndexes => "history_indexes",
         }
     }
 

@@ -77,7 +77,7 @@ pub fn filter(view: &(impl View + ?Sized), mut keep: impl FnMut(&Content) -> boo
 }
 
 /// Calls `visit` for every row in a range, reading it in pages.
-fn each<R: rows::TypedRow>(
+pub(crate) fn each<R: rows::TypedRow>(
     view: &(impl View + ?Sized),
     (mut first, last): (Key, Key),
     mut visit: impl FnMut(Key, &R),
@@ -93,7 +93,7 @@ fn each<R: rows::TypedRow>(
     }
 }
 
-/// Where these contents are used, by hash. Reads the file list of every message.
+/// Where these contents are used, by hash.
 ///
 /// # Errors
 /// A failing state.
@@ -111,8 +111,7 @@ pub fn places(
             places.push(place);
         }
     };
-    let all_files = (Key::Files(ChannelId(0), 0), Key::Files(ChannelId(u64::MAX), u64::MAX));
-    each::<rows::Files>(view, all_files, |key, row| {
+    crate::indexes::files::visit_uses(view, contents, |key, row| {
         let Key::Files(channel, seq) = key else { return };
         row.files.iter().for_each(|file| note(channel.0, seq, &file.hash));
     })?;

@@ -281,6 +281,7 @@ impl Command {
             Self::Assistant(c) => c.facts(),
             Self::OpenBot(super::OpenBot { user, open: _ }) => facts("open_bot", 5, moot(Kind::Other, *user, RefusalCode::UserNotFound)),
             Self::Feed(c) => facts("feed", c.level(), Late::Overruled("the change feed of the active node stands")),
+            Self::BuildIndexes(super::BuildIndexes { rows: _ }) => facts("build_indexes", 6, Late::Overruled("the active node builds its own indexes")),
             Self::RaiseRules(super::RaiseRules { rules: _ }) => facts("raise_rules", 5, Late::Overruled("the rules in force are those of the active")),
             Self::PressButton(super::PressButton { channel, seq: _, id: _, input: _ }) => facts("press_button", 6, Late::Gone).at(*channel),
             Self::UpdateActions(c) => facts("update_actions", 6, Late::Gone).at(c.channel),

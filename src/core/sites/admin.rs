@@ -186,6 +186,7 @@ fn join(ledger: &mut Ledger<'_, '_>, command: &Join) -> Ruled<Json> {
     require(ledger.view().get(&Key::Settings)?.is_none(), RefusalCode::SiteNotEmpty)?;
     ledger.site = Site { number: command.number, first_number: command.first_number, catching_up: true, ..ledger.site };
     ledger.ctx.changes.put(Key::SiteKeys, command.keys.clone())?;
+    crate::indexes::build::start_empty(ledger.ctx)?;
     for fact in &command.sites {
         ledger.merge(&fact.name, &fact.cell, false)?;
     }

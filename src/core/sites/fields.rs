@@ -83,6 +83,9 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::Identity(_) | K::NameAtSuspension(..) | K::CopyOf(..) | K::PinnedThread(..) | K::SiteScope(_)
         | K::MessageAnchor(..) | K::StrayMessage(..) | K::SiteConflict(..) | K::NameClash(_) | K::AwaitedFile(_)
         | K::SiteCell(..) | K::QueuedCase(..) | K::AuditCopy(..) | K::ZoneExit(..) | K::SiteUpgrade(_)
+        | K::IndexProgress | K::ChannelThreads(..) | K::FollowedThreads(..) | K::UnreadThreads(..) | K::ThreadReaders(..)
+        | K::ChannelMentions(..) | K::UserMentions(..) | K::DeskCases(..) | K::FilesBySize(..) | K::FileUses(..)
+        | K::ReplyFiles(..) | K::TotalFileUsage(_)
         | K::Tally(..) | K::VoteOrder(..) | K::PendingPress(..) | K::QueuedPress(..) | K::LastPress(..) => Sharing::Derived,
 
         K::MailRules => Local(Compares(Function::Email)), K::PhoneRules => Local(Compares(Function::Phones)),

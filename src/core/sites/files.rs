@@ -36,7 +36,7 @@ pub fn page(view: &dyn View, first: &[u8]) -> Read<Vec<Arc<AwaitedFile>>> {
         .collect())
 }
 
-/// Contents that this site has lost, as if they had not arrived. Reads the file list of every message.
+/// Contents that this site has lost, as if they had not arrived.
 pub fn as_awaited(view: &dyn View, lost: &[Content]) -> Read<Vec<AwaitedFile>> {
     let (mut places, mut found) = (contents::places(view, lost)?, Vec::new());
     for content in lost {

@@ -312,6 +312,6 @@ pub(crate) fn hash_numbers<const N: usize>(numbers: [u64; N]) -> u64 {
 }
 
 /// A faster hash of some numbers, for where nobody gains from a collision.
-pub(super) fn checksum<const N: usize>(numbers: [u64; N]) -> u64 {
+pub(crate) fn checksum<const N: usize>(numbers: [u64; N]) -> u64 {
     xxh3_64(numbers.map(u64::to_le_bytes).as_flattened())
 }

@@ -1,17 +1,19 @@
 //! Which replies of a channel have files. The state keeps a reply under its thread, so a channel's file list would otherwise have to
 //! visit every thread.
 //!
-//! The index is derived and in memory. At startup it learns only which threads have files; their replies are read when the channel's
+//! The state's own index answers once it is complete. Until then, one in memory does.
+//! At startup it learns only which threads have files; their replies are read when the channel's
 //! files are first listed. It may name a reply that has lost its files, but never misses one.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use holdfast_core::event::Event;
 use holdfast_core::ids::{ChannelId, MessageId};
 use holdfast_core::keys::Key;
-use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
+use holdfast_core::{indexes, rows};
 use holdfast_store::node::Published;
 use parking_lot::Mutex;
 
@@ -30,7 +32,11 @@ pub struct ReplyWithFiles {
 
 /// The index of all channels. Clones share it.
 #[derive(Clone, Default)]
-pub struct ThreadFiles(Arc<Mutex<HashMap<ChannelId, OfChannel>>>);
+pub struct ThreadFiles {
+    channels: Arc<Mutex<HashMap<ChannelId, OfChannel>>>,
+    /// The state's index was complete at startup.
+    is_unused: Arc<AtomicBool>,
+}
 
 #[derive(Default)]
 struct OfChannel {
@@ -45,6 +51,10 @@ impl ThreadFiles {
     /// # Errors
     /// A failing state.
     pub fn learn(&self, view: &impl View) -> Result<(), ViewError> {
+        if indexes::is_complete(view)? {
+            self.is_unused.store(true, Ordering::Relaxed);
+            return Ok(());
+        }
         let mut first = 0;
         loop {
             let range = Key::FileUsage(first)..=Key::FileUsage(u64::MAX);
@@ -53,7 +63,7 @@ impl ThreadFiles {
                 let Key::FileUsage(id) = *key else { continue };
                 first = id.saturating_add(1);
                 if let Some(thread) = view.row::<rows::Thread>(Key::Thread(ChannelId(id)))? {
-                    self.0.lock().entry(ChannelId(thread.channel)).or_default().unread.push(ChannelId(id));
+                    self.channels.lock().entry(ChannelId(thread.channel)).or_default().unread.push(ChannelId(id));
                 }
             }
             if chunk.len() < limits::PAGE_CHUNK_ROWS {
@@ -64,12 +74,15 @@ impl ThreadFiles {
 
     /// Follows new, restored and deleted replies. Called by the apply thread, on a standby too.
     pub fn follow(&self, events: &[Published]) {
+        if self.is_unused.load(Ordering::Relaxed) {
+            return;
+        }
         for published in events {
             let (Event::MessageCreated { message } | Event::MessageUpdated { message }) = &published.event else {
                 continue;
             };
             let Some(root) = &message.root else { continue };
-            let mut channels = self.0.lock();
+            let mut channels = self.channels.lock();
             if !message.files.is_empty() {
                 let reply = ReplyWithFiles { id: message.id, thread: message.channel_id, seq: message.seq };
                 channels.entry(root.channel_id).or_default().replies.insert(reply.id.0, reply);
@@ -84,13 +97,23 @@ impl ThreadFiles {
     /// # Errors
     /// A failing state.
     pub fn before(&self, view: &impl View, channel: ChannelId, before: u64) -> Result<Vec<ReplyWithFiles>, ViewError> {
+        if indexes::is_complete(view)? {
+            let replies = indexes::files::replies(view, channel, before, limits::PAGE_CHUNK_ROWS)?.into_iter();
+            return Ok(replies
+                .map(|(id, place)| ReplyWithFiles {
+                    id: MessageId(id),
+                    thread: ChannelId(place.channel),
+                    seq: place.seq,
+                })
+                .collect());
+        }
         // The state is read without the lock, for which the apply thread would wait.
-        let unread = self.0.lock().get(&channel).map(|known| known.unread.clone()).unwrap_or_default();
+        let unread = self.channels.lock().get(&channel).map(|known| known.unread.clone()).unwrap_or_default();
         for thread in unread {
             let replies = replies_of(view, thread)?.into_iter().map(|reply| (reply.id.0, reply));
-            self.0.lock().entry(channel).or_default().replies.extend(replies);
+            self.channels.lock().entry(channel).or_default().replies.extend(replies);
         }
-        let mut channels = self.0.lock();
+        let mut channels = self.channels.lock();
         let Some(known) = channels.get_mut(&channel) else { return Ok(Vec::new()) };
         known.unread = Vec::new();
         Ok(known.replies.range(..before).rev().take(limits::PAGE_CHUNK_ROWS).map(|(_, reply)| *reply).collect())

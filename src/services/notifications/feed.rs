@@ -9,6 +9,7 @@ use std::sync::Arc;
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::notices::phone_rules;
 use holdfast_core::ids::{SessionId, UserId};
+use holdfast_core::indexes::threads::Selection;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Shows};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
@@ -190,7 +191,8 @@ impl Feed {
     /// What is behind the mark; and learns what the phone may show from before.
     fn catch_up(&mut self, view: &dyn View, now_ms: u64) -> Result<Vec<Note>, ViewError> {
         self.by.phones.set_has_keywords(self.ear.user, Matcher::of(view, self.ear.user)?.is_some());
-        let (sources, mut missed) = (Sources::of(view, &self.by.hub, self.ear.user, now_ms)?, Vec::new());
+        let (sources, mut missed) =
+            (Sources::of(view, &self.by.hub, (self.ear.user, Selection::All), now_ms)?, Vec::new());
         let loud = sources.subscriptions.iter().filter(|own| own.every.is_some() || own.keywords.is_some());
         self.by.phones.hear(self.ear.user, loud.map(|own| own.stream.id));
         // Also those of a muted channel: no event names them when it is muted no more.

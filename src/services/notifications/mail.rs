@@ -8,6 +8,7 @@ use holdfast_base::clock::now_ms;
 use holdfast_core::chat::{links, notices, users};
 use holdfast_core::command::{Actor, Command, Envelope, NoteMail};
 use holdfast_core::ids::UserId;
+use holdfast_core::indexes::threads::Selection;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, MailRules, MailSettings, Mailed, Role};
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
@@ -196,7 +197,7 @@ impl Notifier {
             return Ok(None);
         }
         let since = last.mark.max(rules.since);
-        let mut notes = Sources::of(view, &self.hub, user, now_ms)?.waiting(view, since)?;
+        let mut notes = Sources::of(view, &self.hub, (user, Selection::Unread), now_ms)?.waiting(view, since)?;
         // Of a flood only the latest are seen, and they never get old.
         if notes.len() <= crate::limits::PHONE_NOTICES_MAX
             && notes.iter().all(|note| note.arrived_ms() + after_ms > now_ms)

@@ -6,6 +6,7 @@ use std::cmp::Reverse;
 use holdfast_base::clock::now_ms;
 use holdfast_core::event::Root;
 use holdfast_core::ids::UserId;
+use holdfast_core::indexes::threads::Selection;
 use holdfast_core::view::{View, ViewError};
 use holdfast_store::node::Node;
 use serde::Serialize;
@@ -47,7 +48,7 @@ pub struct Notifications {
 /// A failing state.
 pub fn list(view: &dyn View, hub: &Hub, user: UserId) -> Result<Notifications, ViewError> {
     let now_ms = now_ms();
-    let mut notes = Sources::of(view, hub, user, now_ms)?.waiting(view, 0)?;
+    let mut notes = Sources::of(view, hub, (user, Selection::Unread), now_ms)?.waiting(view, 0)?;
     notes.sort_by_key(|note| (matches!(note.reason, Reason::Direct | Reason::Channel), Reverse(note.mark())));
     notes.truncate(NOTIFICATIONS_LISTED_MAX);
     notes.sort_by_key(|note| Reverse(note.mark()));

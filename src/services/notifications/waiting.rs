@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use holdfast_core::chat::{calls, links, marks, notices, planned, receipt_requests, sessions};
 use holdfast_core::ids::{ChannelId, UserId, first_id_at};
+use holdfast_core::indexes::{self, threads::Selection};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
@@ -146,7 +147,13 @@ pub(super) struct Sources {
 }
 
 impl Sources {
-    pub(super) fn of(view: &dyn View, hub: &Hub, user: UserId, now_ms: u64) -> Result<Self, ViewError> {
+    /// [`Self::waiting`] needs only the unread threads, and [`Self::recent`] all.
+    pub(super) fn of(
+        view: &dyn View,
+        hub: &Hub,
+        (user, selection): (UserId, Selection),
+        now_ms: u64,
+    ) -> Result<Self, ViewError> {
         let (mut subscriptions, mut requests) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
         let channels = Key::Membership(user, ChannelId(0))..=Key::Membership(user, ChannelId(u64::MAX));
         let mut threads = BTreeSet::new();
@@ -163,7 +170,7 @@ impl Sources {
                 }
             }
         }
-        threads.extend(followed(view, user)?);
+        threads.extend(active_threads(view, (user, selection), now_ms.saturating_sub(NOTICE_AGE_MS_MAX))?);
         for id in threads {
             if recent_head(view, id, now_ms)?.is_some() {
                 subscriptions.extend(subscription(view, user, id)?);
@@ -267,7 +274,20 @@ fn recent_head(view: &dyn View, id: ChannelId, now_ms: u64) -> Result<Option<Arc
     Ok(view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.filter(|head| head.last_ms + NOTICE_AGE_MS_MAX >= now_ms))
 }
 
-/// The latest threads that somebody follows.
+/// The followed threads with the latest replies since a time. While the indexes are incomplete: the newest followed threads.
+fn active_threads(
+    view: &dyn View,
+    (user, selection): (UserId, Selection),
+    since_ms: u64,
+) -> Result<Vec<ChannelId>, ViewError> {
+    if indexes::is_complete(view)? {
+        let threads = indexes::threads::followed(view, (user, selection), since_ms..=u64::MAX, NOTICE_THREADS_MAX)?;
+        return threads.take(NOTICE_THREADS_MAX).map(|thread| Ok(thread?.id)).collect();
+    }
+    Ok(followed(view, user)?.collect())
+}
+
+/// The newest threads that a user follows.
 pub(super) fn followed(view: &dyn View, user: UserId) -> Result<impl Iterator<Item = ChannelId>, ViewError> {
     let range = Key::Following(user, ChannelId(0))..=Key::Following(user, ChannelId(u64::MAX));
     let all = view.scan(range, Direction::Down, NOTICE_THREADS_MAX)?;

@@ -317,6 +317,7 @@ impl Projection {
 
 impl View for Projection {
     fn get(&self, key: &Key) -> Result<Option<Value>, ViewError> {
+        super::reads::count(1);
         self.shared.check()?;
         let layers = self.shared.layers.read();
         if let Some(slot) = layers.slot(key) {
@@ -339,6 +340,6 @@ impl View for Projection {
         direction: Direction,
         limit: usize,
     ) -> Result<Vec<(Key, Value)>, ViewError> {
-        Ok(self.shared.scan(range, direction, limit)?)
+        Ok(self.shared.scan(range, direction, limit).inspect(|rows| super::reads::count(rows.len().max(1)))?)
     }
 }

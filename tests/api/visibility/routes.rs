@@ -10,7 +10,7 @@ use crate::support::{Answer, until};
 
 /// Who is answered. Whatever the row says, only the insider may find a secret in the answer.
 #[derive(Clone, Copy)]
-enum Access {
+pub(super) enum Access {
     Anyone,
     SignedIn,
     /// Signed in; the insider's answer has something of the private conversations.
@@ -31,7 +31,7 @@ enum Access {
     Absent(&'static Access),
 }
 
-const ROUTES: &[(&str, Access)] = &[
+pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/server", Anyone),
     ("/tls/ca.pem", Absent(&Anyone)),
     ("/phones/app", Absent(&SignedIn)),
@@ -214,7 +214,7 @@ fn expected_status(world: &World, route: &str, alone: u16) -> u16 {
     }
 }
 
-fn address(world: &World, route: &str) -> String {
+pub(super) fn address(world: &World, route: &str) -> String {
     let mut path = route.to_owned();
     for name in placeholders(route) {
         let value = match name.as_str() {

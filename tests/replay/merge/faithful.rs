@@ -25,6 +25,7 @@ fn is_mergeable(envelope: &Envelope) -> bool {
 /// The state without what depends on message numbers and log positions.
 fn comparable(side: &Side) -> BTreeSet<String> {
     let view = &side.node.view;
+    crate::replay::indexes::check(view);
     let message = |channel: ChannelId, seq| view.row::<rows::Message>(Key::Message(channel, seq)).unwrap();
     let id = |channel: u64, seq| message(ChannelId(channel), seq).filter(|row| row.deleted_ms == 0).map(|row| row.id);
     let line = |(key, value): (&Key, &Value)| {
@@ -36,6 +37,7 @@ fn comparable(side: &Side) -> BTreeSet<String> {
                 format!("Message {channel:?} {} {:?} {quote:?} {source:?} {files:?}", id(channel.0, *seq)?, row.body)
             }
             (_, Value::Planned(row)) if row.seq > 0 => format!("{key:?} {}", id(row.channel, row.seq)?),
+            _ if key.is_index() => return None,
             _ => {
                 let key = format!("{key:?}");
                 let is_listed = |list: &str| list.split(' ').any(|kind| key.split('(').next() == Some(kind));

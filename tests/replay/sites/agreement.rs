@@ -89,6 +89,7 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
 pub(super) fn agree(one: &Site, other: &Site, branch_has_two_links: bool) {
     crate::replay::buttons::check(&one.node.view);
     crate::replay::polls::check(&one.node.view);
+    crate::replay::indexes::check(&one.node.view);
     let own = one.own();
     // Trusted sites that only a branch connects do not get each other's changes.
     let is_connected = |scope| {

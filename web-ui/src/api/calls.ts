@@ -164,7 +164,8 @@ export const markRead = (id: string, seq: number, messageId?: string) =>
 
 export type ThreadEntry = Schemas["ThreadEntry"];
 export const notifications = () => unwrap(http.GET(`${V1}/notifications`));
-export const followedThreads = () => unwrap(http.GET(`${V1}/threads/followed`));
+export const followedThreads = (recent: number) =>
+  unwrap(http.GET(`${V1}/threads/followed`, { params: { query: { recent } } }));
 export const thread = (thread_id: string) =>
   unwrap(http.GET(`${V1}/threads/{thread_id}`, { params: { path: { thread_id } } }));
 

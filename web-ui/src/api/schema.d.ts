@@ -8075,7 +8075,7 @@ export interface components {
         };
         /** @description The threads that one follows. */
         FollowedThreads: {
-            /** @description Those with the latest answers first, up to 2,000. */
+            /** @description Those with the latest answers first: up to 2,000, or as `recent` says. */
             items: components["schemas"]["Followed"][];
             /** @description The log position that this answer is at least at. */
             pos: string;
@@ -24810,7 +24810,10 @@ export interface operations {
     };
     list_followed_threads: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Lists only this many of the latest threads, at most 2,000, followed by every older thread that is unread. */
+                recent?: number;
+            };
             header?: never;
             path?: never;
             cookie?: never;

@@ -51,6 +51,7 @@ import {
   type SentBeside,
 } from "./state";
 import { firstSeq, lastSeq } from "./timeline";
+import { UnlistedThreads } from "./unlisted-threads";
 import { nameWatched, onWatched, useWatched } from "./watched";
 
 /** Messages per fetch. */
@@ -83,6 +84,7 @@ export class LiveStore {
   private catchUpTimer: ReturnType<typeof setTimeout> | undefined;
   private lastWaitingRetryMs = 0;
   private uploader: Promise<Uploads> | undefined;
+  private unlistedThreads = new UnlistedThreads();
   private readonly leftUnread = new Set<string>();
   /** By conversation: the row at the top of the screen when the user left it, unless its end was shown. */
   readonly places = new Map<string, { seq: number; top: number }>();
@@ -137,6 +139,8 @@ export class LiveStore {
         if (event.event === "settings.updated") void refreshServerInfo();
         const touched = reduce.rightsTouched(this.state, event);
         if (event.event === "following.updated" && event.read_seq != null) this.needThread(event.thread_id);
+        const unlisted = this.unlistedThreads.toCheck(event);
+        if (unlisted && !this.state.channels[unlisted]) this.needThread(unlisted);
         this.fetcher.hear(event);
         this.set(reduce.reduceEvent(this.state, event, Date.now()));
         if (/^(?:message\.|reply\.|replies\.|read_by$)/.test(event.event))
@@ -470,7 +474,7 @@ export class LiveStore {
     void this.fetcher.inBackground(`newest ${channelId}`, () => this.fetcher.fetch(request, reduce.messagesSeen));
   }
 
-  /** Makes sure that a thread is known which this user follows from now on. */
+  /** Fetches a thread, unless it is known as followed. */
   private needThread(id: string): void {
     if (this.state.threads[id]?.read_seq != null) return;
     void this.fetcher.inBackground(`thread ${id}`, () => this.fetchThread(() => calls.thread(id)));
@@ -484,6 +488,11 @@ export class LiveStore {
   /** Takes over the thread that a request gives. Throws ApiError. */
   fetchThread(request: () => Promise<calls.ThreadEntry>): Promise<calls.ThreadEntry> {
     return this.fetcher.fetch(request, reduce.putThread);
+  }
+
+  /** The same for a page of threads. */
+  fetchThreads<Page extends { items: calls.ThreadEntry[] }>(request: () => Promise<Page>): Promise<Page> {
+    return this.fetcher.fetch(request, (state, page) => page.items.reduce(reduce.putThread, state));
   }
 
   /**
@@ -515,7 +524,8 @@ export class LiveStore {
   }
 
   private async fetchAll(): Promise<{ pos: string; history?: string }> {
-    const { list, people } = await this.fetcher.fetch(fetchSnapshot, putSnapshot);
+    const { list, people, followed } = await this.fetcher.fetch(fetchSnapshot, putSnapshot);
+    this.unlistedThreads = new UnlistedThreads(followed.length, list.items);
     const listed = new Set([this.me.user.id, ...people.map(({ id }) => id)]);
     this.people.refresh(Object.keys(this.state.users).filter((id) => !listed.has(id)));
     this.needUsers(

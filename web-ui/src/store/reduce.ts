@@ -146,7 +146,7 @@ export function putThreads(state: LiveState, threads: Readonly<Record<string, Th
   return { ...state, threads: next };
 }
 
-/** All threads that the user follows, as fetched. */
+/** The latest and the unread followed threads. Any other counts as not followed until it is fetched again. */
 export function setFollowed(state: LiveState, followed: readonly (Thread & { thread_id: string })[]): LiveState {
   const unfollowed = Object.entries(state.threads).map(([id, thread]) => [id, { ...thread, read_seq: null }]);
   const fetched = followed.map(({ thread_id, ...thread }) => [thread_id, thread]);

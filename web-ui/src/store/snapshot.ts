@@ -3,6 +3,7 @@ import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
 import { FIRST_PEOPLE, putUsers, setChannels, setFollowed, setSidebar } from "./reduce";
 import type { LiveState } from "./state";
+import { RECENT_THREADS } from "./unlisted-threads";
 
 /** An older server lacks some lists. */
 const unlessOlder = (cause: unknown) => (toApiError(cause).retryable ? Promise.reject(cause) : null);
@@ -12,7 +13,7 @@ export async function fetchSnapshot() {
   const list = await calls.channels();
   const [people, followed, arranged, closed] = await Promise.all([
     calls.users(undefined, undefined, FIRST_PEOPLE),
-    calls.followedThreads(),
+    calls.followedThreads(RECENT_THREADS),
     Promise.all([calls.sidebar(), calls.unread()]).catch(unlessOlder),
     calls.closed().catch(unlessOlder),
   ]);

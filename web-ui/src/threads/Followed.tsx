@@ -5,7 +5,7 @@ import type { Message } from "../api/types";
 import { excerpt, lineOf } from "../chat/excerpt";
 import { useNames, useTitles } from "../chat/names";
 import { useGo } from "../chat/router";
-import { useLive } from "../store/live";
+import { useLive, useStore } from "../store/live";
 import { Avatar } from "../ui/Avatar";
 import { More } from "../ui/More";
 import * as calls from "./calls";
@@ -14,11 +14,12 @@ import { Told } from "./Told";
 
 export function Followed() {
   const { t } = useTranslation();
+  const store = useStore();
   // A new answer anywhere may change the order.
   const newest = useLive((state) => Math.max(0, ...Object.values(state.threads).map((thread) => thread.last_ms)));
   const found = useInfiniteQuery({
     queryKey: ["threads", newest],
-    queryFn: ({ pageParam }) => calls.list(pageParam),
+    queryFn: ({ pageParam }) => store.fetchThreads(() => calls.list(pageParam)),
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (last) => last.next_cursor ?? undefined,
     placeholderData: (before) => before,

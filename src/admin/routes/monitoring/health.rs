@@ -93,6 +93,7 @@ pub(crate) async fn metrics_text(app: &AdminState) -> String {
     }
     ::metrics::gauge!(metrics::FEED_LAG_SECONDS)
         .set(crate::feed::lag_seconds(app.node.projection()).unwrap_or(0) as f64);
+    ::metrics::counter!(metrics::STATE_ROWS_READ_TOTAL).absolute(holdfast_store::projection::rows_read());
     app.metrics.render()
 }
 

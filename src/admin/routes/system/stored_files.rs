@@ -1,7 +1,5 @@
 //! The stored files, for admins: the largest ones, the missing ones, removing them, and checking them all.
 
-use std::cmp::Reverse;
-
 use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_api::extract::{Admin, Auditor, Json};
@@ -44,9 +42,7 @@ pub(crate) async fn list(
     app.look(|app| {
         let (state, most) = (app.node.projection(), limits::STORED_FILES_LISTED_MAX);
         let checking = app.file_check.is_running();
-        let mut listed = contents::filter(state, |_| true)?;
-        listed.sort_unstable_by_key(|content| (Reverse(content.bytes), content.hash));
-        listed.truncate(most);
+        let mut listed = holdfast_core::indexes::files::largest(state, most)?;
         let (largest_count, missing) = (listed.len(), app.file_check.missing().contents);
         listed.extend(missing.iter().take(most));
         let mut largest = contents::describe(state, &listed)?;

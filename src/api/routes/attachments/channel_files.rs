@@ -54,7 +54,7 @@ impl<'a, V: View> ChannelFiles<'a, V> {
         let (view, channel, cursor) = (self.view, self.channel, self.cursor);
         let seq = peek(&mut self.messages, || {
             let range = Key::Files(channel, 0)..=Key::Files(channel, cursor.seq.saturating_sub(1));
-            let keys = view.scan(range, Direction::Down, limits::PAGE_CHUNK_ROWS)?;
+            let keys = view.scan(range, Direction::Down, limits::FILE_LIST_CHUNK_ROWS)?;
             Ok(keys
                 .iter()
                 .filter_map(|(key, _)| if let Key::Files(_, seq) = key { Some(*seq) } else { None })

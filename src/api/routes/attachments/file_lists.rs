@@ -1,8 +1,6 @@
 //! Which files there are: those of a channel, one's own, and what uses the room.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use axum::extract::State;
 use holdfast_core::access::{self, Readable};
@@ -84,7 +82,7 @@ impl FilesParams {
         let (mut found, mut readable) = (page::Collector::new(limit), Readable::new(view, reader));
         loop {
             let chunk = before(at)?;
-            let more = chunk.len() == limits::PAGE_CHUNK_ROWS;
+            let more = chunk.len() == limits::FILE_LIST_CHUNK_ROWS;
             for (number, channel, seq) in chunk {
                 at = number;
                 let message =
@@ -148,7 +146,7 @@ pub(crate) async fn own(
         let view = app.node.projection();
         params.page((view, (user.id(), user.role())), |before| {
             let range = Key::OwnFiles(id, 0)..=Key::OwnFiles(id, before.saturating_sub(1));
-            let rows = view.rows::<rows::Place>(range, Direction::Down, limits::PAGE_CHUNK_ROWS)?;
+            let rows = view.rows::<rows::Place>(range, Direction::Down, limits::FILE_LIST_CHUNK_ROWS)?;
             let place = |(key, row): &(Key, _)| {
                 let row: &rows::Place = row;
                 if let Key::OwnFiles(_, message) = key {
@@ -224,19 +222,7 @@ pub(crate) async fn usage(State(app): State<App>, _caller: Auditor) -> Result<ax
 }
 
 fn room<V: View>(view: &V) -> Result<FileRoom, ApiError> {
-    let mut all: Vec<(u64, rows::FileUsage)> = Vec::new();
-    let mut first = 1;
-    loop {
-        let range = Key::FileUsage(first)..=Key::FileUsage(u64::MAX);
-        let chunk = view.rows::<rows::FileUsage>(range, Direction::Up, limits::PAGE_CHUNK_ROWS)?;
-        let found =
-            chunk.iter().filter_map(|(key, row)| if let Key::FileUsage(of) = key { Some((*of, **row)) } else { None });
-        all.extend(found);
-        match all.last() {
-            Some((last, _)) if chunk.len() == limits::PAGE_CHUNK_ROWS && *last < u64::MAX => first = last + 1,
-            _ => break,
-        }
-    }
+    let mut all: Vec<_> = holdfast_core::indexes::files::usage_by_owner(view)?.into_iter().collect();
     all.sort_by_key(|(_, used)| Reverse(used.bytes));
     let mut found = FileRoom {
         all: files::usage(view, files::ALL)?.into(),
@@ -244,7 +230,6 @@ fn room<V: View>(view: &V) -> Result<FileRoom, ApiError> {
         channels: Vec::new(),
         private: Used::default(),
     };
-    let mut channels: BTreeMap<u64, (Arc<rows::Channel>, Used)> = BTreeMap::new();
     let most = limits::FILE_USAGE_SHOWN_MAX;
     for (of, row) in all {
         if let Some(user) = view.row::<rows::User>(Key::User(UserId(of)))? {
@@ -253,45 +238,19 @@ fn room<V: View>(view: &V) -> Result<FileRoom, ApiError> {
             }
             continue;
         }
-        // The files of a thread count for its channel.
-        let channel = match access::stream(view, ChannelId(of)) {
-            // It has moved to a zone without this site.
-            Err(holdfast_core::refusal::RuleError::Refused(_)) => None,
-            stream => Some(stream?.channel),
-        };
-        let used = match channel.filter(|channel| access::is_open(channel.kind())) {
-            Some(channel) => &mut channels.entry(channel.id).or_insert_with(|| (channel.clone(), Used::default())).1,
-            None => &mut found.private,
-        };
-        *used = Used { files: used.files + row.files, bytes: used.bytes + row.bytes };
-    }
-    let mut channels: Vec<_> = channels.into_values().collect();
-    channels.sort_by_key(|(_, used)| Reverse(used.bytes));
-    for (channel, used) in channels.into_iter().take(most) {
-        let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(channel.id)))?.unwrap_or_default();
-        found.channels.push(UsedByChannel { channel: pictures::shown(view, &channel, &head)?, used });
-    }
-    Ok(found)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_file_is_of_the_kind_that_people_call_it() {
-        for (media_type, kind) in [
-            ("image/png", FileKind::Picture),
-            ("video/mp4", FileKind::Video),
-            ("audio/ogg", FileKind::Sound),
-            ("text/plain", FileKind::Document),
-            ("application/pdf", FileKind::Document),
-            ("application/vnd.openxmlformats-officedocument.wordprocessingml.document", FileKind::Document),
-            ("application/vnd.ms-excel", FileKind::Document),
-            ("application/zip", FileKind::Other),
-            ("", FileKind::Other),
-        ] {
-            assert_eq!(FileKind::of(media_type), kind, "{media_type}");
+        match view.row::<rows::Channel>(Key::Channel(ChannelId(of)))?.filter(|channel| access::is_open(channel.kind()))
+        {
+            Some(channel) if found.channels.len() < most => {
+                let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(of)))?.unwrap_or_default();
+                found
+                    .channels
+                    .push(UsedByChannel { channel: pictures::shown(view, &channel, &head)?, used: row.into() });
+            }
+            Some(_) => {}
+            None => {
+                found.private = Used { files: found.private.files + row.files, bytes: found.private.bytes + row.bytes }
+            }
         }
     }
+    Ok(found)
 }

@@ -22,12 +22,20 @@ pub(crate) async fn list(
     let before = page::cursor_down(params.cursor.as_deref())?;
     let work = move |app: &App| {
         let view = app.node.projection();
-        let places = calls::of_user(view, user.id(), before)?.into_iter();
-        let places = places.map(|(message, place)| (message, (ChannelId(place.channel), place.seq)));
-        // A reply that was also sent to the channel is listed once, as its copy.
-        let places = places.filter(|(_, place)| !matches!(copies::copy(view, *place), Ok(Some(_))));
-        let by_others = |message: Message| Some(message).filter(|message| message.sender_id != user.id());
-        Ok(page_of(view, (&user, limit), places, by_others)?)
+        // Some are not shown, such as the user's own, so a page may need more than `limit`.
+        let mut count = 2 * limit;
+        loop {
+            let mentions = calls::latest(view, user.id(), before, count)?;
+            let places = mentions.iter().map(|(message, place)| (*message, (ChannelId(place.channel), place.seq)));
+            // A reply that was also sent to the channel is listed once, as its copy.
+            let places = places.filter(|(_, place)| !matches!(copies::copy(view, *place), Ok(Some(_))));
+            let by_others = |message: Message| Some(message).filter(|message| message.sender_id != user.id());
+            let page = page_of(view, (&user, limit), places, by_others)?;
+            if page.next_cursor.is_some() || mentions.len() < count {
+                return Ok(page);
+            }
+            count *= 4;
+        }
     };
     app.look(work).await.map(axum::Json)
 }

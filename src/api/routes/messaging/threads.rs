@@ -1,6 +1,8 @@
 //! Threads: opened at a message, followed, listed. Their messages are read and sent by the routes of channels, with the thread's id.
 
 use std::cmp::Reverse;
+use std::collections::HashSet;
+use std::ops::{ControlFlow, RangeInclusive};
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -9,10 +11,11 @@ use holdfast_core::chat::{Reply, threads};
 use holdfast_core::command::{Command, FollowThread, OpenThread};
 use holdfast_core::event::{Message, Root, UnreadFrom};
 use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::indexes::threads::{self as index, FollowedThread, Selection};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows::{self, Role};
-use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_core::view::{View, ViewError, ViewExt};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -148,56 +151,72 @@ pub(crate) struct Followed {
 /// The threads that one follows.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct FollowedThreads {
-    /// Those with the latest answers first, up to 2,000.
+    /// Those with the latest answers first: up to 2,000, or as `recent` says.
     items: Vec<Followed>,
     /// The log position that this answer is at least at.
     pos: String,
 }
 
 /// The threads that somebody follows and may read, those with the latest answers first.
-fn followed<V: View>(view: &V, person: (UserId, Role)) -> Result<Vec<Followed>, ViewError> {
-    let user = person.0;
-    let range = Key::Following(user, ChannelId(0))..=Key::Following(user, ChannelId(u64::MAX));
-    let mut found = Vec::new();
+fn followed(
+    view: &dyn View,
+    (person, selection): ((UserId, Role), Selection),
+    times: RangeInclusive<u64>,
+    expected: usize,
+) -> Result<impl Iterator<Item = Result<Followed, ViewError>>, ViewError> {
     let mut readable = Readable::new(view, person);
-    for (key, row) in view.rows::<rows::Following>(range, Direction::Up, usize::MAX)? {
-        let Key::Following(_, id) = key else { continue };
-        let Some(root) = threads::root(view, id)? else { continue };
-        let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
-        if readable.channel(root.channel_id)?.is_some() {
-            let (last_seq, last_ms) = (head.last_seq, head.last_ms);
-            let (read_seq, quiet) = (row.read_seq, row.quiet);
-            let unread_from = threads::unread_from(view, id, user)?;
-            found.push(Followed {
-                thread_id: id,
-                root,
-                read_seq,
-                quiet,
-                last_seq,
-                last_ms,
-                unread_from,
-                deleted_seqs: Vec::new(),
-                own_seqs: Vec::new(),
-            });
-        }
-    }
-    found.sort_by_key(|one| Reverse((one.last_ms, one.thread_id)));
-    Ok(found)
+    let mut show = move |FollowedThread { id, following, head, unread_from }| -> Result<_, ViewError> {
+        let Some(root) = threads::root(view, id)? else { return Ok(None) };
+        Ok(readable.channel(root.channel_id)?.map(|_| Followed {
+            thread_id: id,
+            root,
+            read_seq: following.read_seq,
+            quiet: following.quiet,
+            last_seq: head.last_seq,
+            last_ms: head.last_ms,
+            unread_from,
+            deleted_seqs: Vec::new(),
+            own_seqs: Vec::new(),
+        }))
+    };
+    let all = index::followed(view, (person.0, selection), times, expected)?;
+    Ok(all.filter_map(move |one| one.and_then(&mut show).transpose()))
+}
+
+/// Which followed threads.
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct FollowedParams {
+    /// Lists only this many of the latest threads, at most 2,000, followed by every older thread that is unread.
+    recent: Option<usize>,
 }
 
 /// The threads that one follows, in short: how far one has read in each.
-#[utoipa::path(get, path = "/threads/followed", tag = "threads", security(("bearer" = [])),
+#[utoipa::path(get, path = "/threads/followed", tag = "threads", params(FollowedParams), security(("bearer" = [])),
     responses((status = 200, body = FollowedThreads), (status = "4XX", body = Problem)))]
-pub(crate) async fn own(State(app): State<App>, user: Authed) -> Result<axum::Json<FollowedThreads>, ApiError> {
+pub(crate) async fn own(
+    State(app): State<App>,
+    user: Authed,
+    Params(params): Params<FollowedParams>,
+) -> Result<axum::Json<FollowedThreads>, ApiError> {
     let who = (user.id(), user.role());
     let work = move |app: &App| {
         let pos = app.hub.pos().to_string();
-        let mut items = followed(app.node.projection(), who)?;
-        items.truncate(limits::THREADS_FOLLOWED_SHOWN);
+        let (view, most) = (app.node.projection(), limits::THREADS_FOLLOWED_SHOWN);
+        let count = params.recent.map_or(most, |recent| recent.min(most));
+        let latest = followed(view, (who, Selection::All), 0..=u64::MAX, count)?.take(count);
+        let mut items = latest.collect::<Result<Vec<_>, _>>()?;
+        if params.recent.is_some() && items.len() == count {
+            let listed: HashSet<_> = items.iter().map(|one| one.thread_id).collect();
+            for one in followed(view, (who, Selection::Unread), 0..=u64::MAX, most)? {
+                items.extend(Some(one?).filter(|one| !listed.contains(&one.thread_id)));
+            }
+        }
+        // A reply may have arrived meanwhile.
+        items.sort_by_key(|one| Reverse((one.last_ms, one.thread_id)));
         let mut scan = UnreadScan::new(who.0);
         for one in &mut items {
-            (one.deleted_seqs, one.own_seqs) =
-                scan.find(app.node.projection(), one.thread_id, one.read_seq, one.last_seq)?;
+            (one.deleted_seqs, one.own_seqs) = scan.find(view, one.thread_id, one.read_seq, one.last_seq)?;
         }
         Ok(FollowedThreads { items, pos })
     };
@@ -228,17 +247,17 @@ pub(crate) async fn list(
     // The time of the last answer on the page before.
     let before = page::cursor_down(params.cursor.as_deref())?;
     let work = move |app: &App| {
-        let all = followed(app.node.projection(), who)?;
-        let mut rest = all.into_iter().filter(|one| one.last_seq > 0 && one.last_ms < before).peekable();
-        let mut page = Page { items: Vec::new(), next_cursor: None };
-        while let Some(one) = rest.next() {
-            page.items.push(entry(app, who.0, one.thread_id)?);
+        let (mut page, mut last_ms) = (Page { items: Vec::new(), next_cursor: None }, 0);
+        // A thread without replies has the time 0.
+        for one in followed(app.node.projection(), (who, Selection::All), 1..=before.saturating_sub(1), limit)? {
+            let one = one?;
             // Answers of the same millisecond stay on one page.
-            let ends = rest.peek().is_some_and(|next| next.last_ms < one.last_ms);
-            if page.items.len() >= limit && ends {
-                page.next_cursor = Some(one.last_ms.to_string());
+            if page.items.len() >= limit && one.last_ms < last_ms {
+                page.next_cursor = Some(last_ms.to_string());
                 break;
             }
+            page.items.push(entry(app, who.0, one.thread_id)?);
+            last_ms = one.last_ms;
         }
         Ok(page)
     };
@@ -282,20 +301,27 @@ pub(crate) async fn of_channel(
     Params(params): Params<ActivityParams>,
 ) -> Result<axum::Json<Page<ThreadActivity>>, ApiError> {
     readable(&app, &user, id)?;
-    let start = (page::cursor(params.cursor.as_deref())?, page::Collector::new(page::limit(params.limit)?));
+    let (cursor, mut found) =
+        (page::cursor(params.cursor.as_deref())?, page::Collector::new(page::limit(params.limit)?));
     let work = move |app: &App| {
-        let view = app.node.projection();
-        let activity = |seq, thread: &rows::Reference| {
-            let thread_id = ChannelId(thread.id);
-            let head = view.row::<rows::ChannelHead>(Key::ChannelHead(thread_id))?.unwrap_or_default();
-            // A reply from a diverged tail or another site was written before it arrived.
-            let last = view.row::<rows::Message>(Key::Message(thread_id, head.last_seq))?;
-            let last_ms = last.map_or(0, |last| head.last_ms.max(last.late_ms).max(last.received_ms));
-            let found =
-                ThreadActivity { thread_id, root: Root { channel_id: id, seq }, last_seq: head.last_seq, last_ms };
-            Ok(std::ops::ControlFlow::Continue((last_ms > params.after_ms.unwrap_or(0)).then_some(found)))
+        let (view, after_ms) = (app.node.projection(), params.after_ms.unwrap_or(0));
+        let activity = |seq, thread_id| -> Result<_, ViewError> {
+            let (last_seq, last_ms) = index::last_arrival(view, thread_id)?;
+            let root = Root { channel_id: id, seq };
+            Ok((last_ms > after_ms).then_some(ThreadActivity { thread_id, root, last_seq, last_ms }))
         };
-        Ok(page::walk(view, |first| Key::ThreadAt(id, first)..=Key::ThreadAt(id, u64::MAX), start, activity)?)
+        let active = if after_ms > 0 { index::active_after(view, id, after_ms)? } else { None };
+        let Some(active) = active else {
+            let keys = |first| Key::ThreadAt(id, first)..=Key::ThreadAt(id, u64::MAX);
+            let look = |seq, thread: &rows::Reference| activity(seq, ChannelId(thread.id)).map(ControlFlow::Continue);
+            return Ok(page::walk(view, keys, (cursor, found), look)?);
+        };
+        for (seq, thread) in active.into_iter().filter(|(seq, _)| *seq > cursor) {
+            if !found.offer(activity(seq, thread)?) {
+                return Ok(found.page(Some(seq)));
+            }
+        }
+        Ok(found.page(None))
     };
     app.look(work).await.map(axum::Json)
 }

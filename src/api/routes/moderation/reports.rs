@@ -175,10 +175,11 @@ pub(crate) async fn list(
         let (mut page, mut last) = (page::Collector::new(limit), None);
         let mut next = before;
         'look: while let Some(end) = next.checked_sub(1) {
-            let rows =
-                view.rows::<rows::Report>(Key::Report(0)..=Key::Report(end), Direction::Down, limits::PAGE_CHUNK_ROWS)?;
-            for (_, row) in &rows {
-                next = row.id;
+            let key = if decided { Key::Report } else { Key::OpenReport };
+            let rows = view.scan(key(0)..=key(end), Direction::Down, limits::PAGE_CHUNK_ROWS)?;
+            for (key, _) in &rows {
+                next = key.rank() as u64;
+                let Some(row) = &view.row::<rows::Report>(Key::Report(next))? else { continue };
                 let wanted = (row.decided_ms > 0) == decided && reports::may_decide(view, who, row)?;
                 let item = if wanted { shown(view, row)? } else { None };
                 if !page.offer(item) {

@@ -33,6 +33,7 @@ pub(crate) fn set_up(ctx: &mut Context<'_>, command: &SetUp) -> Ruled<Reply> {
     };
     let (view, after) = (event::Settings::from(&settings), Some(audit::settings(&settings)));
     ctx.changes.put(Key::Settings, settings)?;
+    crate::indexes::build::start_empty(ctx)?;
     let user = users::create(ctx, Creation { new: owner, role: Role::Owner })?;
     ctx.audit(Act { action: "server.set_up", kind: "settings", target: 0, before: None, after });
     ctx.events.push(Event::SettingsUpdated { settings: view });
