@@ -104,7 +104,7 @@ impl Machine {
         if matches!(command, Command::Site(_)) || site.is_some() && matches!(command, Command::Salvage(_)) {
             return Ok(reply);
         }
-        crate::assistants::cases::release_former_staff(ctx, &mut self.sent)?;
+        crate::assistants::cases::release_former_staff(ctx)?;
         copies::synchronise(ctx)?;
         if site.is_some() {
             sites::export(ctx, before).inspect_err(|_| self.sent.forget(super::ids::UserId(ctx.actor.user)))?;

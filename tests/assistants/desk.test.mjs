@@ -335,15 +335,13 @@ test("closing a case removes whoever was called in", async () => {
   await refused(stranger.history(channel), 404);
 });
 
-test("an assignee who is removed from the staff leaves the case, and the others are told", async () => {
+test("an assignee who is removed from the staff leaves the case", async () => {
   const [channel, desk] = await openDesk();
   await visitor.act(channel, "hand_over");
   await staff[0].act(channel, "take");
-  const notices = async () => (await owner.history(desk.staff_channel_id)).length;
-  const before = await notices();
   await owner.remove(desk.staff_channel_id, staff[0]);
   await refused(staff[0].history(channel), 404);
-  assert.deepEqual([await stateOf(channel), await notices()], ["waiting", before + 1]);
+  assert.equal(await stateOf(channel), "waiting");
 });
 
 test("a greeting calls nobody, and staff see why a person is wanted while the visitor is there", async () => {

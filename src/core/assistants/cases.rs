@@ -290,7 +290,7 @@ fn enter(ctx: &mut Context<'_>, rings: &mut SentRings, id: ChannelId, state: Cas
 }
 
 /// Removes users whom a command has taken off the staff from their cases, which then wait again.
-pub(crate) fn release_former_staff(ctx: &mut Context<'_>, rings: &mut SentRings) -> Ruled<()> {
+pub(crate) fn release_former_staff(ctx: &mut Context<'_>) -> Ruled<()> {
     let removed = Vec::from_iter(ctx.events.iter().filter_map(|event| match event {
         Event::MemberRemoved { channel_id, user_id } => Some((Some(*channel_id), user_id.0)),
         _ => None,
@@ -298,8 +298,7 @@ pub(crate) fn release_former_staff(ctx: &mut Context<'_>, rings: &mut SentRings)
     if removed.is_empty() || !has_fourth_rules(&ctx.changes)? {
         return Ok(());
     }
-    let (queued, mut waiting) =
-        (Key::QueuedCase(0, ChannelId(0))..=Key::QueuedCase(u64::MAX, ChannelId(u64::MAX)), None);
+    let queued = Key::QueuedCase(0, ChannelId(0))..=Key::QueuedCase(u64::MAX, ChannelId(u64::MAX));
     for (_, row) in ctx.changes.rows::<Reference>(queued, Direction::Up, usize::MAX)? {
         let id = ChannelId(row.id);
         let Some((old, case)) = get(&ctx.changes, id)?.zip(current(&ctx.changes, id)?) else { continue };
@@ -312,10 +311,8 @@ pub(crate) fn release_former_staff(ctx: &mut Context<'_>, rings: &mut SentRings)
             channels::take_out(ctx, &channel, (UserId(old.assignee), &member))?;
         }
         store(ctx, id, case)?;
-        waiting = waiting.or((case.state() == CaseState::Waiting).then_some(case));
     }
-    // An entry has the ID for one message.
-    waiting.map_or(Ok(()), |case| tell_staff(ctx, rings, &case, None))
+    Ok(())
 }
 
 /// A mention of the assignee, or else of everybody, reaches staff on pages, phones and by email. It has no text of the visitor's, not even the name.
