@@ -44,10 +44,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::App(_) => Shared(&[C::App]), K::AppKey(_) => Shared(&[C::AppKey]), K::AppRecord(_) => Shared(&[C::AppRecord]),
         K::OpenBot(_) => Shared(&[C::OpenBot]),
         K::Assistant(_) => Shared(&[C::Assistant]),
-        K::ClosedToAi(_) => Shared(&[C::ClosedToAi]),
-        K::KeywordReplies(_) => Shared(&[C::KeywordReplies]),
-        K::Case(_) => Shared(&[C::Case]),
-        K::AwayReply(_) => Shared(&[C::AwayReply]),
+        K::ClosedToAi(_) => Shared(&[C::ClosedToAi]), K::KeywordReplies(_) => Shared(&[C::KeywordReplies]),
+        K::Case(_) => Shared(&[C::Case]), K::AwayReply(_) => Shared(&[C::AwayReply]),
         K::Link(_) => Shared(&[C::DirectoryLink]),
         K::UserGroup(_) | K::GroupLink(_) | K::GroupMember(..) | K::MemberRule(_) | K::RuleMember(..)
         | K::OwnDepartment(_) | K::BotReach(_) => Shared(&[C::Setting]),
@@ -83,9 +81,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::Identity(_) | K::NameAtSuspension(..) | K::CopyOf(..) | K::PinnedThread(..) | K::SiteScope(_)
         | K::MessageAnchor(..) | K::StrayMessage(..) | K::SiteConflict(..) | K::NameClash(_) | K::AwaitedFile(_)
         | K::SiteCell(..) | K::QueuedCase(..) | K::AuditCopy(..) | K::ZoneExit(..) | K::SiteUpgrade(_)
-        | K::IndexProgress | K::ChannelThreads(..) | K::FollowedThreads(..) | K::UnreadThreads(..) | K::ThreadReaders(..)
-        | K::ChannelMentions(..) | K::UserMentions(..) | K::DeskCases(..) | K::FilesBySize(..) | K::FileUses(..)
-        | K::ReplyFiles(..) | K::TotalFileUsage(_)
+        | K::IndexProgress | K::ChannelThreads(..) | K::FollowedThreads(..) | K::UnreadThreads(..) | K::ThreadReaders(..) | K::DeskCases(..)
+        | K::ChannelMentions(..) | K::UserMentions(..) | K::FilesBySize(..) | K::FileUses(..) | K::ReplyFiles(..) | K::TotalFileUsage(_)
         | K::Tally(..) | K::VoteOrder(..) | K::PendingPress(..) | K::QueuedPress(..) | K::LastPress(..) => Sharing::Derived,
 
         K::MailRules => Local(Compares(Function::Email)), K::PhoneRules => Local(Compares(Function::Phones)),
