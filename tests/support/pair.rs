@@ -151,8 +151,11 @@ impl Pair {
 
     /// Waits until every acknowledged record is on both nodes and the standby would take over by itself; gives the
     /// active's index. Both must say so: the active has not noticed yet what has just begun anew.
+    ///
+    /// A standby that restarts within `solo_after` is protected at once, but the records that waited for it may still make the active
+    /// go on alone. So it must also have acknowledged those.
     pub(crate) async fn protected(&self) -> usize {
-        let deadline = Instant::now() + PATIENCE;
+        let (deadline, mut awaited) = (Instant::now() + PATIENCE, None);
         loop {
             let statuses = [self.status(0).await, self.status(1).await];
             for (index, status) in statuses.iter().enumerate() {
@@ -162,7 +165,11 @@ impl Pair {
                 let safe = status["protected"] == true && ready(status) && agreed;
                 let informed = self.witness.is_none() || self.knows_witness(status);
                 if status["role"] == "active" && safe && informed {
-                    return index;
+                    let [acknowledged, lag] =
+                        ["standby_index", "lag_records"].map(|name| status[name].as_u64().unwrap());
+                    if acknowledged >= *awaited.get_or_insert(acknowledged + lag) {
+                        return index;
+                    }
                 }
             }
             assert!(Instant::now() < deadline, "the pair does not become protected: {statuses:#?}");

@@ -174,6 +174,8 @@ pub(super) struct Seen {
     witness_trouble: Option<Trouble>,
     /// The witness's record, whatever its epoch: newer than the own copy.
     witness_empty: bool,
+    /// When Solo was last requested from the witness, and on which version of its record.
+    solo_request: Option<(u64, u64)>,
 }
 
 impl DataMember {

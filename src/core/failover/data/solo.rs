@@ -24,6 +24,7 @@ impl DataMember {
             let epoch = self.durable.epoch;
             let state = PairingState::Solo { epoch, from: active.exposed_from() };
             self.send(witness, Message::ChangePairing { epoch, base: known.version, state });
+            self.seen.solo_request = Some((self.seen.now_ms, known.version));
         }
     }
 

@@ -91,7 +91,9 @@ impl DataMember {
             return Some(NotAutomatic::Witness(trouble));
         }
         let recorded = self.durable.peer.is_some_and(|peer| self.shown_pairing().is_paired(self.me, peer));
-        if !self.protected() || !recorded {
+        // The witness may already have granted an unanswered request, and would then not elect the standby.
+        let is_open = |(at_ms, base): (u64, u64)| base == self.shown_pairing().version && heard(Some(at_ms));
+        if !self.protected() || !recorded || self.seen.solo_request.is_some_and(is_open) {
             return Some(NotAutomatic::Exposed);
         }
         // Damage to the active's log is no obstacle: the other one has everything, and takes over.

@@ -39,6 +39,26 @@ fn an_active_tells_whether_it_is_protected_and_since_when_not() {
 }
 
 #[test]
+fn no_failover_is_promised_while_a_request_for_solo_is_unanswered() {
+    let mut node = Node::new(A, Some(W), log(1, A, 5));
+    node.elect(B, 6);
+    let obstacle_at = |node: &mut Node, now_ms, index, version| {
+        node.now_ms = now_ms;
+        node.ack(index);
+        node.record(paired(version, A));
+        node.member.status(now_ms).not_automatic
+    };
+    assert_eq!(obstacle_at(&mut node, 0, 6, 4), None);
+    node.write(7);
+    node.fire(Timer::AckOverdue);
+    assert_eq!(obstacle_at(&mut node, 100, 7, 4), Some(NotAutomatic::Exposed), "although the standby has caught up");
+    assert_eq!(obstacle_at(&mut node, 2_000, 7, 4), None, "the request was lost");
+    node.write(8);
+    node.fire(Timer::AckOverdue);
+    assert_eq!(obstacle_at(&mut node, 2_100, 8, 6), None, "a newer record refuses it");
+}
+
+#[test]
 fn a_standby_tells_why_nobody_would_take_over() {
     let mut node = Node::new(B, None, log(1, A, 5));
     assert_eq!(node.member.status(0).not_automatic, Some(NotAutomatic::NoActive));
