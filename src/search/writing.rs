@@ -156,8 +156,10 @@ impl Writing {
     }
 
     fn submit(&mut self) -> Result<(), SearchError> {
-        self.is_changed |= !self.batch.is_empty();
-        self.batch_bytes = 0;
+        if self.batch.is_empty() {
+            return Ok(());
+        }
+        (self.is_changed, self.batch_bytes) = (true, 0);
         self.writer.run(self.batch.drain(..))?;
         Ok(())
     }

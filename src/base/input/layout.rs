@@ -65,7 +65,8 @@ fn parse_reference(reference: &str) -> Option<(usize, u32)> {
 }
 
 /// The value of an attribute, whatever its namespace prefix.
-pub(super) fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
+#[must_use]
+pub fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
     let found = tag.attributes().flatten().find(|attribute| attribute.key.local_name().into_inner() == name)?;
     found.normalized_value(XmlVersion::Implicit1_0).ok().map(String::from)
 }

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::commands::{AssignCase, CaseAction, UpdateCase};
 use super::post::{self, Post};
 use super::questions::{self, Lane};
-use super::row::{Automatic, AutomaticKind, Case, CaseState};
+use super::row::{Automatic, AutomaticKind, Case, CaseState, Desk};
 use super::{accounts, require};
 use crate::access;
 use crate::audit::Act;
@@ -296,6 +296,10 @@ pub(crate) fn release_former_staff(ctx: &mut Context<'_>) -> Ruled<()> {
         _ => None,
     }));
     if removed.is_empty() || !has_fourth_rules(&ctx.changes)? {
+        return Ok(());
+    }
+    let was_staff = |desk: &Desk| removed.iter().any(|(channel, _)| *channel == Some(ChannelId(desk.staff_channel)));
+    if !accounts::all(&ctx.changes)?.iter().filter_map(|(row, _)| row.desk.as_ref()).any(was_staff) {
         return Ok(());
     }
     let queued = Key::QueuedCase(0, ChannelId(0))..=Key::QueuedCase(u64::MAX, ChannelId(u64::MAX));

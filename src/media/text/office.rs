@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read as _, Seek as _};
 
+use holdfast_base::input::layout::attribute;
 use holdfast_base::input::{workbook, xml_character};
 use quick_xml::events::{BytesStart, Event};
 use zip::ZipArchive;
@@ -105,11 +106,6 @@ pub(super) fn sheets(bytes: &[u8], words: &mut Words) {
             }
         }
     }
-}
-
-fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
-    let found = tag.attributes().flatten().find(|one| local(one.key.into_inner()) == name)?;
-    Some(quick_xml::escape::unescape(&found.value).ok()?.into_owned())
 }
 
 /// The further columns that a cell fills, by an attribute that counts all of them.
