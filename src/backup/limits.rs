@@ -65,6 +65,8 @@ pub const RESTORE_EPOCH_STEP: u64 = 1 << 20;
 pub const RESTORE_NOTE_SECONDS_MAX: u64 = 60;
 /// How long a server that was restored from its set-up page waits before it starts again: two looks of that page.
 pub const RESTORE_LINGER_MS: u64 = 2_500;
+/// How long a running server keeps what an interrupted restore has fetched.
+pub(crate) const RESTORE_RESUME_SECONDS_MAX: u64 = 86_400;
 /// Messages of a channel that are compared at once with what a backup has.
 pub const RESTORE_PAGE_MESSAGES: usize = 1_024;
 /// Reports of drills that are looked at for the newest good one: more failures in a row are an alarm of their own.
@@ -103,3 +105,5 @@ pub(crate) const RESTORE_FIXED_MS: u64 = 1_000;
 pub(crate) const RESTORE_DRILL_SCALE_MAX: u64 = 10;
 /// Milliseconds between two progress reports while a restore builds the state.
 pub(crate) const RESTORE_PROGRESS_MS: u64 = 500;
+/// Files up to which every incremental backup lists them all. With more, it checks only the new ones.
+pub(crate) const BACKUP_LISTED_FILES_MAX: u64 = 1_000;

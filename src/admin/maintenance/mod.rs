@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use holdfast_backup::restore::first_run;
 use holdfast_backup::service::BackupService;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
@@ -144,6 +145,9 @@ impl Upkeep {
         let pressed = self.disk.check().is_ok_and(|disk| {
             disk.free_bytes < disk.reserve_bytes.saturating_add(disk.reserve_bytes / 100 * DISK_PRESSED_PERCENT)
         });
+        if let Some(Err(error)) = self.snapshots.parent().map(|data| first_run::expire_unfinished(data, pressed)) {
+            tracing::warn!(%error, "cannot remove an interrupted restore");
+        }
         let facts = Facts {
             first: self.node.log().first_index(),
             snapshots: snapshots.iter().filter(|one| self.is_usable(one)).map(|one| one.index).collect(),

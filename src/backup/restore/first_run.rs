@@ -14,7 +14,7 @@ use super::desk::{JobState, RestoreDesk, RestoreJob};
 use super::in_use::{ASIDE, NOTE, OURS, read_note};
 use super::stage::Staging;
 use super::{RestoreError, RestoreOptions, RestoreReport};
-use crate::limits::RESTORE_LINGER_MS;
+use crate::limits::{RESTORE_LINGER_MS, RESTORE_RESUME_SECONDS_MAX};
 
 /// Where it is built, in the data directory: the parent may not be ours to write to.
 const DIR: &str = "restored";
@@ -113,6 +113,18 @@ impl FirstRun {
     }
 }
 
+/// Removes what an interrupted restore has left in the data directory `root`: after a day, or at once if `needs_space`.
+///
+/// # Errors
+/// [`RestoreError::Io`].
+pub fn expire_unfinished(root: &Path, needs_space: bool) -> Result<(), RestoreError> {
+    let built = root.join(DIR);
+    match Staging::age(&built) {
+        Some(age) if needs_space || age.as_secs() >= RESTORE_RESUME_SECONDS_MAX => Staging::sweep(&built),
+        _ => Ok(()),
+    }
+}
+
 /// Puts a restore that is done in the place of what the data directory at `root` holds, which is moved aside. Called under the
 /// lock of `root`, before anything in it is open. Ended at any point, it goes on at the next call. Returns where the old is
 /// now; `None` when there was nothing to do.
@@ -128,7 +140,10 @@ type Step<'a> = &'a mut dyn FnMut() -> Result<(), RestoreError>;
 
 fn take_place_by_steps(root: &Path, now_ms: u64, step: Step<'_>) -> Result<Option<PathBuf>, RestoreError> {
     let built = root.join(DIR);
-    Staging::sweep(&built)?;
+    // A server that is not set up has no other use for the space, so its restore can resume.
+    if !root.join(SETUP_LINK).exists() {
+        Staging::sweep(&built)?;
+    }
     let io = RestoreError::io;
     if !is_meant(root, &built) {
         return Ok(None);
@@ -268,6 +283,26 @@ mod tests {
 
     fn text(path: &Path) -> String {
         fs::read_to_string(path).unwrap_or_else(|_| "-".to_owned())
+    }
+
+    #[test]
+    fn an_unfinished_restore_stays_until_its_space_is_needed() {
+        let dir = tempfile::tempdir().unwrap();
+        let (root, staging) = (dir.path(), dir.path().join("restored.restoring"));
+        let is_kept_after = |step: &dyn Fn()| {
+            fill(&staging, &["restoring.json", "blobs/1"]);
+            step();
+            staging.join("blobs/1").exists()
+        };
+        assert!(is_kept_after(&|| expire_unfinished(root, false).unwrap()));
+        assert!(!is_kept_after(&|| expire_unfinished(root, true).unwrap()));
+        assert!(!is_kept_after(&|| {
+            fs::File::open(&staging).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+            expire_unfinished(root, false).unwrap();
+        }));
+        assert!(!is_kept_after(&|| drop(take_place(root, 1).unwrap())));
+        fill(root, &[SETUP_LINK]);
+        assert!(is_kept_after(&|| drop(take_place(root, 1).unwrap())));
     }
 
     /// Stopped before any of its steps and begun again, it ends the same.

@@ -265,8 +265,7 @@ pub fn restore(
     let mut staging = Staging::resume(&options.destination)?;
     build::remove_unwanted(&checked.plan, &checked.blobs, staging.dir())?;
     let opened = build_and_open(&source, &checked, staging.dir());
-    // A server that is in use needs its disk space back.
-    if matches!(opened, Err(RestoreError::Target(_))) && options.in_use.is_none() {
+    if matches!(opened, Err(RestoreError::Target(_))) {
         staging.keep();
     }
     let opened = opened?;

@@ -5,6 +5,7 @@
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, sync_dir, write_private};
 use holdfast_base::ops::lockfile::{DataLock, LockError};
@@ -17,6 +18,8 @@ use crate::target::mount_of;
 
 /// What tells an unfinished restore from anything else.
 const MARKER: &str = "restoring.json";
+/// Holds the file of [`DataLock`].
+const LOCK_DIR: &str = "run";
 
 /// A directory under construction, locked. Dropped without [`Staging::place`] or [`Staging::keep`], it is removed.
 pub(crate) struct Staging {
@@ -175,12 +178,20 @@ impl Staging {
         if !is_ours(&dir) {
             return Ok(());
         }
-        match DataLock::acquire(&dir) {
-            Ok(lock) => drop(lock),
+        let lock = match DataLock::acquire(&dir) {
+            Ok(lock) => lock,
             Err(LockError::Held { .. }) => return Ok(()),
             Err(error) => return Err(busy(error)),
-        }
+        };
+        // Under the lock, so that no restore reuses what is about to go.
+        clear(&dir, &[LOCK_DIR]).map_err(RestoreError::io("remove", &dir))?;
+        drop(lock);
         remove_ours(&dir).map_err(RestoreError::io("remove", &dir))
+    }
+
+    /// How long ago the unfinished restore to `destination` last added or removed an entry; `None`: there is none.
+    pub(super) fn age(destination: &Path) -> Option<Duration> {
+        Some(beside(destination, ".restoring").metadata().ok()?.modified().ok()?.elapsed().unwrap_or_default())
     }
 
     /// Where to build.
