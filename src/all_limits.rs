@@ -22,7 +22,7 @@ pub const ADDRESSES_LOOK_SECONDS: u64 = 60;
 pub const ADDRESSES_COMPARE_SECONDS: u64 = 5;
 /// Bytes of an answer of the admin socket: a list of 10,000 users is 3 MiB.
 pub const ADMIN_ANSWER_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Seconds until a request on the admin socket is given up: a checkpoint or a verify on the other side may hold it.
+/// Seconds after which a command checks that the server still responds, and again for that check.
 pub const ADMIN_REQUEST_TIMEOUT_SECONDS: u64 = 60;
 
 // ---- HTTP ----

@@ -143,7 +143,7 @@ pub const AUDIT_EXPORT_ROWS: usize = 1_000;
 pub const SITE_ITEMS_MAX: usize = 10_000;
 /// Milliseconds for which a dropped change or a noticed restore is shown: long enough for a daily look.
 pub const SITE_EVENT_SHOWN_MS: u64 = 86_400_000;
-/// Seconds for a step of `site verify`, which reads at least one whole channel.
+/// Seconds without progress after which a step of `site verify` is given up.
 pub const SITE_VERIFY_SECONDS_MAX: u64 = 1_800;
 /// A peer that was heard within this time counts as connected. Heartbeats are logged once a minute.
 pub const SITE_HEARD_RECENTLY_MS: u64 = 120_000;

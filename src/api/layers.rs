@@ -117,15 +117,22 @@ async fn answer(app: &App, rules: RouteRules, request: Request, next: Next) -> R
     // the others may go on.
     let patience = Duration::from_secs(seconds_for(rules, &request));
     let share = super::turns::share_of(app, &request);
-    let answering =
-        AssertUnwindSafe(super::turns::take(share, peer_forwarding::answer(app, request, next))).catch_unwind();
-    match tokio::time::timeout(patience, answering).await {
-        Ok(Ok(response)) => response,
-        Err(_) => {
+    // Checks before a repair read all files or a whole channel.
+    let may_grow = ["/api/v1/admin/", "/admin/v1/"].iter().any(|start| request.uri().path().starts_with(start));
+    let answering = std::pin::pin!(
+        AssertUnwindSafe(super::turns::take(share, peer_forwarding::answer(app, request, next))).catch_unwind()
+    );
+    let answered = match may_grow {
+        true => holdfast_base::deadline::timeout_without_progress(patience, answering).await,
+        false => tokio::time::timeout(patience, answering).await.ok(),
+    };
+    match answered {
+        Some(Ok(response)) => response,
+        None => {
             let title = "The request timed out.";
             ApiError::new(axum::http::StatusCode::REQUEST_TIMEOUT, "request_timeout", title).into_response()
         }
-        Ok(Err(_)) => ApiError::internal("the handler panicked; the message is above").into_response(),
+        Some(Err(_)) => ApiError::internal("the handler panicked; the message is above").into_response(),
     }
 }
 

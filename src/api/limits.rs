@@ -16,7 +16,7 @@ pub use holdfast_services::limits::CARD_TEXT_CHARS_MAX;
 
 /// A request body. The longest legitimate one is a message in the worst escaping, or a certificate chain.
 pub const HTTP_BODY_BYTES_MAX: usize = 128 << 10;
-/// How long a request may take in all, upload included.
+/// How long a request may take in all, upload included. For an admin request, how long it may make no progress.
 pub const HTTP_REQUEST_SECONDS_MAX: u64 = 60;
 /// Characters of a query in the staff directory.
 pub const STAFF_QUERY_CHARS_MAX: usize = 80;

@@ -2,8 +2,10 @@
 
 pub mod address;
 pub mod blobs;
+pub mod changes;
 pub mod clock;
 pub mod config;
+pub mod deadline;
 pub mod http;
 pub mod input;
 pub mod limits;

@@ -65,6 +65,8 @@ pub const HOOK_TIMEOUT_SECONDS_DEFAULT: u64 = 20;
 pub const BLOBS_CHECKED_MAX: usize = 100_000;
 /// Contents that failed to open and wait for the file check.
 pub const BLOB_SUSPECTS_MAX: usize = 10_000;
+/// Newly stored contents that wait for the hourly sweep (32 bytes each). Beyond that, it lists the whole store.
+pub(crate) const BLOBS_STORED_MAX: usize = 65_536;
 
 // ---- insight ----
 

@@ -23,7 +23,7 @@ pub fn spawn_blocking<T: Send + 'static>(
 ) -> impl Future<Output = Result<T, JoinError>> {
     #[inline(never)]
     fn spawn(work: Box<dyn FnOnce() -> Box<dyn Any + Send> + Send>) -> JoinHandle<Box<dyn Any + Send>> {
-        tokio::task::spawn_blocking(work)
+        tokio::task::spawn_blocking(crate::deadline::inherit(work))
     }
     let task = spawn(Box::new(move || Box::new(work())));
     async move { Ok(*task.await?.downcast().expect("the task returns what the work returned")) }

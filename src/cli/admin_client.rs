@@ -4,7 +4,7 @@
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use holdfast_admin::update::service_data;
@@ -20,6 +20,7 @@ use serde_json::Value;
 use tokio::net::UnixStream;
 
 use super::CliError;
+use super::output::complain;
 use crate::limits::{ADMIN_ANSWER_BYTES_MAX, ADMIN_REQUEST_TIMEOUT_SECONDS};
 
 /// Why a request to the running server failed.
@@ -127,7 +128,7 @@ impl From<AdminError> for CliError {
 pub(crate) struct AdminClient {
     data: PathBuf,
     socket: PathBuf,
-    timeout_seconds: u64,
+    timeout: Duration,
 }
 
 impl AdminClient {
@@ -136,13 +137,13 @@ impl AdminClient {
         AdminClient {
             data: data.to_owned(),
             socket: admin_socket(data),
-            timeout_seconds: ADMIN_REQUEST_TIMEOUT_SECONDS,
+            timeout: Duration::from_secs(ADMIN_REQUEST_TIMEOUT_SECONDS),
         }
     }
 
-    /// For requests that may take longer than usual.
-    pub(crate) fn with_timeout(self, timeout_seconds: u64) -> AdminClient {
-        AdminClient { timeout_seconds, ..self }
+    /// Changes how long the server may be unresponsive.
+    pub(crate) fn with_timeout(self, timeout: Duration) -> AdminClient {
+        AdminClient { timeout, ..self }
     }
 
     /// Sends one request and gives the JSON of the answer ([`Value::Null`] when there is none).
@@ -156,17 +157,26 @@ impl AdminClient {
         serde_json::from_slice(&body).map_err(|error| self.broken(format!("not JSON: {error}")))
     }
 
-    /// The same with the answer as it came.
+    /// The same with the answer as it came. Waits as long as the server is responsive: it ends a request that makes no progress itself.
     pub(crate) async fn request_bytes(
         &self,
         method: Method,
         path: &str,
         json: Option<&Value>,
     ) -> Result<Bytes, AdminError> {
-        let limit = Duration::from_secs(self.timeout_seconds);
-        match tokio::time::timeout(limit, self.exchange(method, path, json)).await {
-            Ok(answer) => answer,
-            Err(_) => Err(self.broken(format!("no response within {} s", self.timeout_seconds))),
+        let unresponsive = async {
+            let started = Instant::now();
+            tokio::time::sleep(self.timeout).await;
+            while let Ok(Ok(_)) = tokio::time::timeout(self.timeout, self.exchange(Method::GET, "/healthz", None)).await
+            {
+                complain(&format!("Still waiting for the server after {} s.", started.elapsed().as_secs()));
+                tokio::time::sleep(self.timeout).await;
+            }
+            self.broken(format!("no response within {} s", started.elapsed().as_secs()))
+        };
+        tokio::select! {
+            answer = self.exchange(method, path, json) => answer,
+            error = Box::pin(unresponsive) => Err(error),
         }
     }
 
@@ -312,6 +322,8 @@ mod tests {
             .route("/refuse", get(refuse))
             .route("/crash", get(|| async { (StatusCode::BAD_GATEWAY, "<html>") }))
             .route("/text", get(|| async { "not json" }))
+            .route("/healthz", get(|| async { "ok" }))
+            .route("/slow", get(|| tokio::time::sleep(Duration::from_millis(1_200))))
             .route("/huge", get(|| async { "x".repeat(ADMIN_ANSWER_BYTES_MAX + 1) }));
         let listener = UnixListener::bind(admin_socket(data)).unwrap();
         tokio::spawn(async move { axum::serve(listener, app).await })
@@ -336,6 +348,20 @@ mod tests {
             assert!(matches!(error, AdminError::Broken { .. }) && error.to_string().contains(reason), "{error}");
         }
         server.abort();
+    }
+
+    #[tokio::test]
+    async fn a_request_times_out_only_if_the_server_is_unresponsive() {
+        let dir = tempfile::tempdir().unwrap();
+        let server = serve(dir.path()).await;
+        let client = AdminClient::new(dir.path()).with_timeout(Duration::from_secs(1));
+        assert_eq!(client.request(Method::GET, "/slow", None).await.unwrap(), Value::Null);
+        server.abort();
+        std::fs::remove_file(admin_socket(dir.path())).unwrap();
+        let _never_accepts = UnixListener::bind(admin_socket(dir.path())).unwrap();
+        let error =
+            client.with_timeout(Duration::from_millis(10)).request(Method::GET, "/slow", None).await.unwrap_err();
+        assert!(error.to_string().contains("no response within"), "{error}");
     }
 
     #[tokio::test]

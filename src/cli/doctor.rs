@@ -42,7 +42,7 @@ pub(crate) fn run(global: &Global, args: &DoctorArgs, output: &Output) -> Result
     };
     let mut report = examine_all(patient).map_err(CliError::failed)?;
     if let Ok(status) = AdminClient::new(&global.data)
-        .with_timeout(crate::limits::SUPPORT_PART_SECONDS_MAX)
+        .with_timeout(std::time::Duration::from_secs(crate::limits::SUPPORT_PART_SECONDS_MAX))
         .request_blocking(Method::GET, super::site::PATH, None)
     {
         report.add_sites(&status);

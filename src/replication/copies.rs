@@ -25,7 +25,7 @@ use utoipa::ToSchema;
 
 use super::bootstrap::{Failed, blocking, here};
 use super::context::Context;
-use super::file_slices::FileSlices;
+use super::file_slices::{self, FileSlices};
 use super::files;
 use super::link::Link;
 use super::service::Group;
@@ -213,12 +213,37 @@ impl Group {
     pub(super) async fn last_copies_there(&self) -> Result<Vec<Content>, Failed> {
         let (node, blobs) = (self.node.clone(), self.context.blobs.clone());
         let scan = move || contents::filter(node.projection(), |one| !blobs.has(&BlobHash(one.hash), one.bytes));
-        let mut missing = blocking(&self.context, scan).await.map_err(here)?;
-        // From now on the status counts them, and they are fetched.
+        Ok(self.note_missing(blocking(&self.context, scan).await.map_err(here)?))
+    }
+
+    /// As [`Self::last_copies_there`], for an emergency: with more files than one slice, it checks only those that are not known to be
+    /// on both nodes. Also returns whether the comparison is incomplete, so that more may be missing.
+    pub(super) async fn known_last_copies_there(&self) -> Result<(Vec<Content>, bool), Failed> {
+        if usage(self.node.projection(), ALL).map_err(here)?.files <= file_slices::files_per_slice() {
+            return Ok((self.last_copies_there().await?, false));
+        }
+        let (open, is_incomplete) = {
+            let state = self.context.copies.refresh(&self.context, &self.node);
+            (Vec::from_iter(state.open.keys().copied()), state.compared != Some(state.wanted))
+        };
+        let (node, blobs) = (self.node.clone(), self.context.blobs.clone());
+        let check = move || {
+            let is_missing = |one: &Content| {
+                holdfast_base::deadline::note_progress();
+                !blobs.has(&BlobHash(one.hash), one.bytes)
+                    && !matches!(contents::referenced(node.projection(), &one.hash), Ok(None))
+            };
+            open.into_iter().filter(is_missing).collect()
+        };
+        Ok((self.note_missing(blocking(&self.context, check).await), is_incomplete))
+    }
+
+    /// Has the status count these contents, and has them fetched. Returns those that the other node may have.
+    fn note_missing(&self, mut missing: Vec<Content>) -> Vec<Content> {
         self.fetch_from_peer(&missing);
         let state = self.context.copies.state.lock();
         missing.retain(|content| state.open.get(content) != Some(&Gap::Lost));
-        Ok(missing)
+        missing
     }
 }
 

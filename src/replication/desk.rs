@@ -360,6 +360,8 @@ pub struct ForceReport {
     pub records_lost: u64,
     /// Files that messages refer to and this node lacks.
     pub files_lost: u64,
+    /// The nodes have not compared all files, so this node may lack more.
+    pub files_unchecked: bool,
     /// When the other node was last heard, in milliseconds before now; null: never since this node started.
     pub peer_heard_ms_ago: Option<u64>,
     /// Whether this node is active already, so that nothing would be lost and little changed.
@@ -558,16 +560,20 @@ impl Group {
                  acknowledged and this node lacks is proposed again when it comes back, and lost if it never does"
             )
         };
-        let files_lost = self.last_copies_there().await.map_err(DeskError::failed)?.len() as u64;
+        let (missing, files_unchecked) = self.known_last_copies_there().await.map_err(DeskError::failed)?;
+        let files_lost = missing.len() as u64;
         if files_lost > 0 {
             text.push_str(&format!(
                 "; {files_lost} files are only on the other node and cannot be opened until it is back"
             ));
         }
+        if files_unchecked {
+            text.push_str("; the nodes have not compared all files, so this one may lack more");
+        }
         if let Some(notice) = self.log_notice() {
             text.push_str(&format!("; {notice}"));
         }
-        Ok(ForceReport { records_lost, files_lost, peer_heard_ms_ago, active, text })
+        Ok(ForceReport { records_lost, files_lost, files_unchecked, peer_heard_ms_ago, active, text })
     }
 
     /// Makes this node active by the operator's word, and waits until it is.

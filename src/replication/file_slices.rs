@@ -13,6 +13,10 @@ use crate::bootstrap::blocking;
 use crate::context::Context;
 use crate::limits::{FILE_COMPARE_SECONDS, FILE_COMPARE_SLICE_FILES};
 
+pub(crate) fn files_per_slice() -> u64 {
+    scaled(FILE_COMPARE_SLICE_FILES, 4)
+}
+
 pub(crate) struct FileSlices {
     taken: Instant,
     after: Option<Content>,
@@ -34,7 +38,7 @@ impl FileSlices {
 
     /// The next referenced contents, in the order of their hashes.
     pub(crate) async fn take(&mut self, context: &Context, node: &Node) -> Result<Vec<Content>, ViewError> {
-        let (node, after, count) = (node.clone(), self.after, scaled(FILE_COMPARE_SLICE_FILES, 4) as usize);
+        let (node, after, count) = (node.clone(), self.after, files_per_slice() as usize);
         let slice = blocking(context, move || read(&node, after, count)).await?;
         *self = Self { taken: Instant::now(), after: slice.get(count - 1).copied() };
         Ok(slice)

@@ -97,6 +97,8 @@ pub const UPLOAD_DONE_HOURS: u64 = 24;
 pub const FILE_KEEP_HOURS: u64 = 25;
 /// Between two looks for contents that nothing refers to.
 pub const FILE_SWEEP_SECONDS: u64 = 3_600;
+/// Between two listings of the whole store, which find contents that were copied there by hand.
+pub(crate) const FILE_LISTING_SECONDS: u64 = 7 * 86_400;
 /// How long a virus scanner may take for one file; clamd itself gives up after two minutes.
 pub const SCAN_SECONDS_MAX: u64 = 300;
 /// Bytes of its answer: one line.

@@ -164,7 +164,7 @@ pub const LOG_EXPORT_FRAME_BYTES: usize = 256 << 10;
 
 // ---- files ----
 
-/// Newly referenced contents that wait for the comparison with the other node (40 bytes each). Beyond that, everything is compared again.
+/// Changed contents that are remembered for the other node, the sweep and backups (about 40 bytes each). Beyond that, all are checked.
 pub const NEW_CONTENTS_MAX: usize = 65_536;
 /// Milliseconds until a node of a cluster tries again to write to a full disk.
 pub const DISK_FULL_RETRY_MS: u64 = 200;

@@ -44,7 +44,7 @@ async fn a_fill_asks_for_a_new_snapshot_if_the_existing_one_is_damaged() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_file_that_is_lost_in_any_slice_is_fetched_again() {
-    let pair = Pair::start(small_limits()).await;
+    let mut pair = Pair::start(small_limits()).await;
     let mut paths = Vec::new();
     for byte in 0..6 {
         paths.push(stored_at(pair.nodes[1].data(), &send_file(&pair.owner, &pair.channel, "a", &[byte]).await));
@@ -55,6 +55,17 @@ async fn a_file_that_is_lost_in_any_slice_is_fetched_again() {
         until("the file is back", async || path.exists().then_some(())).await;
         pair.protected().await;
     }
+
+    // Beyond one slice, the report before a forced promotion relies on the comparison and the file check.
+    let report = async |pair: &Pair| {
+        let report = pair.api(1, &pair.owner).get("/admin/pair/promotion").await.expect(200);
+        (report["files_lost"].as_u64().unwrap(), report["files_unchecked"].as_bool().unwrap())
+    };
+    assert_eq!(report(&pair).await, (0, false));
+    pair.nodes.iter_mut().for_each(Server::kill9);
+    std::fs::remove_file(&paths[3]).unwrap();
+    pair.nodes[1].start_again().await;
+    until("the missing file is reported", async || (report(&pair).await == (1, true)).then_some(())).await;
 }
 
 /// The bytes that the scrub after the start with this number has read.

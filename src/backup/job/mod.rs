@@ -21,9 +21,11 @@ use holdfast_base::clock::now_ms;
 use holdfast_base::ops::durable_file::create_private_dir;
 use holdfast_base::workers;
 use holdfast_core::chat::contents::{self, Content};
+use holdfast_core::chat::files;
 use holdfast_core::records::FORMAT_SAME_BYTES;
 use holdfast_store::oplog::{LogError, LogReader};
 use holdfast_store::projection::Projection;
+use holdfast_store::test_limits::scaled;
 use parking_lot::Mutex;
 
 use super::blob_list::write_blob_list;
@@ -31,12 +33,12 @@ use super::crypt::Recipient;
 use super::error::BackupError;
 use super::manifest::{
     BackupKind, BlobLine, LogPoint, MANIFEST_FORMAT, Manifest, Part, PartKind, Previous, Signer, backup_name,
-    manifest_path,
+    encrypted_blob_path, manifest_path, recipients_tag,
 };
 use super::meter::{Meter, Phase, Watch};
 use super::repository::{Cache, Listed, Repository};
 use super::target::TargetError;
-use crate::limits::BACKUP_NICE;
+use crate::limits::{BACKUP_LISTED_FILES_MAX, BACKUP_NICE, BACKUP_WORKERS_MAX};
 
 use journal::Journal;
 use plan::{Base, Files, Known, Plan, Wanted};
@@ -210,17 +212,19 @@ impl Run<'_> {
         let is_idle = self.base.kind == BackupKind::Incremental && self.base.until_index() == until.index;
         // Without a new record there is still something to store when a certificate was replaced or a missing file is back.
         let is_same = is_idle && notes.as_ref().is_none_or(|notes| notes.extras == extras);
-        if is_same && notes.is_none_or(|notes| notes.files_missing == 0) {
+        if is_same && notes.as_ref().is_none_or(|notes| notes.files_missing == 0) {
             NOTHING_CHANGED.clone_into(&mut outcome.reason);
             return Ok(());
         }
         // Before the store is listed: a content is stored before a record refers to it.
-        let referenced = contents::filter(&self.source.projection, |_| true).map_err(unreadable)?;
+        let added = self.added_contents(notes.as_ref(), until.index)?;
+        let all = || contents::filter(&self.source.projection, |_| true).map_err(unreadable);
+        let referenced = added.clone().map_or_else(all, Ok)?;
         let name = backup_name(started_ms, until.index);
         let Before { snapshot, known, sender } = match before {
             Some(before) => before,
             // Not before: a run that has nothing to store, every minute, reads no lists.
-            None => self.prepare(listed)?,
+            None => self.prepare(listed, added)?,
         };
         let wanted = Wanted { snapshot, last: until.index, name: &name, with_extras };
         let plan = Plan::new(self.source, self.repository, (&self.base, &known), wanted)?;
@@ -308,9 +312,29 @@ impl Run<'_> {
         Ok((manifest, lines))
     }
 
+    /// The contents that an incremental backup up to `last` adds, if that is known without listing all files: the previous backup
+    /// lacks none, and the target has none of the new ones.
+    fn added_contents(&self, notes: Option<&Notes>, last: u64) -> Result<Option<Vec<Content>>, BackupError> {
+        let state = &self.source.projection;
+        let is_applicable = self.base.kind == BackupKind::Incremental
+            && files::usage(state, files::ALL).map_err(unreadable)?.files > scaled(BACKUP_LISTED_FILES_MAX, 2)
+            && notes.is_some_and(|notes| notes.files_missing == 0)
+            && Damage::read(&self.source.scratch).is_none();
+        let Some(mut added) = state.contents_added(self.base.until_index() + 1..=last).filter(|_| is_applicable) else {
+            return Ok(None);
+        };
+        added.sort_unstable();
+        added.dedup();
+        let tag = recipients_tag(&self.job.keys());
+        let sizes = workers::map(&added, BACKUP_WORKERS_MAX, |content| {
+            self.repository.place().size(&encrypted_blob_path(&BlobHash(content.hash), tag.as_deref()))
+        })?;
+        Ok(sizes.iter().all(Option::is_none).then_some(added))
+    }
+
     /// Reads what the repository has.
-    fn prepare(&self, listed: &[Listed]) -> Result<Before<'_>, BackupError> {
-        let mut known = Known::load(self.repository, &self.cache, listed, self.job.keys())?;
+    fn prepare(&self, listed: &[Listed], added: Option<Vec<Content>>) -> Result<Before<'_>, BackupError> {
+        let mut known = Known::load(self.repository, &self.cache, listed, self.job.keys(), added)?;
         known.damaged = Damage::read(&self.source.scratch).unwrap_or_default().paths;
         let journal = Journal::open(&self.source.scratch)?;
         let (source, repository, job, meter) = (self.source, self.repository, self.job, &self.meter);
@@ -320,7 +344,7 @@ impl Run<'_> {
 
     /// Writes the snapshot, and sends the files that there are meanwhile: the one needs a processor, the others the target.
     fn begin_full(&self, listed: &[Listed], outcome: &mut Outcome) -> Result<Before<'_>, BackupError> {
-        let mut before = self.prepare(listed)?;
+        let mut before = self.prepare(listed, None)?;
         before.known.look(self.repository)?;
         let files = Files::look(self.source, (&self.base, &before.known))?.pieces;
         // People see how far the files are, and then how far the snapshot is.

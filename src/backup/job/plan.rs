@@ -155,6 +155,8 @@ pub(super) struct Known {
     has_gaps: bool,
     /// Paths whose content on the target is known to be damaged.
     pub(super) damaged: HashSet<String>,
+    /// If set, the repository has all files but these, and no blob list was read.
+    added: Option<Vec<contents::Content>>,
 }
 
 impl Known {
@@ -163,8 +165,10 @@ impl Known {
         cache: &Cache,
         listed: &[Listed],
         keys: Vec<String>,
+        added: Option<Vec<contents::Content>>,
     ) -> Result<Self, BackupError> {
         let mut known = Self {
+            added,
             parts: HashMap::new(),
             blobs: HashMap::new(),
             listed_in: HashMap::new(),
@@ -177,7 +181,7 @@ impl Known {
             let same = manifest.recipients == keys;
             for part in &manifest.parts {
                 known.parts.insert(part.path.clone(), part.clone());
-                if part.kind == PartKind::BlobList && same {
+                if part.kind == PartKind::BlobList && same && known.added.is_none() {
                     known.blob_list(repository, cache, (&item.name, part))?;
                 }
             }
@@ -301,12 +305,17 @@ impl Files {
     pub(super) fn look(source: &Source, (base, known): (&Base, &Known)) -> Result<Self, BackupError> {
         let in_chain = known.in_chain(base);
         let mut new = std::collections::BTreeMap::new();
-        source.blobs.list(&mut |entry| {
-            if !in_chain.contains(&entry.hash) {
-                new.insert(entry.hash, entry.bytes);
-            }
-        })?;
-        if source.blobs.is_partial() {
+        if let Some(added) = &known.added {
+            let blobs = added.iter().map(|content| (BlobHash(content.hash), content.bytes));
+            new.extend(blobs.filter(|(hash, bytes)| source.blobs.is_partial() || source.blobs.has(hash, *bytes)));
+        } else {
+            source.blobs.list(&mut |entry| {
+                if !in_chain.contains(&entry.hash) {
+                    new.insert(entry.hash, entry.bytes);
+                }
+            })?;
+        }
+        if source.blobs.is_partial() && known.added.is_none() {
             let is_new = |content: &contents::Content| !in_chain.contains(&BlobHash(content.hash));
             let referenced = contents::filter(&source.projection, is_new).map_err(super::unreadable)?;
             new.extend(referenced.into_iter().map(|content| (BlobHash(content.hash), content.bytes)));

@@ -3,6 +3,7 @@
 mod damage;
 mod jobs;
 mod kills;
+mod many_files;
 mod place;
 mod room;
 mod tools;

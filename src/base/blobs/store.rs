@@ -13,7 +13,8 @@ use parking_lot::Mutex;
 use rustix::fs::{Timespec, Timestamps, UTIME_NOW, futimens};
 
 use super::BlobHash;
-use crate::limits::{BLOB_CHUNK_BYTES, BLOB_SUSPECTS_MAX, BLOBS_CHECKED_MAX};
+use crate::changes::ChangeList;
+use crate::limits::{BLOB_CHUNK_BYTES, BLOB_SUSPECTS_MAX, BLOBS_CHECKED_MAX, BLOBS_STORED_MAX};
 use crate::ops::durable_file::{create_private_dir, create_private_file, remove_durably, sync_dir};
 use crate::ops::page_cache::Passed;
 
@@ -122,6 +123,7 @@ pub struct BlobStore {
     checked: Arc<Mutex<HashMap<BlobHash, (u64, SystemTime)>>>,
     /// Blobs that were asked for and are missing or damaged.
     suspects: Arc<Mutex<HashSet<BlobHash>>>,
+    stored: Arc<ChangeList<BlobHash, BLOBS_STORED_MAX>>,
 }
 
 impl BlobStore {
@@ -144,6 +146,7 @@ impl BlobStore {
             next_temporary: Arc::default(),
             checked: Arc::default(),
             suspects: Arc::default(),
+            stored: Arc::default(),
         })
     }
 
@@ -259,7 +262,7 @@ impl BlobStore {
                     if page.len() == max {
                         return Ok(page);
                     }
-                    page.extend(self.entry(&name)?);
+                    page.extend(self.entry_named(&name)?);
                 }
             }
         }
@@ -271,7 +274,7 @@ impl BlobStore {
         for first in names(&self.root, 2)? {
             for second in names(&self.root.join(&first), 2)? {
                 for name in names(&self.root.join(&first).join(&second), 64)? {
-                    self.entry(&name)?.into_iter().for_each(&mut *visit);
+                    self.entry_named(&name)?.into_iter().for_each(&mut *visit);
                 }
             }
         }
@@ -279,8 +282,13 @@ impl BlobStore {
     }
 
     /// What is known of the blob of this name; `None`: it is gone, or the name is none.
-    fn entry(&self, name: &str) -> Result<Option<BlobEntry>, BlobError> {
-        let Ok(hash) = name.parse::<BlobHash>() else { return Ok(None) };
+    fn entry_named(&self, name: &str) -> Result<Option<BlobEntry>, BlobError> {
+        name.parse().map_or(Ok(None), |hash| self.entry(hash))
+    }
+
+    /// The size and age of a blob; `None`: it is not there.
+    pub fn entry(&self, hash: BlobHash) -> Result<Option<BlobEntry>, BlobError> {
+        crate::deadline::note_progress();
         let path = self.path(&hash);
         let found = fs::metadata(&path).and_then(|found| Ok((found.len(), found.modified()?)));
         match found {
@@ -324,6 +332,11 @@ impl BlobStore {
     /// The blobs that were reported since the last call.
     pub fn take_suspects(&self) -> HashSet<BlobHash> {
         std::mem::take(&mut *self.suspects.lock())
+    }
+
+    /// The blobs that were stored since the last call; `None`: too many to list.
+    pub fn take_stored(&self) -> Option<Vec<BlobHash>> {
+        self.stored.take()
     }
 
     /// Removes the damaged copy of a blob that was set aside, if there is one.
@@ -377,6 +390,7 @@ impl BlobStore {
         let existed = self.exists(hash)?;
         // Renamed over an older copy too: the bytes are the same, and if the old file has rotted this heals it.
         fs::rename(temporary, &path).map_err(io_error("rename to", &path))?;
+        self.stored.note([*hash]);
         // All three, always: another writer may have made the directories and not have synced them yet.
         for changed in [dir, first, self.root.as_path()] {
             sync_dir(changed).map_err(io_error("sync", changed))?;

@@ -219,11 +219,7 @@ pub(crate) fn run(global: &Global, args: &SiteArgs, output: &Output) -> Result<(
                 format!("The conflict is resolved.\n\n{}", show::conflicts(left))
             })
         }
-        SiteCommand::Verify { repair } => verify(
-            &AdminClient::new(&global.data).with_timeout(crate::limits::SITE_VERIFY_SECONDS_MAX),
-            *repair,
-            output,
-        ),
+        SiteCommand::Verify { repair } => verify(client, *repair, output),
         SiteCommand::Resume { admit_all, recover_from } => shown(
             post(client, "/resume", &json!({ "admit_all": admit_all, "recover_from": split(recover_from) }))?,
             |_| {

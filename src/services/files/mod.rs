@@ -12,6 +12,7 @@ mod scanner;
 mod sites;
 mod sweep;
 pub mod texts;
+mod unreferenced;
 mod uploads;
 
 use std::path::PathBuf;
@@ -47,6 +48,7 @@ pub struct Files {
     group: Group,
     blobs: BlobStore,
     uploads: Arc<Uploads>,
+    unreferenced: Arc<unreferenced::Unreferenced>,
     derived: Derived,
     /// Each user's uploads are looked into one at a time.
     shares: Shares,
@@ -72,6 +74,7 @@ impl Files {
             group: group.clone(),
             blobs,
             uploads,
+            unreferenced: Arc::default(),
             derived,
             shares: Shares::default(),
             scanner: scanner.map(Scanner::new),

@@ -46,7 +46,6 @@ pub(super) async fn keep(files: Files) {
             }
             next_ask = Instant::now() + ASK_AGAIN;
         }
-        // Each look lists the whole store.
         tokio::time::sleep(TICK.max(begun.elapsed())).await;
     }
 }
@@ -106,7 +105,18 @@ pub(super) fn is_referenced(files: &Files, hash: &BlobHash) -> Result<bool, File
 /// What a sweep without an age would remove.
 pub(super) fn deleted(files: &Files) -> Result<FileUsage, FileError> {
     let unsent = files.uploads()?.unsent_contents();
-    count(files, |blob| Ok(!unsent.contains(&blob.hash) && !is_referenced(files, &blob.hash)?))
+    count_unreferenced(files, |blob| Ok(!unsent.contains(&blob.hash)))
+}
+
+/// Counts the unreferenced contents that `wanted` accepts.
+fn count_unreferenced(
+    files: &Files,
+    wanted: impl Fn(&BlobEntry) -> Result<bool, FileError>,
+) -> Result<FileUsage, FileError> {
+    files.unreferenced.list(files)?.into_iter().try_fold(FileUsage::default(), |sum, hash| {
+        let Some(blob) = files.blobs.entry(hash)? else { return Ok(sum) };
+        Ok(if wanted(&blob)? { FileUsage { files: sum.files + 1, bytes: sum.bytes + blob.bytes } } else { sum })
+    })
 }
 
 /// Removes what nothing needs and was stored at least `age` ago. Returns how much that was; `None`: it cannot be told yet what is needed.
@@ -122,8 +132,7 @@ pub(super) async fn sweep(files: &Files, age: Duration) -> Result<Option<FileUsa
 fn remove_older(files: &Files, age: Duration) -> Result<FileUsage, FileError> {
     let old = SystemTime::UNIX_EPOCH + Duration::from_millis(now_ms()).saturating_sub(age);
     let is_old = |blob: &BlobEntry| age.is_zero() || blob.stored_at < old;
-    let removed =
-        count(files, |blob| Ok(is_old(blob) && !is_referenced(files, &blob.hash)? && remove(files, &blob.hash)?))?;
+    let removed = count_unreferenced(files, |blob| Ok(is_old(blob) && remove(files, &blob.hash)?))?;
     for hash in files.derived.remote_texts() {
         if !is_referenced(files, &hash)? {
             files.derived.forget(&hash)?;

@@ -36,13 +36,14 @@ impl Applier {
     /// Applies one entry. Readers see it after [`Applier::commit`] at the latest. `Err` is the reason to stop the process.
     pub(super) fn apply(&mut self, entry: &Entry, events: &mut Vec<Published>) -> Result<Applied, String> {
         let mut applied = self.machine.apply(entry, &self.state).map_err(|e| e.to_string())?;
-        let new_contents = contents::first_referenced(&applied.writes);
+        let (new_contents, released_contents) = contents::added_and_released(&applied.writes);
         let position = crate::projection::Applied { index: entry.index, epoch: entry.epoch };
         self.state.stage(position, std::mem::take(&mut applied.writes)).map_err(|e| e.to_string())?;
         // Other threads learn of these before the chunk ends, and then read the state.
-        if entry.kind == EntryKind::EpochStarted || !new_contents.is_empty() {
+        if entry.kind == EntryKind::EpochStarted || !new_contents.is_empty() || !released_contents.is_empty() {
             self.state.commit().map_err(|e| e.to_string())?;
             self.shared.new_contents.note(new_contents);
+            self.shared.released_contents.note(released_contents);
             self.shared.applied.store(entry.index, Ordering::Release);
         }
         if let Some((index, recorded)) = applied.recorded_hash {

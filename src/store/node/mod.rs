@@ -183,7 +183,8 @@ struct Shared {
     epoch: AtomicU64,
     applied: AtomicU64,
     accepting: AtomicBool,
-    new_contents: contents::NewContents,
+    new_contents: contents::Contents,
+    released_contents: contents::Contents,
     isolated: AtomicBool,
     /// The pair's part of this node does not move.
     stuck: AtomicBool,
@@ -555,6 +556,11 @@ impl Node {
     /// The contents that the state has come to refer to since the last call; `None`: too many to list.
     pub fn take_new_contents(&self) -> Option<Vec<holdfast_core::chat::contents::Content>> {
         self.shared.new_contents.take()
+    }
+
+    /// The contents that the state has stopped referring to since the last call; `None`: too many to list.
+    pub fn take_released_contents(&self) -> Option<Vec<holdfast_core::chat::contents::Content>> {
+        self.shared.released_contents.take()
     }
 
     /// How full the proposal queue is.

@@ -8,11 +8,13 @@ use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use std::time::Instant;
 
+use holdfast_core::chat::contents::Content;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::Value;
 use holdfast_core::view::{Direction, StateHash, View, ViewError, Write};
 use parking_lot::{Condvar, Mutex, RwLock};
 
+use super::added_contents::AddedContents;
 use super::cache::UnitCache;
 use super::checkpoint::{CheckpointReport, Gate};
 use super::error::ProjectionError;
@@ -63,6 +65,7 @@ pub struct Stats {
 struct Writer {
     /// The state hashes at the latest indexes at which they are recorded.
     points: VecDeque<(u64, StateHash)>,
+    added: AddedContents,
     /// Working memory.
     buffer: Vec<u8>,
     new_rows: Vec<Option<NewRow>>,
@@ -99,7 +102,7 @@ impl Shared {
             cache: UnitCache::new(owner.sizes.cache_bytes),
             lists: UnitCache::new(limits::STATE_LIST_CACHE_BYTES),
             filter_demand: std::array::from_fn(|_| Demand::default()),
-            writer: Mutex::default(),
+            writer: Mutex::new(Writer { added: AddedContents::after(applied.index), ..Writer::default() }),
             gate: Mutex::default(),
             sizes: owner.sizes,
             gate_changed: Condvar::new(),
@@ -154,7 +157,8 @@ impl Shared {
     fn commit(&self, applied: Applied, writes: &[Write]) -> Result<(), ProjectionError> {
         self.check()?;
         let mut writer = self.writer.lock();
-        let Writer { points, buffer, new_rows, arena } = &mut *writer;
+        let Writer { points, added, buffer, new_rows, arena } = &mut *writer;
+        added.note(applied.index, writes);
         // New rows seldom change again, so they are hashed at once, and before readers are blocked.
         new_rows.extend(writes.iter().map(|write| NewRow::of(write, buffer, arena)));
         let mut layers = self.layers.write();
@@ -276,6 +280,12 @@ impl Projection {
         self.shared.writer.lock().points.iter().find(|point| point.0 == index).map(|point| point.1)
     }
 
+    /// The contents that these entries referred to for the first time. `None`: the entries are too old, or from before the start.
+    #[must_use]
+    pub fn contents_added(&self, entries: RangeInclusive<u64>) -> Option<Vec<Content>> {
+        self.shared.writer.lock().added.between(entries)
+    }
+
     /// Computes the hash of all rows by reading them all: for tests, the doctor and the drill. Holds checkpoints meanwhile.
     /// Also returns the position it holds for.
     ///
@@ -340,6 +350,7 @@ impl View for Projection {
         direction: Direction,
         limit: usize,
     ) -> Result<Vec<(Key, Value)>, ViewError> {
+        holdfast_base::deadline::note_progress();
         Ok(self.shared.scan(range, direction, limit).inspect(|rows| super::reads::count(rows.len().max(1)))?)
     }
 }

@@ -2,6 +2,7 @@
 //! derived from the log and may be deleted at any time. Only this folder touches sled; nothing here appends to the log
 //! or knows a rule. `DESIGN.md` beside this file says why it is built so.
 
+mod added_contents;
 mod cache;
 mod checkpoint;
 mod clean_stop;
@@ -28,6 +29,7 @@ mod store;
 mod tests;
 mod unit;
 
+pub(crate) use added_contents::added_by;
 pub use checkpoint::{CheckpointHold, CheckpointReport};
 pub use error::ProjectionError;
 pub use handle::{Applied, Projection, Stats};

@@ -125,8 +125,8 @@ async fn no_request_reads_more_rows_with_twice_the_history() {
         }
     }
     let [mut small, large] = costs;
-    // These compare each file on the disk with the state. The first also finds fewer of its 100 files in an index's last page.
-    for (route, rows) in [("/admin/files", THREADS + 100), ("/admin/pair/promotion", THREADS)] {
+    // The first finds fewer of its 100 files in an index's last page. The second checks all files, up to 10,000.
+    for (route, rows) in [("/admin/files", 100), ("/admin/pair/promotion", THREADS)] {
         *small.get_mut(route).unwrap() += rows as u64;
     }
     assert!(small["/threads"] > small["/me"] + TOLERANCE_ROWS, "the counter works");

@@ -8108,6 +8108,8 @@ export interface components {
              * @description Files that messages refer to and this node lacks.
              */
             files_lost: number;
+            /** @description The nodes have not compared all files, so this node may lack more. */
+            files_unchecked: boolean;
             /**
              * Format: int64
              * @description When the other node was last heard, in milliseconds before now; null: never since this node started.

@@ -61,9 +61,10 @@ export default function Rescue({ proof, report, onReport, onCodeNeeded, onActive
         <>
           <p>
             {report.records_lost === 0
-              ? t(report.files_lost > 0 ? "rescue.no_records_lost" : "rescue.lost_none")
+              ? t(report.files_lost > 0 || report.files_unchecked ? "rescue.no_records_lost" : "rescue.lost_none")
               : t("rescue.lost", { count: report.records_lost })}{" "}
             {report.files_lost > 0 ? `${t("rescue.files_lost", { count: report.files_lost })} ` : null}
+            {report.files_unchecked ? `${t("rescue.files_unchecked")} ` : null}
             {t("rescue.comes_back")}
           </p>
           <p>{t("rescue.both")}</p>

@@ -63,12 +63,13 @@ function Loss({ report, status }: { report: ForceReport; status: PairStatus }) {
   const { names } = useNaming(status);
   if (report.active) return <p className="pr-text">{t("pairing.force.active", names)}</p>;
   const heard = report.peer_heard_ms_ago;
+  const mayLackFiles = report.files_lost > 0 || report.files_unchecked;
   return (
     <div className="pr-summary">
       <p className="pr-text">
         <strong>
           {report.records_lost === 0
-            ? t(report.files_lost > 0 ? "pairing.force.no_records_lost" : "pairing.force.lost_none", names)
+            ? t(mayLackFiles ? "pairing.force.no_records_lost" : "pairing.force.lost_none", names)
             : t("pairing.force.lost", { ...names, count: report.records_lost, records: number(report.records_lost) })}
         </strong>{" "}
         {heard == null
@@ -82,6 +83,7 @@ function Loss({ report, status }: { report: ForceReport; status: PairStatus }) {
           </strong>
         </p>
       ) : null}
+      {report.files_unchecked ? <p className="pr-text">{t("pairing.force.files_unchecked", names)}</p> : null}
       <p className="pr-text">{t("pairing.force.comes_back", names)}</p>
       {report.text.includes("damaged") ? <p className="pr-text">{t("pairing.force.damaged", names)}</p> : null}
       <p className="pr-text">{t("pairing.force.both", names)}</p>
