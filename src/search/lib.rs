@@ -21,6 +21,7 @@ mod asked;
 mod attached;
 mod beginning;
 mod book;
+mod changed;
 mod columns;
 mod contents;
 mod embeddings;

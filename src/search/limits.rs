@@ -102,6 +102,8 @@ pub const SEARCH_RECENT_SAMPLES: u64 = 200;
 pub const SEARCH_BUFFER_BYTES: usize = 64_000_000;
 /// Documents that are passed to the indexing thread at once, since each handover wakes a thread. Up to 10,000 batches wait.
 pub(crate) const SEARCH_BATCH_BYTES: usize = 2_000;
+/// Changed messages whose rows are read together: at most 64 MiB of text.
+pub(crate) const SEARCH_READ_CHANGES: usize = 4_096;
 /// Frequent words of a prefix that are read side by side in one segment, at about 2 KB each. Further ones are read at once.
 pub const SEARCH_BEGINNING_WORDS_MAX: usize = 4_096;
 /// How far the index steps back (`nice`): while chat needs the whole machine it only just goes on, and catches up afterwards.

@@ -1,6 +1,7 @@
 //! Which messages have changed, by the log: for what the index has not heard, because the server was stopped or the disk full.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use holdfast_core::chat::{copies, threads};
 use holdfast_core::command::{Command, Envelope};
@@ -9,7 +10,7 @@ use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::sites::{self, commands::Action, name::Lane};
-use holdfast_core::view::{Direction, View, ViewError, ViewExt};
+use holdfast_core::view::{View, ViewError, ViewExt};
 use holdfast_store::oplog::LogReader;
 use prost::Message as _;
 
@@ -113,9 +114,8 @@ pub(super) fn changes(
         }
     }
     for (channel, (from_ms, to_ms)) in ends {
-        arrived(view, ChannelId(channel), (from_ms, to_ms), |seq| {
-            changes.push(Change { at: last, channel: ChannelId(channel), seq, is_new: true, may_have_files: true });
-        })?;
+        let change = |seq| Change { at: last, channel: ChannelId(channel), seq, is_new: true, may_have_files: true };
+        changes.extend(arrived(view, ChannelId(channel), (from_ms, to_ms))?.map(change));
     }
     // First what is new: a later change of it takes its place.
     changes.sort_by_key(|change| !change.is_new);
@@ -138,32 +138,18 @@ fn journalled(view: &impl View, mut first: u64, last: u64) -> Result<Vec<Change>
 }
 
 /// The messages of a channel that arrived in this time. They stand in the order in which they arrived.
-fn arrived(
-    view: &impl View,
-    channel: ChannelId,
-    (from_ms, to_ms): (u64, u64),
-    mut found: impl FnMut(u64),
-) -> Result<(), ViewError> {
+fn arrived(view: &impl View, channel: ChannelId, (from_ms, to_ms): (u64, u64)) -> Result<Range<u64>, ViewError> {
     let last = view.row::<rows::ChannelHead>(Key::ChannelHead(channel))?.map_or(0, |head| head.last_seq);
-    let (mut low, mut high) = (1, last + 1);
-    while low < high {
-        let middle = low + (high - low) / 2;
-        let row = view.row::<rows::Message>(Key::Message(channel, middle))?;
-        if row.is_some_and(|row| row.arrived_ms() < from_ms) { low = middle + 1 } else { high = middle }
-    }
-    loop {
-        let range = Key::Message(channel, low)..=Key::Message(channel, last);
-        let rows = view.rows::<rows::Message>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
-        for (key, row) in &rows {
-            let Key::Message(_, seq) = *key else { continue };
-            if row.arrived_ms() > to_ms {
-                return Ok(());
-            }
-            found(seq);
-            low = seq + 1;
+    let first_since = |mut low: u64, ms: u64, is_gap_earlier: bool| {
+        let mut high = last + 1;
+        while low < high {
+            let middle = low + (high - low) / 2;
+            let row = view.row::<rows::Message>(Key::Message(channel, middle))?;
+            if row.map_or(is_gap_earlier, |row| row.arrived_ms() < ms) { low = middle + 1 } else { high = middle }
         }
-        if rows.len() < PAGE_CHUNK_ROWS {
-            return Ok(());
-        }
-    }
+        Ok::<_, ViewError>(low)
+    };
+    // A missing row only widens the range.
+    let first = first_since(1, from_ms, false)?;
+    Ok(first..first_since(first, to_ms + 1, true)?)
 }

@@ -17,6 +17,7 @@ use tantivy::schema::Value as _;
 use tantivy::{IndexWriter, TantivyDocument};
 
 use super::attached::{Attached, Attachments, Place};
+use super::changed;
 use super::error::SearchError;
 use super::fields::FORMAT;
 use super::folder::Opened;
@@ -26,7 +27,7 @@ use super::position::Position;
 use super::rebuild::first_pass;
 use crate::limits::{
     PAGE_CHUNK_ROWS, SEARCH_BATCH_BYTES, SEARCH_BUFFER_BYTES, SEARCH_MERGE_SMALL_MESSAGES_MAX, SEARCH_NICE,
-    SEARCH_POSITION_RECORDS, SEARCH_RECENT_MESSAGES,
+    SEARCH_POSITION_RECORDS, SEARCH_READ_CHANGES, SEARCH_RECENT_MESSAGES,
 };
 
 /// An index that is written.
@@ -109,15 +110,17 @@ impl Writing {
         changes: &[Change],
         files: &Attachments,
     ) -> Result<(), SearchError> {
-        let known = self.at.log_index;
-        for change in changes.iter().filter(|change| change.at > known) {
-            let Some(row) = view.row::<rows::Message>(Key::Message(change.channel, change.seq))? else { continue };
-            if !change.is_new {
-                self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));
+        let changes = Vec::from_iter(changes.iter().filter(|change| change.at > self.at.log_index));
+        for chunk in changes.chunks(SEARCH_READ_CHANGES) {
+            for (change, rows) in chunk.iter().zip(changed::read(view, chunk)?) {
+                let Some((row, own)) = rows else { continue };
+                if !change.is_new {
+                    self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));
+                }
+                let place = (change.channel, change.seq);
+                let attached = own.map_or_else(Vec::new, |own| files.read(place, &own));
+                self.add(view, place, (&row, &attached))?;
             }
-            let place = (change.channel, change.seq);
-            let attached = if change.may_have_files { files.of(view, place)? } else { Vec::new() };
-            self.add(view, place, (&row, &attached))?;
         }
         self.submit()
     }

@@ -166,9 +166,16 @@ fn years_of_history_are_generated_measured_kept_and_verified() {
 
     let report = bench::run(BenchOptions { baseline: options.program.clone(), ..options.clone() }).unwrap();
     assert!(report.passed(), "{report}");
-    for name in
-        ["page start", "mentions", "until searchable", "clean stop", "time / baseline", "fill: time", "idle: CPU"]
-    {
+    for name in [
+        "page start",
+        "mentions",
+        "until searchable",
+        "clean stop",
+        "first run",
+        "time / baseline",
+        "fill: time",
+        "idle: CPU",
+    ] {
         assert!(report.to_string().contains(name), "{name}: {report}");
     }
 

@@ -31,6 +31,9 @@ use crate::server::{Scratch, Server, Target, own_launch};
 use crate::years::{Cost, IDLE, SEARCHABLE_SEND, SEND, Size, Years};
 use crate::{BenchOptions, Step};
 
+/// A start reads what the store has written since the previous one. After generating, that is all history.
+const FIRST_START: &str = "start after the first run";
+
 pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchError> {
     let messages = total_messages(options);
     check_room(messages.saturating_mul(BENCH_YEARS_DISK_BYTES))?;
@@ -98,7 +101,10 @@ impl<'a> Aged<'a> {
         if let Some(kept) = kept.as_ref().filter(|_| reused) {
             kept.load(&data, &mut progress).await?;
         }
-        let server = launch_server(own_launch(options, &data)?, &data, messages)?;
+        let mut server = launch_server(own_launch(options, &data)?, &data, messages)?;
+        let mut meter = Meter::from_launch(server.pid());
+        meter.during(async || server.ready().await).await?;
+        let mut first_start = meter.cost(FIRST_START, 1);
         let mut run = Run::on(options, Target::on_server(server, reused).await?, progress);
         let history = match found {
             Some(history) => History { people: history.sign_in(&run).await?, ..history },
@@ -113,11 +119,14 @@ impl<'a> Aged<'a> {
         if !reused {
             // An old server has a recent snapshot. Without one, it would take it during a measurement.
             aged.back_up().await?;
-        }
-        if let Some(kept) = kept.filter(|_| !reused && aged.run.report.passed()) {
             aged.server()?.end().await?;
-            kept.save(&aged.data, &aged.history, &mut aged.run.progress).await?;
-            aged.start(own_launch(options, &aged.data)?).await?;
+            if let Some(kept) = kept.filter(|_| aged.run.report.passed()) {
+                kept.save(&aged.data, &aged.history, &mut aged.run.progress).await?;
+            }
+            first_start = aged.start(own_launch(options, &aged.data)?).await?.cost(FIRST_START, 1);
+        }
+        if options.has_step(Step::Starts) {
+            aged.record(first_start);
         }
         let folders = ["log", "state", "snapshots", "search", "blobs"];
         aged.size.disk_bytes = folders.map(|name| (name, machine::allocated_bytes(&aged.data.join(name)))).into();
