@@ -126,7 +126,11 @@ fn find(client: &AdminClient, ids: &[String]) -> Result<Vec<StoredFile>, CliErro
     let listed = [files_in(&stored["largest"]), files_in(&stored["missing"])].concat();
     let one = |id: &String| {
         let found = listed.iter().find(|file| id.len() >= 12 && file.id.starts_with(&id.to_lowercase()));
-        found.cloned().ok_or_else(|| CliError::failed(format!("unknown file ID {id}: see `holdfast files list`")))
+        found.cloned().ok_or_else(|| {
+            CliError::failed(format!(
+                "unknown file ID {id}: this command takes only those that `holdfast files list` shows"
+            ))
+        })
     };
     ids.iter().map(one).collect()
 }

@@ -23,7 +23,7 @@ use super::context::{Context, Restart};
 use super::files;
 use super::link::{Link, LinkError};
 use super::rejoin::{self, BootstrapReady};
-use super::snapshot_source::{LINEAGE, MANIFEST, MANIFEST_PART};
+use super::snapshot_source::{LINEAGE, MANIFEST, MANIFEST_PART, RESUME};
 use super::wire::{Class, SnapshotMessage};
 use crate::limits;
 
@@ -82,13 +82,7 @@ async fn fetch_all(
     create_private_dir(&dir).map_err(here)?;
     let (_, mut link) = context.dial(active, Class::Snapshot).await?;
     link.receiver().set_silence_max(Some(silence_max()));
-    let mut offered = ask(&mut link, preferred_index(&dir, node)).await?;
-    if offered.index < node.log().last_durable_index() || !reaches_far_enough(context, &offered) {
-        offered = ask(&mut link, 0).await?;
-    }
-    if offered.epoch < epoch {
-        return Err(here("the snapshot offered is older than the active's epoch"));
-    }
+    let offered = choose_snapshot(context, node, (&mut link, epoch), &dir).await?;
     let lineage = fetch_lineage(context, node, (active, &mut link), &offered).await?;
     let (log, other) = (node.log().clone(), lineage.clone());
     if !reaches_far_enough(context, &offered)
@@ -106,6 +100,30 @@ async fn fetch_all(
     }
     load(context, node, place, at_work).await?;
     finish(context, node, &offered, &lineage).map_err(here)
+}
+
+async fn choose_snapshot(
+    context: &Context,
+    node: &Node,
+    (link, epoch): (&mut Link, Epoch),
+    dir: &Path,
+) -> Result<Offered, Failed> {
+    let (index, own_end) = (preferred_index(dir, node), node.log().last_durable_index());
+    // An empty log has acknowledged nothing, so any prefix of the active's history may replace it.
+    if own_end == 0 && index > 1 && !node.is_clustered() {
+        link.sender().send(&SnapshotMessage::GetChunk { index, name: RESUME.to_owned() }).await?;
+        if let Some(offered) = receive_offer(link).await? {
+            return Ok(offered);
+        }
+    }
+    let mut offered = ask(link, index).await?;
+    if offered.index < own_end || !reaches_far_enough(context, &offered) {
+        offered = ask(link, 0).await?;
+    }
+    if offered.epoch < epoch {
+        return Err(here("the snapshot offered is older than the active's epoch"));
+    }
+    Ok(offered)
 }
 
 fn silence_max() -> Duration {
@@ -174,12 +192,16 @@ struct Offered {
 
 async fn ask(link: &mut Link, have_index: u64) -> Result<Offered, Failed> {
     link.sender().send(&SnapshotMessage::Want { have_index }).await?;
+    receive_offer(link).await?.ok_or_else(|| here("the active has no snapshot to offer"))
+}
+
+async fn receive_offer(link: &mut Link) -> Result<Option<Offered>, Failed> {
     match link.receiver().receive().await? {
         SnapshotMessage::Is { index, epoch, hlc, chain, manifest } => {
             let manifest = if manifest.is_empty() { fetch_manifest(link, index).await? } else { manifest };
-            Ok(Offered { index, epoch, hlc, chain, manifest })
+            Ok(Some(Offered { index, epoch, hlc, chain, manifest }))
         }
-        _ => Err(here("the active has no snapshot to offer")),
+        _ => Ok(None),
     }
 }
 

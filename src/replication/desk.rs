@@ -539,6 +539,11 @@ impl Group {
     pub async fn force_report(&self) -> Result<ForceReport, DeskError> {
         self.require_pair()?;
         let status = self.driver().status().await.ok_or_else(stopping)?;
+        if status.log.index == 0 && self.node.applied_index() == 0 {
+            let text = "this node was never filled and has no data, so it cannot become active: start the other node, or restore a \
+                        backup if that is lost";
+            return Err(DeskError::new("pair_not_filled", text));
+        }
         // Until the other node is heard, it is taken to have the records that this one has lost.
         let lost_end = self.node.lost_end().filter(|_| status.peer_log.index == 0);
         let peer_end = lost_end.map_or(status.peer_log.index, |lost| lost.index);

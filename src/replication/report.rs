@@ -218,7 +218,7 @@ impl Group {
                 PairCondition::Removed => REMOVED.to_owned(),
                 PairCondition::MadeAnew => MADE_ANEW.to_owned(),
                 _ => {
-                    with_files(summary(condition, &status, &settings), &files)
+                    with_files(summary(condition, &status, &settings) + not_filled(&status), &files)
                         + &self.wrong_clock(&settings)
                         + &salvaging(&quarantine)
                         + &ends.as_ref().map_or_else(String::new, |ends| format!("; {ends}"))
@@ -478,6 +478,16 @@ fn summary(condition: PairCondition, status: &Status, settings: &PairSettings) -
 }
 
 /// Adds the files that are not on both nodes to a summary.
+/// What is said of a new standby until its first snapshot is in place.
+fn not_filled(status: &Status) -> &'static str {
+    let is_peer_heard = status.peer.is_some_and(|peer| peer.heard_ms_ago.is_some());
+    match (status.log.index, status.peer_log.index) {
+        (0, _) => "; this node has no messages until it is filled (progress: `holdfast jobs`)",
+        (_, 0) if is_peer_heard => "; the other node has no messages until it is filled",
+        _ => "",
+    }
+}
+
 fn with_files(mut summary: String, files: &PairFiles) -> String {
     if !files.is_complete() {
         summary += &format!("; {}", files.progress());

@@ -21,6 +21,8 @@ use crate::limits;
 
 /// The chunk name under which a node gives its log's lineage. Version 0.2 has no such chunk.
 pub(super) const LINEAGE: &str = "lineage";
+/// The chunk name under which a node offers a snapshot again, whatever its epoch. Version 0.2 has no such chunk.
+pub(super) const RESUME: &str = "resume";
 /// With a byte offset appended, the chunk name of a part of the manifest. The part at its end is empty.
 pub(super) const MANIFEST_PART: &str = "manifest-";
 /// The manifest's file name.
@@ -37,6 +39,11 @@ pub(super) async fn serve(context: &Context, node: &Node, mut link: Link) -> Res
             SnapshotMessage::GetChunk { name, .. } if name == LINEAGE => {
                 let log = node.log().clone();
                 SnapshotMessage::Chunk { bytes: blocking(context, move || log.lineage().encode()).await.into() }
+            }
+            SnapshotMessage::GetChunk { index, name } if name == RESUME => {
+                let (node, dir) = (node.clone(), context.place.data.join("snapshots").join(format!("{index:020}")));
+                let offer = move || offer_of(&node, &dir).ok().filter(|_| index + 1 >= node.log().whole_from());
+                blocking(context, offer).await.unwrap_or(SnapshotMessage::Gone)
             }
             SnapshotMessage::GetChunk { index, name } => chunk(context, index, name).await,
             _ => continue,

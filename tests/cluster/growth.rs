@@ -8,7 +8,7 @@ use holdfast_store::projection::snapshot::list_snapshots;
 
 use crate::support::files::{send_file, stored_at};
 use crate::support::load::flood;
-use crate::support::pair::{admin_status, join};
+use crate::support::pair::{admin_status, invite, join, join_with};
 use crate::support::{Pair, PairOptions, Server, until};
 
 fn small_limits() -> PairOptions {
@@ -40,6 +40,35 @@ async fn a_fill_takes_the_existing_snapshot_with_its_manifest_in_parts() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_fill_asks_for_a_new_snapshot_if_the_existing_one_is_damaged() {
     assert!(fill_makes_snapshot(|dir| std::fs::write(dir.join("000001.zst"), b"rot").unwrap()).await);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_interrupted_fill_refuses_promotion_and_resumes_in_a_new_epoch() {
+    let (mut first, owner) = Server::start_set_up(small_limits().server(0)).await;
+    let channel = owner.channel("public", &[]).await;
+    let book = flood(&owner, &channel, 45).await;
+    let snapshots = first.data().join("snapshots");
+    until("a snapshot is verified", async || snapshots.join("verified.json").exists().then_some(())).await;
+    let mut second = Server::prepare(small_limits().server(1));
+    join_with(&second, &invite(&first, false).await).await;
+    first.kill9();
+    let (newest, fetched) =
+        (list_snapshots(&snapshots).unwrap().pop().unwrap(), second.data().join("bootstrap/snapshots"));
+    std::fs::create_dir_all(&fetched).unwrap();
+    assert!(std::process::Command::new("cp").arg("-a").args([&newest, &fetched]).status().unwrap().success());
+
+    second.start_again().await;
+    for command in [&["promote"][..], &["promote", "--force", "--yes"]] {
+        assert!(second.command(command).run().await.expect(1).stderr.contains("pair_not_filled"));
+    }
+    assert!(second.command(&["status"]).run().await.stdout.contains("no messages until it is filled"));
+
+    first.start_again().await;
+    let pair = Pair { nodes: [first, second], witness: None, owner, channel };
+    pair.protected().await;
+    assert!(pair.nodes[1].stderr().contains("missing=0"), "{}", pair.nodes[1].stderr());
+    book.check(&pair.person(1, &pair.owner), &pair.channel).await;
+    pair.nodes[1].assert_no_mismatch();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

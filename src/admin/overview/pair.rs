@@ -62,7 +62,7 @@ fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
             let silent = name(pair, true);
             let text = format!(
                 "{silent} is silent, and this machine has not taken over, so nobody can write. Start {silent} or repair the network. \
-                 If it is lost, run `holdfast promote` here."
+                 If it is lost, run `holdfast promote` here: it shows whether this machine can take over."
             );
             return Some(Finding::new(FindingCode::NotTakenOver, text).about([silent]));
         }

@@ -49,7 +49,7 @@ pub struct RestoreJob<R> {
     pub ended_ms: Option<u64>,
     /// What it does.
     pub stage: Stage,
-    /// Stored bytes read so far.
+    /// Stored bytes read so far; while opening, the share of them that is loaded.
     pub bytes_done: u64,
     /// Stored bytes to read in all.
     pub bytes_total: u64,

@@ -23,7 +23,7 @@ use crate::repository::Place;
 pub struct Progress {
     /// What is being done.
     pub stage: Stage,
-    /// Stored bytes read so far.
+    /// Stored bytes read so far; while opening, the share of them that is loaded.
     pub bytes_done: u64,
     /// Stored bytes to read in all.
     pub bytes_total: u64,
@@ -94,6 +94,13 @@ impl<'a> Source<'a> {
     /// [`RestoreError::Cancelled`].
     pub(super) fn enter(&self, stage: Stage) -> Result<(), RestoreError> {
         (self.tell)(Progress { stage, bytes_done: self.bytes_done(), bytes_total: self.total.load(Ordering::Relaxed) });
+        self.go_on()
+    }
+
+    /// Reports the share of the snapshot that is loaded, as that share of all bytes.
+    pub(super) fn report_loaded(&self, percent: u64) -> Result<(), RestoreError> {
+        let bytes_total = self.total.load(Ordering::Relaxed);
+        (self.tell)(Progress { stage: Stage::Opening, bytes_done: bytes_total * percent / 100, bytes_total });
         self.go_on()
     }
 

@@ -27,6 +27,7 @@ use std::time::{Duration, Instant};
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::datadir::DataDir;
 use holdfast_base::ops::disk::free_bytes;
+use holdfast_base::ops::startup;
 use holdfast_core::chat::checklist::OpenRestoreTask;
 use holdfast_core::chat::contents::{self, Content};
 use serde::{Deserialize, Serialize};
@@ -210,11 +211,16 @@ pub(crate) fn build_and_open(source: &Source<'_>, checked: &Checked, dir: &Path)
     let read_blobs = move || {
         build::build_blobs(source, &checked.blobs, dir).inspect_err(|_| source.give_up())?;
         let interval = Duration::from_millis(crate::limits::RESTORE_PROGRESS_MS);
+        let mut percent = 0;
         loop {
-            source.enter(Stage::Opening)?;
+            source.report_loaded(percent)?;
             if is_open.recv_timeout(interval) != Err(RecvTimeoutError::Timeout) {
-                return Ok(());
+                return source.enter(Stage::Opening);
             }
+            percent = match startup::current(dir) {
+                Some(at) if at.step == startup::Step::LoadSnapshot => at.percent().unwrap_or(percent),
+                _ => percent,
+            };
         }
     };
     let (opened, read) = std::thread::scope(|scope| {

@@ -183,7 +183,8 @@ fn told(job: &Value) -> String {
     let mb = |name: &str| progress[name].as_f64().unwrap_or_default() / 1e6;
     let phase = progress["phase"].as_str().filter(|phase| !phase.is_empty()).unwrap_or("waiting");
     let (done, total, speed) = (mb("bytes_done"), mb("bytes_total"), mb("bytes_per_second"));
-    format!("{}: {phase}, {done:.0} of {total:.0} MB, {speed:.0} MB/s", work.unwrap_or("job"))
+    let of_total = if total > 0.0 { format!(" of {total:.0}") } else { String::new() };
+    format!("{}: {phase}, {done:.0}{of_total} MB, {speed:.0} MB/s", work.unwrap_or("job"))
 }
 
 /// A backup that was made, and the load beside it.

@@ -256,7 +256,9 @@ fn check(
 
 /// Compares all rows with the recorded hash.
 fn verify(store: &dyn Store, options: &Options, index: u64, hash: StateHash) -> Result<(), ProjectionError> {
-    tracing::info!("the machine restarted without a clean stop: verifying the whole state");
+    tracing::info!(
+        "the machine restarted without a clean stop, or the files were copied or changed since: verifying the whole state"
+    );
     let (mut found, mut rows, expected) = (StateHash::default(), 0_u64, estimate_rows(options, index));
     scan::walk(store, |key, bytes| {
         if rows.is_multiple_of(limits::STATE_REPORT_ROWS) {

@@ -13113,7 +13113,7 @@ export interface components {
         RestoreJob_MessagesRestored: {
             /**
              * Format: int64
-             * @description Stored bytes read so far.
+             * @description Stored bytes read so far; while opening, the share of them that is loaded.
              */
             bytes_done: number;
             /**
@@ -13170,7 +13170,7 @@ export interface components {
         RestoreJob_RestoreReport: {
             /**
              * Format: int64
-             * @description Stored bytes read so far.
+             * @description Stored bytes read so far; while opening, the share of them that is loaded.
              */
             bytes_done: number;
             /**

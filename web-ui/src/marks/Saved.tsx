@@ -82,7 +82,7 @@ function List({ name, empty, what, ask, remove }: Props) {
         })}
       </ul>
       <More found={found} />
-      {data && messages.length === 0 ? (
+      {data && messages.length === 0 && !found.hasNextPage ? (
         <p className="hf-empty" role="status">
           {empty}
         </p>

@@ -62,6 +62,9 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
     if !counts_writes {
         years.notes.push("Written bytes were not measured: set TMPDIR to a folder on a disk.".to_owned());
     }
+    if messages < BENCH_YEARS_MESSAGES {
+        years.notes.push(format!("Below {BENCH_YEARS_MESSAGES} messages, the ratios are too coarse to judge."));
+    }
     years.judge(counts_writes);
     (report.messages, report.years) = (Some(messages), Some(years));
     Ok(report)
@@ -120,6 +123,9 @@ impl<'a> Aged<'a> {
             // An old server has a recent snapshot. Without one, it would take it during a measurement.
             aged.back_up().await?;
             aged.server()?.end().await?;
+            // Upload records expire after a day, so an old server has almost none.
+            let uploads = aged.data.join("blobs/uploads");
+            std::fs::remove_dir_all(&uploads).map_err(BenchError::on_path("remove", &uploads))?;
             if let Some(kept) = kept.filter(|_| aged.run.report.passed()) {
                 kept.save(&aged.data, &aged.history, &mut aged.run.progress).await?;
             }
