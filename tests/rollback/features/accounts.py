@@ -90,6 +90,8 @@ def profiles(team: Team) -> Steps:
         team.owner.post(f"channels/{team.lobby}/departments", path=department)
     team.owner.send(team.lobby, body=f"@{department.split('/')[1]} {team.text()}")
     yield
+    with if_available:
+        team.owner.put("staff/departments", department=team.name("Works/Quay"), user_ids=[user.id])
     team.owner.patch(path, department="", title="")
     team.owner.patch("settings/cards", more=[])
 

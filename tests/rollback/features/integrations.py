@@ -31,6 +31,7 @@ def buttons(team: Team) -> Steps:
     press = team.ann.post(f"{message['path']}/presses", client_id=str(uuid.uuid4()), button_id="ok")["mine"]
     yield
     bot.post(f"presses/{press['id']}/complete", actions={"buttons": []})
+    bot.patch(f"{message['path']}/actions", actions={"buttons": [{"id": "undo", "label": "Undo"}]})
 
 
 def incoming_webhooks(team: Team) -> Steps:
