@@ -389,7 +389,8 @@ async fn the_log_is_verified_and_dumped_beside_the_server() {
     let from = lines[2]["index"].as_u64().unwrap();
     let later = server.command(&["log", "dump", "--json", "--from", &from.to_string()]).run().await;
     let later: Vec<Value> = later.expect(0).stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-    assert_eq!(later, lines[2..]);
+    // A node of a cluster may have logged more since the first dump.
+    assert_eq!(later[..lines.len() - 2], lines[2..]);
     server.stop().await;
     let segment = std::fs::read_dir(server.data().join("log")).unwrap().next().unwrap().unwrap().path();
     let mut bytes = std::fs::read(&segment).unwrap();
