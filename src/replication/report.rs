@@ -477,7 +477,6 @@ fn summary(condition: PairCondition, status: &Status, settings: &PairSettings) -
     }
 }
 
-/// Adds the files that are not on both nodes to a summary.
 /// What is said of a new standby until its first snapshot is in place.
 fn not_filled(status: &Status) -> &'static str {
     let is_peer_heard = status.peer.is_some_and(|peer| peer.heard_ms_ago.is_some());
@@ -488,6 +487,7 @@ fn not_filled(status: &Status) -> &'static str {
     }
 }
 
+/// Adds the files that are not on both nodes to a summary.
 fn with_files(mut summary: String, files: &PairFiles) -> String {
     if !files.is_complete() {
         summary += &format!("; {}", files.progress());
