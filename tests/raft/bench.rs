@@ -84,7 +84,7 @@ async fn sends_and_fan_out_are_compared_with_nats_and_mosquitto() {
         assert_eq!(measured(&peers[load], "sends", "/p99_ms"), ["single", "nats_core", "mosquitto"]);
         assert!(peers[load]["sends"].as_array().unwrap().iter().all(|case| case["lost"] == 0), "{peers}");
     }
-    assert_eq!(peers["outcomes"].as_array().unwrap().len(), 11, "{peers}");
+    assert_eq!(peers["outcomes"].as_array().unwrap().len(), 12, "{peers}");
 }
 
 #[tokio::test]
