@@ -1,0 +1,304 @@
+//! The records of the export format. The readers of other formats produce the same records.
+//!
+//! IDs are opaque strings, and times are Unix milliseconds. A field with its default value is omitted.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// The kind of an account. Administrative roles are not exported.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PersonKind {
+    /// Reads only the channels that the account is a member of.
+    #[default]
+    Guest,
+    /// Can also read all public channels.
+    Member,
+    /// A bot, webhook, slash command or assistant.
+    Bot,
+}
+
+/// One line of `people.jsonl`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Person {
+    /// Unique among the people.
+    pub id: String,
+    /// The kind of account.
+    pub kind: PersonKind,
+    /// The sign-in name.
+    pub username: String,
+    /// The name that others see.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub display_name: String,
+    /// The email address.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub email: String,
+    /// The account cannot sign in.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub disabled: bool,
+    /// A BCP 47 language tag.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub locale: String,
+    /// When the account was created.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub created_ms: u64,
+    /// Profile fields: `title`, `department`, `phone`, `time_zone`, and custom fields by name.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub profile: BTreeMap<String, String>,
+    /// The profile picture.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub picture: Option<File>,
+}
+
+/// The kind of a conversation.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ChannelKind {
+    /// Only its members can read it.
+    #[default]
+    Private,
+    /// Everyone except guests can read it.
+    Public,
+    /// A public channel in which only managers post.
+    Announcement,
+    /// A direct message between two people, or one person's notes.
+    Direct,
+    /// A group message.
+    Group,
+}
+
+/// One line of `channels.jsonl`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Channel {
+    /// Unique among the channels.
+    pub id: String,
+    /// Decides who can read it.
+    pub kind: ChannelKind,
+    /// Its name. Direct messages have none.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub name: String,
+    /// Its topic.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub topic: String,
+    /// The ID of the person who created it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub creator: String,
+    /// When it was created.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub created_ms: u64,
+    /// It is read-only.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub archived: bool,
+    /// All current members. Absent if the source does not list them.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub members: Option<Vec<Member>>,
+    /// Its picture.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub picture: Option<File>,
+}
+
+/// A member of a channel.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Member {
+    /// The person's ID.
+    pub person: String,
+    /// The person manages the channel.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub manager: bool,
+}
+
+/// One line of `messages/<channel>.jsonl`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Message {
+    /// Unique among the channel's top-level messages, or among the replies of its thread.
+    pub id: String,
+    /// The author's ID.
+    pub sender: String,
+    /// When it was sent.
+    pub created_ms: u64,
+    /// For a reply: the ID of the thread's first message.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub thread: Option<String>,
+    /// The reply is also shown in the channel.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub also_to_channel: bool,
+    /// Markdown.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub text: String,
+    /// When it was last edited.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub edited_ms: u64,
+    /// When it was deleted. A deleted message has no content.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub deleted_ms: u64,
+    /// Earlier texts, oldest first.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub versions: Vec<Version>,
+    /// Attached files.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub files: Vec<File>,
+    /// Reactions.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub reactions: Vec<Reaction>,
+    /// Who pinned it, and when.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub pin: Option<Mark>,
+    /// The ID of the quoted message, in the same channel or thread.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub quote: Option<String>,
+    /// Mentions of people, departments and user groups.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub mentions: Vec<Mention>,
+    /// A mention of the whole channel.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub mentions_everyone: Option<Everyone>,
+    /// Present if readers were asked to confirm the message: those who did.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub confirmations: Option<Vec<Mark>>,
+    /// For a forward: the author and time of the original.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub forwarded: Option<Mark>,
+    /// The messages of a merged forward.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub transcript: Vec<TranscriptEntry>,
+    /// For a notice in a group message: the IDs of the people who were added.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub added_people: Vec<String>,
+    /// A JSON object for integrations, as text. It also defines polls and buttons.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub data: String,
+    /// The votes of a poll that is not anonymous, in order.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub votes: Vec<Vote>,
+    /// The result of a closed anonymous poll, per option.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub vote_counts: Vec<u32>,
+    /// Present if an assistant or a rule wrote the message.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub automatic: Option<Automatic>,
+}
+
+/// An earlier text of a message.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Version {
+    /// Markdown.
+    pub text: String,
+    /// When it was written.
+    pub at_ms: u64,
+}
+
+/// An attachment or picture.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct File {
+    /// The file name.
+    pub name: String,
+    /// The path of its content in the archive. Absent if the archive lacks the content.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub path: Option<String>,
+    /// Its size.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub bytes: u64,
+    /// Its media type.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub media_type: String,
+}
+
+/// The reactions with one emoji.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Reaction {
+    /// A Unicode emoji.
+    pub emoji: String,
+    /// The IDs of the people who reacted.
+    pub people: Vec<String>,
+}
+
+/// A person and a time.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Mark {
+    /// The person's ID.
+    pub person: String,
+    /// The time.
+    pub at_ms: u64,
+}
+
+/// An `@name` in the text.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Mention {
+    /// The name as written, without `@`.
+    pub name: String,
+    /// The IDs of the people that it refers to.
+    pub people: Vec<String>,
+    /// It names a department or user group.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub group: bool,
+}
+
+/// Who a mention of the whole channel addresses.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Everyone {
+    /// All members.
+    #[default]
+    All,
+    /// The members who were online.
+    Online,
+}
+
+/// One message of a merged forward.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct TranscriptEntry {
+    /// The author's ID.
+    pub sender: String,
+    /// The author's name at that time.
+    pub sender_name: String,
+    /// When it was sent.
+    pub created_ms: u64,
+    /// Markdown.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub text: String,
+    /// Its files, which the enclosing message also lists.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub files: Vec<File>,
+    /// The number of forwards that it is nested in.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub depth: u32,
+    /// It forwards the deeper entries that follow.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub forwarded: bool,
+    /// A language model wrote it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub ai: bool,
+}
+
+/// One person's answer to a poll.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Vote {
+    /// The person's ID.
+    pub person: String,
+    /// The chosen options, counted from 0.
+    pub options: Vec<u32>,
+    /// When it was last changed.
+    pub at_ms: u64,
+    /// The note in a sign-up list.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub note: String,
+}
+
+/// The label of an automatic message.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Automatic {
+    /// What wrote it, as `automatic.kind` in the API.
+    pub kind: String,
+    /// The language model's name.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub model: String,
+    /// How the answer ended, as `automatic.end` in the API.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub end: String,
+}

@@ -1,0 +1,1 @@
+//! The jobs that import and export chat history. `DESIGN.md` explains them.
