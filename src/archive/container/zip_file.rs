@@ -17,6 +17,8 @@ pub(super) const ENTRY_SIGNATURE: &[u8] = b"PK\x03\x04";
 pub(super) const END_SIGNATURE: &[u8] = b"PK\x05\x06";
 /// The fixed part of a local header. It ends with the lengths of the name and of the extra field (APPNOTE 4.3.7).
 const LOCAL_HEADER_BYTES: usize = 30;
+/// The name is UTF-8 (APPNOTE 4.4.4).
+const UTF8_FLAG: u16 = 1 << 11;
 
 /// Where and how an entry is stored.
 #[derive(Debug)]
@@ -71,7 +73,7 @@ pub(super) fn list(file: File, file_bytes: u64) -> Result<Vec<Entry>, ArchiveErr
 fn decode_name(entry: &ZipFileEntry<'_>, has_gbk: bool) -> Result<String, ArchiveError> {
     let utf8 = str::from_utf8(entry.name_raw()).ok();
     // Some GBK characters are valid two-byte sequences of UTF-8.
-    let is_utf8 = utf8.is_some_and(|name| entry.flags().is_utf8() || name.contains(|c: char| c.len_utf8() > 2));
+    let is_utf8 = utf8.is_some_and(|name| entry.flags().as_u16() & UTF8_FLAG != 0 || name.contains(|c: char| c.len_utf8() > 2));
     let gbk = (has_gbk && !is_utf8).then(|| paths::decode_gbk(entry.name_raw())).flatten();
     match gbk.or_else(|| utf8.map(str::to_owned)) {
         Some(name) => Ok(name),
