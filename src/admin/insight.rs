@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use holdfast_base::config::Loaded;
 use holdfast_base::ops::log_ring::LogRing;
+use holdfast_transfer::export::Exports;
 
 use crate::maintenance::LogChecks;
 use crate::people_import::ImportJobs;
@@ -17,6 +18,8 @@ pub struct Insight {
     pub loaded: Arc<Loaded>,
     /// Readings of the operation log that somebody asked for.
     pub log_checks: LogChecks,
+    /// Exports of chat history.
+    pub(crate) exports: Exports,
     /// When the connections were last near their limit, in Unix milliseconds; 0: never.
     pub connections_high_ms: Arc<std::sync::atomic::AtomicU64>,
     /// Imports of people.
@@ -31,6 +34,7 @@ impl Insight {
             logs,
             loaded: Arc::new(loaded),
             log_checks: LogChecks::default(),
+            exports: Exports::default(),
             connections_high_ms: Arc::default(),
             imports: ImportJobs::default(),
         }

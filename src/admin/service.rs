@@ -7,7 +7,7 @@ use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
 use bytes::Bytes;
 use holdfast_api::layers::{self, RouteRules};
-use holdfast_api::peer_forwarding::IMPORT_PEER_PATH;
+use holdfast_api::peer_forwarding::{EXPORT_PEER_PATH, IMPORT_PEER_PATH};
 use holdfast_api::{ApiError, App, audit_notes};
 use holdfast_services::files::texts;
 
@@ -37,7 +37,7 @@ pub struct Routers {
     pub public: Router,
     /// Through the admin socket: the same without the web client, and the paths that the socket had before.
     pub socket: Router,
-    /// For the other data nodes: the public routes, and those for audit records, import jobs and the texts of files.
+    /// For the other data nodes: the public routes, and those for audit records, import jobs, exports and the texts of files.
     pub peer: Router,
 }
 
@@ -62,6 +62,7 @@ pub fn routers(state: &AdminState, web: &WebClient) -> Routers {
         peer: finish(
             shared
                 .route(audit_notes::PEER_PATH, from_peer)
+                .route(EXPORT_PEER_PATH, post(routes::organisation::history_export::answer_peer))
                 .route(IMPORT_PEER_PATH, post(summary_for_peer))
                 .route(texts::PEER_PATH, post(file_text))
                 .fallback(client),

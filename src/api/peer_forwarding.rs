@@ -40,10 +40,12 @@ const HEADERS: [HeaderName; 5] =
 
 /// Where a node of a cluster tells another about its import jobs. Only the peer links lead there.
 pub const IMPORT_PEER_PATH: &str = "/cluster/imports";
+/// The same for exports.
+pub const EXPORT_PEER_PATH: &str = "/cluster/exports";
 
 /// What only nodes post to each other.
-const PEER_PATHS: [&str; 3] =
-    [super::audit_notes::PEER_PATH, IMPORT_PEER_PATH, holdfast_services::files::texts::PEER_PATH];
+const PEER_PATHS: [&str; 4] =
+    [super::audit_notes::PEER_PATH, IMPORT_PEER_PATH, EXPORT_PEER_PATH, holdfast_services::files::texts::PEER_PATH];
 /// Where these requests are.
 const PLACE: &str = "/api/v1/admin/";
 /// The parameter.
@@ -215,7 +217,9 @@ fn is_unknown(answer: &Answer) -> bool {
     answer.status == StatusCode::NOT_FOUND && problem()["code"] == "not_found"
 }
 
-fn no_answer(member: Member, why: NoAnswer) -> ApiError {
+/// The error for a node that did not answer.
+#[must_use]
+pub fn no_answer(member: Member, why: NoAnswer) -> ApiError {
     let unavailable = |code, title| ApiError::new(StatusCode::SERVICE_UNAVAILABLE, code, title);
     match why {
         NoAnswer::Unreachable(why) => unavailable(UNREACHABLE, "The other node is not responding.").with_detail(format!(

@@ -18,17 +18,26 @@ use super::ApiError;
 use crate::limits;
 
 /// A content that somebody wants.
-pub(crate) struct Served<'a> {
-    pub(crate) hash: BlobHash,
-    pub(crate) name: &'a str,
-    pub(crate) media_type: &'a str,
+pub struct Served<'a> {
+    /// Identifies the content.
+    pub hash: BlobHash,
+    /// The file name.
+    pub name: &'a str,
+    /// The media type.
+    pub media_type: &'a str,
     /// To be saved, not shown.
-    pub(crate) download: bool,
+    pub download: bool,
+}
+
+impl Served<'_> {
+    fn tag(&self) -> String {
+        format!("\"{}\"", self.hash)
+    }
 }
 
 /// Answers with it.
 pub(crate) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &HeaderMap) -> Result<Response, ApiError> {
-    let tag = format!("\"{}\"", served.hash);
+    let tag = served.tag();
     let known = headers.get(header::IF_NONE_MATCH).is_some_and(|value| value.as_bytes() == tag.as_bytes());
     if known {
         return Ok(with_headers(StatusCode::NOT_MODIFIED.into_response(), served, &tag));
@@ -36,6 +45,17 @@ pub(crate) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &Head
     let (store, hash) = (blobs.clone(), served.hash);
     let opened = tokio::task::spawn_blocking(move || store.open_checked(&hash)).await.map_err(ApiError::internal)?;
     let (file, length) = opened.map_err(failed)?;
+    Ok(serve_range(served, length, headers, |first, count| stream_of(file, (first, count))))
+}
+
+/// Answers with a content of `length` bytes, or with the requested range. `read` gets the first byte and the number of bytes.
+pub fn serve_range(
+    served: &Served<'_>,
+    length: u64,
+    headers: &HeaderMap,
+    read: impl FnOnce(u64, u64) -> Body,
+) -> Response {
+    let tag = served.tag();
     // A part of another content than the browser has would not fit.
     let same = headers.get(header::IF_RANGE).is_none_or(|value| value.as_bytes() == tag.as_bytes());
     let range = headers.get(header::RANGE).filter(|_| same).and_then(|value| value.to_str().ok());
@@ -47,15 +67,15 @@ pub(crate) async fn serve(blobs: &BlobStore, served: &Served<'_>, headers: &Head
             let mut response =
                 ApiError::new(StatusCode::RANGE_NOT_SATISFIABLE, "range_not_satisfiable", title).into_response();
             put(&mut response, header::CONTENT_RANGE, &format!("bytes */{length}"));
-            return Ok(response);
+            return response;
         }
     };
-    let mut response = (status, stream_of(file, (first, count))).into_response();
+    let mut response = (status, read(first, count)).into_response();
     put(&mut response, header::CONTENT_LENGTH, &count.to_string());
     if status == StatusCode::PARTIAL_CONTENT {
         put(&mut response, header::CONTENT_RANGE, &format!("bytes {first}-{}/{length}", first + count - 1));
     }
-    Ok(with_headers(response, served, &tag))
+    with_headers(response, served, &tag)
 }
 
 /// The response for a content that cannot be read.

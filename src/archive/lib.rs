@@ -4,6 +4,7 @@ pub mod container;
 pub mod error;
 pub mod limits;
 pub mod model;
+pub mod native;
 
 pub use container::Container;
 pub use error::ArchiveError;

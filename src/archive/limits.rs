@@ -1,5 +1,10 @@
 //! The limits of this crate, each with its unit and reason.
 
+// ---- the export format ----
+
+/// Bytes of a manifest, which is read whole: three million parts.
+pub const EXPORT_MANIFEST_BYTES_MAX: u64 = 512 << 20;
+
 // ---- reading archives ----
 
 /// Files and folders of an archive. The list is kept in memory, at about 100 bytes plus the name for each.

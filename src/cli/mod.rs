@@ -16,6 +16,7 @@ mod config_check;
 pub(crate) mod directory;
 pub(crate) mod doctor;
 pub(crate) mod drill;
+pub(crate) mod export;
 pub(crate) mod feed;
 pub(crate) mod figures;
 pub(crate) mod init;
@@ -119,6 +120,8 @@ pub enum Command {
     Directory(directory::DirectoryArgs),
     /// Export the audit log
     Audit(audit::AuditArgs),
+    /// Export chat history as a signed archive, or verify one
+    Export(export::ExportArgs),
     /// Verify or print the operation log
     Log(log::LogArgs),
     /// Manage backups: targets, schedules, runs, verification, pruning, keys
@@ -181,6 +184,7 @@ pub fn run() -> ExitCode {
         Command::Directory(args) => directory::run(&cli.global, &args, &output),
         Command::User(args) => user::run(&cli.global, &args, &output),
         Command::Audit(args) => audit::run(&cli.global, &args, &output),
+        Command::Export(args) => export::run(&cli.global, &args, &output),
         Command::Log(args) => log::run(&cli.global, &args, &output),
         Command::Backup(args) => backup::run(&cli.global, &args, &output),
         Command::Restore(args) => restore::run(&cli.global, &args, &output),

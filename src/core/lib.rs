@@ -12,6 +12,7 @@ pub mod broker;
 pub mod chat;
 pub mod cluster;
 pub mod command;
+pub mod compliance;
 pub mod entry;
 pub mod event;
 pub mod failover;

@@ -261,6 +261,16 @@ pub const AI_CONCURRENCY_DEFAULT: u32 = 2;
 pub const AI_DAILY_QUOTA_DEFAULT: u32 = 200;
 /// A question that has not begun after this time fails: its asker no longer waits.
 pub const QUESTION_AGE_MS_MAX: u64 = 15 * 60 * 1_000;
+/// The time to decide a request, and again to use the approval: 72 hours span a weekend.
+pub const APPROVAL_MS: u64 = 72 * 3_600_000;
+/// How long a change to an account counts against its independence. The real holder should notice within a week.
+pub const APPROVER_INDEPENDENCE_MS: u64 = 7 * 24 * 3_600_000;
+/// Characters of a request's reason.
+pub const APPROVAL_REASON_CHARS_MAX: usize = 500;
+/// Approvals in the list. The audit log has all of them.
+pub const APPROVALS_LISTED_MAX: usize = 200;
+/// One admin's requests whose deadline has not passed, so that nobody pushes the others out of the list.
+pub const APPROVALS_PER_ADMIN_MAX: usize = 20;
 /// Open questions that are read in one scan; many more than may wait for the model.
 pub const QUESTIONS_AT_ONCE: usize = 1_000;
 /// An away reply answers each sender once a day.

@@ -236,6 +236,7 @@ impl Machine {
             Command::DismissRestoreTask(c) => checklist::dismiss(ctx, *c),
             Command::NoteAudit(c) => audit_log::note(ctx, c),
             Command::UpdateSyslog(c) => audit_log::update_syslog(ctx, c),
+            Command::Compliance(c) => crate::compliance::run(ctx, c),
             Command::NoteSyslog(c) => audit_log::note_syslog(ctx, *c),
             Command::UpdateCluster(c) => cluster::update(ctx, c),
             Command::App(c) => crate::chat::apps::run(ctx, c),

@@ -13,6 +13,7 @@ use prost::Message as _;
 
 use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, KeywordReplies, Question};
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
+use super::compliance::row::{Approval, ExportKey};
 use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::indexes::row::{IndexPage, IndexProgress};
@@ -598,6 +599,10 @@ records! {
     210 ReplyFiles(channel: u64, bound: u64) => IndexPage, Long, "reply_files", since 5;
     /// The `FileUsage` of a user, or of a channel together with its threads.
     211 TotalFileUsage(of: u64) => FileUsage, Small, "total_file_usage", since 5;
+    /// A request that takes two admins.
+    220 Approval(id: u64) => Approval = 1, Long, "approvals", since 5;
+    /// The key that signs exports.
+    221 ExportKey => ExportKey = 1, Small, "export_key", since 5;
     /// The slot of a copy of a site's audit record, by time.
     235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
     /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.

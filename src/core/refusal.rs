@@ -261,6 +261,16 @@ refusal_codes! {
     FactorNotFound = "second_factor_not_found", 404, "Two-factor authentication is not set up.";
     /// Another second factor.
     FactorExists = "second_factor_exists", 409, "Two-factor authentication is already set up: turn it off first.";
+    /// There is no valid approval.
+    ApprovalRequired = "approval_required", 403, "A second administrator must approve this first.";
+    /// No such approval.
+    ApprovalNotFound = "approval_not_found", 404, "Approval request not found.";
+    /// The approval is in another state.
+    ApprovalClosed = "approval_closed", 409, "This request has already been decided, used or withdrawn, or has expired.";
+    /// One account may control both the requester and the approver.
+    ApproverNotIndependent = "approver_not_independent", 403, "The approver must be independent of the requester.";
+    /// One admin has made too many requests.
+    TooManyApprovals = "too_many_approvals", 429, "You have made too many approval requests in the last three days.";
     /// A code that is wrong, or was used.
     FactorWrong = "second_factor_wrong", 403, "This code is incorrect or already used. Try the next one.";
     /// No admin has turned them on.

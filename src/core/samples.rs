@@ -21,6 +21,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::sites::samples::rows(),
         crate::chat::user_groups::samples::rows(),
         crate::feed::samples::rows(),
+        crate::compliance::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),
         polls_and_preferences(),

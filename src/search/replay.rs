@@ -63,7 +63,7 @@ fn touched(entry: &Entry) -> Touched {
             | C::CreateChannel(_) | C::OpenDirect(_) | C::UpdateChannel(_) | C::PutMember(_) | C::RemoveMember(_)
             | C::UpdateMembership(_) | C::SetManager(_) | C::UpdateSettings(_) | C::NoteCertificate(_)
             | C::UpdateWelcome(_) | C::UpdateFileRules(_) | C::SetPicture(_) | C::NoteUpdate(_) | C::UpdatePair(_) | C::NotePair(_) | C::UpdateBackups(_)
-            | C::NoteBackup(_) | C::NoteRestore(_) | C::DismissRestoreTask(_) | C::NoteAudit(_) | C::UpdateSyslog(_) | C::NoteSyslog(_) | C::Feed(_)
+            | C::NoteBackup(_) | C::NoteRestore(_) | C::DismissRestoreTask(_) | C::NoteAudit(_) | C::UpdateSyslog(_) | C::NoteSyslog(_) | C::Compliance(_) | C::Feed(_)
             | C::App(_) | C::OpenBot(_) | C::SetBotReach(_) | C::PressButton(_) | C::RaiseRules(_) | C::BuildIndexes(_) | C::UpdateCluster(_)
             | C::OpenThread(_) | C::FollowThread(_) | C::AllowReplies(_) | C::UserGroup(_)
             | C::UpdateCard(_) | C::UpdateCardRules(_) | C::SetStatus(_)

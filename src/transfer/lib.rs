@@ -1,1 +1,4 @@
 //! The jobs that import and export chat history. `DESIGN.md` explains them.
+
+pub mod export;
+pub mod limits;

@@ -3,6 +3,7 @@
 
 mod apps;
 mod assistants;
+mod exports;
 mod sites;
 
 use std::collections::BTreeSet;
@@ -94,7 +95,7 @@ impl Places {
             // None is set up: `backups.rs` does.
             "target" | "backup" | "drill" | "upload_id" | "file_id" | "picture" => "none".to_owned(),
             "emoji" => "%F0%9F%91%8D".to_owned(),
-            "job" => "77".to_owned(),
+            "job" | "export" | "approval_id" => "77".to_owned(),
             "task" => "phones".to_owned(),
             other => panic!("a placeholder without a value: {other}"),
         }
@@ -163,6 +164,7 @@ pub(crate) fn all() -> Vec<Route> {
         cluster(),
         sites::routes(),
         apps::routes(),
+        exports::routes(),
         assistants::routes(),
         server(),
     ]

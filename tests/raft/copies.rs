@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::operation::refuse;
+use crate::support::exports::Export;
 use crate::support::files::{lose, read, send_file, stored_at};
 use crate::support::raft::{self, Cluster, listed};
 use crate::support::{Command, Options, until};
@@ -42,6 +43,17 @@ async fn until_copies(cluster: &Cluster, files: &[Value], copies: usize) {
     .await;
 }
 
+/// Each request goes to another node, as behind a balancer.
+async fn an_export_has_all_files_at_every_node(cluster: &Cluster) {
+    let [first, second, third] = [0, 1, 2].map(|index| cluster.person(index, &cluster.owner));
+    first.api.post("/exports", json!({"scope": "own"})).await.expect(202);
+    let job = second.ended_export().await;
+    let export = Export::read(&third.download_export(&job).await.body);
+    assert!((0..FILES).all(|number| export.contains(&content(number))));
+    assert_eq!(second.api.delete("/exports/current").await.status, 204);
+    first.download_export(&job).await.refused(404, "not_found");
+}
+
 async fn all_are_readable(cluster: &Cluster, index: usize, files: &[Value]) {
     for (number, file) in files.iter().enumerate() {
         assert_eq!(
@@ -76,6 +88,7 @@ async fn two_of_three_nodes_hold_a_file_and_search_and_backups_have_all() {
         .await
         .expect(0);
     assert!(files.iter().all(|file| stored_at(&data, file).exists()));
+    an_export_has_all_files_at_every_node(&cluster).await;
 
     let before = holders(&cluster, &files[0]);
     lose(&cluster.nodes[before[0]], &files[0]).await;

@@ -7,6 +7,7 @@ mod apps;
 mod assistants;
 mod buttons;
 mod cards;
+mod compliance;
 mod crowd;
 mod decency;
 mod forwarding;

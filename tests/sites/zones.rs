@@ -142,6 +142,11 @@ async fn a_site_that_loses_a_channel_shows_nothing_of_it_and_every_list_still_wo
         let answer = owner.api.get(path).await;
         assert!(answer.status == status && !has(&answer.body, MARKED), "{answer}");
     }
+    let export = first.server.export().await;
+    assert!(!export.contains(MARKED));
+    assert_eq!(export.manifest()["missing"]["channels"], json!([channel]));
+    assert_eq!(export.manifest()["peers"][0]["name"], second.name);
+    assert_eq!(export.manifest()["source"], second.server.export().await.manifest()["source"]);
     let body = json!({"token": invitation["token"], "username": "new", "display_name": "New", "password": PASSWORD});
     owner.api.anonymous().post("/invites/accept", body).await.expect(201);
     assert_eq!(first.ok(&["remove", second.name, "--yes"]).await["orphaned_zones"], json!(["south"]));

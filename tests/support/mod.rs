@@ -12,6 +12,7 @@ pub(crate) mod backup;
 pub(crate) mod brokers;
 mod buttons;
 pub(crate) mod damage;
+pub(crate) mod exports;
 pub(crate) mod files;
 pub(crate) mod follower;
 pub(crate) mod http;

@@ -37,6 +37,7 @@ fn bound_of(schema: &str, field: &str) -> Option<Bound> {
             Bound::Chars(1, limits::CHANNEL_NAME_CHARS_MAX)
         }
         "topic" => Bound::Chars(0, limits::TOPIC_CHARS_MAX),
+        "reason" if schema == "ApprovalCreate" => Bound::Chars(1, holdfast_core::limits::APPROVAL_REASON_CHARS_MAX),
         "organisation" => Bound::Chars(1, limits::ORGANISATION_CHARS_MAX),
         // Empty for a person: that of the organisation.
         "time_zone" if schema.starts_with("Notice") || schema.contains("Card") => {

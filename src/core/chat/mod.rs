@@ -139,6 +139,8 @@ pub enum Reply {
     AddressRules(super::event::AddressRules),
     /// A directory was added, changed or removed.
     Directory(super::ids::DirectoryId),
+    /// An approval with this ID was requested.
+    Approval(u64),
     /// What became of messages that a backup still has.
     PutBack(restores::PutBack),
 }

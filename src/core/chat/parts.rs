@@ -1,4 +1,4 @@
-//! The parts of a message that are stored beside its row. Deletion, restore, the merge of a diverged tail and sites each destructure
+//! The parts of a message that are stored beside its row. Deletion, restore, the merge of a diverged tail, sites and exports each destructure
 //! [`MessageContent`] without `..`, so a new part does not compile until all of them handle it.
 
 use super::{Context, Ruled, earlier, extras, files, marks, pins, transcripts};

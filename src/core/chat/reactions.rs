@@ -17,7 +17,8 @@ use crate::rows;
 use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// The bit of a person's row that stands for an emoji.
-pub(super) const fn bit(reaction: &rows::Reaction) -> u32 {
+#[must_use]
+pub const fn bit(reaction: &rows::Reaction) -> u32 {
     1 << (reaction.slot % u32::BITS)
 }
 

@@ -274,6 +274,7 @@ impl Command {
             Self::DismissRestoreTask(c) => chat::restores::commands::dismiss(c),
             Self::NoteAudit(c) => chat::audit_log::commands::note(c),
             Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
+            Self::Compliance(c) => c.facts(),
             Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
             Self::UpdateCluster(c) => c.facts(),
             Self::Site(c) => c.facts(),

@@ -96,6 +96,19 @@ pub fn may_hold(view: &dyn View, site: &Site, holder: u32, scope: u64) -> Read<b
     Ok(holders(view, site, scope)? & bit(holder) != 0)
 }
 
+/// The conversations that only other sites may hold, as far as this site knows of them.
+pub fn conversations_elsewhere(view: &dyn View, site: &Site) -> Read<BTreeSet<u64>> {
+    let mut found = BTreeSet::new();
+    for kind in [Kind::Placement, Kind::Participants] {
+        for id in cells::of_kind(view, ORGANISATION, kind)?.iter().map(|row| row.name.id) {
+            if view.get(&Key::User(crate::ids::UserId(id)))?.is_none() && !may_hold(view, site, site.number, id)? {
+                found.insert(id);
+            }
+        }
+    }
+    Ok(found)
+}
+
 /// Whether a branch has lost a scope, or a user of that conversation, and may not have sent all that it wrote there before.
 pub(super) fn is_leaving(view: &dyn View, branch: u32, scope: u64) -> Read<bool> {
     let users = cells::get(view, &Name::global(Kind::Participants, scope))?.marks.into_keys();

@@ -1,4 +1,4 @@
-//! Samples of the actions of the commands `site` and `feed`. `Receive` and `Update` are the samples of the commands themselves.
+//! Samples of the actions of the commands `site`, `feed` and `compliance`. `Receive`, `Update` and `StartExport` are the samples of the commands themselves.
 
 use holdfast::core::command::Command;
 use holdfast::core::feed;
@@ -52,6 +52,7 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
         ("site_resend", Action::Resend(Resend { site: 2, row: 300 })),
     ];
     let mut all = Vec::from(of_sites.map(|(name, action)| (name, Command::from(action))));
+    all.extend(crate::replay::compliance::actions(ID));
     all.extend([
         ("feed_token", feed::row::Action::SetToken(sixteen()).into()),
         ("feed_push", feed::row::Action::NotePush(feed::samples::feed().push).into()),

@@ -77,4 +77,16 @@ def maintenance(team: Team) -> Steps:
     team.owner.get("admin/support")
 
 
-FEATURES = [settings, relays, backup_settings, backups, maintenance]
+def exports(team: Team) -> Steps:
+    user = team.add_user()
+    user.post("exports", scope="own")
+    until("the export is done", lambda: require(user.get("exports/current")["job"]["result"], "it runs"))
+    user.delete("exports/current")
+    team.owner.patch(f"users/{user.id}", role="admin")
+    first, second = (user.post("admin/approvals", subject="export", reason=team.text())["id"] for _ in range(2))
+    yield
+    team.owner.post(f"admin/approvals/{first}/decision", approve=False)
+    user.delete(f"admin/approvals/{second}")
+
+
+FEATURES = [exports, settings, relays, backup_settings, backups, maintenance]

@@ -56,6 +56,58 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/approvals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The latest approval requests of this site. */
+        get: operations["list_admin_approvals"];
+        put?: never;
+        /** Asks for a second admin's approval, which must come within 72 hours. */
+        post: operations["create_admin_approval"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/approvals/{approval_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Withdraws an unused request or approval. Its requester and its approver can. */
+        delete: operations["withdraw_approval"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/approvals/{approval_id}/decision": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Approves or rejects another admin's request. The approver must be independent of the requester. */
+        post: operations["decide_approval"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/assistants": {
         parameters: {
             query?: never;
@@ -3427,6 +3479,58 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/exports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Starts an export in the background. It replaces the caller's finished export. */
+        post: operations["create_export"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/exports/current": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The caller's export. It is kept for 24 hours, or until its node restarts. */
+        get: operations["get_export"];
+        put?: never;
+        post?: never;
+        /** Cancels the caller's export, or deletes its file. */
+        delete: operations["delete_export"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/exports/{export}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The zip file of the caller's export. Supports `Range`. Each request checks the caller's rights again and is audited. */
+        get: operations["download_export"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/files": {
         parameters: {
             query?: never;
@@ -5485,6 +5589,67 @@ export interface components {
             /** @description The bearer token of its back end. The server keeps only the hash. */
             key: string;
         };
+        /** @description A request that takes two admins. Times are Unix milliseconds. */
+        Approval: {
+            /**
+             * Format: int64
+             * @description When it was requested.
+             */
+            created_ms: number;
+            /**
+             * Format: int64
+             * @description When it was decided.
+             */
+            decided_ms: number | null;
+            /** @description Who approved or rejected it. */
+            decider_id: string | null;
+            /** @description That user's display name. */
+            decider_name: string | null;
+            /**
+             * Format: int64
+             * @description The deadline for the decision, and then for the use.
+             */
+            expires_ms: number;
+            /** @description Its ID. */
+            id: string;
+            /** @description The requester's reason. */
+            reason: string;
+            /** @description The only user who can use it. */
+            requester_id: string;
+            /** @description That user's display name. */
+            requester_name: string;
+            /** @description Its state. */
+            state: components["schemas"]["ApprovalState"];
+            /** @description What it allows. */
+            subject: components["schemas"]["ApprovalSubject"];
+        };
+        /** @description A new request. */
+        ApprovalCreate: {
+            /** @description Shown to the approver and kept in the audit log. */
+            reason: string;
+            /** @description What it is to allow. */
+            subject: components["schemas"]["ApprovalSubject"];
+        };
+        /** @description The second admin's decision. */
+        ApprovalDecision: {
+            /** @description False rejects the request. */
+            approve: boolean;
+        };
+        /** @description The latest requests. */
+        ApprovalList: {
+            /** @description Newest first; at most 200. */
+            items: components["schemas"]["Approval"][];
+        };
+        /**
+         * @description The state of an approval.
+         * @enum {string}
+         */
+        ApprovalState: "pending" | "approved" | "rejected" | "withdrawn" | "used" | "expired";
+        /**
+         * @description What an approval allows.
+         * @enum {string}
+         */
+        ApprovalSubject: "export";
         /** @description Somebody who is asked to confirm a message. */
         Asked: {
             /**
@@ -7718,6 +7883,122 @@ export interface components {
          * @enum {string}
          */
         ExistingAccounts: "skip" | "new_password";
+        /** @description The numbers of records and files in an export. */
+        ExportCounts: {
+            /**
+             * Format: int64
+             * @description Conversations of all kinds.
+             */
+            channels: number;
+            /**
+             * Format: int64
+             * @description Their total size.
+             */
+            file_bytes: number;
+            /**
+             * Format: int64
+             * @description Distinct file contents.
+             */
+            files: number;
+            /**
+             * Format: int64
+             * @description Messages, including replies and deleted ones.
+             */
+            messages: number;
+            /**
+             * Format: int64
+             * @description People and bots.
+             */
+            people: number;
+        };
+        /** @description A new export. */
+        ExportCreate: {
+            /** @description For `everything`: the caller's request that a second admin has approved. */
+            approval_id?: string | null;
+            /** @description Anyone can export `own`. The other scopes are for admins. */
+            scope: components["schemas"]["ExportScope"];
+        };
+        /** @description An export and its progress. Times are Unix milliseconds. */
+        ExportJob: {
+            /** @description The approval that it uses. */
+            approval_id: string | null;
+            /**
+             * Format: int64
+             * @description The size of the zip file so far.
+             */
+            bytes: number;
+            /** @description The error code, if it failed. */
+            code: string | null;
+            /** @description The error's details, in English. */
+            detail: string | null;
+            /**
+             * Format: int64
+             * @description Channel messages examined so far, not counting replies.
+             */
+            done: number;
+            /**
+             * Format: int64
+             * @description When it ended.
+             */
+            ended_ms: number | null;
+            /**
+             * Format: int64
+             * @description When the server deletes it.
+             */
+            expires_ms: number | null;
+            /** @description Random, so that a leaked file ticket is not enough to download it. */
+            id: string;
+            result: null | components["schemas"]["ExportResult"];
+            /** @description What it contains. */
+            scope: components["schemas"]["ExportScope"];
+            /**
+             * Format: int64
+             * @description When it was requested.
+             */
+            started_ms: number;
+            /** @description Its state. */
+            state: components["schemas"]["ExportState"];
+            /**
+             * Format: int64
+             * @description Channel messages to examine.
+             */
+            total: number;
+        };
+        /** @description A finished export. */
+        ExportResult: {
+            /** @description What it contains. */
+            counts: components["schemas"]["ExportCounts"];
+            /** @description A name for the zip file. */
+            file_name: string;
+            /** @description The BLAKE3 of its manifest, as in the audit log. */
+            manifest_hash: string;
+            /**
+             * Format: int64
+             * @description Conversations that only other sites hold.
+             */
+            missing_channels: number;
+            /**
+             * Format: int64
+             * @description File contents that were unavailable or damaged.
+             */
+            missing_files: number;
+        };
+        /**
+         * @description What an export contains.
+         * @enum {string}
+         */
+        ExportScope: "own" | "public" | "everything";
+        /**
+         * @description The state of an export.
+         * @enum {string}
+         */
+        ExportState: "waiting" | "running" | "done" | "failed";
+        /** @description The caller's export, and the key that signs exports. */
+        ExportStatus: {
+            job: null | components["schemas"]["ExportJob"];
+            /** @description Null until the first export creates the key. */
+            key_fingerprint: string | null;
+        };
         /** @description An app that is ready. */
         FactorBody: {
             /** @description What it shows. */
@@ -15342,6 +15623,107 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    list_admin_approvals: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApprovalList"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    create_admin_approval: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ApprovalCreate"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Approval"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    withdraw_approval: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                approval_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    decide_approval: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                approval_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ApprovalDecision"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Approval"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     list_admin_assistants: {
         parameters: {
             query?: {
@@ -22236,6 +22618,110 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["EventPage"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    create_export: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ExportCreate"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ExportJob"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_export: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ExportStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    delete_export: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    download_export: {
+        parameters: {
+            query?: {
+                /** @description Instead of the bearer token: the result of `GET /files/ticket`. */
+                ticket?: string;
+            };
+            header?: never;
+            path: {
+                export: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            206: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
                 };
             };
             "4XX": components["responses"]["Problem"];

@@ -1,10 +1,12 @@
 //! Settings, directories, email and the audit log.
 
 pub(crate) mod admin_channels;
+mod approvals;
 pub(crate) mod audit;
 pub(crate) mod directories;
 pub(crate) mod email;
 mod feed;
+pub(crate) mod history_export;
 pub(crate) mod people_import;
 pub(crate) mod settings;
 pub(crate) mod syslog;
@@ -24,6 +26,12 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(feed::test))
         .routes(routes!(settings::settings, settings::update_settings))
         .routes(routes!(audit::list))
+        .routes(routes!(approvals::list, approvals::create))
+        .routes(routes!(approvals::decide))
+        .routes(routes!(approvals::withdraw))
+        .routes(routes!(history_export::start))
+        .routes(routes!(history_export::status, history_export::delete))
+        .routes(routes!(history_export::download))
         .routes(routes!(settings::certificate, settings::install_certificate))
         .routes(routes!(settings::status))
         .routes(routes!(directories::list, directories::create))

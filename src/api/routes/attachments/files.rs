@@ -29,7 +29,7 @@ use crate::serve_file::{self, Served, serve, serve_preview};
 use crate::{ApiError, App, Problem, expect_reply};
 
 /// Whoever may read: signed in by a token, or, as browsers load pictures, by a ticket in the address.
-pub(crate) struct Reader(pub(crate) Authed);
+pub struct Reader(pub Authed);
 
 impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Reader {
     type Rejection = ApiError;

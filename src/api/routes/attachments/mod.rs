@@ -7,6 +7,8 @@ pub(crate) mod files;
 pub(crate) mod pictures;
 pub(crate) mod uploads;
 
+pub use files::Reader;
+
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{App, routes};

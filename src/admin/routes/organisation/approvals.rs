@@ -1,0 +1,158 @@
+//! Requests that a second admin must approve.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use holdfast_api::extract::{Admin, Auditor, Json, Place};
+use holdfast_api::routes::conversations::channels::refused;
+use holdfast_api::{ApiError, App, Problem, expect_reply};
+use holdfast_base::clock::now_ms;
+use holdfast_core::chat::{Reply, senders};
+use holdfast_core::compliance::commands::{Action, ApprovalRequest};
+use holdfast_core::compliance::row::{self, ApprovalState, ApprovalSubject};
+use holdfast_core::compliance::{approvals, independence};
+use holdfast_core::ids::UserId;
+use holdfast_core::limits::APPROVAL_REASON_CHARS_MAX;
+use holdfast_core::refusal::RefusalCode;
+use holdfast_core::view::View;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// A request that takes two admins. Times are Unix milliseconds.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Approval {
+    /// Its ID.
+    id: String,
+    /// What it allows.
+    subject: ApprovalSubject,
+    /// The requester's reason.
+    reason: String,
+    /// The only user who can use it.
+    requester_id: String,
+    /// That user's display name.
+    requester_name: String,
+    /// When it was requested.
+    created_ms: u64,
+    /// Its state.
+    state: ApprovalState,
+    /// Who approved or rejected it.
+    #[schema(required = true)]
+    decider_id: Option<String>,
+    /// That user's display name.
+    #[schema(required = true)]
+    decider_name: Option<String>,
+    /// When it was decided.
+    #[schema(required = true)]
+    decided_ms: Option<u64>,
+    /// The deadline for the decision, and then for the use.
+    expires_ms: u64,
+}
+
+impl Approval {
+    fn of(view: &dyn View, row: &row::Approval) -> Result<Self, ApiError> {
+        let decider = (row.decider != 0).then_some(UserId(row.decider));
+        Ok(Self {
+            id: row.id.to_string(),
+            subject: row.subject(),
+            reason: row.reason.clone(),
+            requester_id: row.requester.to_string(),
+            requester_name: senders::name(view, UserId(row.requester))?,
+            created_ms: row.created_ms,
+            state: row.state_at(now_ms()),
+            decider_id: decider.map(|id| id.to_string()),
+            decider_name: decider.map(|id| senders::name(view, id)).transpose()?,
+            decided_ms: decider.map(|_| row.decided_ms),
+            expires_ms: row.expires_ms,
+        })
+    }
+
+    fn find(app: &App, id: u64) -> Result<axum::Json<Self>, ApiError> {
+        let view = app.node.projection();
+        Self::of(view, &*approvals::find(view, id)?).map(axum::Json)
+    }
+}
+
+/// The latest requests.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct ApprovalList {
+    /// Newest first; at most 200.
+    items: Vec<Approval>,
+}
+
+/// The latest approval requests of this site.
+#[utoipa::path(get, path = "/admin/approvals", tag = "admin", security(("bearer" = [])),
+    responses((status = 200, body = ApprovalList), (status = "4XX", body = Problem)))]
+pub(crate) async fn list(State(app): State<App>, _auditor: Auditor) -> Result<axum::Json<ApprovalList>, ApiError> {
+    let items = app.look(|app| {
+        let view = app.node.projection();
+        approvals::latest(view)?.iter().map(|row| Approval::of(view, row)).collect()
+    });
+    Ok(axum::Json(ApprovalList { items: items.await? }))
+}
+
+/// A new request.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ApprovalCreate {
+    /// What it is to allow.
+    subject: ApprovalSubject,
+    /// Shown to the approver and kept in the audit log.
+    reason: String,
+}
+
+/// Asks for a second admin's approval, which must come within 72 hours.
+#[utoipa::path(post, path = "/admin/approvals", tag = "admin", request_body = ApprovalCreate, security(("bearer" = [])),
+    responses((status = 201, body = Approval), (status = "4XX", body = Problem)))]
+pub(crate) async fn create(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Json(body): Json<ApprovalCreate>,
+) -> Result<(StatusCode, axum::Json<Approval>), ApiError> {
+    let reason = body.reason.trim().to_owned();
+    if !(1..=APPROVAL_REASON_CHARS_MAX).contains(&reason.chars().count()) {
+        let detail = format!("reason must have 1 to {APPROVAL_REASON_CHARS_MAX} characters");
+        return Err(ApiError::invalid_body(detail).with_field("reason"));
+    }
+    let reply =
+        app.act(caller, Action::Request(ApprovalRequest { subject: body.subject.into(), reason }).into()).await?;
+    Ok((StatusCode::CREATED, Approval::find(&app, expect_reply!(reply, Reply::Approval(id) => id)?)?))
+}
+
+/// The second admin's decision.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ApprovalDecision {
+    /// False rejects the request.
+    approve: bool,
+}
+
+/// Approves or rejects another admin's request. The approver must be independent of the requester.
+#[utoipa::path(post, path = "/admin/approvals/{approval_id}/decision", tag = "admin", params(("approval_id" = String, Path)),
+    request_body = ApprovalDecision, security(("bearer" = [])),
+    responses((status = 200, body = Approval), (status = "4XX", body = Problem)))]
+pub(crate) async fn decide(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Place(id): Place<u64>,
+    Json(body): Json<ApprovalDecision>,
+) -> Result<axum::Json<Approval>, ApiError> {
+    let request = approvals::find(app.node.projection(), id)?;
+    if request.state_at(now_ms()) != ApprovalState::Pending {
+        return Err(refused(RefusalCode::ApprovalClosed));
+    }
+    if body.approve {
+        app.look(move |app| Ok(independence::require(app.node.projection(), &request, caller.user())?)).await?;
+    }
+    app.act(caller, if body.approve { Action::Approve(id) } else { Action::Reject(id) }.into()).await?;
+    Approval::find(&app, id)
+}
+
+/// Withdraws an unused request or approval. Its requester and its approver can.
+#[utoipa::path(delete, path = "/admin/approvals/{approval_id}", tag = "admin", params(("approval_id" = String, Path)),
+    security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn withdraw(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Place(id): Place<u64>,
+) -> Result<StatusCode, ApiError> {
+    app.act(caller, Action::Withdraw(id).into()).await.map(|_| StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,123 @@
+//! The rules of two-person approvals. A feature adds an [`ApprovalSubject`], calls [`require_open`] before its work and [`consume`] with
+//! its result.
+//!
+//! - Only the requester can use an approval, once, and only while both are admins.
+//! - The operator has no account, and so neither requests nor decides.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use serde_json::json;
+
+use super::commands::ApprovalRequest;
+use super::row::{Approval, ApprovalState, ApprovalSubject};
+use crate::audit::Act;
+use crate::chat::{Context, Reply, Ruled};
+use crate::ids::UserId;
+use crate::keys::Key;
+use crate::limits::{APPROVAL_MS, APPROVAL_REASON_CHARS_MAX, APPROVALS_LISTED_MAX, APPROVALS_PER_ADMIN_MAX};
+use crate::refusal::{RefusalCode, at_most};
+use crate::rows::{Role, User};
+use crate::view::{Direction, View, ViewError, ViewExt};
+
+/// An approval that exists.
+pub fn find(view: &dyn View, id: u64) -> Ruled<Arc<Approval>> {
+    Ok(view.row(Key::Approval(id))?.ok_or(RefusalCode::ApprovalNotFound)?)
+}
+
+/// The latest approvals, newest first.
+pub fn latest(view: &dyn View) -> Result<Vec<Arc<Approval>>, ViewError> {
+    let rows = view.rows(Key::Approval(0)..=Key::Approval(u64::MAX), Direction::Down, APPROVALS_LISTED_MAX)?;
+    Ok(rows.into_iter().map(|(_, row)| row).collect())
+}
+
+fn acting_admin(ctx: &Context<'_>) -> Ruled<u64> {
+    ctx.require_admin()?;
+    if ctx.actor.is_operator() { Err(RefusalCode::Forbidden.into()) } else { Ok(ctx.actor.user) }
+}
+
+fn store(ctx: &mut Context<'_>, action: &str, row: Approval) -> Ruled<()> {
+    let after = json!({ "subject": row.subject(), "reason": row.reason, "requester_id": UserId(row.requester) });
+    ctx.audit(Act { action, kind: "approval", target: row.id, before: None, after: Some(after) });
+    Ok(ctx.changes.put(Key::Approval(row.id), row)?)
+}
+
+pub(super) fn request(ctx: &mut Context<'_>, request: &ApprovalRequest) -> Ruled<Reply> {
+    let requester = acting_admin(ctx)?;
+    at_most(request.reason.chars().count(), APPROVAL_REASON_CHARS_MAX, "characters")?;
+    if request.reason.is_empty() || ApprovalSubject::try_from(request.subject).is_err() {
+        return Err(RefusalCode::InvalidCommand.into());
+    }
+    let is_recent = |row: &&Arc<Approval>| row.requester == requester && row.expires_ms > ctx.now_ms;
+    if latest(&ctx.changes)?.iter().filter(is_recent).count() >= APPROVALS_PER_ADMIN_MAX {
+        return Err(RefusalCode::TooManyApprovals.into());
+    }
+    let row = Approval {
+        id: ctx.id,
+        subject: request.subject,
+        reason: request.reason.clone(),
+        requester,
+        created_ms: ctx.now_ms,
+        expires_ms: ctx.now_ms + APPROVAL_MS,
+        ..Approval::default()
+    };
+    store(ctx, "approval.request", row)?;
+    Ok(Reply::Approval(ctx.id))
+}
+
+pub(super) fn decide(ctx: &mut Context<'_>, id: u64, state: ApprovalState) -> Ruled<()> {
+    let decider = acting_admin(ctx)?;
+    let old = Arc::unwrap_or_clone(find(&ctx.changes, id)?);
+    if old.state_at(ctx.now_ms) != ApprovalState::Pending {
+        return Err(RefusalCode::ApprovalClosed.into());
+    }
+    if decider == old.requester {
+        return Err(RefusalCode::ApproverNotIndependent.into());
+    }
+    let action = if state == ApprovalState::Approved { "approval.approve" } else { "approval.reject" };
+    let (decided_ms, expires_ms) = (ctx.now_ms, ctx.now_ms + APPROVAL_MS);
+    store(ctx, action, Approval { state: state.into(), decider, decided_ms, expires_ms, ..old })
+}
+
+pub(super) fn withdraw(ctx: &mut Context<'_>, id: u64) -> Ruled<()> {
+    let actor = acting_admin(ctx)?;
+    let old = Arc::unwrap_or_clone(find(&ctx.changes, id)?);
+    if actor != old.requester && actor != old.decider {
+        return Err(RefusalCode::Forbidden.into());
+    }
+    if !matches!(old.state_at(ctx.now_ms), ApprovalState::Pending | ApprovalState::Approved) {
+        return Err(RefusalCode::ApprovalClosed.into());
+    }
+    store(ctx, "approval.withdraw", Approval { state: ApprovalState::Withdrawn.into(), ..old })
+}
+
+/// The actor's request for a subject, decided by a user who is still an admin.
+fn decided(ctx: &Context<'_>, id: u64, subject: ApprovalSubject) -> Ruled<Arc<Approval>> {
+    let requester = acting_admin(ctx)?;
+    let row = ctx.changes.row::<Approval>(Key::Approval(id))?.ok_or(RefusalCode::ApprovalRequired)?;
+    let decider = ctx.changes.row::<User>(Key::User(UserId(row.decider)))?;
+    let is_valid = (row.requester, row.subject) == (requester, i32::from(subject))
+        && decider.is_some_and(|user| !user.disabled && user.role() >= Role::Admin);
+    if is_valid { Ok(row) } else { Err(RefusalCode::ApprovalRequired.into()) }
+}
+
+/// Refuses unless the actor can use this approval now.
+pub(crate) fn require_open(ctx: &Context<'_>, id: u64, subject: ApprovalSubject) -> Ruled<()> {
+    match decided(ctx, id, subject)?.state_at(ctx.now_ms) {
+        ApprovalState::Approved => Ok(()),
+        _ => Err(RefusalCode::ApprovalClosed.into()),
+    }
+}
+
+/// Uses up an approval. Succeeds again for the same use. Ignores the deadline, because work that began in time may end after it.
+pub(crate) fn consume(ctx: &mut Context<'_>, id: u64, subject: ApprovalSubject, used_for: &Bytes) -> Ruled<()> {
+    let old = Arc::unwrap_or_clone(decided(ctx, id, subject)?);
+    match old.state() {
+        ApprovalState::Used if old.used_for == *used_for => Ok(()),
+        ApprovalState::Approved => {
+            let row = Approval { state: ApprovalState::Used.into(), used_for: used_for.clone(), ..old };
+            Ok(ctx.changes.put(Key::Approval(id), row)?)
+        }
+        _ => Err(RefusalCode::ApprovalClosed.into()),
+    }
+}

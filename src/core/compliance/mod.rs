@@ -1,0 +1,28 @@
+//! Two-person approvals, and the audited exports that use them. Both stay at their site.
+
+pub mod approvals;
+pub mod commands;
+pub mod exports;
+pub mod independence;
+pub mod row;
+#[cfg(any(test, feature = "test-support"))]
+pub(crate) mod samples;
+
+use crate::chat::{Context, Reply, Ruled};
+use crate::refusal::RefusalCode;
+use commands::{Action, ComplianceCommand};
+use row::ApprovalState;
+
+pub(crate) fn run(ctx: &mut Context<'_>, command: &ComplianceCommand) -> Ruled<Reply> {
+    ctx.require_fourth_rules()?;
+    match command.action.as_ref().ok_or(RefusalCode::InvalidCommand)? {
+        Action::Request(request) => return approvals::request(ctx, request),
+        Action::Approve(id) => approvals::decide(ctx, *id, ApprovalState::Approved)?,
+        Action::Reject(id) => approvals::decide(ctx, *id, ApprovalState::Rejected)?,
+        Action::Withdraw(id) => approvals::withdraw(ctx, *id)?,
+        Action::StartExport(note) => exports::start(ctx, note)?,
+        Action::FinishExport(note) => exports::finish(ctx, note)?,
+        Action::DownloadExport(note) => exports::download(ctx, note)?,
+    }
+    Ok(Reply::Done)
+}

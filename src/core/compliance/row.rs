@@ -1,0 +1,89 @@
+//! The rows of approvals and exports.
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::rows::Secret;
+
+/// What an approval allows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[repr(i32)]
+pub enum ApprovalSubject {
+    /// One export of all conversations.
+    Export = 0,
+}
+
+/// The state of an approval.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[repr(i32)]
+pub enum ApprovalState {
+    /// It waits for a second admin.
+    Pending = 0,
+    /// The requester can use it.
+    Approved = 1,
+    /// The second admin refused.
+    Rejected = 2,
+    /// The requester or the approver withdrew it.
+    Withdrawn = 3,
+    /// The requester has used it.
+    Used = 4,
+    /// It was not decided or used in time.
+    Expired = 5,
+}
+
+/// A request for something that takes two admins.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Approval {
+    /// Its ID.
+    #[prost(fixed64, tag = "1")]
+    pub id: u64,
+    /// What it allows.
+    #[prost(enumeration = "ApprovalSubject", tag = "2")]
+    pub subject: i32,
+    /// The requester's reason.
+    #[prost(string, tag = "3")]
+    pub reason: String,
+    /// The only user who can use it.
+    #[prost(fixed64, tag = "4")]
+    pub requester: u64,
+    /// When it was requested.
+    #[prost(uint64, tag = "5")]
+    pub created_ms: u64,
+    /// Never `Expired`: see [`Approval::state_at`].
+    #[prost(enumeration = "ApprovalState", tag = "6")]
+    pub state: i32,
+    /// Who approved or rejected it; 0: nobody.
+    #[prost(fixed64, tag = "7")]
+    pub decider: u64,
+    /// When that was.
+    #[prost(uint64, tag = "8")]
+    pub decided_ms: u64,
+    /// The deadline for the decision, and then for the use.
+    #[prost(uint64, tag = "9")]
+    pub expires_ms: u64,
+    /// Identifies its one use, such as the hash of an export's manifest.
+    #[prost(bytes = "bytes", tag = "10")]
+    pub used_for: Bytes,
+}
+
+impl Approval {
+    /// Its state at a time.
+    #[must_use]
+    pub fn state_at(&self, now_ms: u64) -> ApprovalState {
+        match self.state() {
+            ApprovalState::Pending | ApprovalState::Approved if now_ms >= self.expires_ms => ApprovalState::Expired,
+            state => state,
+        }
+    }
+}
+
+/// The key that signs this site's exports.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ExportKey {
+    /// The 32-byte seed of an Ed25519 key.
+    #[prost(message, required, tag = "1")]
+    pub seed: Secret,
+}

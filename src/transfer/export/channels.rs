@@ -1,0 +1,101 @@
+//! Selects the channels of an export and writes them. A channel that this site may no longer hold has no row, so it is never selected.
+
+use holdfast_api::ApiError;
+use holdfast_archive::model::{Channel, ChannelKind, Member};
+use holdfast_archive::native::{CHANNELS, messages_part};
+use holdfast_core::access::{Seat, is_open};
+use holdfast_core::chat::head;
+use holdfast_core::compliance::commands::ExportScope;
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::rows;
+use holdfast_core::view::ViewExt as _;
+
+use super::exporter::{Exporter, visit_rows};
+
+impl Exporter<'_> {
+    /// Writes each channel's messages, then `channels.jsonl`.
+    pub(super) fn write_channels(&mut self) -> Result<(), ApiError> {
+        let mut selected = Vec::new();
+        visit_rows(
+            self.view,
+            |id| Key::Channel(ChannelId(id)),
+            0..=u64::MAX,
+            |id, row| {
+                if self.is_selected(row)? {
+                    selected.push((ChannelId(id), head(self.view, ChannelId(id))?.last_seq));
+                }
+                Ok(true)
+            },
+        )?;
+        self.job.status.lock().total = selected.iter().map(|(_, last_seq)| last_seq).sum();
+        let mut written = Vec::new();
+        for (id, last_seq) in selected {
+            // Access may have ended since the start.
+            let Some(row) = self.view.row::<rows::Channel>(Key::Channel(id))? else { continue };
+            if !self.is_selected(&row)? {
+                continue;
+            }
+            let before = self.counts.messages;
+            self.write_messages(id, last_seq)?;
+            if self.author.is_none() || self.counts.messages > before {
+                self.output.end_records(&messages_part(&id.to_string()))?;
+                written.push(row);
+            }
+        }
+        for row in written {
+            let record = self.channel_record(&row)?;
+            self.output.add_record(&record)?;
+            self.counts.channels += 1;
+        }
+        self.output.end_records(CHANNELS)
+    }
+
+    fn is_selected(&self, channel: &rows::Channel) -> Result<bool, ApiError> {
+        let Some(author) = &self.author else {
+            return Ok(self.scope == ExportScope::Everything || is_open(channel.kind()));
+        };
+        let seat = Seat::find(self.view, channel, (UserId(author.id), author.role()))?;
+        let suspension =
+            self.view.row::<rows::Suspension>(Key::Suspension(ChannelId(channel.id), UserId(author.id)))?;
+        Ok(seat.see().is_ok() && suspension.is_none_or(|row| row.until_ms <= holdfast_base::clock::now_ms()))
+    }
+
+    fn channel_record(&mut self, row: &rows::Channel) -> Result<Channel, ApiError> {
+        let kind = match row.kind() {
+            rows::ChannelKind::Direct => ChannelKind::Direct,
+            rows::ChannelKind::Private if row.is_group() => ChannelKind::Group,
+            rows::ChannelKind::Private => ChannelKind::Private,
+            rows::ChannelKind::Public => ChannelKind::Public,
+            rows::ChannelKind::Announcement => ChannelKind::Announcement,
+        };
+        let has_creator = self.includes(row.creator) && self.view.get(&Key::User(UserId(row.creator)))?.is_some();
+        // A direct or group message is known by its members.
+        let has_members = self.author.is_none() || !row.direct.is_empty();
+        Ok(Channel {
+            id: row.id.to_string(),
+            kind,
+            name: row.name.clone(),
+            topic: row.topic.clone(),
+            creator: if has_creator { self.refer_to(row.creator) } else { String::new() },
+            created_ms: row.created_ms,
+            archived: row.archived,
+            members: has_members.then(|| self.members(ChannelId(row.id))).transpose()?,
+            picture: if self.author.is_none() { self.add_picture(row.id)? } else { None },
+        })
+    }
+
+    fn members(&mut self, channel: ChannelId) -> Result<Vec<Member>, ApiError> {
+        let mut members = Vec::new();
+        visit_rows(
+            self.view,
+            |user| Key::Member(channel, UserId(user)),
+            0..=u64::MAX,
+            |user, row: &rows::Member| {
+                members.push(Member { person: self.refer_to(user), manager: row.role() == rows::MemberRole::Manager });
+                Ok(true)
+            },
+        )?;
+        Ok(members)
+    }
+}

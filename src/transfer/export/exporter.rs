@@ -1,0 +1,154 @@
+//! Writes one archive. Blocks.
+
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::sync::Arc;
+
+use holdfast_api::{ApiError, App};
+use holdfast_archive::model;
+use holdfast_archive::native::{Counts, Missing};
+use holdfast_base::blobs::{BlobError, BlobHash};
+use holdfast_base::ops::disk::DiskWatch;
+use holdfast_core::compliance::commands::ExportScope;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{self, TypedRow};
+use holdfast_core::sites::{self, zones};
+use holdfast_core::view::{Direction, View, ViewExt as _};
+use serde::Serialize;
+
+use super::job::Job;
+use super::output::{Output, io_error, unnamed_file};
+use super::{ExportResult, provenance, signing_key};
+use crate::limits::EXPORT_PAGE_ROWS;
+
+pub(super) struct Exporter<'a> {
+    app: &'a App,
+    pub(super) view: &'a dyn View,
+    pub(super) job: &'a Job,
+    pub(super) scope: ExportScope,
+    /// In an export of one person's messages: that person.
+    pub(super) author: Option<Arc<rows::User>>,
+    pub(super) output: Output<'a>,
+    pub(super) counts: Counts,
+    /// The people and integrations that the records refer to.
+    pub(super) people: BTreeSet<u64>,
+    missing: Missing,
+}
+
+pub(super) fn write(app: &App, job: &Job, disk: &DiskWatch) -> Result<(File, ExportResult), ApiError> {
+    let (view, scope): (&dyn View, _) = (app.node.projection(), job.status().scope);
+    let key = signing_key(view)?.ok_or_else(|| ApiError::internal("the export key is missing"))?;
+    let provenance = provenance::describe(app, job)?;
+    let (archive, spool) = (unnamed_file(disk.path())?, unnamed_file(disk.path())?);
+    let output = Output::new(job, disk, &archive, &spool)?;
+    let (mut author, mut missing, mut file_bytes) = (None, Missing::default(), 0);
+    match scope {
+        ExportScope::Own => author = Some(view.row(Key::User(job.caller.user()))?.ok_or_else(ApiError::forbidden)?),
+        ExportScope::Public => {}
+        ExportScope::Everything => {
+            file_bytes = view.row::<rows::FileUsage>(Key::FileUsage(0))?.map_or(0, |usage| usage.bytes);
+            if let Some(site) = sites::own(view)? {
+                missing.channels = zones::conversations_elsewhere(view, &site)?.iter().map(u64::to_string).collect();
+            }
+        }
+    }
+    output.require_space(file_bytes)?;
+    let mut exporter =
+        Exporter { app, view, job, scope, author, output, counts: Counts::default(), people: BTreeSet::new(), missing };
+    exporter.write_channels()?;
+    exporter.write_people()?;
+    let Exporter { output, counts, missing, .. } = exporter;
+    let started = jiff::Timestamp::from_millisecond(provenance.created_ms as i64).map_err(ApiError::internal)?;
+    let result = ExportResult {
+        file_name: format!("holdfast-{}-{}.zip", provenance.scope, started.strftime("%Y%m%dT%H%MZ")),
+        counts,
+        missing_files: missing.files.len() as u64,
+        missing_channels: missing.channels.len() as u64,
+        manifest_hash: output.writer.finish(provenance, counts, missing, &key).map_err(io_error)?.to_string(),
+    };
+    Ok((archive.try_clone().map_err(io_error)?, result))
+}
+
+/// The name of an enum's variant in JSON.
+pub(super) fn api_name(variant: impl Serialize) -> String {
+    serde_json::json!(variant).as_str().unwrap_or_default().to_owned()
+}
+
+/// Visits the rows whose keys end in the numbers of `range`, a page at a time, until `visit` returns `false`.
+pub(super) fn visit_rows<R: TypedRow>(
+    view: &dyn View,
+    key: impl Fn(u64) -> Key,
+    range: std::ops::RangeInclusive<u64>,
+    mut visit: impl FnMut(u64, &R) -> Result<bool, ApiError>,
+) -> Result<(), ApiError> {
+    let (mut next, last) = range.into_inner();
+    while next <= last {
+        let page = view.rows::<R>(key(next)..=key(last), Direction::Up, EXPORT_PAGE_ROWS)?;
+        for (key, row) in &page {
+            let number = key.rank() as u64;
+            if !visit(number, row)? {
+                return Ok(());
+            }
+            next = number.saturating_add(1);
+        }
+        if page.len() < EXPORT_PAGE_ROWS {
+            break;
+        }
+    }
+    Ok(())
+}
+
+impl Exporter<'_> {
+    /// Whether what this user wrote or did belongs in the export.
+    pub(super) fn includes(&self, user: u64) -> bool {
+        self.author.as_ref().is_none_or(|author| author.id == user)
+    }
+
+    /// The ID of a person, who will be listed in `people.jsonl`.
+    pub(super) fn refer_to(&mut self, user: u64) -> String {
+        self.people.insert(user);
+        user.to_string()
+    }
+
+    /// Adds a file's content unless the archive has it.
+    pub(super) fn add_file(&mut self, file: &rows::File) -> Result<model::File, ApiError> {
+        let hash = BlobHash(file.hash.as_ref().try_into().map_err(ApiError::internal)?);
+        let path = format!("files/{hash}");
+        if !self.output.writer.has_part(&path) && !self.missing.files.contains(&hash.to_string()) {
+            self.output.require_space(file.bytes)?;
+            match self.open_content(hash, file.bytes) {
+                Ok(content) => {
+                    self.output.add_part(&path, content)?;
+                    self.counts.files += 1;
+                    self.counts.file_bytes += file.bytes;
+                }
+                Err(BlobError::NotFound(_) | BlobError::Damaged { .. }) => {
+                    self.missing.files.insert(hash.to_string());
+                }
+                Err(error) => return Err(ApiError::internal(error)),
+            }
+        }
+        let path = self.output.writer.has_part(&path).then_some(path);
+        Ok(model::File { name: file.name.clone(), path, bytes: file.bytes, media_type: file.media_type.clone() })
+    }
+
+    /// Opens a verified content. Another node supplies one that is missing or damaged here.
+    fn open_content(&self, hash: BlobHash, bytes: u64) -> Result<File, BlobError> {
+        let files = &self.app.files;
+        let repaired = || files.read_with_repair((hash, bytes), || std::future::ready(files.blobs().get(&hash)));
+        let content = files.blobs().borrow(&hash)?.get(&hash);
+        Ok(content.or_else(|_| tokio::runtime::Handle::current().block_on(repaired()))?.into_file())
+    }
+
+    /// Adds the picture of a person or a channel.
+    pub(super) fn add_picture(&mut self, owner: u64) -> Result<Option<model::File>, ApiError> {
+        let picture = self.view.row::<rows::Picture>(Key::Picture(owner))?.filter(|row| !row.hash.is_empty());
+        let file = picture.map(|row| rows::File {
+            hash: row.hash.clone(),
+            name: "picture".to_owned(),
+            bytes: row.bytes,
+            ..rows::File::default()
+        });
+        file.map(|file| self.add_file(&file)).transpose()
+    }
+}

@@ -1,0 +1,22 @@
+//! The limits of this crate, each with its unit and reason.
+
+// ---- export ----
+
+/// How long a finished export can be downloaded: one that ends at night is still there the next day.
+pub const EXPORT_KEEP_MS: u64 = 24 * 3_600_000;
+/// Exports of a person's own messages per day and node. Each reads all of that person's channels.
+pub const EXPORT_OWN_PER_DAY_MAX: u32 = 10;
+/// People whose exports are counted for that limit at once.
+pub const EXPORT_COUNTED_PEOPLE_MAX: usize = 100_000;
+/// Space that an export leaves above the disk's reserve, so that it fails before chat does.
+pub const EXPORT_SPARE_BYTES: u64 = 128 << 20;
+/// Bytes written between two syncs and space checks. More unwritten data would delay the log's fsync.
+pub const EXPORT_SYNC_BYTES: u64 = 4 << 20;
+/// Bytes that are copied or downloaded at once; less than a response between nodes may have.
+pub const EXPORT_PIECE_BYTES: usize = 1 << 20;
+/// Rows per scan. A page of the longest messages takes a few megabytes.
+pub const EXPORT_PAGE_ROWS: usize = 256;
+/// The scheduling priority of an export, the same as that of a backup.
+pub const EXPORT_NICE: i32 = 10;
+/// Attempts, one per second, to log the end of an export: enough for a cluster to elect a leader.
+pub const EXPORT_FINISH_ATTEMPTS: u32 = 30;

@@ -1,0 +1,19 @@
+//! The routes of exports and approvals.
+
+use serde_json::json;
+
+use super::{Route, Who, route, with_body};
+
+pub(super) fn routes() -> Vec<Route> {
+    use Who::{Admin, Auditor, Guest};
+    vec![
+        with_body("POST", "/exports", Admin, json!({"scope": "public", "approval_id": null})),
+        route("GET", "/exports/current", Guest),
+        route("DELETE", "/exports/current", Guest),
+        route("GET", "/exports/{export}/file", Guest),
+        route("GET", "/admin/approvals", Auditor),
+        with_body("POST", "/admin/approvals", Admin, json!({"subject": "export", "reason": "x"})),
+        with_body("POST", "/admin/approvals/{approval_id}/decision", Admin, json!({"approve": true})),
+        route("DELETE", "/admin/approvals/{approval_id}", Admin),
+    ]
+}
