@@ -43,6 +43,7 @@ pub mod sqlite;
 pub(crate) mod station;
 pub(crate) mod stats;
 pub mod text;
+pub(crate) mod transfer;
 pub(crate) mod verify;
 pub(crate) mod years;
 
@@ -100,6 +101,8 @@ pub enum Scenario {
     Assistants,
     /// A server with years of history, at two sizes: requests, starts, restores and idling.
     Years,
+    /// History is imported and exported while others write, at two sizes.
+    Transfer,
 }
 
 /// What is done to the active node of a pair.
@@ -146,7 +149,7 @@ pub enum System {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 18] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -164,6 +167,7 @@ impl Scenario {
         Self::Sites,
         Self::Assistants,
         Self::Years,
+        Self::Transfer,
     ];
 
     /// Its name on the command line.
@@ -187,6 +191,7 @@ impl Scenario {
             Self::Sites => "sites",
             Self::Assistants => "assistants",
             Self::Years => "years",
+            Self::Transfer => "transfer",
         }
     }
 }
@@ -325,9 +330,12 @@ impl BenchOptions {
             Scenario::Abuse,
             Scenario::Import,
             Scenario::Grow,
+            Scenario::Transfer,
         ];
         if self.rate.is_some() && !paced.contains(&self.scenario) {
-            return wrong("--rate is for the scenarios send, fanout, failover, backup, search, abuse, import and grow");
+            return wrong(
+                "--rate is for the scenarios send, fanout, failover, backup, search, abuse, import, grow and transfer",
+            );
         }
         if self.channels.is_some_and(|count| count == 0 || self.scenario != Scenario::Abuse) {
             return wrong("--channels is for the scenario abuse, and must be at least 1");
@@ -364,6 +372,7 @@ impl BenchOptions {
             Scenario::Restart | Scenario::Company | Scenario::Years => "kills the server, so it only works on one",
             Scenario::Failover => "breaks the nodes of a pair",
             Scenario::Grow => "adds nodes to a cluster",
+            Scenario::Transfer => "fills a server with history, so it only works on one",
             Scenario::Peers | Scenario::Sites | Scenario::Assistants => {
                 "compares a fresh server in every round, so it only works on one"
             }

@@ -129,6 +129,22 @@ pub const BENCH_BACKUP_WARMUP_SECONDS: u64 = 20;
 pub const BENCH_BACKUP_CLIENTS: usize = 100;
 /// People in the `import` scenario, which has the load of `backup`: the most that one job takes.
 pub const BENCH_IMPORT_PEOPLE: u64 = 10_000;
+/// Messages of the larger history in `transfer`.
+pub const BENCH_TRANSFER_MESSAGES: u64 = 1_000_000;
+/// People in that history, at both sizes.
+pub const BENCH_TRANSFER_PEOPLE: usize = 200;
+/// Its channels.
+pub const BENCH_TRANSFER_CHANNELS: usize = 50;
+/// One of this many messages has a file.
+pub const BENCH_TRANSFER_MESSAGES_PER_FILE: u64 = 500;
+/// The size of each file.
+pub const BENCH_TRANSFER_FILE_BYTES: u64 = 50_000;
+/// Disk space per message: both archives, temporary files, the log, the state and the index.
+pub const BENCH_TRANSFER_DISK_BYTES: u64 = 3_000;
+/// Clients that write meanwhile.
+pub const BENCH_TRANSFER_CLIENTS: usize = 20;
+/// Their sends per second: enough for a p99, and few compared with the history.
+pub const BENCH_TRANSFER_RATE: u64 = 200;
 /// How often the `directory` scenario opens each screen.
 pub const BENCH_DIRECTORY_ROUNDS: usize = 20;
 /// Items in the inbox that it opens: as many as the server lists.

@@ -101,6 +101,8 @@ pub struct BenchReport {
     pub assistants: Option<super::assistants::AssistantFigures>,
     /// What only `years` finds.
     pub years: Option<super::years::Years>,
+    /// What only `transfer` finds.
+    pub transfer: Option<super::transfer::TransferFigures>,
     /// The sends of `send` with their indexing included.
     pub searchable: Option<AfterBurst>,
     /// What only `import` finds.
@@ -170,6 +172,7 @@ impl BenchReport {
             sites: None,
             assistants: None,
             years: None,
+            transfer: None,
             searchable: None,
             import: None,
             screens: None,
@@ -251,6 +254,7 @@ impl BenchReport {
         self.sites.iter().try_for_each(|sites| write!(f, "{sites}"))?;
         self.assistants.iter().try_for_each(|assistants| write!(f, "{assistants}"))?;
         self.years.iter().try_for_each(|years| write!(f, "{years}"))?;
+        self.transfer.iter().try_for_each(|transfer| write!(f, "{transfer}"))?;
         self.peers.iter().try_for_each(|peers| write!(f, "{peers}"))
     }
 

@@ -46,6 +46,8 @@ pub enum Scenario {
     Assistants,
     /// A server with years of history, at two sizes: requests, idling, starts, sends, a snapshot, a restore and the fill of a standby
     Years,
+    /// An import of Mattermost history and an export, under load and at two sizes: their duration, memory and effect on senders
+    Transfer,
 }
 
 /// What is done to the active node.
@@ -112,6 +114,7 @@ Examples:
   holdfast bench years --messages 10000000 --keep ./aged
   holdfast bench abuse --seconds 5
   holdfast bench import --seconds 60
+  holdfast bench transfer --messages 1000000
   holdfast bench send --url https://10.0.0.5:8443 --token hf_...")]
 pub struct BenchArgs {
     /// What to measure
@@ -120,13 +123,13 @@ pub struct BenchArgs {
     /// Seconds to measure, after a warm-up [default: 10; company, and idling in years: 60; peers, sites, assistants, and send with --cluster or --baseline: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
-    /// Clients: senders (send and assistants, default 200; failover, backup, import and grow, 100), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
+    /// Clients: senders (send and assistants, default 200; failover, backup, import and grow, 100; transfer, 20), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub clients: Option<u32>,
     /// Size of each message body in bytes [default: 200; restart, backup, search and grow: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: total sends (send, failover, backup, search, import, grow), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search, import and grow: 2000; abuse: 200; failover --cluster: 1000]
+    /// Open loop: total sends (send, failover, backup, search, import, grow, transfer), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search, import and grow: 2000; abuse and transfer: 200; failover --cluster: 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
     /// A running server to benchmark [default: start one]
@@ -138,7 +141,7 @@ pub struct BenchArgs {
     /// Start the server with plain HTTP
     #[arg(long, conflicts_with = "url")]
     pub no_tls: bool,
-    /// Messages stored before measuring [default: history, backup, grow, sites and years 1000000, restart 10000000, search and assistants 100000]
+    /// Messages stored before measuring [default: history, backup, grow, sites, transfer and years 1000000, restart 10000000, search and assistants 100000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     pub messages: Option<u64>,
     /// Bytes of files stored before measuring (backup, grow) [default: 1000000000]
@@ -215,6 +218,7 @@ impl Scenario {
             Self::Sites => holdfast_bench::Scenario::Sites,
             Self::Assistants => holdfast_bench::Scenario::Assistants,
             Self::Years => holdfast_bench::Scenario::Years,
+            Self::Transfer => holdfast_bench::Scenario::Transfer,
         }
     }
 }

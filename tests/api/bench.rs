@@ -92,6 +92,24 @@ async fn an_import_is_measured_as_a_ratio() {
 }
 
 #[tokio::test]
+async fn history_is_imported_and_exported_at_two_sizes() {
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        messages: Some(600),
+        clients: Some(2),
+        rate: Some(50),
+        seconds: Some(1),
+        no_tls: true,
+        ..BenchOptions::new(Scenario::Transfer)
+    };
+    let report = tokio::task::spawn_blocking(move || bench::run(options)).await.unwrap().unwrap();
+    assert!(report.passed(), "{report}");
+    let sizes = report.transfer.unwrap().sizes;
+    assert_eq!(sizes.map(|size| size.messages), [60, 600]);
+    assert!(sizes.iter().all(|size| size.import.send_p99_ms.is_some() && size.export.peak_mb > 0.0), "{report}");
+}
+
+#[tokio::test]
 async fn each_screen_of_the_directory_is_measured() {
     let options = BenchOptions {
         program: Some(env!("CARGO_BIN_EXE_holdfast").into()),

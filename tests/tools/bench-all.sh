@@ -19,6 +19,7 @@ holdfast=$1 seconds=$2
 "$holdfast" bench assistants --messages 10000000
 "$holdfast" bench abuse
 "$holdfast" bench import --seconds "$seconds"
+"$holdfast" bench transfer
 "$holdfast" bench directory
 "$holdfast" bench send --pair yes --seconds "$seconds"
 "$holdfast" bench failover --rounds 20

@@ -20,6 +20,7 @@ mod restart;
 mod search;
 mod send;
 mod sites;
+mod transfer;
 mod years;
 
 use std::cell::Cell;
@@ -62,6 +63,7 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         Scenario::Sites => return Box::pin(sites::run(options)).await,
         Scenario::Assistants => return Box::pin(assistants::run(options)).await,
         Scenario::Years => return Box::pin(years::run(options)).await,
+        Scenario::Transfer => return Box::pin(transfer::run(options)).await,
         _ => {}
     }
     if options.is_comparison() {
@@ -81,7 +83,12 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         Scenario::Import => Box::pin(import::run(&mut run)).await?,
         Scenario::Directory => Box::pin(directory::run(&mut run)).await?,
         Scenario::Grow => return Box::pin(grow::run(run)).await,
-        Scenario::Company | Scenario::Peers | Scenario::Sites | Scenario::Assistants | Scenario::Years => {
+        Scenario::Company
+        | Scenario::Peers
+        | Scenario::Sites
+        | Scenario::Assistants
+        | Scenario::Years
+        | Scenario::Transfer => {
             unreachable!("they start their own servers, above")
         }
     }
