@@ -127,7 +127,8 @@ async fn unknown_ids_are_404() {
                 "plan_id" => "plan_not_found",
                 "report_id" => "report_not_found",
                 "app_id" => "app_not_found",
-                "task" => "not_found",
+                "approval_id" => "approval_not_found",
+                "task" | "export" => "not_found",
                 _ => "message_not_found",
             };
             // The own sessions belong to the caller.

@@ -13,6 +13,13 @@ async fn finds(person: &Person, word: &str) -> Option<()> {
     (answer.status == 200 && !answer.json()["items"][0].is_null()).then_some(())
 }
 
+async fn an_export_fails_before_chat_does(owner: &Person, disk: &SmallDisk) {
+    let filler = disk.leave(150);
+    owner.api.post("/exports", json!({"scope": "public"})).await.expect(202);
+    assert_eq!(owner.ended_export().await["code"], "export_no_space");
+    std::fs::remove_file(filler).unwrap();
+}
+
 #[tokio::test]
 async fn a_full_disk_refuses_writes_keeps_reads_and_recovers_by_itself() {
     let disk = SmallDisk::mount(300);
@@ -24,11 +31,7 @@ async fn a_full_disk_refuses_writes_keeps_reads_and_recovers_by_itself() {
     let mut acknowledged = vec![owner.say(&channel, "before").await];
     until("the search finds it", async || finds(&owner, "before").await).await;
     let mut ws = Ws::connect(&owner.api).await;
-    // An export fails before it can use up the space that chat needs.
-    let filler = disk.leave(150);
-    owner.api.post("/exports", json!({"scope": "public"})).await.expect(202);
-    assert_eq!(owner.ended_export().await["code"], "export_no_space");
-    std::fs::remove_file(filler).unwrap();
+    an_export_fails_before_chat_does(&owner, &disk).await;
     let filler = disk.leave(50);
     // Writes go on until the watch has looked; each is acknowledged or refused, never lost.
     until("writes are refused", async || {

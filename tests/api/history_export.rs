@@ -131,6 +131,7 @@ async fn the_command_writes_a_private_file_reports_losses_and_keeps_its_key() {
     assert_eq!(messages[0]["files"][0]["path"].is_null(), is_lost);
     assert_eq!(created["result"]["missing_files"], u64::from(is_lost));
 
+    server.stop().await;
     server.restart().await;
     server.export().await;
     let key = server.command(&["export", "key"]).run().await.expect(0).stdout.clone();

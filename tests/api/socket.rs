@@ -42,6 +42,11 @@ async fn the_operator_may_do_what_admins_may_and_is_nobody_else() {
         let answer = ask(&server, places.call(&route)).await;
         match route.who {
             Who::Anyone => {}
+            // The operator has exports, but no account with which to take part in an approval.
+            _ if route.path.starts_with("/exports/") => assert_ne!(answer.status, 401, "{answer}"),
+            Who::Admin if route.path.starts_with("/admin/approvals") => {
+                assert!([403, 404].contains(&answer.status), "{answer}")
+            }
             Who::Admin | Who::Auditor => {
                 assert!(![401, 403].contains(&answer.status), "{}: {answer}", route.name());
             }

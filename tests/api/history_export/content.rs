@@ -106,6 +106,7 @@ async fn integrations(owner: &Person) -> [String; 2] {
 async fn conversations(owner: &Person, member: &Person) {
     let open = async |path, body| ok(&owner.api.post(path, body).await)["channel"]["id"].as_str().unwrap().to_owned();
     owner.say(&open("/channels/direct", json!({"user_id": owner.id})).await, "a note").await;
+    ok(&member.api.put("/me/status", json!({"emoji": "🌴", "text": "away"})).await);
     ok(&member.api.put("/me/away-reply", json!({"text": "Back on Monday"})).await);
     let direct = open("/channels/direct", json!({"user_id": member.id})).await;
     owner.say(&direct, "are you there?").await;
