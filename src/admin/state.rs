@@ -61,6 +61,8 @@ pub struct AdminParts {
     pub started_with: Vec<StartNotice>,
     /// What the server can tell of itself beside its data.
     pub insight: Insight,
+    /// The import of history.
+    pub history_imports: holdfast_transfer::import::Imports,
     /// The disk watch.
     pub disk: Arc<DiskWatch>,
     /// The metrics.

@@ -148,9 +148,14 @@ impl Forward {
     }
 
     /// Forwards a `POST` to the leader. Returns its response once this node has what the leader wrote for it.
-    pub async fn post_to_leader(mut self, app: &App, body: &serde_json::Value) -> Result<Response, ApiError> {
+    pub async fn post_to_leader(self, app: &App, body: &serde_json::Value) -> Result<Response, ApiError> {
+        self.to_leader(app, Some(("application/json", body.to_string().into()))).await
+    }
+
+    /// The same for any method. `posted` is the media type and body of a `POST`.
+    pub async fn to_leader(mut self, app: &App, posted: Option<(&str, Bytes)>) -> Result<Response, ApiError> {
         let leader = other_leader(app).filter(|_| !self.is_passed_on).ok_or(ProposeError::NotActive)?;
-        self.question.post = ("application/json".to_owned(), body.to_string().into());
+        self.question.post = posted.map(|(media_type, body)| (media_type.to_owned(), body)).unwrap_or_default();
         let response = self.to(app, leader).await?;
         app.node.barrier().await?;
         Ok(response)

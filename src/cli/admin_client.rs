@@ -190,6 +190,15 @@ impl AdminClient {
         self.block_on(self.request(method, path, json))
     }
 
+    /// Posts raw bytes, from a thread without a runtime.
+    pub(crate) fn post_bytes_blocking(&self, path: &str, body: Bytes) -> Result<Bytes, AdminError> {
+        self.block_on(async {
+            let sent =
+                tokio::time::timeout(self.timeout, self.send(Method::POST, path, "application/octet-stream", body));
+            self.whole(sent.await.map_err(|error| self.broken(error))??).await
+        })
+    }
+
     /// A document of the server as it came, from a thread without a runtime.
     pub(crate) fn get_bytes_blocking(&self, path: &str) -> Result<Bytes, AdminError> {
         self.block_on(self.request_bytes(Method::GET, path, None))
@@ -235,6 +244,16 @@ impl AdminClient {
 
     /// Sends a request and gives the answer with its body still to come.
     async fn open(&self, method: Method, path: &str, json: Option<&Value>) -> Result<Response<Incoming>, AdminError> {
+        self.send(method, path, "application/json", json.map(Value::to_string).unwrap_or_default().into()).await
+    }
+
+    async fn send(
+        &self,
+        method: Method,
+        path: &str,
+        media_type: &str,
+        body: Bytes,
+    ) -> Result<Response<Incoming>, AdminError> {
         let stream = with_short_path(&self.socket, |path| std::os::unix::net::UnixStream::connect(path))
             .flatten()
             .and_then(|stream| {
@@ -243,12 +262,11 @@ impl AdminClient {
             })
             .map_err(|error| self.connect_error(&error))?;
         let mut sender = handshake(stream).await.map_err(|error| self.broken(error))?;
-        let body = json.map(Value::to_string).unwrap_or_default();
         let request = Request::builder()
             .method(method)
             .uri(path)
             .header(HOST, "localhost")
-            .header(CONTENT_TYPE, "application/json")
+            .header(CONTENT_TYPE, media_type)
             .body(full_body(body))
             .map_err(|error| self.broken(error))?;
         sender.send_request(request).await.map_err(|error| self.broken(error))

@@ -36,6 +36,7 @@ pub(crate) mod user;
 pub(crate) mod witness;
 
 pub(crate) mod files;
+mod import;
 pub(crate) mod jobs;
 pub(crate) mod logs;
 pub(crate) mod support;
@@ -137,6 +138,8 @@ pub enum Command {
     Config(config::ConfigArgs),
     /// Show the running server's recent log lines
     Logs(logs::LogsArgs),
+    /// Import history from Mattermost, Slack or another Holdfast
+    Import(import::ImportArgs),
     /// List, check and remove stored files
     Files(files::FilesArgs),
     /// Show the running server's background jobs
@@ -191,6 +194,7 @@ pub fn run() -> ExitCode {
         Command::Certificate(args) => certificate::run(&cli.global, &args, &output),
         Command::Config(args) => config::run(&cli.global, &args, &output),
         Command::Logs(args) => logs::run(&cli.global, &args, &output),
+        Command::Import(args) => import::run(&cli.global, &args, &output),
         Command::Files(args) => files::run(&cli.global, &args, &output),
         Command::Jobs(args) => jobs::run(&cli.global, &args, &output),
         Command::Support(args) => support::run(&cli.global, &args, &output),

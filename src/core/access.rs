@@ -216,11 +216,16 @@ pub fn entry_with(
     let member = view.row::<rows::Member>(Key::Member(id, user))?;
     let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
     let seat = Seat::of(channel, role, member.as_deref());
-    let own = member.zip(membership).map(|(member, membership)| OwnMember::of(&member, membership));
+    let mut own = member.zip(membership).map(|(member, membership)| OwnMember::of(&member, membership));
+    let channel = pictures::shown(view, channel, &head)?;
+    // The stored read marks follow only after the last imported message.
+    if let Some(own) = own.as_mut().filter(|_| channel.importing) {
+        own.read_seq = head.last_seq;
+    }
     Ok((
         seat,
         ChannelEntry {
-            channel: pictures::shown(view, channel, &head)?,
+            channel,
             member: own,
             may: seat.into(),
             mention_seqs: Vec::new(),

@@ -125,6 +125,10 @@ pub struct Channel {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub desk_id: Option<UserId>,
+    /// Its history is being imported. It is archived until the import is finished.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub importing: bool,
 }
 
 impl Channel {
@@ -152,6 +156,7 @@ impl Channel {
             group: row.is_group().then(|| Group::of(row)),
             slow_seconds: 0,
             desk_id: None,
+            importing: false,
         }
     }
 }
@@ -663,6 +668,18 @@ pub enum Event {
         /// The profile as it is now.
         card: rows::Card,
     },
+    /// A message was imported; the node indexes it.
+    #[serde(skip)]
+    MessageImported {
+        /// Its channel.
+        channel: ChannelId,
+        /// The channel or thread that numbers it.
+        stream: ChannelId,
+        /// Its place there.
+        seq: u64,
+        /// It has files.
+        has_files: bool,
+    },
     /// A session ended; the node closes its sockets.
     #[serde(skip)]
     SessionEnded {
@@ -713,7 +730,7 @@ impl Event {
             | Self::StatusUpdated { .. }
             | Self::ChatRulesUpdated { .. } => Audience::Everyone,
             Self::ModerationChanged { audience } | Self::CaseUpdated { audience, .. } => *audience,
-            Self::CardUpdated { .. } | Self::SessionEnded { .. } => Audience::Node,
+            Self::CardUpdated { .. } | Self::MessageImported { .. } | Self::SessionEnded { .. } => Audience::Node,
         }
     }
 }

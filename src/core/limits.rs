@@ -145,6 +145,8 @@ pub const TRANSCRIPT_AUTHORS_SHOWN: usize = 3;
 
 /// People of a conversation that has no manager: more of them need somebody who lets people in and out, which is a channel.
 pub const GROUP_PEOPLE_MAX: usize = 20;
+/// An imported thread gets followers if its last reply is at most this old, in milliseconds: 30 days.
+pub const IMPORT_FOLLOW_MS: u64 = 30 * 24 * 3_600_000;
 /// What somebody says about a message that it reports: a few sentences.
 pub const REPORT_TEXT_CHARS_MAX: usize = 1_000;
 /// Reports of one person that are open or whose answer waits for it: more are a nuisance themselves.

@@ -8,9 +8,9 @@ use prost::Message as _;
 
 use super::chat::{
     Context, Reply, Ruled, audit_log, bots, cards, channels, checklist, contents, copies, directories, factors, files,
-    groups, habits, hearing, imports, invites, links, messages, notices, outgoing, pictures, pins, planned, reactions,
-    reports, restores, saved, sessions, settings, sidebar, slash, slow_mode, statuses, suspensions, threads, users,
-    webhooks, welcome,
+    groups, habits, hearing, history, imports, invites, links, messages, notices, outgoing, pictures, pins, planned,
+    reactions, reports, restores, saved, sessions, settings, sidebar, slash, slow_mode, statuses, suspensions, threads,
+    users, webhooks, welcome,
 };
 use super::command::{
     Actor, Command, Envelope, EpochRecord, NotePair, PairEvent, PayloadError, RULES, StateHashRecord,
@@ -101,13 +101,18 @@ impl Machine {
             ctx.id = sites::entry_id(before, site, ctx.id, ctx.actor, command)?;
         }
         let reply = self.rule(ctx, command)?;
+        if matches!(command, Command::Site(_)) {
+            history::silence_received(ctx)?;
+        }
         if matches!(command, Command::Site(_)) || site.is_some() && matches!(command, Command::Salvage(_)) {
             return Ok(reply);
         }
         crate::assistants::cases::release_former_staff(ctx)?;
         copies::synchronise(ctx)?;
         if site.is_some() {
-            sites::export(ctx, before).inspect_err(|_| self.sent.forget(super::ids::UserId(ctx.actor.user)))?;
+            let zone = if let Command::ImportHistory(step) = command { step.zone.as_str() } else { "" };
+            sites::export_to_zone(ctx, before, zone)
+                .inspect_err(|_| self.sent.forget(super::ids::UserId(ctx.actor.user)))?;
         }
         Ok(reply)
     }
@@ -160,6 +165,7 @@ impl Machine {
             Command::SetUp(c) => settings::set_up(ctx, c),
             Command::CreateUser(c) => users::create_by_admin(ctx, c),
             Command::CreateUsers(c) => imports::create(ctx, c),
+            Command::ImportHistory(c) => history::run(ctx, c),
             Command::UpdateUser(c) => users::update(ctx, c),
             Command::SetPassword(c) => users::set_password(ctx, c),
             Command::CreateSession(c) => sessions::create(ctx, c),

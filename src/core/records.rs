@@ -12,6 +12,7 @@ use std::sync::Arc;
 use prost::Message as _;
 
 use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, KeywordReplies, Question};
+use super::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel, Importing};
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
@@ -598,6 +599,16 @@ records! {
     210 ReplyFiles(channel: u64, bound: u64) => IndexPage, Long, "reply_files", since 5;
     /// The `FileUsage` of a user, or of a channel together with its threads.
     211 TotalFileUsage(of: u64) => FileUsage, Small, "total_file_usage", since 5;
+    /// The site at which an import is open: its number plus one.
+    212 ImportSite => Reference, Small, "import_site", since 5;
+    /// A conversation is read-only until the import is finished.
+    213 Importing(channel: ChannelId) => Importing = 1, Small, "importing", since 5;
+    /// A chat system that history was imported from.
+    214 ImportSource(key: u64) => ImportSource = 1, Long, "import_sources", since 5;
+    /// The account of one of its people.
+    215 ImportedAccount(key: u64) => ImportedAccount = 1, Small, "imported_accounts", since 5;
+    /// The conversation of one of its channels.
+    216 ImportedChannel(key: u64) => ImportedChannel = 1, Small, "imported_channels", since 5;
     /// The slot of a copy of a site's audit record, by time.
     235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
     /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.

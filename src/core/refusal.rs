@@ -165,6 +165,14 @@ refusal_codes! {
     PollClosed = "poll_closed", 409, "This poll is closed.";
     /// The answer would reveal anonymous votes.
     PollAnonymous = "poll_anonymous", 403, "An anonymous poll never shows its voters, and shows its counts only when it is closed.";
+    /// History must come before any new message.
+    ChannelImporting = "channel_importing", 409, "The channel is read-only until an admin finishes the import.";
+    /// A step of an import came after its end.
+    ImportNotOpen = "import_not_open", 409, "The import was finished in the meantime.";
+    /// Only one site imports at a time.
+    ImportAtOtherSite = "import_at_other_site", 409, "An import is open at another site. Continue there, or finish it first.";
+    /// A site runs a version without imports.
+    ImportSiteTooOld = "import_site_too_old", 409, "Another site would notify its users of imported messages. Update all sites first.";
     /// Votes would no longer mean what they did.
     PollNotEditable = "poll_not_editable", 409, "A poll cannot be edited. Delete it and create a new one.";
     /// Unknown or too many options, or a note outside a sign-up list.

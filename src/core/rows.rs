@@ -447,7 +447,8 @@ pub struct Message {
 impl Message {
     /// When it was appended to its channel here, in Unix milliseconds.
     pub fn arrived_ms(&self) -> u64 {
-        [self.received_ms, self.late_ms].into_iter().find(|ms| *ms > 0).unwrap_or(self.created_ms)
+        let imported_ms = if self.is_imported() { crate::sites::unix_ms(self.id) } else { 0 };
+        [self.received_ms, self.late_ms, imported_ms].into_iter().find(|ms| *ms > 0).unwrap_or(self.created_ms)
     }
 }
 

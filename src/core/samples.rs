@@ -20,6 +20,7 @@ pub fn every_row() -> Vec<Sample> {
         samples_of_format_4(),
         crate::sites::samples::rows(),
         crate::chat::user_groups::samples::rows(),
+        crate::chat::history::samples::rows(),
         crate::feed::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),

@@ -60,6 +60,9 @@ impl Heard {
             let (message, is_new) = match &one.event {
                 Event::MessageCreated { message } => (message, true),
                 Event::MessageUpdated { message } => (message, false),
+                &Event::MessageImported { stream, seq, has_files, .. } => {
+                    return Some(Change { at: one.pos, channel: stream, seq, is_new: true, may_have_files: has_files });
+                }
                 _ => return None,
             };
             let may_have_files = !is_new || !message.files.is_empty();
@@ -89,6 +92,11 @@ impl Heard {
     /// The log index of the newest change; 0 before the first.
     pub(super) fn newest(&self) -> u64 {
         self.newest.load(Ordering::Acquire)
+    }
+
+    /// The number of changes that were not taken yet.
+    pub(super) fn backlog(&self) -> usize {
+        self.waiting.lock().changes.len()
     }
 
     /// Takes what was noted.

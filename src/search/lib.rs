@@ -238,6 +238,12 @@ impl SearchIndex {
         }
     }
 
+    /// The number of changed messages that wait for a working index.
+    #[must_use]
+    pub fn backlog(&self) -> usize {
+        if self.standing().failure.is_some() { 0 } else { self.0.heard.backlog() }
+    }
+
     /// How the index stands.
     #[must_use]
     pub fn standing(&self) -> Standing {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use holdfast_core::chat::history::commands::{self as history, ImportMessages};
 use holdfast_core::chat::{copies, threads};
 use holdfast_core::command::{Command, Envelope};
 use holdfast_core::entry::{Entry, EntryKind};
@@ -27,6 +28,8 @@ enum Touched {
     EndWithCopy(u64),
     /// These messages of a channel.
     Messages(u64, Vec<u64>),
+    /// The messages that an import names.
+    Imported(ImportMessages),
     /// It does not say which.
     Unknown,
 }
@@ -44,6 +47,10 @@ fn touched(entry: &Entry) -> Touched {
         Some(C::Assistant(command)) => match command.action {
             Some(holdfast_core::assistants::commands::Action::Answer(answer)) => Touched::End(answer.stream),
             // Greetings and notices to staff are not worth a rebuild.
+            _ => Touched::Nothing,
+        },
+        Some(C::ImportHistory(step)) => match step.action {
+            Some(history::Action::Messages(batch)) => Touched::Imported(batch),
             _ => Touched::Nothing,
         },
         Some(C::AddToGroup(added)) => Touched::End(added.channel),
@@ -110,6 +117,7 @@ pub(super) fn changes(
                     }
                 }
             }
+            Touched::Imported(batch) => changes.extend(imported(view, entry.index, &batch)?),
             Touched::Unknown => return Ok(None),
         }
     }
@@ -120,6 +128,27 @@ pub(super) fn changes(
     // First what is new: a later change of it takes its place.
     changes.sort_by_key(|change| !change.is_new);
     Ok(Some(changes))
+}
+
+/// The changes of a batch of imported messages.
+fn imported(view: &impl View, at: u64, batch: &ImportMessages) -> Result<Vec<Change>, ViewError> {
+    let mut changes = Vec::new();
+    for message in batch.messages.iter().filter(|message| message.content.is_some()) {
+        let mut places = vec![(ChannelId(batch.channel), message.seq)];
+        if message.root > 0 {
+            let thread = view.row::<rows::Reference>(Key::ThreadAt(ChannelId(batch.channel), message.root))?;
+            let Some(reply) = thread.map(|thread| (ChannelId(thread.id), message.seq)) else { continue };
+            places = copies::copy(view, reply)?.into_iter().chain([reply]).collect();
+        }
+        changes.extend(places.into_iter().map(|(channel, seq)| Change {
+            at,
+            channel,
+            seq,
+            is_new: message.version == 0,
+            may_have_files: true,
+        }));
+    }
+    Ok(changes)
 }
 
 /// The same by a site's journal. Messages from other sites keep their time, so they cannot be found by it.

@@ -116,6 +116,7 @@ impl Service {
             search: told.search,
             stopping: CancellationToken::new(),
         });
+        let disk = Arc::new(DiskWatch::new(&data, options.disk_reserve));
         let app = AdminState::new(AdminParts {
             updates,
             mailer: Mailer::default(),
@@ -124,7 +125,8 @@ impl Service {
             file_check: FileCheck::default(),
             syslog: holdfast_services::syslog::Sender::default(),
             backups,
-            disk: Arc::new(DiskWatch::new(&data, options.disk_reserve)),
+            history_imports: holdfast_transfer::import::Imports::open(app.clone(), disk.clone()),
+            disk,
             metrics,
             started: Instant::now(),
             notices: Arc::new(parking_lot::Mutex::new(texts(&started_with))),

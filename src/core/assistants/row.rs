@@ -227,7 +227,7 @@ pub struct Question {
 }
 
 /// What wrote an automatic message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration, Serialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration, Serialize, serde::Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[repr(i32)]
 pub enum AutomaticKind {
@@ -246,7 +246,7 @@ pub enum AutomaticKind {
 }
 
 /// How an answer ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration, Serialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration, Serialize, serde::Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[repr(i32)]
 pub enum AnswerEnd {

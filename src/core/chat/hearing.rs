@@ -61,7 +61,9 @@ pub(crate) fn hear(ctx: &mut Context<'_>) -> Ruled<()> {
     let heard = ctx.events.iter().filter_map(told);
     let heard = heard.filter(|heard| hearing.channels.binary_search(&heard.channel).is_ok());
     for (place, heard) in (0..).zip(heard) {
-        ctx.changes.replace(Key::Heard(ctx.index, place), None, Heard { at_ms: ctx.now_ms, ..heard });
+        if !super::history::is_importing(&ctx.changes, ChannelId(heard.channel))? {
+            ctx.changes.replace(Key::Heard(ctx.index, place), None, Heard { at_ms: ctx.now_ms, ..heard });
+        }
     }
     Ok(())
 }

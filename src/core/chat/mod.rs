@@ -21,6 +21,7 @@ pub mod forms;
 pub mod groups;
 pub mod habits;
 pub mod hearing;
+pub mod history;
 pub mod imports;
 pub mod invites;
 pub(crate) mod keywords;

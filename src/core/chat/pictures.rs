@@ -50,7 +50,8 @@ pub fn shown(
     row: &rows::Channel,
     head: &rows::ChannelHead,
 ) -> Result<event::Channel, ViewError> {
-    let shown = event::Channel::of(row, head, name(view, row.id)?);
+    let importing = row.archived && super::history::is_importing(view, ChannelId(row.id))?;
+    let shown = event::Channel { importing, ..event::Channel::of(row, head, name(view, row.id)?) };
     // A client that does not know groups shows it as any private channel.
     if row.is_group() {
         return Ok(event::Channel { name: groups::title(view, row)?, ..shown });
@@ -114,7 +115,7 @@ fn of_channel(ctx: &mut Context<'_>, id: ChannelId, file: Option<&rows::File>) -
 }
 
 /// Changes the picture, unless it is so already.
-fn put(ctx: &mut Context<'_>, of: u64, file: Option<&rows::File>) -> Ruled<bool> {
+pub(super) fn put(ctx: &mut Context<'_>, of: u64, file: Option<&rows::File>) -> Ruled<bool> {
     let key = Key::Picture(of);
     let old = ctx.changes.row::<rows::Picture>(key)?.map_or_else(Default::default, |row| (*row).clone());
     let hash = file.map_or_else(Default::default, |file| bytes::Bytes::copy_from_slice(&file.hash));

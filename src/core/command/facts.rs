@@ -129,6 +129,7 @@ impl Command {
                 facts("set_up", highest(owner, new_user), about(Kind::Settings, 0)),
             Self::CreateUser(new) =>
                 facts("create_user", new_user(new), makes(Kind::User)),
+            Self::ImportHistory(step) => step.facts(),
             Self::CreateUsers(import) =>
                 facts("create_users", create_users(import), makes(Kind::User)).making(import.people.len()),
             Self::UpdateUser(change @ UpdateUser { user, .. }) =>

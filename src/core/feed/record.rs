@@ -67,6 +67,10 @@ pub(crate) fn record(
             // Without a change it only has pages fetch something again.
             Event::SettingsUpdated { .. } if changes.get(&Key::Settings)? == before.get(&Key::Settings)? => continue,
             _ if private && !feed.settings.private => continue,
+            // An imported channel has one event, when the import is finished.
+            _ if !matches!(event, Event::MessageCreated { .. }) && crate::chat::history::is_importing(changes, id)? => {
+                continue;
+            }
             Event::MessageCreated { message } if is_plain(message) && !has_updates => {
                 (item.seq, item.stored) = (message.seq, false);
             }

@@ -230,8 +230,8 @@ impl<'a> Reading<'a> {
             let (envelope, base) = (sealed(actor.clone(), command.clone()), fingerprint(write.before.as_ref()));
             self.variants.insert(position, (header, Variant { envelope, base, ..Variant::default() }));
         }
-        // A restore signs out only on its own side, and other sites send their changes again.
-        let is_local = matches!(command, Command::NoteRestore(_) | Command::Site(_));
+        // A restore signs out only on its own side, other sites send their changes again, and an import is run again.
+        let is_local = matches!(command, Command::NoteRestore(_) | Command::Site(_) | Command::ImportHistory(_));
         let adds_users = matches!(command, Command::CreateUser(_) | Command::CreateUsers(_));
         let named = if let Command::DeleteMessage(c) = &command { Some((ChannelId(c.channel), c.seq)) } else { None };
         self.command(Draft { header, actor: actor.clone(), command, place: None, seen }, applied)?;

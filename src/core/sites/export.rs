@@ -19,6 +19,11 @@ use crate::view::{Direction, View, ViewExt, Write};
 
 /// Exports the writes of a local command. `before` is the state without them.
 pub(crate) fn export(ctx: &mut Context<'_>, before: &dyn View) -> Ruled<()> {
+    export_to_zone(ctx, before, "")
+}
+
+/// Like [`export`], and places new users and channels in a zone before any of their cells exist.
+pub(crate) fn export_to_zone(ctx: &mut Context<'_>, before: &dyn View, zone: &str) -> Ruled<()> {
     let is_shared = |write: &&Write| match write.key {
         Key::Reactions(..) | Key::Tally(..) => true,
         key => !matches!(fields::sharing(&key), Sharing::Local(_) | Sharing::Derived),
@@ -36,6 +41,9 @@ pub(crate) fn export(ctx: &mut Context<'_>, before: &dyn View) -> Ruled<()> {
         writes.retain(|write| matches!(write.key, Key::Message(..)) && Some(write.key) <= Key::decode(&progress.after));
     }
     let mut ledger = Ledger::new(ctx, site);
+    if !zone.is_empty() {
+        zones::place_new(&mut ledger, &writes, zone)?;
+    }
     let mut to_show = Vec::new();
     for write in &writes {
         match (write.key, &write.before, &write.after) {
@@ -121,7 +129,10 @@ fn read_mark(view: &dyn View, place: Place, user: UserId) -> Read<(Name, Bytes)>
 fn moved_read_mark(ledger: &Ledger<'_, '_>, write: &Write, all: &[Write]) -> Read<Option<(Name, Bytes)>> {
     let (Key::Membership(user, id) | Key::Following(user, id)) = write.key else { return Ok(None) };
     let (old, new) = (read_seq(write.before.as_ref()), read_seq(write.after.as_ref()));
-    let is_by_sending = || write.before.is_some() && all.iter().any(|other| other.key == Key::Message(id, new));
+    let is_sent = |other: &Write| {
+        other.key == Key::Message(id, new) && !matches!(&other.after, Some(Value::Message(row)) if row.is_imported())
+    };
+    let is_by_sending = || write.before.is_some() && all.iter().any(is_sent);
     if new <= old
         || is_by_sending() && index::is_of_one_site(&*index::scope(ledger.view(), id.0)?, old, ledger.site.number)
     {

@@ -48,7 +48,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Case(_) => Shared(&[C::Case]), K::AwayReply(_) => Shared(&[C::AwayReply]),
         K::Link(_) => Shared(&[C::DirectoryLink]),
         K::UserGroup(_) | K::GroupLink(_) | K::GroupMember(..) | K::MemberRule(_) | K::RuleMember(..)
-        | K::OwnDepartment(_) | K::BotReach(_) => Shared(&[C::Setting]),
+        | K::OwnDepartment(_) | K::BotReach(_) | K::ImportSite | K::Importing(_) => Shared(&[C::Setting]),
         K::Directory(_) => Shared(&[C::Directory]),
         K::Slash(_) => Shared(&[C::SlashCommand]),
         K::Card(_) => Shared(&[C::Profile]),
@@ -90,6 +90,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Syslog => Local(Compares(Function::Syslog)),
         K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
         K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
+        K::ImportSource(_) | K::ImportedAccount(_) | K::ImportedChannel(_) => Local(Drill::NotNeeded),
         K::SitePeer(_) => Local(Drill::Links),
         K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Local(Drill::Alarms),
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules

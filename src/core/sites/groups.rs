@@ -1,4 +1,4 @@
-//! User groups, membership rules and the reach of bots as cells: one `Setting` per row, which version 0.2 stores and relays without showing.
+//! User groups, membership rules, the reach of bots and import marks as cells: one `Setting` per row, which version 0.2 stores and relays without showing.
 
 use bytes::Bytes;
 
@@ -23,6 +23,8 @@ pub(super) fn field(key: Key, value: &Value) -> Option<(Name, Bytes)> {
         (Key::GroupMember(id, user), Value::Reference(row)) => ("member", ORGANISATION, id, user.0, encode(&**row)),
         (Key::MemberRule(channel), Value::MemberRule(row)) => ("rule", channel.0, 0, 0, encode(&**row)),
         (Key::RuleMember(channel, user), Value::Reference(row)) => ("match", channel.0, 0, user.0, encode(&**row)),
+        (Key::ImportSite, Value::Reference(row)) => ("import_site", ORGANISATION, 0, 0, encode(&**row)),
+        (Key::Importing(channel), Value::Importing(row)) => ("importing", channel.0, 0, 0, encode(&**row)),
         (Key::BotReach(user), Value::Reference(row)) => ("bot_reach", ORGANISATION, 0, user.0, encode(&**row)),
         (Key::OwnDepartment(user), Value::Reference(row)) => {
             ("own_department", ORGANISATION, 0, user.0, encode(&**row))
@@ -41,6 +43,8 @@ pub(super) fn key_of(name: &Name) -> Option<Key> {
         "member" => Key::GroupMember(name.id, user),
         "rule" => Key::MemberRule(channel),
         "match" => Key::RuleMember(channel, user),
+        "import_site" => Key::ImportSite,
+        "importing" => Key::Importing(channel),
         "bot_reach" => Key::BotReach(user),
         "own_department" => Key::OwnDepartment(user),
         _ => return None,
@@ -48,16 +52,21 @@ pub(super) fn key_of(name: &Name) -> Option<Key> {
 }
 
 /// Sets the row of a cell, if it is one of these.
-pub(super) fn show(ledger: &mut Ledger<'_, '_>, name: &Name) -> Read<()> {
+pub(super) fn show(ledger: &mut Ledger<'_, '_>, name: &Name) -> crate::chat::Ruled<()> {
     let Some(key) = key_of(name) else { return Ok(()) };
     let value = cells::value(ledger.view(), name)?;
     let row = match key {
+        Key::Importing(_) => decode::<crate::chat::history::row::Importing>(&value).map(Value::from),
         Key::UserGroup(_) => decode::<UserGroup>(&value).map(Value::from),
         Key::GroupLink(_) => decode::<GroupLink>(&value).map(Value::from),
         Key::MemberRule(_) => decode::<MemberRule>(&value).map(Value::from),
         _ => decode::<Reference>(&value).map(Value::from),
     };
-    if ledger.set(key, row)? { raise_revision(ledger.ctx) } else { Ok(()) }
+    match (ledger.set(key, row)?, key) {
+        (false, _) => Ok(()),
+        (true, Key::Importing(channel)) => crate::chat::channels::announce(ledger.ctx, channel),
+        (true, _) => Ok(raise_revision(ledger.ctx)?),
+    }
 }
 
 /// Whether a profile field was written by its user, or at a branch, which could name any author.

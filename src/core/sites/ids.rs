@@ -40,11 +40,11 @@ pub(super) const fn by_site(site: u32, id: u64) -> u64 {
 }
 
 /// The time in an ID, in Unix milliseconds.
-pub(super) const fn unix_ms(id: u64) -> u64 {
+pub(crate) const fn unix_ms(id: u64) -> u64 {
     (id >> (SITE_SHIFT + SITE_BITS)) + crate::ids::ID_EPOCH_MS
 }
 
-pub(super) fn direct_id(one: u64, other: u64) -> u64 {
+pub(crate) fn direct_id(one: u64, other: u64) -> u64 {
     DERIVED | hash_numbers([one.min(other), one.max(other)])
 }
 

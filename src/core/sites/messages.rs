@@ -188,6 +188,10 @@ fn insert(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, name: &Name, cell:
     if is_changed {
         ledger.store(name, cell, cell.clone())?;
     }
+    // An imported message is never a resend.
+    if row.is_imported() && crate::machine::has_fourth_rules(ledger.view())? {
+        return Ok(true);
+    }
     let ring = rings.ring(&ledger.ctx.changes, UserId(row.sender))?;
     match ring.find(ledger.view(), &row.client_id)? {
         Some(sent)

@@ -48,9 +48,9 @@ pub mod zones;
 
 pub(crate) use admin::run;
 pub use admin::{invitation, next_number};
-pub(crate) use export::export;
+pub(crate) use export::{export, export_to_zone};
 pub use holdfast_cells::{Cell, Stamp, Version};
-pub(crate) use ids::{DERIVED, entry_id, has_returned, thread_id};
+pub(crate) use ids::{DERIVED, direct_id, entry_id, has_returned, thread_id, unix_ms};
 pub use index::find as find_message;
 pub use takeover::{is_home, is_responsible};
 

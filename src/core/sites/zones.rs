@@ -57,6 +57,24 @@ pub fn placements(view: &dyn View) -> Read<Vec<(u64, String)>> {
     Ok(rows.iter().map(|row| (row.name.id, values::parse(&row.cell.latest()))).collect())
 }
 
+/// Places the users and channels that some writes create.
+pub(super) fn place_new(ledger: &mut Ledger<'_, '_>, writes: &[crate::view::Write], zone: &str) -> Ruled<()> {
+    if !cells::exists(ledger.view(), &name(zone))? {
+        return Err(crate::refusal::RefusalCode::ZoneNotFound.into());
+    }
+    for write in writes.iter().filter(|write| write.before.is_none()) {
+        let id = match &write.after {
+            Some(crate::rows::Value::User(row)) => row.id,
+            Some(crate::rows::Value::Channel(row)) if row.direct.is_empty() => row.id,
+            _ => continue,
+        };
+        ledger.write(&Name::global(Kind::Placement, id), values::json(&zone))?;
+    }
+    // They have no holders yet that could change, and settling would read every conversation.
+    ledger.rezoned.clear();
+    Ok(())
+}
+
 /// The zone of a channel or user. Of concurrent choices, only the sites that all of them allow.
 fn placed(view: &dyn View, site: &Site, id: u64) -> Read<Holders> {
     let versions = cells::get(view, &Name::global(Kind::Placement, id))?.versions;

@@ -5,6 +5,7 @@
 
 mod cache;
 mod error;
+mod import;
 mod in_threads;
 mod quota;
 mod receive;

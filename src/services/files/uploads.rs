@@ -400,7 +400,7 @@ fn hash_of(path: &Path) -> io::Result<blake3::Hasher> {
 }
 
 /// A name as it may stand in a folder: its last part, without what is no letter, and not longer than file systems take.
-fn plain_name(typed: &str) -> String {
+pub(super) fn plain_name(typed: &str) -> String {
     let last = typed.rsplit(['/', '\\']).next().unwrap_or_default();
     // Direction marks would let `.exe` read as `.pdf`.
     let clean: String =

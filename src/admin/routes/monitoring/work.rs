@@ -41,6 +41,7 @@ fn all(app: &AdminState, pair: Option<&PairStatus>) -> Result<Vec<Work>, ApiErro
     items.extend(app.backups.coming()?.into_iter().map(of_coming));
     items.extend(app.restores.look().map(|job| of_restore(WorkName::RestoreMessages, &job)));
     items.extend(app.first_run.look().map(|job| of_restore(WorkName::RestoreServer, &job)));
+    items.extend(app.history_imports.work());
     items.extend(of_log_check(app.insight.log_checks.look()));
     items.extend(app.insight.imports.work());
     items.extend(of_checkpoint(&app.node.projection().stats().map_err(ApiError::internal)?, now_ms()));

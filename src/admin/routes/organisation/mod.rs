@@ -5,6 +5,7 @@ pub(crate) mod audit;
 pub(crate) mod directories;
 pub(crate) mod email;
 mod feed;
+mod history_import;
 pub(crate) mod people_import;
 pub(crate) mod settings;
 pub(crate) mod syslog;
@@ -40,6 +41,12 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(people_import::import))
         .routes(routes!(people_import::start_import, people_import::import_status, people_import::cancel_import))
         .routes(routes!(people_import::import_result, people_import::forget_import))
+        .routes(routes!(history_import::status))
+        .routes(routes!(history_import::begin_upload, history_import::remove_upload))
+        .routes(routes!(history_import::append))
+        .routes(routes!(history_import::start, history_import::cancel))
+        .routes(routes!(history_import::finish))
+        .routes(routes!(history_import::accounts))
         .routes(routes!(admin_channels::list))
         .routes(routes!(admin_channels::set_manager))
         .routes(routes!(export::whole))

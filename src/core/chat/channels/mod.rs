@@ -158,6 +158,16 @@ pub(crate) fn open_direct(ctx: &mut Context<'_>, command: &OpenDirect) -> Ruled<
     Ok(Reply::Entry { entry, created: true })
 }
 
+/// Tells the members that a channel has changed.
+pub(crate) fn announce(ctx: &mut Context<'_>, id: ChannelId) -> Ruled<()> {
+    let head = head(&ctx.changes, id)?;
+    if let Some(row) = ctx.changes.row::<rows::Channel>(Key::Channel(id))?.filter(|_| head.members > 0) {
+        let channel = pictures::shown(&ctx.changes, &row, &head)?;
+        ctx.events.push(Event::ChannelUpdated { channel });
+    }
+    Ok(())
+}
+
 /// A channel as one user sees it.
 pub(crate) fn entry_for(view: &(impl View + ?Sized), row: &rows::Channel, user: UserId) -> Ruled<ChannelEntry> {
     let role = view.row::<rows::User>(Key::User(user))?.map_or(Role::Guest, |row| row.role());
@@ -188,6 +198,9 @@ pub(crate) fn change(ctx: &mut Context<'_>, row: &rows::Channel, command: &Updat
     let before = pictures::shown(&ctx.changes, row, &head)?;
     if row.version != command.version {
         return Err(Refusal::stale(Current::Channel(before)).into());
+    }
+    if before.importing && command.archived.is_some() {
+        return Err(RefusalCode::ChannelImporting.into());
     }
     // People leave a group; nobody closes it for the others.
     if row.kind() == ChannelKind::Direct || row.is_group() && command.archived.is_some() {

@@ -198,6 +198,12 @@ pub(crate) fn restore(
     if let Some(calls) = before.as_ref().and_then(|row| row.calls.as_ref()) {
         uncall(ctx, ((id, seq), message), calls)?;
     }
+    // An imported message is in nobody's list of mentions or confirmation requests.
+    if ctx.changes.row::<rows::Message>(Key::Message(id, seq))?.is_some_and(|row| row.is_imported())
+        && crate::machine::has_fourth_rules(&ctx.changes)?
+    {
+        return keep(ctx, (id, seq), before.is_some(), extras.clone());
+    }
     if let Some(calls) = &extras.calls {
         for user in calls.users() {
             ctx.changes.put(Key::Call(user, message), rows::Place { channel: id.0, seq })?;

@@ -3,7 +3,7 @@
 //! - Any member may add people whom they know. The new members read everything, as in a private channel.
 //! - Each addition leaves a notice in the group: a message of whoever added them, which its sender can neither edit nor delete.
 
-use super::{key, set_people};
+use super::{find, set_people};
 use crate::access::{channel, knows};
 use crate::chat::channels::{self, Joining, entry_for};
 use crate::chat::{Context, Reply, Ruled, active_user, bots, files, head, settings};
@@ -25,6 +25,9 @@ pub(crate) fn add(ctx: &mut Context<'_>, command: &AddToGroup) -> Ruled<Reply> {
     if !row.is_group() {
         return Err(RefusalCode::WrongChannelKind.into());
     }
+    if row.archived {
+        return Err(RefusalCode::ChannelArchived.into());
+    }
     let mut people = [&row.direct[..], &command.people[..]].concat();
     people.sort_unstable();
     people.dedup();
@@ -44,7 +47,7 @@ pub(crate) fn add(ctx: &mut Context<'_>, command: &AddToGroup) -> Ruled<Reply> {
         bots::may_be_added(ctx, user)?;
     }
     // In a diverged tail the new members may have written here already. The other group stays the one that is found.
-    if ctx.late_ms == 0 && ctx.changes.get(&key(&people))?.is_some() {
+    if ctx.late_ms == 0 && find(&ctx.changes, &people)?.is_some() {
         return Err(RefusalCode::GroupExists.into());
     }
     let new = rows::Channel { version: row.version + 1, direct: people, ..(*row).clone() };

@@ -25,7 +25,7 @@ use crate::view::{View, ViewError, ViewExt};
 const PEOPLE_LEAST: usize = 3;
 
 /// By what the group of these people is found. They are in order.
-fn key(people: &[u64]) -> Key {
+pub(super) fn key(people: &[u64]) -> Key {
     let mut hasher = blake3::Hasher::new();
     for id in people {
         hasher.update(&id.to_be_bytes());
@@ -33,6 +33,14 @@ fn key(people: &[u64]) -> Key {
     let mut hash = LookupHash::default();
     hasher.finalize_xof().fill(&mut hash);
     Key::GroupOf(hash)
+}
+
+/// The group of these people. An archive of their imported history does not count, because nobody can write there.
+pub(super) fn find(view: &dyn View, people: &[u64]) -> Result<Option<ChannelId>, ViewError> {
+    let Some(id) = view.row::<rows::Reference>(key(people))?.map(|found| ChannelId(found.id)) else { return Ok(None) };
+    let is_archive = view.row::<rows::Channel>(Key::Channel(id))?.is_some_and(|row| row.archived)
+        && view.row::<super::history::row::Importing>(Key::Importing(id))?.is_none_or(|mark| mark.stays_archived);
+    Ok((!is_archive).then_some(id))
 }
 
 /// Opens the group of the actor and these people, or finds it.
@@ -46,8 +54,8 @@ pub fn open(ctx: &mut Context<'_>, command: &OpenGroup) -> Ruled<Reply> {
     if people.len() > limits::GROUP_PEOPLE_MAX {
         return Err(RefusalCode::TooManyInGroup.into());
     }
-    if let Some(found) = ctx.changes.row::<rows::Reference>(key(&people))? {
-        let row = channel(&ctx.changes, ChannelId(found.id))?;
+    if let Some(found) = find(&ctx.changes, &people)? {
+        let row = channel(&ctx.changes, found)?;
         return Ok(Reply::Entry { entry: entry_for(&ctx.changes, &row, own)?, created: false });
     }
     // First whether one may know of them: nothing else may be told of those whom one does not.
@@ -101,8 +109,8 @@ pub(crate) fn open_late(ctx: &mut Context<'_>, command: &OpenGroup) -> Ruled<Rep
     if people.is_empty() {
         return Err(RefusalCode::UserNotFound.into());
     }
-    if let Some(found) = ctx.changes.row::<rows::Reference>(key(&people))? {
-        ctx.changes.put(Key::ChannelAlias(ChannelId(ctx.id)), rows::Reference { id: found.id })?;
+    if let Some(found) = find(&ctx.changes, &people)? {
+        ctx.changes.put(Key::ChannelAlias(ChannelId(ctx.id)), rows::Reference { id: found.0 })?;
         return Ok(Reply::Done);
     }
     make(ctx, own, people)?;
@@ -128,7 +136,7 @@ pub(crate) fn set_people(ctx: &mut Context<'_>, row: &rows::Channel, user: UserI
         }
     }
     let after = key(&new.direct);
-    if !new.direct.is_empty() && ctx.changes.get(&after)?.is_none() {
+    if !new.direct.is_empty() && find(&ctx.changes, &new.direct)?.is_none() {
         ctx.changes.put(after, rows::Reference { id: row.id })?;
     }
     let shown = pictures::shown(&ctx.changes, &new, &*head(&ctx.changes, id)?)?;

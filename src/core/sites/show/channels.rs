@@ -2,7 +2,7 @@
 
 use super::{names, reindex, visible};
 use crate::access::is_open;
-use crate::chat::{Ruled, channels, groups, head, marks, pictures, suspensions};
+use crate::chat::{Ruled, channels, groups, head, marks, suspensions};
 use crate::event::{self, Audience, Event, OwnMember};
 use crate::ids::{ChannelId, UserId, WebhookId};
 use crate::keys::Key;
@@ -42,12 +42,7 @@ pub(super) fn channel(ledger: &mut Ledger<'_, '_>, id: u64) -> Ruled<()> {
 
 /// Tells the members that a channel has changed.
 pub(super) fn announce(ledger: &mut Ledger<'_, '_>, id: u64) -> Ruled<()> {
-    let head = head(ledger.view(), ChannelId(id))?;
-    if let Some(row) = ledger.view().row::<rows::Channel>(Key::Channel(ChannelId(id)))?.filter(|_| head.members > 0) {
-        let channel = pictures::shown(ledger.view(), &row, &head)?;
-        ledger.ctx.events.push(Event::ChannelUpdated { channel });
-    }
-    Ok(())
+    channels::announce(ledger.ctx, ChannelId(id))
 }
 
 pub(super) fn slow_mode(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {

@@ -43,6 +43,8 @@ pub(in crate::sites) fn insert(
         return Ok(None);
     }
     let (now_ms, created_ms) = (ledger.ctx.now_ms, unix_ms(name.id).wrapping_add_signed(content.created_offset_ms));
+    let is_imported = content.client_id.ends_with(chat::history::CLIENT_ID_SUFFIX)
+        && crate::machine::has_fourth_rules(ledger.view())?;
     let old = head(ledger.view(), id)?;
     let row = Arc::new(rows::Message {
         id: name.id,
@@ -54,7 +56,7 @@ pub(in crate::sites) fn insert(
         edited_ms: content.edited_ms,
         deleted_ms: content.deleted_ms,
         // Age alone would mark a new site's whole history.
-        late_ms: if old.last_ms.saturating_sub(created_ms) > SITE_LATE_MS { now_ms } else { 0 },
+        late_ms: if !is_imported && old.last_ms.saturating_sub(created_ms) > SITE_LATE_MS { now_ms } else { 0 },
         received_ms: now_ms,
     });
     let (seq, last_ms) = (old.last_seq + 1, old.last_ms.max(created_ms.min(now_ms)));
@@ -71,7 +73,9 @@ pub(in crate::sites) fn insert(
         chat::files::message(ledger.view(), (id, seq), &row)?
     };
     ledger.ctx.events.push(Event::MessageCreated { message });
-    follow_sender(ledger, name, (id, seq), &row)?;
+    if !is_imported {
+        follow_sender(ledger, name, (id, seq), &row)?;
+    }
     Ok(Some(((id, seq), row)))
 }
 

@@ -38,7 +38,7 @@ pub(super) fn cell(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
         Kind::HomeSite | Kind::SiteProfile | Kind::DrillRequest | Kind::DrillAnswer => Ok(()),
         Kind::Site | Kind::Zone | Kind::Placement | Kind::Participants | Kind::ThreadId => Ok(()),
         Kind::Setting if super::groups::key_of(name).is_some() && has_fourth_rules(ledger.view())? => {
-            Ok(super::groups::show(ledger, name)?)
+            super::groups::show(ledger, name)
         }
         Kind::Setting => match split::whole_of(name) {
             Some(whole) if has_fourth_rules(ledger.view())? && cells::exists(ledger.view(), &whole)? => {

@@ -95,6 +95,7 @@ impl State {
                     message.everybody == Some(rows::Everybody::Online) && !self.elsewhere.is_empty();
                 mentions_elsewhere || self.channels.contains_key(&message.heard_in())
             }
+            Event::MessageImported { .. } => false,
             _ => true,
         }
     }
@@ -207,6 +208,9 @@ impl EventSink for Hub {
         }
         let (mut count, mut has_changes, mut delivered) = (0, false, 0);
         for (at, published) in events.iter().enumerate() {
+            if matches!(published.event, Event::MessageImported { .. }) {
+                continue;
+            }
             let (event, frame) = (&published.event, wanted[at].then(|| frames.slice(at..at + 1)));
             if let Some(reply) = Change::of_reply(event) {
                 state.replies.push(reply);

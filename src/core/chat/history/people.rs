@@ -1,0 +1,48 @@
+//! The accounts of an import.
+
+use super::commands::{ImportPeople, ImportedPerson, NewAccount};
+use super::row::ImportedAccount;
+use crate::chat::users::{self, Creation};
+use crate::chat::{Context, Ruled, imports, pictures};
+use crate::event::Event;
+use crate::ids::{UserId, earlier_id};
+use crate::keys::Key;
+use crate::refusal::RefusalCode;
+use crate::rows::{self, Role};
+use crate::view::View as _;
+
+/// Links each person to an account, which is created if it is new.
+pub(super) fn import(ctx: &mut Context<'_>, batch: &ImportPeople) -> Ruled<()> {
+    let last_id = ctx.id;
+    for (ImportedPerson { key, link, new }, behind) in batch.people.iter().zip((0..batch.people.len() as u64).rev()) {
+        ctx.id = earlier_id(last_id, behind);
+        let user = if new.is_some() { ctx.id } else { link.user };
+        if ctx.changes.get(&Key::User(UserId(user)))?.is_some() == new.is_some() {
+            return Err(RefusalCode::UserNotFound.into());
+        }
+        if let Some(new) = new {
+            create(ctx, new, link)?;
+        }
+        ctx.changes.put(Key::ImportedAccount(*key), ImportedAccount { user, ..link.clone() })?;
+    }
+    ctx.id = last_id;
+    Ok(())
+}
+
+/// The account has no password and joins no default channel.
+fn create(ctx: &mut Context<'_>, account: &NewAccount, link: &ImportedAccount) -> Ruled<()> {
+    let NewAccount { user: new, created_ms, details, picture } = account;
+    if new.role() > Role::Member || !new.password_hash.is_empty() {
+        return Err(RefusalCode::InvalidCommand.into());
+    }
+    let (id, events) = (UserId(ctx.id), ctx.events.len());
+    let mut row = rows::User { disabled: link.disabled, ..users::create(ctx, Creation { new, role: new.role() })? };
+    if (1..ctx.now_ms).contains(created_ms) {
+        row.created_ms = *created_ms;
+    }
+    pictures::put(ctx, id.0, picture.as_ref())?;
+    ctx.events.truncate(events);
+    ctx.events.push(Event::UserCreated { user: pictures::user(&ctx.changes, &row)? });
+    ctx.changes.put(Key::User(id), row)?;
+    imports::put_details(ctx, id, details)
+}

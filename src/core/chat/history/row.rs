@@ -1,0 +1,60 @@
+//! The rows that let an import be repeated. Their keys are hashes of the source's IDs.
+
+/// A chat system that history was imported from.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ImportSource {
+    /// The zone of its new accounts and channels; empty: the default.
+    #[prost(string, tag = "1")]
+    pub zone: String,
+    /// The newest message of all its archives, in Unix milliseconds.
+    #[prost(uint64, tag = "2")]
+    pub newest_ms: u64,
+    /// Its last run reached the end.
+    #[prost(bool, tag = "3")]
+    pub is_complete: bool,
+}
+
+/// The account of a person of the source, and what the source last said of that person.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ImportedAccount {
+    /// The account.
+    #[prost(fixed64, tag = "1")]
+    pub user: u64,
+    /// The import created the account, so later runs may update it.
+    #[prost(bool, tag = "2")]
+    pub is_created: bool,
+    /// No archive had a record of the person yet.
+    #[prost(bool, tag = "3")]
+    pub is_placeholder: bool,
+    /// A hash of the email address; 0: none. It reveals a username that was given to another person.
+    #[prost(fixed64, tag = "4")]
+    pub email_hash: u64,
+    /// The [`Role`](crate::rows::Role).
+    #[prost(uint32, tag = "5")]
+    pub role: u32,
+    /// The person cannot sign in.
+    #[prost(bool, tag = "6")]
+    pub disabled: bool,
+}
+
+/// The conversation that holds a channel of the source.
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+pub struct ImportedChannel {
+    /// The conversation.
+    #[prost(fixed64, tag = "1")]
+    pub channel: u64,
+    /// It is an archive beside a conversation that already had messages.
+    #[prost(bool, tag = "2")]
+    pub is_separate: bool,
+}
+
+/// Marks a conversation as read-only until the import is finished.
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+pub struct Importing {
+    /// It stays archived afterwards.
+    #[prost(bool, tag = "1")]
+    pub stays_archived: bool,
+    /// When the mark was written, in Unix milliseconds. Between sites, a row of default values would mean a deletion.
+    #[prost(uint64, tag = "2")]
+    pub since_ms: u64,
+}

@@ -1,0 +1,324 @@
+//! Chooses the conversation for each channel of an archive, and imports the channel into it.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::sync::Arc;
+
+use holdfast_archive::Format;
+use holdfast_archive::model::{Channel, ChannelKind as SourceKind};
+use holdfast_core::access::is_open;
+use holdfast_core::chat::history::commands::{Action, ImportChannel};
+use holdfast_core::chat::history::row::{ImportedChannel, Importing};
+use holdfast_core::chat::{forms, head, history};
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::limits::{CHANNEL_NAME_CHARS_MAX, GROUP_PEOPLE_MAX, TOPIC_CHARS_MAX};
+use holdfast_core::rows::{self, ChannelKind};
+use holdfast_core::sites::{self, zones};
+use holdfast_core::view::{Direction, ViewExt as _};
+
+use super::content::one_line;
+use super::limits::CHANNEL_ATTEMPTS_MAX;
+use super::run::{Pass, format_name, zone_sites};
+use super::target::refused;
+use super::{ChannelMatch, MatchDecision, Result, keys, members, messages};
+
+/// Where a channel's messages go.
+pub(super) struct Destination {
+    /// In a dry pass, a new conversation has the ID 0.
+    pub(super) row: rows::Channel,
+    /// Its members and existing messages may be changed.
+    pub(super) is_importing: bool,
+}
+
+/// What a pass knows of all conversations.
+#[derive(Default)]
+struct Conversations {
+    /// The imported conversations that no channel of this archive is linked to, by the key of their first message.
+    unlinked: HashMap<u64, Arc<rows::Channel>>,
+    /// The names and sets of people that a dry pass has given out.
+    planned: HashSet<(String, Vec<u64>)>,
+    zone: Option<u64>,
+}
+
+pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
+    let mut all = Conversations::read(pass)?;
+    for index in 0..pass.archive.channels.len() {
+        let before = (pass.ledger.clone(), pass.additions.clone(), *pass.target.progress.lock());
+        for attempt in 1.. {
+            match import_one(pass, &mut all, index) {
+                // A user was faster. The next attempt compares again.
+                Err(error)
+                    if matches!(error.code(), "stale_version" | "channel_name_taken")
+                        && attempt < CHANNEL_ATTEMPTS_MAX =>
+                {
+                    (pass.ledger, pass.additions, *pass.target.progress.lock()) = before.clone();
+                }
+                outcome => {
+                    outcome?;
+                    break;
+                }
+            }
+        }
+        pass.target.advance(1)?;
+    }
+    Ok(())
+}
+
+fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Result<()> {
+    let source = &pass.archive.channels[index];
+    let mut wanted = convert(pass, source);
+    if source.kind == SourceKind::Direct && wanted.direct.is_empty() {
+        return fail(pass, index, "members_unknown");
+    }
+    // An older archive must not publish a channel that has since become private.
+    if !pass.is_newest && link(pass, link_key(pass, source, &wanted, false))?.is_some() && is_open(wanted.kind()) {
+        wanted.set_kind(ChannelKind::Private);
+    }
+    let key = link_key(pass, source, &wanted, is_open(wanted.kind()));
+    let link = link(pass, key)?;
+    let existing = link.map(|link| row(pass, link.channel)).transpose()?;
+    if existing.as_ref().is_some_and(Option::is_none) || !all.is_in_zone(pass, link, &wanted)? {
+        return fail(pass, index, "outside_zone");
+    }
+    let destination = if let Some((link, old)) = link.zip(existing.flatten()) {
+        pass.ledger.channels.skip("already_imported", &source.id);
+        update(pass, ImportChannel { key, link, channel: wanted, picture: None }, &old, false)?
+    } else {
+        pass.ledger.channels.imported += 1;
+        close_other_visibility(pass, source, &wanted)?;
+        all.place(pass, index, key, wanted)?
+    };
+    members::update(pass, source, &destination)?;
+    messages::import(pass, index, &destination)
+}
+
+fn fail(pass: &mut Pass<'_>, index: usize, rule: &str) -> Result<()> {
+    let id = &pass.archive.channels[index].id;
+    pass.ledger.channels.fail(rule, id);
+    for item in pass.archive.messages(index).map_err(refused)? {
+        let item = item.map_err(refused)?;
+        if !item.placeholder {
+            pass.ledger.messages.fail(rule, format_args!("{id} {}", item.message.id));
+        }
+    }
+    pass.target.advance(pass.archive.message_count(index))
+}
+
+fn row(pass: &Pass<'_>, id: u64) -> Result<Option<Arc<rows::Channel>>> {
+    Ok(pass.target.view().row(Key::Channel(ChannelId(id)))?)
+}
+
+fn link(pass: &Pass<'_>, key: u64) -> Result<Option<ImportedChannel>> {
+    Ok(pass.target.view().row::<ImportedChannel>(Key::ImportedChannel(key))?.map(|link| *link))
+}
+
+/// A conversation cannot change between public and private, so each has its own key.
+fn link_key(pass: &Pass<'_>, source: &Channel, wanted: &rows::Channel, is_public: bool) -> u64 {
+    // Mattermost names a direct message by usernames, which can change.
+    if pass.archive.format == Format::Mattermost && !wanted.direct.is_empty() {
+        let people = Vec::from_iter(wanted.direct.iter().flat_map(|id| id.to_be_bytes()));
+        return keys::derive(pass.source, &[b"direct", &people, &[is_public.into()]]);
+    }
+    keys::derive(pass.source, &[b"channel", source.id.as_bytes(), &[is_public.into()]])
+}
+
+/// The conversation that a channel of the archive would be.
+fn convert(pass: &Pass<'_>, source: &Channel) -> rows::Channel {
+    let people =
+        || BTreeSet::from_iter(source.members.iter().flatten().filter_map(|member| pass.account(&member.person)));
+    let (kind, direct) = match source.kind {
+        SourceKind::Public => (ChannelKind::Public, BTreeSet::new()),
+        SourceKind::Announcement => (ChannelKind::Announcement, BTreeSet::new()),
+        SourceKind::Direct if people().len() <= 2 => (ChannelKind::Direct, people()),
+        SourceKind::Direct | SourceKind::Group if people().len() <= GROUP_PEOPLE_MAX => {
+            (ChannelKind::Private, people())
+        }
+        SourceKind::Private | SourceKind::Direct | SourceKind::Group => (ChannelKind::Private, BTreeSet::new()),
+    };
+    let valid = |name: &str| forms::channel_name(&one_line(name, CHANNEL_NAME_CHARS_MAX)).ok();
+    let fallback =
+        || direct.is_empty().then(|| valid(&source.id).unwrap_or_else(|| format_name(pass.archive.format).to_owned()));
+    let is_direct = kind == ChannelKind::Direct;
+    rows::Channel {
+        kind: kind.into(),
+        name: valid(&source.name).filter(|_| !is_direct).or_else(fallback).unwrap_or_default(),
+        topic: forms::topic(&one_line(&source.topic, TOPIC_CHARS_MAX)).unwrap_or_default(),
+        creator: pass.account(&source.creator).or(direct.first().copied()).unwrap_or(0),
+        created_ms: source.created_ms,
+        archived: source.archived && !is_direct,
+        direct: direct.into_iter().collect(),
+        ..Default::default()
+    }
+}
+
+/// Brings the name and topic of a linked conversation up to date. `is_new_link` logs the link in any case.
+fn update(pass: &Pass<'_>, mut command: ImportChannel, old: &rows::Channel, is_new_link: bool) -> Result<Destination> {
+    let (view, wanted) = (pass.target.view(), &mut command.channel);
+    let mark = view.row::<Importing>(Key::Importing(ChannelId(old.id)))?;
+    wanted.archived |= command.link.is_separate;
+    if command.link.is_separate || is_open(wanted.kind()) && history::find_conversation(view, wanted)?.is_some() {
+        wanted.name.clear();
+    }
+    let differs = |new: &String, old: &String| !new.is_empty() && new != old;
+    let has_changed = mark.as_ref().is_some_and(|mark| {
+        mark.stays_archived != wanted.archived || differs(&wanted.name, &old.name) || differs(&wanted.topic, &old.topic)
+    });
+    if is_new_link || has_changed && pass.is_newest {
+        pass.target.log(Action::Channel(Box::new(command)))?;
+    }
+    Ok(Destination { row: old.clone(), is_importing: mark.is_some() })
+}
+
+/// A channel that changed between public and private is imported again. Its first copy stays archived, without members.
+fn close_other_visibility(pass: &mut Pass<'_>, source: &Channel, wanted: &rows::Channel) -> Result<()> {
+    let key = link_key(pass, source, wanted, !is_open(wanted.kind()));
+    let Some(link) = link(pass, key)? else { return Ok(()) };
+    let Some(old) = row(pass, link.channel)? else { return Ok(()) };
+    pass.ledger.lose("visibility_changed", &source.id);
+    let channel = rows::Channel { archived: true, ..(*old).clone() };
+    if update(pass, ImportChannel { key, link, channel, picture: None }, &old, false)?.is_importing && pass.is_newest {
+        members::remove_all(pass.target, old.id)?;
+    }
+    Ok(())
+}
+
+impl Conversations {
+    fn read(pass: &Pass<'_>) -> Result<Self> {
+        let (view, mut linked) = (pass.target.view(), HashSet::new());
+        let mut all = Self { zone: zone_sites(pass.target)?, ..Self::default() };
+        for source in &pass.archive.channels {
+            let wanted = convert(pass, source);
+            for is_public in [false, true] {
+                linked.extend(link(pass, link_key(pass, source, &wanted, is_public))?.map(|link| link.channel));
+            }
+        }
+        let range = Key::Channel(ChannelId(0))..=Key::Channel(ChannelId(u64::MAX));
+        for (_, row) in view.rows::<rows::Channel>(range, Direction::Up, usize::MAX)? {
+            if !linked.contains(&row.id) {
+                let first = view.row::<rows::Message>(Key::Message(ChannelId(row.id), 1))?;
+                all.unlinked.extend(first.and_then(|first| first.import_key()).map(|key| (key, row)));
+            }
+        }
+        Ok(all)
+    }
+
+    /// Whether this site holds a conversation, and no site outside the run's zone does. A direct message follows its people.
+    fn is_in_zone(&self, pass: &Pass<'_>, link: Option<ImportedChannel>, wanted: &rows::Channel) -> Result<bool> {
+        let view = pass.target.view();
+        let Some(site) = sites::own(view)? else { return Ok(true) };
+        let own = sites::bit(site.number);
+        let scopes = link.map_or_else(|| wanted.direct.clone(), |link| vec![link.channel]);
+        let mut holders = if scopes.is_empty() { own } else { 0 };
+        for scope in scopes {
+            let is_planned = scope <= pass.accounts.len() as u64;
+            holders |= if is_planned { own } else { zones::holders(view, &site, scope)? };
+        }
+        Ok(holders & own != 0 && self.zone.is_none_or(|zone| holders & site.peers() & !zone == 0))
+    }
+
+    /// Finds or creates the conversation of a channel that no earlier run has linked.
+    fn place(&mut self, pass: &mut Pass<'_>, index: usize, key: u64, mut wanted: rows::Channel) -> Result<Destination> {
+        let (source, view) = (&pass.archive.channels[index], pass.target.view());
+        if let Some(old) = self.find_renamed(pass, index, &wanted)? {
+            let link = ImportedChannel { channel: old.id, is_separate: old.kind != wanted.kind };
+            return update(pass, ImportChannel { key, link, channel: wanted, picture: None }, &old, true);
+        }
+        let shortened =
+            source.name.chars().count() > CHANNEL_NAME_CHARS_MAX || source.topic.chars().count() > TOPIC_CHARS_MAX;
+        let is_large_group = source.kind == SourceKind::Group && wanted.direct.is_empty();
+        for (_, rule) in
+            [(shortened, "name_shortened"), (is_large_group, "large_group")].iter().filter(|(applies, _)| *applies)
+        {
+            pass.ledger.lose(rule, &source.id);
+        }
+        let mut link = ImportedChannel::default();
+        let is_archived_group = wanted.is_group() && wanted.archived;
+        if !is_archived_group {
+            let is_planned = !self.plan(pass, &wanted);
+            match history::find_conversation(view, &wanted)? {
+                Some(id) if !is_planned && self.is_reusable(pass, id, &wanted)? => link.channel = id.0,
+                found => link.is_separate = is_planned || found.is_some(),
+            }
+        }
+        if link.is_separate {
+            wanted = self.separate(pass, wanted)?;
+            pass.ledger.lose("separate_conversation", &source.id);
+        }
+        let picture = pass.store_picture(source.picture.as_ref(), &source.id)?;
+        pass.target.log(Action::Channel(Box::new(ImportChannel { key, link, channel: wanted.clone(), picture })))?;
+        pass.files.release(pass.target)?;
+        let id = self::link(pass, key)?.unwrap_or(link).channel;
+        Ok(Destination { row: rows::Channel { id, ..wanted }, is_importing: true })
+    }
+
+    /// Reserves a public name or a set of people in a dry pass. False if it is reserved already.
+    fn plan(&mut self, pass: &Pass<'_>, row: &rows::Channel) -> bool {
+        let name = if row.direct.is_empty() { row.name.to_lowercase() } else { row.kind.to_string() };
+        let is_unique = is_open(row.kind()) || !row.direct.is_empty();
+        !pass.target.is_dry || !is_unique || self.planned.insert((name, row.direct.clone()))
+    }
+
+    /// Whether an existing conversation is empty, and shows the history to nobody who could not read it in the source.
+    fn is_reusable(&self, pass: &Pass<'_>, id: ChannelId, wanted: &rows::Channel) -> Result<bool> {
+        let Some(old) = row(pass, id.0)? else { return Ok(false) };
+        let link = ImportedChannel { channel: id.0, is_separate: false };
+        Ok(old.kind == wanted.kind
+            && !old.archived
+            && !wanted.archived
+            && head(pass.target.view(), id)?.last_seq == 0
+            && (!old.direct.is_empty() || self.zone.is_none() && !members::has_outsiders(pass.target, id)?)
+            && self.is_in_zone(pass, Some(link), wanted)?)
+    }
+
+    /// An archived conversation for history whose own place is taken.
+    fn separate(&mut self, pass: &Pass<'_>, mut row: rows::Channel) -> Result<rows::Channel> {
+        row.archived = true;
+        if !row.direct.is_empty() {
+            return Ok(rows::Channel { kind: ChannelKind::Private.into(), ..row });
+        }
+        let (base, format) = (one_line(&row.name, CHANNEL_NAME_CHARS_MAX - 20), format_name(pass.archive.format));
+        for number in 1.. {
+            row.name = if number == 1 { format!("{base} ({format})") } else { format!("{base} ({format} {number})") };
+            if history::find_conversation(pass.target.view(), &row)?.is_none() && self.plan(pass, &row) {
+                break;
+            }
+        }
+        Ok(row)
+    }
+
+    /// The imported conversation that starts with the same message. A channel needs an admin's confirmation; a preview assumes it.
+    fn find_renamed(
+        &mut self,
+        pass: &mut Pass<'_>,
+        index: usize,
+        wanted: &rows::Channel,
+    ) -> Result<Option<Arc<rows::Channel>>> {
+        if self.unlinked.is_empty() {
+            return Ok(None);
+        }
+        let first = pass.archive.messages(index).map_err(refused)?.next().transpose().map_err(refused)?;
+        let found = first.and_then(|first| self.unlinked.remove(&pass.message_key(0, &first.message.id)));
+        let is_alike =
+            |old: &Arc<rows::Channel>| old.direct == wanted.direct && is_open(old.kind()) == is_open(wanted.kind());
+        let Some(old) = found.filter(is_alike) else { return Ok(None) };
+        if !self.is_in_zone(pass, Some(ImportedChannel { channel: old.id, is_separate: false }), wanted)? {
+            return Ok(None);
+        }
+        if !old.direct.is_empty() || old.name == wanted.name {
+            return Ok(Some(old));
+        }
+        let channel = pass.archive.channels[index].id.clone();
+        let decision = match pass.options.channels.get(&channel) {
+            Some(true) => MatchDecision::Confirmed,
+            None if pass.target.is_dry => MatchDecision::Undecided,
+            _ => MatchDecision::Rejected,
+        };
+        pass.channel_matches.push(ChannelMatch {
+            channel,
+            name: wanted.name.clone(),
+            existing_name: old.name.clone(),
+            decision,
+        });
+        Ok((decision != MatchDecision::Rejected).then_some(old))
+    }
+}

@@ -1,0 +1,275 @@
+//! Compares the messages of a channel with those of its conversation, and logs the difference in batches.
+
+use std::collections::{BTreeMap, HashMap};
+use std::fmt;
+
+use holdfast_archive::Item;
+use holdfast_core::chat::history::commands::{Action, ImportMessages, ImportedMessage};
+use holdfast_core::chat::parts::MessageContent;
+use holdfast_core::chat::pins;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::limits::PAGE_CHUNK_ROWS;
+use holdfast_core::rows::{self, Reference, TypedRow};
+use holdfast_core::view::{Direction, ViewExt as _};
+use prost::Message as _;
+
+use super::channels::Destination;
+use super::content::{self, Part};
+use super::run::Pass;
+use super::target::{Target, refused};
+use super::{Result, keys, limits, marks, members};
+
+/// A message's place: the `seq` of its thread's root or 0, and its own `seq`.
+#[derive(Clone, Copy)]
+struct Place {
+    root: u32,
+    seq: u32,
+}
+
+/// Names a message in a report: its channel's ID and its own.
+pub(super) struct Location<'a>(&'a str, &'a str);
+
+impl fmt::Display for Location<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.0, self.1)
+    }
+}
+
+/// What became of a message. Of a split one, the highest outcome counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Outcome {
+    Skipped(&'static str),
+    Updated,
+    Added,
+    Failed(&'static str),
+}
+
+const UNCHANGED: Outcome = Outcome::Skipped("already_imported");
+
+/// The end of a conversation or thread.
+#[derive(Clone, Copy, Default)]
+struct End {
+    seq: u32,
+    /// The newest message from before this run.
+    earlier_ms: u64,
+}
+
+/// The conversation as it will be once the batch is applied.
+struct Loader<'p, 'a> {
+    pass: &'p mut Pass<'a>,
+    id: ChannelId,
+    is_importing: bool,
+    places: BTreeMap<u64, Place>,
+    /// By root; 0 is the conversation itself.
+    ends: HashMap<u32, End>,
+    /// The last message of the conversation that was not imported.
+    last_sent: u64,
+    pins: usize,
+    batch: ImportMessages,
+    batch_bytes: usize,
+    batch_rows: usize,
+}
+
+pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destination) -> Result<()> {
+    let (archive, target) = (pass.archive, pass.target);
+    let mut loader = Loader::read(pass, destination)?;
+    for item in archive.messages(index).map_err(refused)? {
+        let item = item.map_err(refused)?;
+        let location = Location(&archive.channels[index].id, &item.message.id);
+        let outcome = loader.add(&item, &location)?;
+        let Pass { ledger, additions, .. } = &mut *loader.pass;
+        match outcome {
+            _ if item.placeholder => {}
+            Outcome::Skipped(rule) => ledger.messages.skip(rule, location),
+            Outcome::Failed(rule) => ledger.messages.fail(rule, location),
+            Outcome::Updated | Outcome::Added => {
+                ledger.messages.imported += 1;
+                additions.updated_messages += u64::from(outcome == Outcome::Updated);
+                additions.replies += u64::from(outcome == Outcome::Added && item.message.thread.is_some());
+            }
+        }
+        target.advance(1)?;
+    }
+    loader.flush()?;
+    members::mark_read(target, loader.id, loader.last_sent..loader.batch.last_seq)
+}
+
+/// Visits the rows of one kind that a stream has by `seq`.
+fn visit<R: TypedRow>(
+    target: &Target,
+    key: impl Fn(u64) -> Key,
+    mut each: impl FnMut(u32, &R) -> Result<()>,
+) -> Result<()> {
+    let mut next = 0;
+    loop {
+        let page = target.view().rows::<R>(key(next)..=key(u32::MAX.into()), Direction::Up, PAGE_CHUNK_ROWS)?;
+        for (key, row) in &page {
+            each(key.rank() as u32, row)?;
+            next = key.rank() as u64 + 1;
+        }
+        if page.len() < PAGE_CHUNK_ROWS {
+            return target.advance(0);
+        }
+    }
+}
+
+impl<'p, 'a> Loader<'p, 'a> {
+    fn read(pass: &'p mut Pass<'a>, destination: &Destination) -> Result<Self> {
+        let (id, target) = (ChannelId(destination.row.id), pass.target);
+        let mut loader = Self {
+            pass,
+            id,
+            is_importing: destination.is_importing,
+            places: BTreeMap::new(),
+            ends: HashMap::new(),
+            last_sent: 0,
+            pins: pins::with_replies(target.view(), id)?.len(),
+            batch: ImportMessages::default(),
+            batch_bytes: 0,
+            batch_rows: 0,
+        };
+        loader.read_stream(id, 0)?;
+        // A reply replaces its copy in the channel, which has the same key.
+        visit(
+            target,
+            |seq| Key::ThreadAt(id, seq),
+            |root, thread: &Reference| loader.read_stream(ChannelId(thread.id), root),
+        )?;
+        loader.flush()?;
+        Ok(loader)
+    }
+
+    fn read_stream(&mut self, stream: ChannelId, root: u32) -> Result<()> {
+        let end = self.ends.entry(root).or_default();
+        visit(
+            self.pass.target,
+            |seq| Key::Message(stream, seq),
+            |seq, row: &rows::Message| {
+                *end = End { seq, earlier_ms: end.earlier_ms.max(row.created_ms) };
+                match row.import_key() {
+                    Some(key) => drop(self.places.insert(key, Place { root, seq })),
+                    None if root == 0 => self.last_sent = seq.into(),
+                    None => {}
+                }
+                Ok(())
+            },
+        )
+    }
+
+    fn add(&mut self, item: &Item, location: &Location<'_>) -> Result<Outcome> {
+        let message = &item.message;
+        let Some(sender) = self.pass.account(&message.sender) else { return Ok(Outcome::Failed("invalid_record")) };
+        if message.created_ms.max(message.edited_ms).max(message.deleted_ms) > self.pass.now_ms + limits::FUTURE_MS_MAX
+        {
+            return Ok(Outcome::Failed("time_in_future"));
+        }
+        let thread = message.thread.as_ref().map_or(0, |root| self.pass.message_key(0, root));
+        let root = match self.places.get(&thread) {
+            _ if thread == 0 => 0,
+            Some(place) => place.seq,
+            None => return Ok(Outcome::Failed("thread_missing")),
+        };
+        let quoted = message.quote.as_ref().and_then(|id| self.places.get(&self.pass.message_key(thread, id)));
+        let parts = content::split(item, quoted.map_or(0, |place| place.seq.into()));
+        if parts.len() > 1 {
+            self.pass.ledger.lose("message_split", location);
+        }
+        let (key, mut outcome) = (self.pass.message_key(thread, &message.id), None);
+        for (number, part) in parts.iter().enumerate() {
+            let (key, created_ms) = (keys::part(key, number), message.created_ms.max(1));
+            let command = ImportedMessage { key, root: root.into(), sender, created_ms, ..Default::default() };
+            outcome = outcome.max(Some(match self.places.get(&key) {
+                Some(&place) => self.update(command, place, part, location)?,
+                None => self.append(command, part, location)?,
+            }));
+        }
+        Ok(outcome.unwrap_or(Outcome::Skipped("empty_message")))
+    }
+
+    fn append(&mut self, mut command: ImportedMessage, part: &Part<'_>, location: &Location<'_>) -> Result<Outcome> {
+        let (root, message) = (command.root as u32, &part.item.message);
+        command.content = content::convert(self.pass, part, None, location)?;
+        if part.is_first && message.deleted_ms == 0 {
+            marks::compare(self.pass, message, &MessageContent::default(), &mut self.pins, &mut command, location);
+        }
+        let end = self.ends.entry(root).or_default();
+        end.seq += 1;
+        if message.created_ms < end.earlier_ms && part.is_first {
+            self.pass.ledger.lose("out_of_order", location);
+        }
+        self.places.insert(command.key, Place { root, seq: end.seq });
+        command.seq = end.seq.into();
+        command.also_to_channel = root > 0 && message.also_to_channel;
+        self.ends.entry(0).or_default().seq += u32::from(command.also_to_channel);
+        self.push(command, location).map(|()| Outcome::Added)
+    }
+
+    fn update(
+        &mut self,
+        mut command: ImportedMessage,
+        place: Place,
+        part: &Part<'_>,
+        location: &Location<'_>,
+    ) -> Result<Outcome> {
+        let (view, message) = (self.pass.target.view(), &part.item.message);
+        let thread =
+            if place.root == 0 { None } else { view.row::<Reference>(Key::ThreadAt(self.id, place.root.into()))? };
+        let (stream, seq) = (thread.map_or(self.id, |thread| ChannelId(thread.id)), u64::from(place.seq));
+        let Some(row) =
+            view.row::<rows::Message>(Key::Message(stream, seq))?.filter(|row| row.import_key() == Some(command.key))
+        else {
+            return Ok(Outcome::Skipped("duplicate"));
+        };
+        if message.deleted_ms > 0 || row.deleted_ms > 0 && !row.is_placeholder() {
+            return Ok(UNCHANGED);
+        }
+        if !self.is_importing {
+            let is_newer =
+                row.is_placeholder() || message.edited_ms > row.edited_ms || content::has_new_files(part, &row);
+            return Ok(if is_newer { Outcome::Skipped("changed_after_finish") } else { UNCHANGED });
+        }
+        if row.is_placeholder() && row.sender != command.sender {
+            self.pass.ledger.lose("author_unknown", location);
+        }
+        let old = MessageContent::read(view, (stream, seq), &row)?;
+        command.content = content::convert(self.pass, part, Some((&row, &old)), location)?;
+        if part.is_first && (self.pass.is_newest || row.is_placeholder()) {
+            marks::compare(self.pass, message, &old, &mut self.pins, &mut command, location);
+        }
+        if command.content.is_none() && command.reactions.is_empty() && command.pin.is_none() {
+            return Ok(UNCHANGED);
+        }
+        self.push(ImportedMessage { seq, version: row.edits + 1, ..command }, location).map(|()| Outcome::Updated)
+    }
+
+    fn push(&mut self, mut command: ImportedMessage, location: &Location<'_>) -> Result<()> {
+        if command.encoded_len() > limits::MESSAGE_BYTES_MAX {
+            self.pass.ledger.lose("details_too_large", location);
+            command.reactions.clear();
+            if let Some(content) = &mut command.content {
+                (content.versions, content.receipts, content.votes) = Default::default();
+            }
+        }
+        self.batch_bytes += command.encoded_len();
+        self.batch_rows += if command.root > 0 { 4 } else { 1 }
+            + command.reactions.iter().map(|one| 1 + one.users.len()).sum::<usize>();
+        self.batch.messages.push(command);
+        let is_full = self.batch_bytes >= limits::BATCH_BYTES_MAX
+            || self.batch_rows >= limits::BATCH_ROWS_MAX
+            || self.pass.files.pending.len() >= limits::BATCH_FILES_MAX;
+        if is_full { self.flush() } else { Ok(()) }
+    }
+
+    /// Logs the batch, and starts the next.
+    fn flush(&mut self) -> Result<()> {
+        let last_seq = self.ends.get(&0).map_or(0, |end| end.seq.into());
+        let batch =
+            std::mem::replace(&mut self.batch, ImportMessages { channel: self.id.0, last_seq, messages: Vec::new() });
+        (self.batch_bytes, self.batch_rows) = (0, 0);
+        if !batch.messages.is_empty() {
+            self.pass.target.log(Action::Messages(batch))?;
+        }
+        self.pass.files.release(self.pass.target)
+    }
+}

@@ -1,0 +1,27 @@
+//! The import of an archive. A dry run and an import run the same code; only an import logs commands.
+
+mod channels;
+mod content;
+mod files;
+mod finish;
+mod jobs;
+mod keys;
+pub mod limits;
+mod marks;
+mod members;
+mod messages;
+mod people;
+mod run;
+mod target;
+mod types;
+mod upload;
+
+pub use finish::accounts_without_password;
+pub use jobs::Imports;
+pub use types::{
+    AccountMatch, ChannelMatch, HistoryAdditions, HistoryImportJob, HistoryImportOptions, HistoryImportReport,
+    HistoryImportStatus, HistoryUpload, HistoryUploadCreate, ImportPhase, ImportTask, JobState, MatchDecision,
+    MatchReason,
+};
+
+type Result<T> = std::result::Result<T, holdfast_api::ApiError>;

@@ -1,0 +1,218 @@
+//! Gives each person of an archive an account. An existing account is used only on an admin's decision.
+
+mod matching;
+
+use std::collections::HashSet;
+
+use holdfast_archive::model::{Person, PersonKind};
+use holdfast_core::chat::history::commands::{Action, ImportPeople, ImportedPerson, NewAccount};
+use holdfast_core::chat::history::row::ImportedAccount;
+use holdfast_core::chat::{cards, forms, notices};
+use holdfast_core::command::{Command, FieldText, NewUser, UpdateUser, UserDetails};
+use holdfast_core::ids::UserId;
+use holdfast_core::keys::Key;
+use holdfast_core::limits::{DISPLAY_NAME_CHARS_MAX, USERNAME_CHARS_MAX};
+use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_core::rows::{self, CardField, Role};
+use holdfast_core::text;
+use holdfast_core::view::ViewExt as _;
+use holdfast_services::limits::CARD_TEXT_CHARS_MAX;
+use holdfast_services::notifications::mail;
+use matching::{Matcher, Resolution};
+
+use super::content::one_line;
+use super::limits::BATCH_RECORDS_MAX;
+use super::run::Pass;
+use super::{Result, keys};
+
+fn key(pass: &Pass<'_>, person: &Person) -> u64 {
+    keys::derive(pass.source, &[b"person", person.id.as_bytes()])
+}
+
+fn email_hash(email: &str) -> u64 {
+    if email.trim().is_empty() { 0 } else { keys::derive(0, &[email.trim().to_lowercase().as_bytes()]) }
+}
+
+const fn role(person: &Person) -> Role {
+    match person.kind {
+        PersonKind::Guest => Role::Guest,
+        PersonKind::Member => Role::Member,
+        PersonKind::Bot => Role::Bot,
+    }
+}
+
+fn link_of(pass: &Pass<'_>, person: &Person, user: u64, is_created: bool) -> ImportedAccount {
+    let (is_placeholder, email_hash) = (pass.archive.placeholders.contains(&person.id), email_hash(&person.email));
+    ImportedAccount {
+        user,
+        is_created,
+        is_placeholder,
+        email_hash,
+        role: role(person) as u32,
+        disabled: person.disabled,
+    }
+}
+
+pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
+    let (matcher, target) = (Matcher::new(pass)?, pass.target);
+    let mut people = Vec::new();
+    for person in &pass.archive.people {
+        people.push((person, matcher.resolve(pass, person)?));
+    }
+    // People who sign in choose their usernames first.
+    people.sort_by_key(|(person, _)| {
+        (person.disabled || person.kind == PersonKind::Bot, forms::username(&person.username).is_err())
+    });
+    let mut usernames = HashSet::new();
+    for chunk in people.chunks(BATCH_RECORDS_MAX) {
+        let mut batch = Vec::new();
+        for (person, resolution) in chunk {
+            batch.extend(prepare(pass, person, resolution, &mut usernames)?);
+        }
+        if !batch.is_empty() && !target.is_dry {
+            let names = Vec::from_iter(batch.iter().filter_map(|one| Some(one.new.as_ref()?.user.username.clone())));
+            let claim =
+                target.runtime.block_on(target.app.names.claim_all(target.view(), names.iter().map(String::as_str)))?;
+            let _claim = claim.ok_or(Refusal::from(RefusalCode::UsernameTaken))?;
+            target.log(Action::People(ImportPeople { people: batch }))?;
+            pass.files.release(target)?;
+        }
+        for (person, resolution) in chunk {
+            let account = match resolution {
+                Resolution::Linked(link) => link.user,
+                Resolution::Matched(user) => *user,
+                Resolution::New if target.is_dry => pass.accounts.len() as u64 + 1,
+                Resolution::New => {
+                    target
+                        .view()
+                        .row::<ImportedAccount>(Key::ImportedAccount(key(pass, person)))?
+                        .unwrap_or_default()
+                        .user
+                }
+            };
+            pass.accounts.insert(&person.id, account);
+        }
+        target.advance(chunk.len() as u64)?;
+    }
+    Ok(())
+}
+
+/// What to log for a person, if anything.
+fn prepare(
+    pass: &mut Pass<'_>,
+    person: &Person,
+    resolution: &Resolution,
+    usernames: &mut HashSet<String>,
+) -> Result<Option<ImportedPerson>> {
+    let (link, new) = match resolution {
+        Resolution::New => (link_of(pass, person, 0, true), Some(new_account(pass, person, usernames)?)),
+        Resolution::Matched(user) => (link_of(pass, person, *user, false), None),
+        Resolution::Linked(old) => {
+            let link = link_of(pass, person, old.user, old.is_created);
+            if link == *old || link.is_placeholder || !(pass.is_newest || old.is_placeholder) {
+                pass.ledger.people.skip("already_imported", &person.id);
+                return Ok(None);
+            }
+            update_account(pass, person, old)?;
+            (link, None)
+        }
+    };
+    pass.ledger.people.imported += 1;
+    Ok(Some(ImportedPerson { key: key(pass, person), link, new }))
+}
+
+/// Applies what has changed in the source since the last run, so that an admin's changes here stay.
+fn update_account(pass: &mut Pass<'_>, person: &Person, old: &ImportedAccount) -> Result<()> {
+    let user = pass.target.view().row::<rows::User>(Key::User(UserId(old.user)))?.unwrap_or_default();
+    let update = UpdateUser {
+        user: user.id,
+        version: user.version,
+        display_name: old.is_placeholder.then(|| display_name(person, &user.username)),
+        role: (old.role != role(person) as u32).then_some(role(person).into()),
+        disabled: (old.disabled != person.disabled).then_some(person.disabled),
+        locale: None,
+    };
+    if update.display_name.is_none() && update.role.is_none() && update.disabled.is_none() {
+        return Ok(());
+    }
+    if old.is_created && user.role() <= Role::Member {
+        match pass.target.log_command(Command::UpdateUser(update)) {
+            Err(error) if error.is_refusal() => {}
+            outcome => return outcome,
+        }
+    }
+    pass.ledger.lose("account_not_updated", &user.username);
+    Ok(())
+}
+
+fn display_name(person: &Person, username: &str) -> String {
+    let valid = |name: &String| forms::display_name(&one_line(name, DISPLAY_NAME_CHARS_MAX)).ok();
+    valid(&person.display_name).or_else(|| valid(&person.username)).unwrap_or_else(|| username.to_owned())
+}
+
+fn new_account(pass: &mut Pass<'_>, person: &Person, usernames: &mut HashSet<String>) -> Result<NewAccount> {
+    let username = free_username(pass, &person.username, usernames)?;
+    if username != text::sign_in_name(&person.username) {
+        pass.ledger.lose("username_changed", format_args!("{} → {username}", person.username));
+    }
+    if person.display_name.chars().count() > DISPLAY_NAME_CHARS_MAX {
+        pass.ledger.lose("name_shortened", &person.id);
+    }
+    let language = match person.locale.split(['-', '_']).next() {
+        Some("zh") => "zh-CN",
+        Some("en") => "en",
+        _ => "",
+    };
+    pass.additions.accounts += 1;
+    let user = NewUser {
+        display_name: display_name(person, &username),
+        username,
+        role: role(person).into(),
+        password_hash: String::new(),
+        locale: language.to_owned(),
+        must_change_password: person.kind != PersonKind::Bot,
+    };
+    let picture = pass.store_picture(person.picture.as_ref(), &person.id)?;
+    Ok(NewAccount { user, created_ms: person.created_ms, details: details(pass, person)?, picture })
+}
+
+/// The nearest valid username that neither an account nor this pass has taken.
+fn free_username(pass: &Pass<'_>, wanted: &str, taken: &mut HashSet<String>) -> Result<String> {
+    let words = Vec::from_iter(wanted.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()));
+    let shortened = |name: &str| name.chars().take(USERNAME_CHARS_MAX - 8).collect::<String>();
+    let base = forms::username(wanted)
+        .or_else(|_| forms::username(&shortened(&words.join("-"))))
+        .unwrap_or_else(|_| "user".to_owned());
+    let (mut name, mut number) = (base.clone(), 1);
+    while pass.target.app.names.is_taken(pass.target.view(), &name)? || !taken.insert(text::sign_in_key(&name)) {
+        // Thousands of bots can share a name, so the search soon skips ahead.
+        number = if number == 9 { taken.len().max(10) } else { number + 1 };
+        name = format!("{}-{number}", shortened(&base));
+    }
+    Ok(name)
+}
+
+fn details(pass: &mut Pass<'_>, person: &Person) -> Result<UserDetails> {
+    let (view, mut card) = (pass.target.view(), Vec::new());
+    let rules = cards::rules(view)?;
+    for (name, value) in person.profile.iter().filter(|(_, value)| !value.is_empty()) {
+        let standard = serde_json::from_value::<CardField>(name.as_str().into()).ok();
+        let field = standard
+            .map(|field| field as u32)
+            .or_else(|| Some(rules.more.iter().find(|field| field.name == *name)?.id));
+        let text = if standard == Some(CardField::TimeZone) {
+            forms::time_zone(value)
+        } else {
+            forms::card(value, CARD_TEXT_CHARS_MAX)
+        };
+        match field.zip(text.ok()) {
+            Some((field, text)) => card.push(FieldText { field, text }),
+            None => pass.ledger.lose("profile_field", format_args!("{}: {name}", person.id)),
+        }
+    }
+    let email = mail::allowed(&notices::mail_rules(view)?.settings, &person.email).map(|address| address.to_string());
+    if email.is_none() && !person.email.is_empty() {
+        pass.ledger.lose("email_not_allowed", &person.id);
+    }
+    Ok(UserDetails { card, email: email.unwrap_or_default() })
+}

@@ -1,0 +1,194 @@
+//! Finds the existing accounts that may belong to the people of an archive, and applies an admin's decisions.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use holdfast_api::ApiError;
+use holdfast_archive::model::{Person, PersonKind};
+use holdfast_core::chat::history::row::ImportedAccount;
+use holdfast_core::chat::{apps, notices};
+use holdfast_core::ids::UserId;
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{NoticeWishes, Role, User};
+use holdfast_core::view::{Direction, View as _, ViewExt as _};
+
+use super::{email_hash, key};
+use crate::import::run::Pass;
+use crate::import::{AccountMatch, MatchDecision, MatchReason, Result};
+
+/// Which account a person gets.
+pub(super) enum Resolution {
+    /// That of an earlier run.
+    Linked(ImportedAccount),
+    /// An existing one. A preview also assumes this of an undecided match.
+    Matched(u64),
+    New,
+}
+
+pub(super) struct Matcher {
+    by_email: HashMap<u64, u64>,
+    /// The accounts that earlier runs gave to people of this archive.
+    linked: HashSet<u64>,
+}
+
+fn invalid(detail: String) -> ApiError {
+    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "import_invalid_match", "An account match is invalid.")
+        .with_detail(detail)
+}
+
+fn link(pass: &Pass<'_>, person: &Person) -> Result<Option<Arc<ImportedAccount>>> {
+    Ok(pass.target.view().row(Key::ImportedAccount(key(pass, person)))?)
+}
+
+fn user(pass: &Pass<'_>, id: u64) -> Result<Option<Arc<User>>> {
+    Ok(pass.target.view().row(Key::User(UserId(id)))?)
+}
+
+fn email_of(pass: &Pass<'_>, account: &User) -> Result<String> {
+    Ok(notices::wishes(pass.target.view(), UserId(account.id))?.mail_address.clone())
+}
+
+const fn differ(email_hash: u64, other: u64) -> bool {
+    email_hash != 0 && other != 0 && email_hash != other
+}
+
+/// Whether an account is neither an assistant nor an app's user, and is a bot exactly if the person is.
+fn fits(pass: &Pass<'_>, person: &Person, account: &User) -> Result<bool> {
+    let view = pass.target.view();
+    Ok((account.role() == Role::Bot) == (person.kind == PersonKind::Bot)
+        && apps::owner_of(view, account.id)?.is_none()
+        && view.get(&Key::Assistant(UserId(account.id)))?.is_none())
+}
+
+impl Matcher {
+    pub(super) fn new(pass: &Pass<'_>) -> Result<Self> {
+        let (mut linked, mut names) = (HashSet::new(), HashMap::<&str, usize>::new());
+        for person in &pass.archive.people {
+            linked.extend(link(pass, person)?.map(|link| link.user));
+            *names.entry(&person.username).or_default() += 1;
+        }
+        names.extend(pass.archive.people.iter().map(|person| (person.id.as_str(), 1)));
+        for name in pass.options.accounts.keys() {
+            match names.get(name.as_str()) {
+                Some(1) => {}
+                Some(_) => {
+                    return Err(invalid(format!("Several people in the archive are called {name:?}. Use the ID.")));
+                }
+                None => return Err(invalid(format!("The archive has no person {name:?}."))),
+            }
+        }
+        let all = Key::NoticeWishes(UserId(0))..=Key::NoticeWishes(UserId(u64::MAX));
+        let addresses = pass.target.view().rows::<NoticeWishes>(all, Direction::Down, usize::MAX)?;
+        let by_email = addresses.iter().map(|(key, row)| (email_hash(&row.mail_address), key.rank() as u64));
+        Ok(Self { by_email: by_email.filter(|(hash, _)| *hash != 0).collect(), linked })
+    }
+
+    pub(super) fn resolve(&self, pass: &mut Pass<'_>, person: &Person) -> Result<Resolution> {
+        let (link, choice) = (link(pass, person)?, choice(pass, person)?);
+        let is_name_reused =
+            |link: &ImportedAccount| person.id == person.username && differ(link.email_hash, email_hash(&person.email));
+        let suggestion = match &link {
+            Some(link) if is_name_reused(link) => {
+                user(pass, link.user)?.map(|user| (user, MatchReason::DifferentEmail))
+            }
+            Some(link) => return keep(person, link, choice.as_ref()),
+            None => self.suggest(pass, person)?,
+        };
+        let (account, reason, decision) = match (choice, suggestion) {
+            (Some(Choice::Account(chosen)), suggestion) => {
+                let reason = suggestion.filter(|(user, _)| user.id == chosen.id).map(|(_, reason)| reason);
+                (chosen, reason.unwrap_or(MatchReason::Manual), MatchDecision::Confirmed)
+            }
+            (_, None) => return Ok(Resolution::New),
+            (Some(Choice::New), Some((user, reason))) => (user, reason, MatchDecision::Rejected),
+            (None, Some((user, reason))) if pass.options.accept.contains(&reason) => {
+                (user, reason, MatchDecision::Confirmed)
+            }
+            // Only the preview's matches were seen by an admin.
+            (None, Some(_)) if !pass.target.is_dry => {
+                return Err(invalid("The accounts have changed. Run the import again.".to_owned()));
+            }
+            (None, Some((user, reason))) => (user, reason, MatchDecision::Undecided),
+        };
+        pass.account_matches.push(AccountMatch {
+            person: person.id.clone(),
+            username: person.username.clone(),
+            display_name: person.display_name.clone(),
+            email: person.email.clone(),
+            account_username: account.username.clone(),
+            account_display_name: account.display_name.clone(),
+            account_email: email_of(pass, &account)?,
+            was_guest: person.kind == PersonKind::Guest && account.role() >= Role::Member,
+            reason,
+            decision,
+        });
+        Ok(match link {
+            _ if decision == MatchDecision::Rejected => Resolution::New,
+            Some(link) if link.user == account.id => Resolution::Linked((*link).clone()),
+            _ => Resolution::Matched(account.id),
+        })
+    }
+
+    fn suggest(&self, pass: &Pass<'_>, person: &Person) -> Result<Option<(Arc<User>, MatchReason)>> {
+        let (view, email) = (pass.target.view(), email_hash(&person.email));
+        let usable = |account: Option<Arc<User>>| -> Result<_> {
+            let Some(account) = account.filter(|account| !self.linked.contains(&account.id)) else { return Ok(None) };
+            Ok(fits(pass, person, &account)?.then_some(account))
+        };
+        // An unknown author's name proves nothing, and a bot with a token belongs to whoever has that.
+        let by_name = usable(pass.target.app.names.find(view, &person.username)?)?;
+        if pass.archive.placeholders.contains(&person.id) || person.kind == PersonKind::Bot {
+            let Some(account) = by_name.filter(|account| account.password_hash.is_empty()) else { return Ok(None) };
+            let is_unused =
+                (account.disabled || account.role() == Role::Bot) && view.get(&Key::Bot(UserId(account.id)))?.is_none();
+            return Ok(is_unused.then_some((account, MatchReason::Username)));
+        }
+        if let Some(account) = &by_name
+            && !differ(email, email_hash(&email_of(pass, account)?))
+        {
+            return Ok(Some((account.clone(), MatchReason::Username)));
+        }
+        let by_email = usable(self.by_email.get(&email).map(|id| user(pass, *id)).transpose()?.flatten())?;
+        Ok(by_email.map(|user| (user, MatchReason::Email)).or(by_name.map(|user| (user, MatchReason::DifferentEmail))))
+    }
+}
+
+enum Choice {
+    New,
+    Account(Arc<User>),
+}
+
+/// What the options say of a person.
+fn choice(pass: &Pass<'_>, person: &Person) -> Result<Option<Choice>> {
+    let chosen = &pass.options.accounts;
+    let by_username = || {
+        let is_an_id = |_: &&String| pass.archive.people.iter().any(|other| other.id == person.username);
+        chosen.get(&person.username).filter(|name| !is_an_id(name))
+    };
+    let Some(name) = chosen.get(&person.id).or_else(by_username).map(|name| name.trim()) else { return Ok(None) };
+    if name.is_empty() {
+        return Ok(Some(Choice::New));
+    }
+    match pass.target.app.names.find(pass.target.view(), name)? {
+        Some(account) if fits(pass, person, &account)? => Ok(Some(Choice::Account(account))),
+        Some(_) => Err(invalid(format!("{name:?} is another kind of account than {:?}.", person.username))),
+        None => Err(invalid(format!("There is no account {name:?}."))),
+    }
+}
+
+/// A link of an earlier run is final: messages were imported under that account.
+fn keep(person: &Person, link: &ImportedAccount, choice: Option<&Choice>) -> Result<Resolution> {
+    let agrees = match choice {
+        Some(Choice::New) => link.is_created,
+        Some(Choice::Account(account)) => account.id == link.user,
+        None => true,
+    };
+    if !agrees {
+        return Err(invalid(format!(
+            "An earlier run gave {:?} another account, which cannot be changed.",
+            person.username
+        )));
+    }
+    Ok(Resolution::Linked(link.clone()))
+}
