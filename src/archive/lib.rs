@@ -2,8 +2,12 @@
 
 pub mod container;
 pub mod error;
+mod ledger;
 pub mod limits;
 pub mod model;
+mod reader;
 
 pub use container::Container;
 pub use error::ArchiveError;
+pub use ledger::{Finding, Ledger, Tally};
+pub use reader::{Archive, Format, Item, Messages};

@@ -18,3 +18,25 @@ pub const ARCHIVE_EXPANSION_FREE_BYTES: u64 = 1 << 30;
 pub const ARCHIVE_SIGNATURE_BYTES: u64 = 512;
 /// Bytes of a read or write buffer.
 pub const ARCHIVE_BUFFER_BYTES: usize = 64 << 10;
+/// Bytes of one JSON record. Mattermost writes a whole thread on one line: about 300,000 replies fit.
+pub const ARCHIVE_RECORD_BYTES_MAX: usize = 128 << 20;
+/// Bytes of one message as JSON, without its replies: the longest text with hundreds of earlier versions.
+pub const ARCHIVE_MESSAGE_BYTES_MAX: usize = 8 << 20;
+/// Bytes of a message's blocks or attachments as JSON. Parsing takes up to 80 times as much memory.
+pub const ARCHIVE_CARDS_BYTES_MAX: usize = 1 << 20;
+/// Fields of a JSON object. The largest known record has about 100.
+pub const ARCHIVE_FIELDS_MAX: usize = 1_000;
+/// People of an archive, who are kept in memory.
+pub const ARCHIVE_PEOPLE_MAX: usize = 1_000_000;
+/// Channels and direct conversations of an archive, which are kept in memory.
+pub const ARCHIVE_CHANNELS_MAX: usize = 2_000_000;
+/// The latest time of a message, in Unix milliseconds: the start of the year 9999.
+pub const ARCHIVE_TIME_MS_MAX: u64 = 253_370_764_800_000;
+/// Bytes that a sort keeps in memory. At most three sorts run at once.
+pub const ARCHIVE_SORT_BYTES: usize = 24 << 20;
+/// Bytes that are read or sorted between two progress reports: a few milliseconds.
+pub const ARCHIVE_PROGRESS_BYTES: u64 = 1 << 20;
+/// Locations that a report lists for each rule.
+pub const ARCHIVE_EXAMPLES_MAX: usize = 5;
+/// Bytes of such a location, and of a name that replaces an ID in a text.
+pub const ARCHIVE_LABEL_BYTES_MAX: usize = 300;

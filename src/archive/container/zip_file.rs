@@ -73,7 +73,8 @@ pub(super) fn list(file: File, file_bytes: u64) -> Result<Vec<Entry>, ArchiveErr
 fn decode_name(entry: &ZipFileEntry<'_>, has_gbk: bool) -> Result<String, ArchiveError> {
     let utf8 = str::from_utf8(entry.name_raw()).ok();
     // Some GBK characters are valid two-byte sequences of UTF-8.
-    let is_utf8 = utf8.is_some_and(|name| entry.flags().as_u16() & UTF8_FLAG != 0 || name.contains(|c: char| c.len_utf8() > 2));
+    let is_utf8 =
+        utf8.is_some_and(|name| entry.flags().as_u16() & UTF8_FLAG != 0 || name.contains(|c: char| c.len_utf8() > 2));
     let gbk = (has_gbk && !is_utf8).then(|| paths::decode_gbk(entry.name_raw())).flatten();
     match gbk.or_else(|| utf8.map(str::to_owned)) {
         Some(name) => Ok(name),

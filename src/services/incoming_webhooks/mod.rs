@@ -11,6 +11,7 @@ mod cards;
 mod feishu;
 mod forms;
 mod gitlab;
+pub mod history;
 mod json;
 mod markdown;
 mod robots;

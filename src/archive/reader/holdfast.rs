@@ -1,0 +1,143 @@
+//! Reads Holdfast's own format. The signature and hashes of the manifest are not checked here.
+
+use std::io::Read;
+
+use serde::Deserialize;
+
+use super::collector::{Collector, count_malformed};
+use super::content;
+use super::ordering::{Placement, Queue};
+use super::records::{self, Layout, Location};
+use crate::container::paths;
+use crate::limits::{ARCHIVE_MESSAGE_BYTES_MAX, ARCHIVE_PATHS_BYTES_MAX};
+use crate::model::{Channel, File, Message, Person};
+use crate::{ArchiveError, Container};
+
+const MANIFEST: &str = "manifest.json";
+const PEOPLE: &str = "people.jsonl";
+const CHANNELS: &str = "channels.jsonl";
+const MESSAGES: &str = "messages/";
+
+/// The fields of the manifest that every version has.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Header {
+    format: String,
+    version: u64,
+    source: String,
+}
+
+pub(super) fn is_export(container: &Container) -> bool {
+    [MANIFEST, PEOPLE, CHANNELS].into_iter().filter_map(|name| container.size(name)).count() > 1
+}
+
+/// Returns the organisation's ID.
+pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<String, ArchiveError> {
+    let container = collector.container;
+    let source = read_source(container)?;
+    collector.read_records(PEOPLE, Layout::Lines, |collector, record, location| {
+        match serde_json::from_slice::<Person>(record) {
+            Ok(mut person) if !person.id.is_empty() => {
+                locate_files(collector, &mut person.picture)?;
+                collector.add_person(person, location);
+            }
+            _ => count_malformed(&mut collector.ledger.people, record, location),
+        }
+        Ok(())
+    })?;
+    collector.read_records(CHANNELS, Layout::Lines, |collector, record, location| {
+        match serde_json::from_slice::<Channel>(record) {
+            Ok(mut channel) if !channel.id.is_empty() => {
+                locate_files(collector, &mut channel.picture)?;
+                collector.add_channel(channel, location);
+            }
+            _ => count_malformed(&mut collector.ledger.channels, record, location),
+        }
+        Ok(())
+    })?;
+    for file in container.names_with_prefix(MESSAGES) {
+        let Some(id) = file[MESSAGES.len()..].strip_suffix(".jsonl") else { continue };
+        let channel = collector.channel_index.get(id).copied();
+        collector.read_records(file, Layout::Lines, |collector, record, location| {
+            let rule = match channel {
+                None => "unknown_channel",
+                Some(_) if record.len() > ARCHIVE_MESSAGE_BYTES_MAX => "message_too_large",
+                Some(channel) => return read_message(collector, queue, channel, record, location),
+            };
+            collector.ledger.messages.input += 1;
+            collector.ledger.messages.fail(rule, location);
+            Ok(())
+        })?;
+    }
+    Ok(source)
+}
+
+fn read_source(container: &Container) -> Result<String, ArchiveError> {
+    let manifest = records::open_text(container, MANIFEST)?.take(ARCHIVE_PATHS_BYTES_MAX as u64);
+    let header: Header = serde_json::from_reader(manifest).map_err(|error| match error {
+        error if error.is_io() => std::io::Error::from(error).into(),
+        error if error.is_eof() => ArchiveError::Truncated(MANIFEST.into()),
+        error => ArchiveError::damaged(MANIFEST, error),
+    })?;
+    match (header.format.as_str(), header.version) {
+        ("holdfast-export", 1) => Ok(header.source),
+        ("holdfast-export", version) => Err(ArchiveError::Unsupported(format!(
+            "{MANIFEST} has format version {version}, but this server reads version 1; update the server"
+        ))),
+        _ => Err(ArchiveError::Unknown(format!("{MANIFEST} names another format"))),
+    }
+}
+
+fn read_message(
+    collector: &mut Collector<'_>,
+    queue: &mut Queue,
+    channel: usize,
+    record: &[u8],
+    location: Location<'_>,
+) -> Result<(), ArchiveError> {
+    let is_valid = |message: &Message| {
+        !message.id.is_empty() && message.thread.as_deref() != Some("") && content::is_valid_time(message.created_ms)
+    };
+    let Some(mut message) = serde_json::from_slice(record).ok().filter(is_valid) else {
+        count_malformed(&mut collector.ledger.messages, record, location);
+        return Ok(());
+    };
+    collector.ledger.messages.input += 1;
+    let texts = [&mut message.text]
+        .into_iter()
+        .chain(message.versions.iter_mut().map(|version| &mut version.text))
+        .chain(message.transcript.iter_mut().map(|entry| &mut entry.text));
+    texts.filter(|text| text.contains('\0')).for_each(|text| text.retain(|c| c != '\0'));
+    if content::is_empty(&message) {
+        collector.ledger.messages.skip("empty_message", location);
+        return Ok(());
+    }
+    locate_files(collector, &mut message.files)?;
+    locate_files(collector, message.transcript.iter_mut().flat_map(|entry| &mut entry.files))?;
+    people_of(&mut message).for_each(|person| *person = collector.refer_to(person));
+    let handle = &if message.thread.is_none() { message.id.clone() } else { String::new() };
+    let position = location.line;
+    queue.push(message, &Placement { channel, position, rank: &position.to_be_bytes(), handle, ..Placement::default() })
+}
+
+fn people_of(message: &mut Message) -> impl Iterator<Item = &mut String> {
+    let marks = message.confirmations.iter_mut().flatten().chain(&mut message.pin).chain(&mut message.forwarded);
+    [&mut message.sender]
+        .into_iter()
+        .chain(marks.map(|mark| &mut mark.person))
+        .chain(message.reactions.iter_mut().flat_map(|reaction| &mut reaction.people))
+        .chain(message.mentions.iter_mut().flat_map(|mention| &mut mention.people))
+        .chain(message.transcript.iter_mut().map(|entry| &mut entry.sender))
+        .chain(message.votes.iter_mut().map(|vote| &mut vote.person))
+        .chain(&mut message.added_people)
+}
+
+fn locate_files<'a>(
+    collector: &mut Collector<'_>,
+    files: impl IntoIterator<Item = &'a mut File>,
+) -> Result<(), ArchiveError> {
+    files.into_iter().try_for_each(|file| {
+        let path = file.path.take().as_deref().map(paths::normalize).transpose()?;
+        collector.locate_file(file, path)
+    })
+}

@@ -1,0 +1,153 @@
+//! Converts the text of a Slack message to Markdown: resolves IDs and removes the URLs of files, which can contain a token.
+
+use std::collections::BTreeMap;
+
+use holdfast_services::incoming_webhooks::history;
+use serde_json::{Value, json};
+
+use crate::ledger::clip_label;
+use crate::model::{ChannelKind, Everyone, Message, PersonKind};
+use crate::reader::collector::Collector;
+use crate::reader::content;
+use crate::reader::json::Object;
+use crate::reader::records::Location;
+
+pub(super) struct Converter<'a, 'c> {
+    collector: &'a mut Collector<'c>,
+    /// The ID for each mentioned name.
+    mentions: BTreeMap<String, String>,
+    everyone: Option<Everyone>,
+    has_file_url: bool,
+}
+
+impl<'a, 'c> Converter<'a, 'c> {
+    pub(super) fn new(collector: &'a mut Collector<'c>) -> Self {
+        Self { collector, mentions: BTreeMap::new(), everyone: None, has_file_url: false }
+    }
+
+    /// A message with the text and mentions of this record.
+    pub(super) fn convert_message(mut self, record: &Object<'_>, location: Location<'_>) -> Message {
+        let source = record.first_text(&["text"]).unwrap_or_else(|| record.object("comment").text("comment"));
+        let mut text = String::new();
+        // Rich text repeats `text`. Beside other blocks, `text` is only for notifications.
+        if source.is_empty() || record.objects("blocks").any(|block| block.text("type") != "rich_text") {
+            self.append_cards(&mut text, record, "blocks", location);
+        }
+        if text.is_empty() {
+            text = self.convert_text(&source);
+        }
+        self.append_cards(&mut text, record, "attachments", location);
+        if self.has_file_url && !record.has("file") {
+            self.collector.ledger.lose("file_link", location);
+        }
+        Message {
+            text,
+            mentions: content::mentions(self.mentions),
+            mentions_everyone: self.everyone,
+            ..Message::default()
+        }
+    }
+
+    pub(super) fn convert_text(&mut self, text: &str) -> String {
+        history::convert_mrkdwn(&self.resolve(text))
+    }
+
+    fn append_cards(&mut self, text: &mut String, record: &Object<'_>, field: &str, location: Location<'_>) {
+        let mut cards = content::parse_cards(self.collector, record.raw(field), location);
+        let is_preview = |card: &mut Value| {
+            !text.is_empty()
+                && card["is_share"] != true
+                && ["from_url", "original_url", "app_unfurl_url"].iter().any(|name| card.get(name).is_some())
+        };
+        for _ in cards.extract_if(.., is_preview) {
+            self.collector.ledger.lose("link_preview", location);
+        }
+        cards.iter_mut().for_each(|card| self.resolve_card(card));
+        content::append_cards(self.collector, text, field, cards, location);
+    }
+
+    /// The JSON parser limits the depth.
+    fn resolve_card(&mut self, card: &mut Value) {
+        let reference = match card.get("type").and_then(Value::as_str) {
+            Some("user") => card["user_id"].as_str().map(|id| format!("<@{id}>")),
+            Some("channel") => card["channel_id"].as_str().map(|id| format!("<#{id}>")),
+            _ => None,
+        };
+        if let Some(reference) = reference {
+            *card = json!({"type": "text", "text": reference});
+        }
+        match card {
+            Value::String(text) => *text = self.resolve(text),
+            Value::Array(list) => list.iter_mut().for_each(|inner| self.resolve_card(inner)),
+            Value::Object(fields) => fields.values_mut().for_each(|inner| self.resolve_card(inner)),
+            _ => {}
+        }
+    }
+
+    /// Replaces `<@U…>`, `<#C…>` and links to files. Other markup stays.
+    fn resolve(&mut self, text: &str) -> String {
+        let is_word = |c: char| c.is_ascii_alphanumeric() || c == '_';
+        let mut parts = text.split('<');
+        let mut resolved = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            match part.split_once('>').and_then(|(inner, rest)| Some((self.resolve_reference(inner)?, rest))) {
+                Some((name, rest)) => {
+                    // A mention is recognised only as a whole word.
+                    let gap = |is_needed| if is_needed { " " } else { "" };
+                    let (before, after) = (gap(resolved.ends_with(is_word)), gap(rest.starts_with(is_word)));
+                    resolved.extend([before, &name, after, rest]);
+                }
+                None => resolved.extend(["<", part]),
+            }
+        }
+        if !is_file_url(&resolved) {
+            return resolved;
+        }
+        self.has_file_url = true;
+        let words = resolved.split_inclusive(char::is_whitespace);
+        words
+            .map(|word| {
+                if is_file_url(word) {
+                    url_file_name(word.trim_end()) + &word[word.trim_end().len()..]
+                } else {
+                    word.to_owned()
+                }
+            })
+            .collect()
+    }
+
+    fn resolve_reference(&mut self, reference: &str) -> Option<String> {
+        let (target, label) = reference.split_once('|').unwrap_or((reference, ""));
+        let (sign, id) = target.split_at_checked(1)?;
+        let name = if label.is_empty() { id } else { label };
+        match (sign, id) {
+            ("@", _) if !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_alphanumeric()) => {
+                let name = clip_label(&self.collector.ensure_person(id, PersonKind::Guest, name).username);
+                self.mentions.insert(name.to_owned(), id.to_owned());
+                return Some(format!("@{name}"));
+            }
+            ("#", _) => {
+                // Slack hides the name of a private channel from those who are not in it.
+                let channel = self.collector.channel_index.get(id).map(|index| &self.collector.channels[*index]);
+                let public = channel.filter(|channel| channel.kind == ChannelKind::Public);
+                return Some(format!("#{}", public.map_or(name, |channel| clip_label(&channel.name))));
+            }
+            ("!", "channel" | "everyone") => self.everyone = Some(Everyone::All),
+            ("!", "here") => self.everyone = self.everyone.or(Some(Everyone::Online)),
+            _ if is_file_url(target) => {
+                self.has_file_url = true;
+                return Some(if label.is_empty() { url_file_name(target) } else { label.to_owned() });
+            }
+            _ => {}
+        }
+        None
+    }
+}
+
+fn is_file_url(text: &str) -> bool {
+    text.contains(".slack.com/files") || text.contains("//files.slack.com/")
+}
+
+fn url_file_name(url: &str) -> String {
+    url.split('?').next().and_then(|path| path.rsplit('/').next()).unwrap_or_default().to_owned()
+}
