@@ -22,6 +22,7 @@ mod file_previews;
 mod files;
 mod forwarding;
 mod groups;
+mod history_import;
 mod insight;
 mod large;
 mod linked;

@@ -3,6 +3,7 @@
 
 mod apps;
 mod assistants;
+mod imports;
 mod sites;
 
 use std::collections::BTreeSet;
@@ -161,6 +162,7 @@ pub(crate) fn all() -> Vec<Route> {
         looked_after(),
         safety(),
         cluster(),
+        imports::routes(),
         sites::routes(),
         apps::routes(),
         assistants::routes(),

@@ -15,6 +15,7 @@ mod file_copies;
 mod file_faults;
 mod files;
 mod growth;
+mod history_import;
 mod insight;
 mod join;
 mod lost_log;

@@ -10,6 +10,7 @@ mod cards;
 mod crowd;
 mod decency;
 mod forwarding;
+mod history;
 mod indexes;
 mod levels;
 mod marks;

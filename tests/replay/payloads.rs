@@ -202,7 +202,7 @@ fn put_off_samples() -> Vec<Command> {
     .chain(crate::replay::scheduled::samples(ID, OTHER))
     .chain(crate::replay::polls::samples(ID))
     .chain(crate::replay::buttons::samples(ID))
-    .chain([crate::replay::indexes::sample()])
+    .chain([crate::replay::indexes::sample(), crate::replay::history::begin()])
     .collect()
 }
 

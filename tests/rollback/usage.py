@@ -44,6 +44,7 @@ EXEMPT = {
         "DELETE admin/backups/jobs/*",
         "DELETE admin/restore/messages",
         "DELETE admin/people/import/job",
+        "DELETE admin/import/job",
     ],
     "changes nothing": ["GET *", "HEAD *"],
 }

@@ -8,6 +8,7 @@ mod carriers;
 mod clients;
 mod faults;
 mod gateways;
+mod history_import;
 mod large;
 mod office;
 mod rebuild;

@@ -15,6 +15,7 @@ pub(crate) mod damage;
 pub(crate) mod files;
 pub(crate) mod follower;
 pub(crate) mod http;
+pub(crate) mod imports;
 pub(crate) mod load;
 pub(crate) mod long_log;
 pub(crate) mod pair;

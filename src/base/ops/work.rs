@@ -22,6 +22,8 @@ use crate::clock::now_ms;
 /// | `restore_server` | job | restores a whole server from the set-up page |
 /// | `log_check` | job | reads the operation log through, because somebody asked |
 /// | `people_import` | job | creates accounts from the file `about` |
+/// | `history_export` | job | exports chat history with the scope `about` |
+/// | `history_import` | job | imports chat history |
 /// | `backup_schedule` | worker | makes backups by the schedule `about` |
 /// | `backup_continuous` | worker | makes a backup every minute in which something changed |
 /// | `drill_schedule` | worker | restores a backup for a test, by its calendar |
@@ -67,6 +69,8 @@ pub enum WorkName {
     PairFiles,
     FileCheck,
     HistoryIndexes,
+    HistoryExport,
+    HistoryImport,
 }
 
 impl WorkName {
@@ -82,6 +86,8 @@ impl WorkName {
             Self::RestoreServer => "restore_server",
             Self::LogCheck => "log_check",
             Self::PeopleImport => "people_import",
+            Self::HistoryExport => "history_export",
+            Self::HistoryImport => "history_import",
             Self::BackupSchedule => "backup_schedule",
             Self::BackupContinuous => "backup_continuous",
             Self::DrillSchedule => "drill_schedule",
@@ -113,6 +119,8 @@ impl WorkName {
             | Self::RestoreMessages
             | Self::RestoreServer
             | Self::LogCheck
+            | Self::HistoryExport
+            | Self::HistoryImport
             | Self::PeopleImport => WorkKind::Job,
             _ => WorkKind::Worker,
         }

@@ -179,6 +179,8 @@ pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/admin/pair/promotion", Admins),
     ("/admin/support", Admins),
     ("/admin/people/import/job", Admins),
+    ("/admin/import", Admins),
+    ("/admin/import/accounts", Admins),
     ("/admin/people/import/result", Absent(&Admins)),
     ("/admin/restore/messages", Absent(&Admins)),
     ("/admin/restore/server", Absent(&Owners)),

@@ -57,5 +57,6 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
         ("feed_push", feed::row::Action::NotePush(feed::samples::feed().push).into()),
         ("feed_trim", feed::row::Action::Trim(feed::row::Trim { first: 7, last: 300 }).into()),
     ]);
+    all.extend(crate::replay::history::actions(ID));
     all
 }

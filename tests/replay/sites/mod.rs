@@ -4,6 +4,7 @@ mod agreement;
 mod buttons;
 mod disasters;
 mod feed;
+mod history;
 mod levels;
 mod model;
 mod oracle;

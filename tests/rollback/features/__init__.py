@@ -1,5 +1,6 @@
 """Each feature creates, changes and deletes its own items."""
 
-from features import accounts, administration, channels, files, integrations, messages
+from features import accounts, administration, channels, files, history, integrations, messages
 
-FEATURES = [it for area in (accounts, administration, channels, files, integrations, messages) for it in area.FEATURES]
+AREAS = (accounts, administration, channels, files, history, integrations, messages)
+FEATURES = [it for area in AREAS for it in area.FEATURES]

@@ -118,6 +118,8 @@ const ACTIONS: &[&str] = &[
     "feed.update",
     "files.remove",
     "files.update",
+    "history.import",
+    "history.import_finish",
     "invite.accept",
     "invite.create",
     "invite.revoke",

@@ -5,7 +5,7 @@ use axum::extract::State;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
-use holdfast_api::extract::{Admin, Params};
+use holdfast_api::extract::{Admin, Json, ListUpload, Params};
 use holdfast_api::peer_forwarding::Forward;
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_transfer::import::limits::{OPTIONS_BYTES_MAX, UPLOAD_PART_BYTES_MAX};
@@ -17,27 +17,28 @@ use utoipa::IntoParams;
 
 use crate::AdminState;
 
-/// Reads the body of a `POST`.
-async fn read(body: Body, bytes_max: usize) -> Result<Option<Bytes>, ApiError> {
-    let invalid = |_| ApiError::invalid_body(format!("the body ended early, or has more than {bytes_max} bytes"));
-    axum::body::to_bytes(body, bytes_max).await.map(Some).map_err(invalid)
-}
+/// The media type and body of a `POST`, to forward it.
+type Posted = Option<(&'static str, Bytes)>;
 
-fn parse<T: serde::de::DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
-    serde_json::from_slice(body).map_err(|error| ApiError::invalid_body(error.to_string()))
+fn posted(body: &impl serde::Serialize) -> Result<Posted, ApiError> {
+    let json = serde_json::to_vec(body).map_err(ApiError::internal)?;
+    if json.len() > OPTIONS_BYTES_MAX {
+        return Err(ApiError::invalid_body(format!("the options take at most {OPTIONS_BYTES_MAX} bytes; use accept")));
+    }
+    Ok(Some(("application/json", json.into())))
 }
 
 /// Answers a request on the leading node.
 async fn at_leader<T: serde::Serialize>(
     app: AdminState,
     request: Forward,
-    posted: Option<Bytes>,
-    work: impl FnOnce(&Imports, &[u8]) -> Result<T, ApiError> + Send + 'static,
+    posted: Posted,
+    work: impl FnOnce(&Imports) -> Result<T, ApiError> + Send + 'static,
 ) -> Result<Response, ApiError> {
     if app.node.is_clustered() && !app.node.leads() {
-        return request.to_leader(&app, posted.map(|body| ("application/octet-stream", body))).await;
+        return request.to_leader(&app, posted).await;
     }
-    let answer = move || Ok(axum::Json(work(&app.history_imports, &posted.unwrap_or_default())?).into_response());
+    let answer = move || Ok(axum::Json(work(&app.history_imports)?).into_response());
     holdfast_base::workers::spawn_blocking(answer).await.map_err(ApiError::internal)?
 }
 
@@ -49,7 +50,7 @@ pub(crate) async fn status(
     _admin: Admin,
     request: Forward,
 ) -> Result<Response, ApiError> {
-    at_leader(app, request, None, |imports, _| imports.status()).await
+    at_leader(app, request, None, |imports| imports.status()).await
 }
 
 /// Starts or resumes the upload of an archive. Another archive replaces the stored one.
@@ -59,10 +60,9 @@ pub(crate) async fn begin_upload(
     State(app): State<AdminState>,
     _admin: Admin,
     request: Forward,
-    body: Body,
+    Json(upload): Json<HistoryUploadCreate>,
 ) -> Result<Response, ApiError> {
-    at_leader(app, request, read(body, OPTIONS_BYTES_MAX).await?, |imports, body| imports.begin_upload(&parse(body)?))
-        .await
+    at_leader(app, request, posted(&upload)?, move |imports| imports.begin_upload(&upload)).await
 }
 
 /// Deletes the archive and its report. What was imported stays.
@@ -73,7 +73,7 @@ pub(crate) async fn remove_upload(
     _admin: Admin,
     request: Forward,
 ) -> Result<Response, ApiError> {
-    at_leader(app, request, None, |imports, _| imports.remove_upload().and_then(|()| imports.status())).await
+    at_leader(app, request, None, |imports| imports.remove_upload().and_then(|()| imports.status())).await
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -97,10 +97,11 @@ pub(crate) async fn append(
     request: Forward,
     body: Body,
 ) -> Result<Response, ApiError> {
-    at_leader(app, request, read(body, UPLOAD_PART_BYTES_MAX).await?, move |imports, part| {
-        imports.append(&upload, offset, part)
-    })
-    .await
+    let invalid =
+        |_| ApiError::invalid_body(format!("the part ended early, or has more than {UPLOAD_PART_BYTES_MAX} bytes"));
+    let part = axum::body::to_bytes(body, UPLOAD_PART_BYTES_MAX).await.map_err(invalid)?;
+    let posted = Some(("application/octet-stream", part.clone()));
+    at_leader(app, request, posted, move |imports| imports.append(&upload, offset, &part)).await
 }
 
 /// Starts a dry run or an import of the uploaded archive. Repeating a run resumes it.
@@ -110,11 +111,12 @@ pub(crate) async fn start(
     State(app): State<AdminState>,
     Admin(caller): Admin,
     request: Forward,
-    body: Body,
+    ListUpload(options): ListUpload<HistoryImportOptions>,
 ) -> Result<Response, ApiError> {
-    let start =
-        move |imports: &Imports, body: &[u8]| imports.start(caller, parse(body)?).and_then(|()| imports.status());
-    at_leader(app, request, read(body, OPTIONS_BYTES_MAX).await?, start).await
+    at_leader(app, request, posted(&options)?, move |imports| {
+        imports.start(caller, options).and_then(|()| imports.status())
+    })
+    .await
 }
 
 /// Stops the running job. What it has imported stays.
@@ -125,7 +127,7 @@ pub(crate) async fn cancel(
     _admin: Admin,
     request: Forward,
 ) -> Result<Response, ApiError> {
-    at_leader(app, request, None, |imports, _| imports.cancel().and_then(|()| imports.status())).await
+    at_leader(app, request, None, |imports| imports.cancel().and_then(|()| imports.status())).await
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -145,9 +147,8 @@ pub(crate) async fn finish(
     Params(FinishParams { force }): Params<FinishParams>,
     request: Forward,
 ) -> Result<Response, ApiError> {
-    let finish =
-        move |imports: &Imports, _: &[u8]| imports.finish(caller, force == Some(true)).and_then(|()| imports.status());
-    at_leader(app, request, Some(Bytes::new()), finish).await
+    let finish = move |imports: &Imports| imports.finish(caller, force == Some(true)).and_then(|()| imports.status());
+    at_leader(app, request, posted(&())?, finish).await
 }
 
 /// The imported accounts that have no password yet, as a CSV file for the import of users.
