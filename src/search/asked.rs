@@ -8,7 +8,7 @@ use std::sync::Arc;
 use holdfast_base::input::day::days;
 use holdfast_core::access::{Circle, Seat};
 use holdfast_core::chat::{calls, groups, saved, suspensions, webhooks};
-use holdfast_core::ids::{ChannelId, Hlc, UserId};
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind, Role};
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
@@ -20,6 +20,7 @@ use super::book::NameBook;
 use super::contents::Mark;
 use super::language::FilterKey;
 use super::names::NameSearch;
+use super::order::{Cursor, first_time_key};
 use super::part::Part;
 use super::query::{Filter, Query};
 use crate::limits::SEARCH_MEANT_MAX;
@@ -67,11 +68,13 @@ pub struct Asked {
     pub(super) scope: Scope,
     /// Who must have written it; `None`: anybody.
     pub(super) senders: Option<BTreeSet<UserId>>,
-    /// The ids, which say when a message was written.
-    pub(super) ids: Range<u64>,
+    /// The time keys of the wanted messages.
+    pub(super) times: Range<u64>,
+    /// Where the previous page ended.
+    pub(super) cursor: Option<Cursor>,
     pub(super) marks: Vec<Mark>,
     /// The ids of the messages among which it must be; `None`: any.
-    pub(super) among: Option<Arc<BTreeSet<u64>>>,
+    pub(super) among: Option<BTreeSet<u64>>,
     /// Somebody else must have written it.
     pub(super) by_others: bool,
     /// The words, when there is nothing else: they may be a name.
@@ -81,19 +84,19 @@ pub struct Asked {
 }
 
 impl Asked {
-    /// Only messages before the one with this id: the next page.
-    pub fn before(&mut self, id: u64) {
-        self.ids.end = self.ids.end.min(id);
+    /// Only messages before this position: the next page.
+    pub fn before(&mut self, cursor: impl Into<Cursor>) {
+        let cursor = cursor.into();
+        self.times.end = self.times.end.min(cursor.time.saturating_add(1));
+        self.cursor = Some(cursor);
     }
 
     /// Only these messages.
-    fn only(&mut self, mut ids: BTreeSet<u64>) {
+    pub(super) fn only(&mut self, mut ids: BTreeSet<u64>) {
         if let Some(before) = &self.among {
             ids.retain(|id| before.contains(id));
         }
-        let (first, last) = (ids.first().copied().unwrap_or(0), ids.last().map_or(0, |last| last + 1));
-        self.ids = self.ids.start.max(first)..self.ids.end.min(last);
-        self.among = Some(Arc::new(ids));
+        self.among = Some(ids);
     }
 }
 
@@ -118,7 +121,8 @@ impl<V: View> Asker<'_, V> {
             channels: &own | &self.joinable(scope)?,
             scope,
             senders: None,
-            ids: 0..u64::MAX,
+            times: 0..u64::MAX,
+            cursor: None,
             marks: Vec::new(),
             among: None,
             by_others: false,
@@ -171,7 +175,7 @@ impl<V: View> Asker<'_, V> {
             (FilterKey::Before | FilterKey::After | FilterKey::On, _) => {
                 let today = moment(self.now_ms).to_zoned(self.zone.clone()).date();
                 match days(value, today) {
-                    Ok(days) => self.narrow(&mut asked.ids, (key, &days)),
+                    Ok(days) => self.narrow(&mut asked.times, (key, &days)),
                     Err(detail) => return Ok(Err(("unknown_day", detail))),
                 }
             }
@@ -193,19 +197,18 @@ impl<V: View> Asker<'_, V> {
         Ok(Ok(()))
     }
 
-    fn narrow(&self, ids: &mut Range<u64>, (key, days): (FilterKey, &Range<Date>)) {
-        let first_id = |day: Date| {
+    fn narrow(&self, times: &mut Range<u64>, (key, days): (FilterKey, &Range<Date>)) {
+        let first_key = |day: Date| {
             let begins = day.to_zoned(self.zone.clone()).map_or(0, |zoned| zoned.timestamp().as_millisecond());
-            // Without a node and a counter: below every id of that millisecond.
-            Hlc(u64::try_from(begins).unwrap_or(0) << 16).id(0)
+            first_time_key(u64::try_from(begins).unwrap_or(0))
         };
-        let (first, after) = (first_id(days.start), first_id(days.end));
+        let (first, after) = (first_key(days.start), first_key(days.end));
         let wanted = match key {
             FilterKey::Before => 0..first,
             FilterKey::After => after..u64::MAX,
             _ => first..after,
         };
-        *ids = ids.start.max(wanted.start)..ids.end.min(wanted.end);
+        *times = times.start.max(wanted.start)..times.end.min(wanted.end);
     }
 
     fn own_channels(&self) -> Result<BTreeSet<ChannelId>, ViewError> {

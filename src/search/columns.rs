@@ -13,13 +13,15 @@ use tantivy::{DocId, Searcher, SegmentReader, TantivyError};
 
 use super::attached::Place;
 use super::numbers::Numbers;
+use super::order::Cursor;
 use crate::limits::SEARCH_ZONE_MESSAGES;
 
 type Column = Arc<dyn ColumnValues<u64>>;
 
 /// The columns of one part; `fields` says what they mean.
 pub(super) struct Columns {
-    pub(super) id: Column,
+    pub(super) time: Column,
+    id_offset: Column,
     pub(super) channel: Column,
     pub(super) sender: Column,
     thread: Column,
@@ -29,6 +31,11 @@ pub(super) struct Columns {
 }
 
 impl Columns {
+    pub(super) fn cursor(&self, doc: DocId) -> Cursor {
+        let time = self.time.get_val(doc);
+        Cursor { time, id: time.wrapping_sub(self.id_offset.get_val(doc)) }
+    }
+
     /// Where a message stands. A number that is not known belongs to a conversation that nobody can be in.
     pub(super) fn place(&self, doc: DocId, numbers: &Numbers) -> Option<Place> {
         let stream = self.thread.get_val(doc).checked_sub(1).unwrap_or_else(|| self.channel.get_val(doc));
@@ -63,7 +70,8 @@ impl OpenColumns {
         }
         let column = |name| reader.fast_fields().u64(name).map(|column| column.values);
         let columns = Arc::new(Columns {
-            id: column("id")?,
+            time: column("time")?,
+            id_offset: column("id_offset")?,
             channel: column("channel")?,
             sender: column("sender")?,
             thread: column("thread")?,

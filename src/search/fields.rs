@@ -10,14 +10,15 @@ use tantivy::{Index, IndexSettings, IndexSortByField, Order, TantivyDocument, Te
 use super::attached::Attached;
 use super::contents::contents;
 use super::numbers::Numbers;
+use super::order::time_key;
 use super::terms::indexed;
 use super::units::Units;
 
 /// Grows with every change of the fields, of the units of texts and of what messages have: an index of another one is made anew.
-pub(super) const FORMAT: u32 = 4;
+pub(super) const FORMAT: u32 = 5;
 
 /// What a document needs beside its text. The library would reserve 1 KB for each of the thousands that wait.
-const DOCUMENT_NUMBERS_BYTES: usize = 64;
+const DOCUMENT_NUMBERS_BYTES: usize = 80;
 /// The name of our tokenizer in the schema.
 const TOKENIZER: &str = "units";
 /// The library's own for a text that is one term.
@@ -30,8 +31,12 @@ pub(super) struct Fields {
     pub(super) text: Field,
     /// What it has beside them.
     pub(super) mark: Field,
-    /// Its id, by which the index is sorted, the newest first.
+    /// Its ID, as a term.
     pub(super) id: Field,
+    /// Its [`time_key`], by which the index is sorted, the newest first.
+    pub(super) time: Field,
+    /// Its time key minus its ID. The same for all messages that were written here, so the column takes no space for them.
+    pub(super) id_offset: Field,
     /// The number of the channel whose members read it.
     pub(super) channel: Field,
     /// The number of its thread, and 1; 0: it stands in the channel.
@@ -53,7 +58,9 @@ impl Fields {
         let fields = Self {
             text: schema.add_text_field("text", terms(TOKENIZER)),
             mark: schema.add_text_field("mark", terms(WHOLE)),
-            id: schema.add_u64_field("id", FAST | INDEXED),
+            id: schema.add_u64_field("id", INDEXED),
+            time: schema.add_u64_field("time", FAST),
+            id_offset: schema.add_u64_field("id_offset", FAST),
             channel: schema.add_u64_field("channel", FAST),
             thread: schema.add_u64_field("thread", FAST),
             sender: schema.add_u64_field("sender", FAST),
@@ -64,7 +71,7 @@ impl Fields {
 
     /// The settings of every index.
     pub(super) fn settings() -> IndexSettings {
-        let newest_first = IndexSortByField { field: "id".to_owned(), order: Order::Desc };
+        let newest_first = IndexSortByField { field: "time".to_owned(), order: Order::Desc };
         IndexSettings { sort_by_field: Some(newest_first), ..IndexSettings::default() }
     }
 
@@ -88,6 +95,9 @@ impl Fields {
         contents.texts.iter().for_each(|text| document.add_text(self.text, text));
         contents.marks.iter().for_each(|mark| document.add_text(self.mark, mark.term()));
         document.add_u64(self.id, message.id);
+        let time = time_key(message);
+        document.add_u64(self.time, time);
+        document.add_u64(self.id_offset, time.wrapping_sub(message.id));
         document.add_u64(self.channel, numbers.number(channel.0).into());
         let thread = (stream != channel).then(|| u64::from(numbers.number(stream.0)) + 1);
         document.add_u64(self.thread, thread.unwrap_or_default());

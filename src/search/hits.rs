@@ -15,6 +15,7 @@ use super::attached::{Attached, Attachments};
 use super::contents::contents;
 use super::error::SearchError;
 use super::matcher::Matcher;
+use super::order::{Cursor, time_key};
 use super::passage::{Passage, joined};
 use super::units::Units;
 use super::walk::{Proposed, Walk};
@@ -56,8 +57,8 @@ pub struct FileMatch {
 pub struct Hits {
     /// The messages.
     pub items: Vec<Hit>,
-    /// The id before which the next ones are; `None`: there are no more.
-    pub next: Option<u64>,
+    /// The position before which the next ones are; `None`: there are no more.
+    pub next: Option<Cursor>,
 }
 
 impl SearchIndex {
@@ -108,12 +109,12 @@ fn found<V: View>(
         }
         let Some(proposed) = walk.next()? else { return Ok(hits) };
         // The index may have a message twice, one after the other.
-        if last.replace(proposed.id) == Some(proposed.id) {
+        if last.replace(proposed.cursor) == Some(proposed.cursor) {
             continue;
         }
         let Some(hit) = places.judge(&proposed, asked)? else { continue };
         if hits.items.len() == limit {
-            hits.next = hits.items.last().map(|hit| hit.message.id);
+            hits.next = hits.items.last().map(|hit| Cursor { time: time_key(&hit.message), id: hit.message.id });
             return Ok(hits);
         }
         hits.items.push(hit);
@@ -140,7 +141,7 @@ impl<V: View> Places<'_, V> {
         let channel = if is_joined || asked.scope == Scope::Joined { own } else { self.joinable(proposed.stream)? };
         let Some(channel) = channel else { return Ok(None) };
         let key = Key::Message(proposed.stream, proposed.seq);
-        let row = self.asker.view.row::<rows::Message>(key)?.filter(|row| row.id == proposed.id);
+        let row = self.asker.view.row::<rows::Message>(key)?.filter(|row| row.id == proposed.cursor.id);
         let Some(message) = row.filter(|row| !asked.by_others || row.sender != self.asker.user.id) else {
             return Ok(None);
         };

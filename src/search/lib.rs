@@ -8,7 +8,7 @@
 //! | `heard`, `replay` | which messages have changed: from the apply thread, from the log |
 //! | `writing`, `rebuild`, `merges`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
 //! | `language`, `query`, `part`, `asked` | what was typed; its patterns; what it means for who asks |
-//! | `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
+//! | `order`, `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
 //! | `names`, `pinyin`, `signature`, `book`, `rosters` | people and channels by their names; the members of a channel in their order |
 //! | `staff` | the staff directory |
 //! | `sources`, `embeddings`, `keyword` | the sources of an assistant's answer, by words and by vectors; keywords of automatic replies |
@@ -38,6 +38,7 @@ mod matcher;
 mod merges;
 mod names;
 mod numbers;
+mod order;
 mod part;
 mod passage;
 mod pinyin;
@@ -76,6 +77,7 @@ pub use error::SearchError;
 pub use hits::{FileMatch, Hit};
 pub use keyword::contains_keyword;
 pub use names::{NameSearch, name_order, person_order};
+pub use order::Cursor;
 pub use passage::Passage;
 pub use query::check_limits;
 pub use rosters::{Roster, Rosters, SortKey};

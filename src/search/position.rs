@@ -30,22 +30,26 @@ pub(super) struct Filled {
     pub(super) seq: u64,
     /// How many messages that makes.
     pub(super) messages: u64,
-    /// This pass takes the messages from this id on.
+    /// This pass takes the messages from this time key on.
     #[serde(default)]
-    pub(super) from_id: u64,
-    /// An earlier pass has taken those from this id on.
+    pub(super) from_time: u64,
+    /// An earlier pass has taken those from this time key on.
     #[serde(default)]
-    pub(super) before_id: Option<u64>,
+    pub(super) before_time: Option<u64>,
 }
 
 impl Filled {
-    /// Whether this pass takes the message with this id.
-    pub(super) fn takes(&self, id: u64) -> bool {
-        id >= self.from_id && self.before_id.is_none_or(|before| id < before)
+    /// Whether this pass takes the message with this time key.
+    pub(super) fn takes(&self, time: u64) -> bool {
+        time >= self.from_time && self.before_time.is_none_or(|before| time < before)
     }
 
     /// The start of the pass for the older messages, if this one has left any.
     pub(super) fn next_pass(&self) -> Option<Self> {
-        (self.from_id > 0).then(|| Self { messages: self.messages, before_id: Some(self.from_id), ..Self::default() })
+        (self.from_time > 0).then(|| Self {
+            messages: self.messages,
+            before_time: Some(self.from_time),
+            ..Self::default()
+        })
     }
 }

@@ -7,6 +7,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 
+use super::order::time_key;
 use super::position::Filled;
 use crate::limits::{PAGE_CHUNK_ROWS, SEARCH_RECENT_SAMPLES};
 
@@ -53,17 +54,17 @@ pub(super) fn first_pass(view: &impl View, recent: u64) -> Result<Filled, ViewEr
     // One sample in each step, at a varying offset: even spacing would hit channels of equal length at the same places.
     let offset = |sample: u64| ((sample.wrapping_mul(GOLDEN_RATIO) >> 32) * step) >> 32;
     let mut samples = (0..).map(|sample| sample * step + offset(sample)).peekable();
-    let (mut ids, mut passed) = (Vec::new(), 0);
+    let (mut times, mut passed) = (Vec::new(), 0);
     each_stream(view, |stream, messages| {
         while let Some(at) = samples.next_if(|at| *at < passed + messages) {
-            ids.extend(view.row::<rows::Message>(Key::Message(stream, at - passed + 1))?.map(|row| row.id));
+            times.extend(view.row::<rows::Message>(Key::Message(stream, at - passed + 1))?.map(|row| time_key(&row)));
         }
         passed += messages;
         Ok(())
     })?;
-    ids.sort_unstable();
-    let from_id = ids.iter().rev().nth((recent / step) as usize).copied().unwrap_or(0);
-    Ok(Filled { from_id, ..Filled::default() })
+    times.sort_unstable();
+    let from_time = times.iter().rev().nth((recent / step) as usize).copied().unwrap_or(0);
+    Ok(Filled { from_time, ..Filled::default() })
 }
 
 #[cfg(test)]
@@ -101,11 +102,11 @@ mod tests {
         let mut passes = Vec::new();
         while let Some(before) = writing.at.filled {
             writing.fill(&fixture.view, &shared.attachments).unwrap();
-            passes.extend(writing.at.filled.filter(|now| now.from_id != before.from_id));
+            passes.extend(writing.at.filled.filter(|now| now.from_time != before.from_time));
         }
-        let [Filled { messages, before_id: Some(before_id), .. }] = passes[..] else { panic!("{passes:?}") };
+        let [Filled { messages, before_time: Some(before_time), .. }] = passes[..] else { panic!("{passes:?}") };
         assert!((490..=510).contains(&messages), "{messages}");
-        assert_eq!(before_id, (1_501 - messages) * 1_000 + 3);
+        assert_eq!(before_time, (1_501 - messages) * 1_000 + 3);
         writing.writer.commit().unwrap();
         writing.opened.reload().unwrap();
         assert_eq!(writing.opened.reader.searcher().num_docs(), 1_807);
@@ -118,7 +119,7 @@ mod tests {
             (0..20).for_each(|_| _ = fixture.send(ChannelId(channel), "tea"));
         }
         // The newest quarter of each channel begins at its 16th message.
-        assert!((15..=16).contains(&(first_pass(&fixture.view, 2_000).unwrap().from_id / 1_000)));
+        assert!((15..=16).contains(&(first_pass(&fixture.view, 2_000).unwrap().from_time / 1_000)));
     }
 
     #[test]

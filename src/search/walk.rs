@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use holdfast_base::ops::metrics::SEARCH_INDEX_SECONDS;
 use holdfast_core::ids::ChannelId;
 use tantivy::fastfield::AliveBitSet;
-use tantivy::query::{AllQuery, BooleanQuery, EnableScoring, Occur, Query, Scorer, TermQuery, Weight};
+use tantivy::query::{AllQuery, BooleanQuery, EnableScoring, Occur, Query, Scorer, TermQuery, TermSetQuery, Weight};
 use tantivy::schema::{Field, IndexRecordOption};
 use tantivy::{DocId, Searcher, SegmentReader, TERMINATED, TantivyError};
 
@@ -19,6 +19,7 @@ use super::beginning::Beginning;
 use super::columns::Columns;
 use super::contents::Mark;
 use super::folder::Opened;
+use super::order::Cursor;
 use super::part::Part;
 use super::terms::Term;
 use crate::limits::{SEARCH_PREFIXES_MAX, SEARCH_STRIDE_MESSAGES, SEARCH_TERMS_MAX};
@@ -26,7 +27,7 @@ use crate::limits::{SEARCH_PREFIXES_MAX, SEARCH_STRIDE_MESSAGES, SEARCH_TERMS_MA
 /// A message that the index proposes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Proposed {
-    pub(super) id: u64,
+    pub(super) cursor: Cursor,
     /// Its channel or its thread.
     pub(super) stream: ChannelId,
     pub(super) seq: u64,
@@ -63,8 +64,8 @@ impl Numbered {
 struct Filter {
     channels: Numbered,
     senders: Option<Numbered>,
-    ids: Range<u64>,
-    among: Option<Arc<BTreeSet<u64>>>,
+    times: Range<u64>,
+    cursor: Option<Cursor>,
 }
 
 /// The walk. Parts of the index are opened when their turn comes: mostly the newest ones have enough. Nor is a part read further back than
@@ -75,6 +76,8 @@ pub(super) struct Walk {
     weight: Box<dyn Weight>,
     filter: Filter,
     ahead: BinaryHeap<Ahead>,
+    /// The remaining messages with the current time key, sorted by ID.
+    tied: Vec<Proposed>,
     spent: Duration,
 }
 
@@ -84,7 +87,7 @@ impl Drop for Walk {
     }
 }
 
-/// A part of the index with the newest id that it may have.
+/// A part of the index with the newest time key that it may have.
 struct Ahead {
     newest: u64,
     at: At,
@@ -130,16 +133,16 @@ impl Segment {
         Ok(Self { scorer: weight.scorer(reader, 1.0)?, alive, columns })
     }
 
-    /// Passes over the messages from this id on at once: the newest come first.
+    /// Passes over the messages from this time key on at once: the newest come first.
     fn go_before(&mut self, end: u64) {
-        if self.columns.id.max_value() < end {
+        if self.columns.time.max_value() < end {
             return;
         }
-        let count = self.columns.id.num_vals();
+        let count = self.columns.time.num_vals();
         let (mut low, mut high) = (0, count);
         while low < high {
             let middle = low + (high - low) / 2;
-            if self.columns.id.get_val(middle) >= end { low = middle + 1 } else { high = middle }
+            if self.columns.time.get_val(middle) >= end { low = middle + 1 } else { high = middle }
         }
         if self.scorer.doc() < low {
             self.scorer.seek(low);
@@ -156,13 +159,12 @@ impl Segment {
             }
             (doc, misses) = (self.scorer.advance(), misses + 1);
         }
-        (doc != TERMINATED).then(|| Ahead { newest: self.columns.id.get_val(doc), at: At::Message(self) })
+        (doc != TERMINATED).then(|| Ahead { newest: self.columns.time.get_val(doc), at: At::Message(self) })
     }
 
     fn is_fitting(&self, doc: DocId, filter: &Filter) -> bool {
         filter.channels.has(self.columns.channel.get_val(doc))
             && filter.senders.as_ref().is_none_or(|senders| senders.has(self.columns.sender.get_val(doc)))
-            && filter.among.as_ref().is_none_or(|ids| ids.contains(&self.columns.id.get_val(doc)))
             && self.is_alive(doc)
     }
 
@@ -184,47 +186,53 @@ impl Walk {
             if reader.max_doc() == 0 {
                 continue;
             }
-            let Columns { id, channel, .. } = &*opened.columns.of(reader)?;
-            if channels.has_any(channel.min_value()..=channel.max_value()) && id.min_value() < asked.ids.end {
-                ahead.push(Ahead { newest: id.max_value(), at: At::Closed(at) });
+            let Columns { time, channel, .. } = &*opened.columns.of(reader)?;
+            if channels.has_any(channel.min_value()..=channel.max_value()) && time.min_value() < asked.times.end {
+                ahead.push(Ahead { newest: time.max_value(), at: At::Closed(at) });
             }
         }
-        let filter = Filter { channels, senders, ids: asked.ids.clone(), among: asked.among.clone() };
-        Ok(Self { opened, searcher, weight, filter, ahead, spent: begun.elapsed() })
+        let filter = Filter { channels, senders, times: asked.times.clone(), cursor: asked.cursor };
+        Ok(Self { opened, searcher, weight, filter, ahead, tied: Vec::new(), spent: begun.elapsed() })
     }
 
     /// The next older message that the index proposes.
     pub(super) fn next(&mut self) -> Result<Option<Proposed>, TantivyError> {
         let begun = Instant::now();
-        let next = self.step();
+        if self.tied.is_empty() {
+            self.collect_tied()?;
+        }
         self.spent += begun.elapsed();
-        next
+        Ok(self.tied.pop())
     }
 
-    fn step(&mut self) -> Result<Option<Proposed>, TantivyError> {
-        while let Some(Ahead { newest, at }) = self.ahead.pop() {
-            if newest < self.filter.ids.start {
-                return Ok(None);
-            }
+    /// Collects all messages with the next time key, because the index has them in no particular order.
+    fn collect_tied(&mut self) -> Result<(), TantivyError> {
+        let mut oldest = self.filter.times.start;
+        while self.ahead.peek().is_some_and(|next| next.newest >= oldest)
+            && let Some(Ahead { at, .. }) = self.ahead.pop()
+        {
             match at {
                 At::Closed(at) => {
                     let reader = self.searcher.segment_reader(at as u32);
                     let mut segment = Box::new(Segment::open(&self.opened, reader, &*self.weight)?);
-                    segment.go_before(self.filter.ids.end);
+                    segment.go_before(self.filter.times.end);
                     self.ahead.extend(segment.stride(&self.filter));
                 }
                 At::Message(mut segment) => {
                     let doc = Some(segment.scorer.doc()).filter(|doc| segment.is_fitting(*doc, &self.filter));
                     let place = doc.and_then(|doc| segment.columns.place(doc, &self.opened.numbers));
+                    let cursor = segment.columns.cursor(segment.scorer.doc());
                     segment.scorer.advance();
                     self.ahead.extend(segment.stride(&self.filter));
-                    if let Some((stream, seq)) = place {
-                        return Ok(Some(Proposed { id: newest, stream, seq }));
+                    if let Some((stream, seq)) = place.filter(|_| self.filter.cursor.is_none_or(|end| cursor < end)) {
+                        oldest = cursor.time;
+                        self.tied.push(Proposed { cursor, stream, seq });
                     }
                 }
             }
         }
-        Ok(None)
+        self.tied.sort_unstable_by_key(|proposed| proposed.cursor);
+        Ok(())
     }
 }
 
@@ -252,6 +260,9 @@ fn query(opened: &Opened, asked: &Asked) -> Box<dyn Query> {
     parts.sort_by_key(|part| Reverse(part.patterns().map(|pattern| pattern.steps.len()).min()));
     let mut all: Vec<_> = parts.into_iter().filter_map(|part| budget.query(opened.fields.text, part)).collect();
     all.extend(asked.marks.iter().map(|wanted| term(opened.fields.mark, wanted.term())));
+    if let Some(ids) = &asked.among {
+        all.push(Box::new(TermSetQuery::new(ids.iter().map(|id| opened.fields.id_term(*id)))));
+    }
     every(all)
 }
 
@@ -339,7 +350,8 @@ mod tests {
                     channels: channels.iter().copied().map(ChannelId).collect(),
                     scope: Scope::Joined,
                     senders: None,
-                    ids: ids.clone(),
+                    times: ids.clone(),
+                    cursor: None,
                     marks: Vec::new(),
                     among: None,
                     by_others: false,
@@ -347,8 +359,12 @@ mod tests {
                     not_understood: Vec::new(),
                 };
                 let mut walk = Walk::begin(Arc::clone(&opened), &asked).unwrap();
-                let all = (1..=MESSAGES).rev().map(|id| Proposed { id, stream: channel_of(id), seq: id });
-                let expected = all.filter(|one| ids.contains(&one.id) && channels.contains(&one.stream.0));
+                let all = (1..=MESSAGES).rev().map(|id| Proposed {
+                    cursor: Cursor { time: id, id },
+                    stream: channel_of(id),
+                    seq: id,
+                });
+                let expected = all.filter(|one| ids.contains(&one.cursor.id) && channels.contains(&one.stream.0));
                 assert!(std::iter::from_fn(|| walk.next().unwrap()).eq(expected), "{words:?}, {channels:?}, {ids:?}");
             }
         }

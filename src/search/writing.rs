@@ -23,6 +23,7 @@ use super::fields::FORMAT;
 use super::folder::Opened;
 use super::heard::Change;
 use super::merges::Merges;
+use super::order::time_key;
 use super::position::Position;
 use super::rebuild::first_pass;
 use crate::limits::{
@@ -186,7 +187,7 @@ impl Writing {
         for (key, row) in &rows {
             let Key::Message(channel, seq) = *key else { continue };
             (filled.channel, filled.seq) = (channel.0, seq);
-            if filled.takes(row.id) {
+            if filled.takes(time_key(row)) {
                 let own =
                     attached.remove(&(channel, seq)).map_or_else(Vec::new, |own| files.read((channel, seq), &own));
                 self.add(view, (channel, seq), (row, &own))?;

@@ -21,7 +21,7 @@ const WINDOW_MESSAGES: DocId = 4_096;
 pub(super) struct Candidate {
     /// Of all its texts together, so none of its passages scores higher.
     pub(super) score: u32,
-    id: u64,
+    time: u64,
     pub(super) place: Place,
 }
 
@@ -79,15 +79,15 @@ impl Ranking<'_> {
         score_union(&mut lists, end as DocId, |doc, score| {
             let has_files = files.doc() <= doc && files.seek(doc) == doc;
             let best = if has_files { &mut self.with_files } else { &mut self.plain };
-            let least = best.threshold().map_or((0, 0), |least| (least.score, least.id));
+            let least = best.threshold().map_or((0, 0), |least| (least.score, least.time));
             if score < least.0 || !self.channels.has(columns.channel.get_val(doc)) || reader.is_deleted(doc) {
                 return;
             }
-            let id = columns.id.get_val(doc);
-            if (score, id) > least
+            let time = columns.time.get_val(doc);
+            if (score, time) > least
                 && let Some(place) = columns.place(doc, &self.opened.numbers)
             {
-                best.offer(Candidate { score, id, place });
+                best.offer(Candidate { score, time, place });
             }
         });
         Ok(())

@@ -37,7 +37,7 @@ impl Fixture {
         self.search = start(self.data.path());
     }
 
-    fn put(&mut self, key: Key, row: impl Into<rows::Value>) {
+    pub(crate) fn put(&mut self, key: Key, row: impl Into<rows::Value>) {
         self.view.commit(&[Write { key, before: self.view.get(&key).unwrap(), after: Some(row.into()) }]);
     }
 

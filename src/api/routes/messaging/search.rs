@@ -12,7 +12,7 @@ use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, ChannelKind};
 use holdfast_core::view::ViewExt;
-use holdfast_search::{Asker, FileMatch, Hit, NameSearch, Scope, SearchError, SearchIndex, check_limits};
+use holdfast_search::{Asker, Cursor, FileMatch, Hit, NameSearch, Scope, SearchError, SearchIndex, check_limits};
 use holdfast_store::projection::Projection;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
@@ -173,7 +173,7 @@ pub(crate) async fn find(
     }
     check_limits(&typed).map_err(ApiError::invalid_query)?;
     let limit = page::limit(params.limit)?;
-    let before = params.before.as_deref().map(str::parse::<u64>).transpose();
+    let before = params.before.as_deref().map(str::parse::<Cursor>).transpose();
     let before =
         before.map_err(|_| ApiError::invalid_query("before must be the next_cursor of a search".to_owned()))?;
     let zone = params.time_zone.as_deref().map(zone).transpose()?;
@@ -196,7 +196,7 @@ pub(crate) async fn find(
         };
         page::json(&SearchAnswer {
             items: hits.items.iter().map(|hit| SearchHit::of(view, hit)).collect::<Result<_, _>>()?,
-            next_cursor: hits.next.map(|id| id.to_string()),
+            next_cursor: hits.next.map(|cursor| cursor.to_string()),
             people: name.as_ref().map_or_else(|| Ok(Vec::new()), |name| people(&asker, name))?,
             channels: name.as_ref().map_or_else(|| Ok(Vec::new()), |name| channels(&asker, name))?,
             not_understood: asked
