@@ -5,6 +5,7 @@ pub mod error;
 mod ledger;
 pub mod limits;
 pub mod model;
+pub mod native;
 mod reader;
 
 pub use container::Container;

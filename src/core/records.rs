@@ -14,6 +14,7 @@ use prost::Message as _;
 use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, KeywordReplies, Question};
 use super::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel, Importing};
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
+use super::compliance::row::{Approval, ExportKey};
 use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::indexes::row::{IndexPage, IndexProgress};
@@ -609,6 +610,10 @@ records! {
     215 ImportedAccount(key: u64) => ImportedAccount = 1, Small, "imported_accounts", since 5;
     /// The conversation of one of its channels.
     216 ImportedChannel(key: u64) => ImportedChannel = 1, Small, "imported_channels", since 5;
+    /// A request that takes two admins.
+    220 Approval(id: u64) => Approval = 1, Long, "approvals", since 5;
+    /// The key that signs exports.
+    221 ExportKey => ExportKey = 1, Small, "export_key", since 5;
     /// The slot of a copy of a site's audit record, by time.
     235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
     /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.

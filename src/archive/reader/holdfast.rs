@@ -1,4 +1,4 @@
-//! Reads Holdfast's own format. The signature and hashes of the manifest are not checked here.
+//! Reads Holdfast's own format. An archive without a signature is accepted, so that other tools can write one.
 
 use std::io::Read;
 
@@ -11,11 +11,9 @@ use super::records::{self, Layout, Location};
 use crate::container::paths;
 use crate::limits::{ARCHIVE_MESSAGE_BYTES_MAX, ARCHIVE_PATHS_BYTES_MAX};
 use crate::model::{Channel, File, Message, Person};
+use crate::native::{CHANNELS, FORMAT, MANIFEST, PEOPLE, SIGNATURE, VERSION};
 use crate::{ArchiveError, Container};
 
-const MANIFEST: &str = "manifest.json";
-const PEOPLE: &str = "people.jsonl";
-const CHANNELS: &str = "channels.jsonl";
 const MESSAGES: &str = "messages/";
 
 /// The fields of the manifest that every version has.
@@ -35,6 +33,9 @@ pub(super) fn is_export(container: &Container) -> bool {
 pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<String, ArchiveError> {
     let container = collector.container;
     let source = read_source(container)?;
+    if container.size(SIGNATURE).is_none() {
+        collector.ledger.lose("unsigned_export", MANIFEST);
+    }
     collector.read_records(PEOPLE, Layout::Lines, |collector, record, location| {
         match serde_json::from_slice::<Person>(record) {
             Ok(mut person) if !person.id.is_empty() => {
@@ -80,9 +81,9 @@ fn read_source(container: &Container) -> Result<String, ArchiveError> {
         error => ArchiveError::damaged(MANIFEST, error),
     })?;
     match (header.format.as_str(), header.version) {
-        ("holdfast-export", 1) => Ok(header.source),
-        ("holdfast-export", version) => Err(ArchiveError::Unsupported(format!(
-            "{MANIFEST} has format version {version}, but this server reads version 1; update the server"
+        (FORMAT, 1..=VERSION) => Ok(header.source),
+        (FORMAT, version) => Err(ArchiveError::Unsupported(format!(
+            "{MANIFEST} has format version {version}, but this server reads version {VERSION}; update the server"
         ))),
         _ => Err(ArchiveError::Unknown(format!("{MANIFEST} names another format"))),
     }

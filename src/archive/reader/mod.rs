@@ -76,8 +76,11 @@ impl Archive {
     ///
     /// `progress` receives the bytes done and their total, and cancels by returning `false`.
     pub fn read(path: &Path, scratch: &Path, progress: &mut dyn FnMut(u64, u64) -> bool) -> Result<Self, ArchiveError> {
-        let container = Container::open(path)?;
+        let mut container = Container::open(path)?;
         let format = recognize(&container);
+        if format == Format::Holdfast && container.size(crate::native::SIGNATURE).is_some() {
+            crate::native::verify(&mut container, progress)?;
+        }
         let mut collector = Collector::new(&container, progress);
         let mut queue = Queue::new(scratch, format)?;
         let source = match format {

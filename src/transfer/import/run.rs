@@ -77,6 +77,10 @@ pub(super) const fn format_name(format: Format) -> &'static str {
 
 /// Runs the dry pass and, unless it finds an obstacle or nothing more was asked, the import.
 pub(super) fn run(target: &Target, input: Input<'_>) -> Result<HistoryImportReport> {
+    if input.archive.source == crate::source_id(&target.view().row(Key::Settings)?.unwrap_or_default()) {
+        let title = "This organisation made the export, so importing it would duplicate every message. Use a backup to restore data.";
+        return Err(ApiError::new(StatusCode::CONFLICT, "import_own_export", title));
+    }
     let key = keys::source(input.archive, &input.options.source);
     let known = target.view().row::<ImportSource>(Key::ImportSource(key))?.unwrap_or_default();
     let zone = input.options.zone.as_deref().map_or(known.zone.as_str(), str::trim).to_owned();
