@@ -12,6 +12,7 @@ use std::sync::Arc;
 use prost::Message as _;
 
 use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, KeywordReplies, Question};
+use super::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel, Importing};
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use super::compliance::row::{Approval, ExportKey};
 use super::feed::row::{Feed, FeedEvent, FeedRow};
@@ -599,6 +600,16 @@ records! {
     210 ReplyFiles(channel: u64, bound: u64) => IndexPage, Long, "reply_files", since 5;
     /// The `FileUsage` of a user, or of a channel together with its threads.
     211 TotalFileUsage(of: u64) => FileUsage, Small, "total_file_usage", since 5;
+    /// The site at which an import is open: its number plus one.
+    212 ImportSite => Reference, Small, "import_site", since 5;
+    /// A conversation is read-only until the import is finished.
+    213 Importing(channel: ChannelId) => Importing = 1, Small, "importing", since 5;
+    /// A chat system that history was imported from.
+    214 ImportSource(key: u64) => ImportSource = 1, Long, "import_sources", since 5;
+    /// The account of one of its people.
+    215 ImportedAccount(key: u64) => ImportedAccount = 1, Small, "imported_accounts", since 5;
+    /// The conversation of one of its channels.
+    216 ImportedChannel(key: u64) => ImportedChannel = 1, Small, "imported_channels", since 5;
     /// A request that takes two admins.
     220 Approval(id: u64) => Approval = 1, Long, "approvals", since 5;
     /// The key that signs exports.

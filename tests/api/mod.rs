@@ -23,6 +23,7 @@ mod files;
 mod forwarding;
 mod groups;
 mod history_export;
+mod history_import;
 mod insight;
 mod large;
 mod linked;

@@ -4,6 +4,7 @@
 mod apps;
 mod assistants;
 mod exports;
+mod imports;
 mod sites;
 
 use std::collections::BTreeSet;
@@ -162,6 +163,7 @@ pub(crate) fn all() -> Vec<Route> {
         looked_after(),
         safety(),
         cluster(),
+        imports::routes(),
         sites::routes(),
         apps::routes(),
         exports::routes(),

@@ -1,5 +1,6 @@
 // Two sites, each with its own model server, and a branch.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { Sites } from "../sdk/installation.mjs";
 import { outcomeOf, suite, until } from "./company.mjs";
 import { ScriptedModel } from "./scripted-model.mjs";
@@ -60,6 +61,32 @@ test("Sites: after a separation replies exist once, and citations name the same 
     assert.equal((await reader.list(`/linked?at=${at}`))[0].message.body, "Crane inspection on Monday");
   }
   assert.equal(model.calls.length, 0);
+});
+
+test("Sites: imported messages ask no assistant and trigger no reply", async () => {
+  const file = `${first.folder}/export.jsonl`;
+  const place = { team: "team", channel: "old", user: user.username };
+  const records = [
+    ["version", 1],
+    ["team", { name: "team", type: "O" }],
+    ["channel", { team: "team", name: "old", display_name: "old", type: "P" }],
+    ["user", { username: user.username, teams: [{ name: "team", channels: [{ name: "old" }] }] }],
+  ];
+  const importPost = async (message) => {
+    records.push(["post", { ...place, message, create_at: Date.now() }]);
+    writeFileSync(file, records.map(([type, record]) => `${JSON.stringify({ type, [type]: record })}\n`).join(""));
+    await first.json(["import", file, "--yes", "--accept", "username"]);
+    await first.json(["import", "finish", "--yes"]);
+  };
+  await importPost("Hello");
+  const channel = (await user.list("/channels")).find((entry) => entry.channel.name === "old").channel.id;
+  await user.add(channel, assistant);
+  await user.setKeywordRules(channel, [{ keywords: ["lunch"], reply: "Noon" }]);
+  const calls = [model.calls.length, farModel.calls.length];
+  await importPost("@ada lunch?");
+  await settle();
+  assert.deepEqual([model.calls.length, farModel.calls.length], calls);
+  for (const reader of [user, farUser]) assert.equal((await reader.history(channel)).length, 2);
 });
 
 test("Sites: staff at one site take, close and read a case from the other", async () => {

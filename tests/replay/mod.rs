@@ -11,6 +11,7 @@ mod compliance;
 mod crowd;
 mod decency;
 mod forwarding;
+mod history;
 mod indexes;
 mod levels;
 mod marks;

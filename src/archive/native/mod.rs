@@ -22,7 +22,7 @@ pub const MANIFEST: &str = "manifest.json";
 pub const PEOPLE: &str = "people.jsonl";
 /// The name of the list of channels.
 pub const CHANNELS: &str = "channels.jsonl";
-const SIGNATURE: &str = "signature.json";
+pub(crate) const SIGNATURE: &str = "signature.json";
 const SCHEMA: &str = "schema.json";
 
 /// The name of the part with a channel's messages.

@@ -23,8 +23,7 @@ pub(super) fn describe(app: &App, job: &Job) -> Result<Provenance, ApiError> {
     let (view, note) = (app.node.projection(), job.status().note());
     let settings = view.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
     let mut provenance = Provenance {
-        // The time of the setup is the one identifier that all sites share and that survives a restore and `site init`.
-        source: format!("holdfast-{:x}", settings.created_ms),
+        source: crate::source_id(&settings),
         organisation: settings.organisation.clone(),
         server_version: PROGRAM_VERSION.to_owned(),
         created_ms: now_ms(),
