@@ -12,9 +12,8 @@ use serde_json::json;
 
 use crate::support::exports::Export;
 use crate::support::files::{send_file, stored_at};
-use crate::support::people::log_in;
 use crate::support::sites::text;
-use crate::support::{Call, Command, Finished, Options, PASSWORD, Person, Server};
+use crate::support::{Call, Command, Finished, Options, Person, Server};
 
 /// Version 1 of the format, which every later release must read.
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/export-1.zip");
@@ -58,20 +57,10 @@ async fn users_export_what_they_wrote_and_one_admin_what_is_public() {
     server.stop().await;
 }
 
-/// An admin whom no other account has created.
-async fn independent_admin(server: &Server) -> Person {
-    let created = server.command(&["user", "add", "second", "--role", "admin", "--json"]).run().await.json();
-    let (api, password) = (server.api(), created["password"].as_str().unwrap());
-    let admin = Person::from_answer(&api, &log_in(&api, "second", password).await.expect(200));
-    let changed = admin.api.post("/me/password", json!({"current_password": password, "new_password": PASSWORD})).await;
-    assert!(changed.status < 300, "{changed}");
-    admin
-}
-
 #[tokio::test]
 async fn private_conversations_take_a_second_admin_once() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
-    let (second, invited) = (independent_admin(&server).await, owner.invite("admin", &[]).await);
+    let (second, invited) = (server.independent_admin().await, owner.invite("admin", &[]).await);
     invited.say(&invited.channel("private", &[]).await, "zqprivate").await;
     owner.api.post("/exports", json!({"scope": "everything"})).await.refused(403, "approval_required");
     owner.api.post("/admin/approvals", json!({"subject": "export", "reason": " "})).await.refused(400, "invalid_body");

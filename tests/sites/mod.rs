@@ -1,5 +1,6 @@
 //! Several sites as real processes.
 
+mod approvals;
 mod apps;
 mod broker_clusters;
 mod broker_servers;

@@ -5,8 +5,9 @@ use std::io::{Cursor, Read as _};
 
 use serde_json::{Value, json};
 
+use super::people::log_in;
 use super::sites::text;
-use super::{Answer, Person, Server, until};
+use super::{Answer, PASSWORD, Person, Server, until};
 
 /// An export in memory.
 pub(crate) struct Export {
@@ -46,6 +47,17 @@ impl Export {
 }
 
 impl Server {
+    /// An admin whom no other account has created.
+    pub(crate) async fn independent_admin(&self) -> Person {
+        let created = self.command(&["user", "add", "second", "--role", "admin", "--json"]).run().await.json();
+        let (api, password) = (self.api(), created["password"].as_str().unwrap());
+        let admin = Person::from_answer(&api, &log_in(&api, "second", password).await.expect(200));
+        let changed =
+            admin.api.post("/me/password", json!({"current_password": password, "new_password": PASSWORD})).await;
+        assert!(changed.status < 300, "{changed}");
+        admin
+    }
+
     /// Runs `holdfast export`.
     pub(crate) async fn export(&self) -> Export {
         let folder = tempfile::tempdir().unwrap();

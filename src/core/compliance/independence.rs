@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::row::Approval;
 use crate::chat::{Ruled, links};
@@ -16,6 +16,7 @@ use crate::keys::Key;
 use crate::limits::{APPROVER_INDEPENDENCE_MS, PAGE_CHUNK_ROWS};
 use crate::refusal::RefusalCode;
 use crate::rows::{Audit, Link, User};
+use crate::sites::name::Kind;
 use crate::sites::{self, Read, audit_copies};
 use crate::view::{Direction, View, ViewExt};
 
@@ -98,8 +99,24 @@ fn changes_since(since_ms: u64, page_before: impl Fn(u64) -> Read<Vec<(u64, Arc<
         if page.is_empty() || before == 0 {
             return Ok(changes);
         }
+        for (_, record) in page.iter().filter(|(_, record)| record.action == "site.receive") {
+            changes.extend(received_changes(record, since_ms));
+        }
         changes.extend(page.into_iter().filter_map(|(_, record)| Some((Reach::of(&record.action)?, record))));
     }
+}
+
+/// The changes to accounts that one packet brought. They travel ahead of chat data, and so ahead of the copies of their audit records.
+fn received_changes(record: &Audit, since_ms: u64) -> Vec<Change> {
+    let kinds = [Kind::Password, Kind::Factor, Kind::Role, Kind::Disabled].map(|kind| json!(kind));
+    let change = |listed: &Value| {
+        let id = |name: &str| listed.get(name)?.as_str()?.parse().ok();
+        let record = Audit { actor: id("actor_id")?, target: id("id")?, ..Audit::default() };
+        let counts = kinds.contains(listed.get("kind")?) && listed.get("at_ms")?.as_u64()? >= since_ms;
+        counts.then(|| (Reach::Target, Arc::new(record)))
+    };
+    let after: Value = serde_json::from_str(&record.after).unwrap_or_default();
+    after.get("changes").and_then(Value::as_array).into_iter().flatten().filter_map(change).collect()
 }
 
 /// The accounts that control one. The operator, who can read all data anyway, does not count.
