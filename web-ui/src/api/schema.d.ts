@@ -1053,6 +1053,110 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/import": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The uploaded archive, the latest job with its report, and whether an import waits to be finished. */
+        get: operations["get_history_import"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/import/accounts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The imported accounts that have no password yet, as a CSV file for the import of users. */
+        get: operations["list_imported_accounts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/import/finish": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Starts the job that opens the imported conversations for writing and deletes the archive. */
+        post: operations["finish_history_import"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/import/job": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Starts a dry run or an import of the uploaded archive. Repeating a run resumes it. */
+        post: operations["start_history_import"];
+        /** Stops the running job. What it has imported stays. */
+        delete: operations["cancel_history_import"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/import/upload": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Starts or resumes the upload of an archive. Another archive replaces the stored one. */
+        post: operations["create_history_upload"];
+        /** Deletes the archive and its report. What was imported stays. */
+        delete: operations["delete_history_upload"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/import/upload/parts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Appends a part to the upload. */
+        post: operations["append_history_upload"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/log/check": {
         parameters: {
             query?: never;
@@ -5288,6 +5392,29 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description A person of the archive who may have an account already. That account gets their private conversations. */
+        AccountMatch: {
+            /** @description The name here. */
+            account_display_name: string;
+            /** @description The email address here. */
+            account_email: string;
+            /** @description The username here. */
+            account_username: string;
+            /** @description What the options decide. */
+            decision: components["schemas"]["MatchDecision"];
+            /** @description The name there. */
+            display_name: string;
+            /** @description The email address there. */
+            email: string;
+            /** @description The person's ID in the archive. */
+            person: string;
+            /** @description Why it is listed. */
+            reason: components["schemas"]["MatchReason"];
+            /** @description The username there. */
+            username: string;
+            /** @description The person is a guest in the archive, but the account can read all public channels. */
+            was_guest: boolean;
+        };
         /** @description Changes of a bot's message; what is absent stays. */
         ActionsUpdate: {
             actions?: null | components["schemas"]["MessageActions"];
@@ -6695,6 +6822,8 @@ export interface components {
             group?: null | components["schemas"]["Group"];
             /** @description The channel's id. */
             id: string;
+            /** @description Its history is being imported. It is archived until the import is finished. */
+            importing?: boolean;
             /** @description What kind it is. */
             kind: components["schemas"]["ChannelKind"];
             /**
@@ -6812,6 +6941,17 @@ export interface components {
             display_name: string;
             /** @description Who. */
             user_id: string;
+        };
+        /** @description A channel of the archive that starts with the same message as an imported one, and was probably renamed. */
+        ChannelMatch: {
+            /** @description Its ID in the archive. */
+            channel: string;
+            /** @description What the options decide. */
+            decision: components["schemas"]["MatchDecision"];
+            /** @description The name of the channel here. */
+            existing_name: string;
+            /** @description Its name there. */
+            name: string;
         };
         /** @description What a manager may change of a channel. */
         ChannelUpdate: {
@@ -8484,6 +8624,49 @@ export interface components {
              */
             start: number;
         };
+        /** @description Details of what a run imports. */
+        HistoryAdditions: {
+            /**
+             * Format: int64
+             * @description New accounts.
+             */
+            accounts: number;
+            /**
+             * Format: int64
+             * @description Their size.
+             */
+            file_bytes: number;
+            /**
+             * Format: int64
+             * @description New files and pictures.
+             */
+            files: number;
+            /**
+             * Format: int64
+             * @description New pins.
+             */
+            pins: number;
+            /**
+             * Format: int64
+             * @description New reactions.
+             */
+            reactions: number;
+            /**
+             * Format: int64
+             * @description New messages that are replies.
+             */
+            replies: number;
+            /**
+             * Format: int64
+             * @description The size of all new text.
+             */
+            text_bytes: number;
+            /**
+             * Format: int64
+             * @description Messages of an earlier run that have changed.
+             */
+            updated_messages: number;
+        };
         /** @description The positions that follow belong to this history. Only on a WebSocket that was opened with `history`. */
         HistoryEvent: {
             /**
@@ -8493,6 +8676,244 @@ export interface components {
             event: "history";
             /** @description Store it in place of the last one. */
             history: string;
+        };
+        /** @description The cases of one rule. */
+        HistoryFinding: {
+            /**
+             * Format: int64
+             * @description How many there are.
+             */
+            count: number;
+            /** @description The locations of the first few: a file and line, or an ID. */
+            examples: string[];
+        };
+        /**
+         * @description The program that wrote an archive.
+         * @enum {string}
+         */
+        HistoryFormat: "holdfast" | "mattermost" | "slack";
+        /** @description The latest job. */
+        HistoryImportJob: {
+            /** @description The error code, if it failed. */
+            code: string | null;
+            /** @description The cause, in English. */
+            detail: string | null;
+            /**
+             * Format: int64
+             * @description The progress of that step.
+             */
+            done: number;
+            /**
+             * Format: int64
+             * @description When it ended.
+             */
+            ended_ms: number | null;
+            /** @description The archive's name. */
+            file: string;
+            /** @description Its options. */
+            options: components["schemas"]["HistoryImportOptions"];
+            /** @description Its current or last step. */
+            phase: components["schemas"]["HistoryImportPhase"];
+            report: null | components["schemas"]["HistoryImportReport"];
+            /**
+             * Format: int64
+             * @description An estimate for that step.
+             */
+            seconds_left: number | null;
+            /**
+             * Format: int64
+             * @description When it started, in Unix milliseconds.
+             */
+            started_ms: number;
+            /** @description Its state. */
+            state: components["schemas"]["HistoryImportState"];
+            /** @description What it does. */
+            task: components["schemas"]["HistoryImportTask"];
+            /**
+             * Format: int64
+             * @description The size of that step.
+             */
+            total: number;
+        };
+        /** @description The options of a run. */
+        HistoryImportOptions: {
+            /**
+             * @description Confirms all suggested account matches with these reasons.
+             * @default []
+             */
+            accept: components["schemas"]["MatchReason"][];
+            /**
+             * @description By a person's ID or username in the archive: the username of the account to use, or "" for a new account.
+             * @default {}
+             */
+            accounts: {
+                [key: string]: string;
+            };
+            /**
+             * @description By a channel's ID in the archive: whether it continues the suggested channel.
+             * @default {}
+             */
+            channels: {
+                [key: string]: boolean;
+            };
+            /**
+             * @description Only report what would happen.
+             * @default false
+             */
+            dry_run: boolean;
+            /**
+             * @description A name that distinguishes several servers of the same kind. Use the same name in every run.
+             * @default
+             */
+            source: string;
+            /**
+             * @description The ID of the upload.
+             * @default
+             */
+            upload: string;
+            /**
+             * @description The zone of new accounts and channels. By default, that of the source's last run.
+             * @default null
+             */
+            zone: string | null;
+        };
+        /**
+         * @description The step of a job, which decides the unit of its progress.
+         * @enum {string}
+         */
+        HistoryImportPhase: "reading" | "checking" | "importing" | "finishing";
+        /** @description What a run imports, or would import. */
+        HistoryImportReport: {
+            /** @description At most 5,000, undecided ones first. */
+            account_matches: components["schemas"]["AccountMatch"][];
+            /** @description Details of the imported records. */
+            additions: components["schemas"]["HistoryAdditions"];
+            /** @description At most 5,000, undecided ones first. */
+            channel_matches: components["schemas"]["ChannelMatch"][];
+            /**
+             * Format: int64
+             * @description The space on this node above its reserve.
+             */
+            disk_bytes_free: number;
+            /**
+             * Format: int64
+             * @description An estimate of the space that each node needs.
+             */
+            disk_bytes_needed: number;
+            /** @description The format of the archive. */
+            format: components["schemas"]["HistoryFormat"];
+            /** @description The counts are predictions: nothing was changed. */
+            is_preview: boolean;
+            /** @description What became of each record, and what was lost or changed. */
+            ledger: components["schemas"]["HistoryLedger"];
+            /**
+             * Format: int64
+             * @description An estimate of the additional memory on this node.
+             */
+            memory_bytes_needed: number;
+            /** @description The error codes of what prevents the import: `import_undecided`, `import_no_space`, `file_store_full`. */
+            obstacles: string[];
+            /**
+             * Format: int64
+             * @description The number of matches that need a decision.
+             */
+            undecided: number;
+            /** @description The zone of new accounts and channels; empty: the default. */
+            zone: string;
+        };
+        /**
+         * @description The state of a job.
+         * @enum {string}
+         */
+        HistoryImportState: "running" | "done" | "failed" | "cancelled";
+        /** @description The state of the import. */
+        HistoryImportStatus: {
+            /** @description The last run stopped before its end, so history is missing. */
+            is_incomplete: boolean;
+            /** @description An import has begun and is not finished. */
+            is_open: boolean;
+            job: null | components["schemas"]["HistoryImportJob"];
+            /**
+             * Format: int64
+             * @description The conversations that wait for the import to be finished. Not counted while a job runs.
+             */
+            read_only_channels: number;
+            upload: null | components["schemas"]["HistoryUpload"];
+        };
+        /**
+         * @description What a job does.
+         * @enum {string}
+         */
+        HistoryImportTask: "dry_run" | "import" | "finish";
+        /** @description What became of each record of an archive. */
+        HistoryLedger: {
+            /** @description Channels and direct conversations. */
+            channels: components["schemas"]["HistoryTally"];
+            /** @description What imported records lose, by rule. */
+            losses: {
+                [key: string]: components["schemas"]["HistoryFinding"];
+            };
+            /** @description Messages and replies. */
+            messages: components["schemas"]["HistoryTally"];
+            /** @description All other records, such as teams and custom emoji. */
+            other: components["schemas"]["HistoryTally"];
+            /** @description People and bots. */
+            people: components["schemas"]["HistoryTally"];
+        };
+        /** @description The records of one kind. Imported, skipped and failed records add up to the input. */
+        HistoryTally: {
+            /** @description Records that cannot be imported, by cause. */
+            failed: {
+                [key: string]: components["schemas"]["HistoryFinding"];
+            };
+            /**
+             * Format: int64
+             * @description Imported records.
+             */
+            imported: number;
+            /**
+             * Format: int64
+             * @description Records in the archive.
+             */
+            input: number;
+            /** @description Records that are left out on purpose, by rule. */
+            skipped: {
+                [key: string]: components["schemas"]["HistoryFinding"];
+            };
+        };
+        /** @description The stored archive. */
+        HistoryUpload: {
+            /**
+             * Format: int64
+             * @description Its size.
+             */
+            bytes: number;
+            /** @description Names this upload in later requests. */
+            id: string;
+            /** @description The file name. */
+            name: string;
+            /**
+             * Format: int64
+             * @description The largest part that one request may send.
+             */
+            part_bytes_max: number;
+            /**
+             * Format: int64
+             * @description The bytes that have arrived.
+             */
+            received: number;
+        };
+        /** @description An archive to upload. If all fields equal those of the stored upload, that one is resumed. */
+        HistoryUploadCreate: {
+            /**
+             * Format: int64
+             * @description Its size.
+             */
+            bytes: number;
+            /** @description Any text that changes with its content, such as a hash. */
+            fingerprint: string;
+            /** @description The file name. */
+            name: string;
         };
         /** @description A weekly period in the organisation's time zone. */
         Hours: {
@@ -10159,6 +10580,16 @@ export interface components {
             /** @description One of its members. */
             user_id: string;
         };
+        /**
+         * @description An admin's decision on a match.
+         * @enum {string}
+         */
+        MatchDecision: "undecided" | "confirmed" | "rejected";
+        /**
+         * @description Why an account is suggested for a person.
+         * @enum {string}
+         */
+        MatchReason: "username" | "email" | "different_email" | "manual";
         /** @description What somebody may do in a channel: the server's rules, so that no client has to know them. */
         May: {
             /** @description Add others. */
@@ -11574,6 +12005,8 @@ export interface components {
                 group?: null | components["schemas"]["Group"];
                 /** @description The channel's id. */
                 id: string;
+                /** @description Its history is being imported. It is archived until the import is finished. */
+                importing?: boolean;
                 /** @description What kind it is. */
                 kind: components["schemas"]["ChannelKind"];
                 /**
@@ -17531,6 +17964,208 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["FilesRemoved"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_history_import: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryImportStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_imported_accounts: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/csv": string;
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    finish_history_import: {
+        parameters: {
+            query?: {
+                /** @description Finish although the last run did not complete. */
+                force?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryImportStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    start_history_import: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["HistoryImportOptions"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryImportStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    cancel_history_import: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryImportStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    create_history_upload: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["HistoryUploadCreate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryUpload"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    delete_history_upload: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryImportStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    append_history_upload: {
+        parameters: {
+            query: {
+                /** @description The ID of the upload. */
+                upload: string;
+                /** @description Where the part starts: the upload's `received`. */
+                offset: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryUpload"];
                 };
             };
             "4XX": components["responses"]["Problem"];
