@@ -12,9 +12,20 @@
 
 use std::sync::LazyLock;
 
+use archive::{container::Container, error::ArchiveError, ledger::*, reader::*, *};
+
 extern crate self as holdfast_base;
 extern crate self as holdfast_core;
+extern crate self as holdfast_services;
 
+#[path = "../../src/archive"]
+mod archive {
+    pub mod container;
+    pub mod error;
+    pub mod ledger;
+    pub mod model;
+    pub mod reader;
+}
 #[path = "../../src/services/incoming_webhooks/mod.rs"]
 mod incoming_webhooks;
 #[path = "../../src/base/input/mod.rs"]
@@ -23,6 +34,7 @@ mod limits;
 #[path = "../../src/core/text.rs"]
 mod text;
 
+mod archives;
 mod frames;
 mod pdf;
 mod search;
@@ -30,12 +42,15 @@ mod spreadsheets;
 mod webhooks;
 
 static TARGET: LazyLock<fn(&[u8])> = LazyLock::new(|| match std::env::var("HOLDFAST_FUZZ").as_deref() {
+    Ok("container") => archives::run_container,
     Ok("frames") => frames::run,
+    Ok("mattermost") => archives::run_mattermost,
     Ok("pdf") => pdf::run,
     Ok("search") => search::run,
+    Ok("slack") => archives::run_slack,
     Ok("spreadsheets") => spreadsheets::run,
     Ok("webhooks") => webhooks::run,
-    _ => panic!("set HOLDFAST_FUZZ to frames, pdf, search, spreadsheets or webhooks"),
+    _ => panic!("set HOLDFAST_FUZZ to container, frames, mattermost, pdf, search, slack, spreadsheets or webhooks"),
 });
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| TARGET(input));

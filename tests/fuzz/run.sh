@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 
 seconds=${1:-600}
 targets=("${@:2}")
-[ ${#targets[@]} -gt 0 ] || targets=(webhooks search pdf spreadsheets frames)
+[ ${#targets[@]} -gt 0 ] || targets=(webhooks search pdf spreadsheets frames container mattermost slack)
 out=$PWD/target/fuzz
 memory_mb=512
 
@@ -21,7 +21,7 @@ python3 tests/fuzz/seeds.py "$out"
 fuzz() {
     # Without a sanitizer libFuzzer does not see single allocations, so the kernel enforces the cap as well.
     ulimit -d $((2 * memory_mb * 1024))
-    HOLDFAST_FUZZ=$1 exec nice -n 19 "$out"/build/*/release/parsers "$out/$1/corpus" -dict="$out/$1/dictionary" \
+    TMPDIR=$out/$1 HOLDFAST_FUZZ=$1 exec nice -n 19 "$out"/build/*/release/parsers "$out/$1/corpus" -dict="$out/$1/dictionary" \
         -artifact_prefix="$out/$1/" -max_total_time="$seconds" -max_len=32768 -timeout=30 \
         -rss_limit_mb=$memory_mb -malloc_limit_mb=$memory_mb -print_final_stats=1
 }

@@ -3,8 +3,11 @@
 Usage, from the project's root: python3 tests/fuzz/seeds.py FOLDER
 """
 
+import io
+import json
 import re
 import sys
+import zipfile
 from pathlib import Path
 
 MEDIA = Path("tests/fixtures/media")
@@ -14,6 +17,9 @@ SOURCES = {
     "pdf": ["src/media/text/pdf.rs", "src/media/text/font.rs", "src/media/text/cmap.rs"],
     "spreadsheets": ["src/base/input/table.rs", "src/base/input/workbook.rs", "src/base/input/shown.rs"],
     "frames": ["src/base/websocket_frame/tests.rs"],
+    "container": ["src/archive/container/*.rs"],
+    "mattermost": ["src/archive/reader/mattermost/*.rs", "src/archive/reader/tests/mattermost.rs"],
+    "slack": ["src/archive/reader/slack/*.rs", "src/archive/reader/tests/slack.rs"],
 }
 
 
@@ -61,10 +67,60 @@ def frame_seeds(strings):
         yield b"\x02\x01" + masked + b"\x89" + masked + b"\x80" + masked + b"\x88\x82\0\0\0\0\x03\xe8"
 
 
+def test_records(name):
+    """The JSON objects in the tests of a reader."""
+    for body in json_bodies(Path(f"src/archive/reader/tests/{name}.rs").read_text()):
+        try:
+            yield json.loads(body.replace(b"\\0", b"\\u0000"))
+        except ValueError:
+            continue
+
+
+def mattermost_seeds(_):
+    records = list(test_records("mattermost"))
+    reply = {"user": "ann", "create_at": 10, "message": "@ann", "reactions": [{"user": "bob", "emoji_name": "+1"}]}
+    post = {**reply, "team": "a", "channel": "town", "replies": [reply, reply], "attachments": [{"path": "a/b"}]}
+    directory = [record for record in records if record.get("type") in record]
+    yield "\n".join(map(json.dumps, directory)).encode()
+    for record in records:
+        yield "\n".join(map(json.dumps, [record, {"type": "post", "post": post | record}])).encode()
+
+
+def slack_seeds(_):
+    for record in test_records("slack"):
+        messages = [{"ts": "1.000001", **record}, {"ts": "3.0", "thread_ts": "1.000001", "files": [{"id": "F1"}]}]
+        files = [[{**record, "id": "C1"}], messages, [{"id": "U1", **record}], "", [{"id": "D1", "members": ["U1"]}], []]
+        yield from ("\f".join(map(json.dumps, files[:count])).encode() for count in (2, 4, 6))
+
+
+def container_seeds(_):
+    exports = [
+        {"导出/import.jsonl": '{"type":"version","version":1}', "导出/data/a": "a", "__MACOSX/._a": ""},
+        {"channels.json": '[{"id":"C1"}]', "C1\\2016-02-07.json": '[{"ts":"1.0","text":"a"}]'},
+    ]
+    for files in exports:
+        for method, zip64 in [(zipfile.ZIP_STORED, True), (zipfile.ZIP_DEFLATED, False)]:
+            packed = io.BytesIO()
+            with zipfile.ZipFile(packed, "w", method) as archive:
+                for name, content in files.items():
+                    with archive.open(name, "w", force_zip64=zip64) as entry:
+                        entry.write(content.encode())
+            yield packed.getvalue()
+
+
+MORE_SEEDS = {
+    "pdf": pdf_seeds,
+    "spreadsheets": spreadsheet_seeds,
+    "frames": frame_seeds,
+    "container": container_seeds,
+    "mattermost": mattermost_seeds,
+    "slack": slack_seeds,
+}
+
 for target, patterns in SOURCES.items():
     source = "\n".join(path.read_text() for pattern in patterns for path in sorted(Path().glob(pattern)))
     strings = sorted(set(literals(source)))
-    more = {"pdf": pdf_seeds, "spreadsheets": spreadsheet_seeds, "frames": frame_seeds}.get(target, lambda _: [])
+    more = MORE_SEEDS.get(target, lambda _: [])
     corpus = Path(sys.argv[1], target, "corpus")
     corpus.mkdir(parents=True, exist_ok=True)
     for number, seed in enumerate([*strings, *json_bodies(source), *more(strings)]):
