@@ -172,7 +172,7 @@ fn wait(client: &AdminClient, started: &HistoryImportStatus) -> Result<HistoryIm
             return Ok(job);
         }
         progress.say(&report::progress(&job));
-        std::thread::sleep(POLL);
+        std::thread::park_timeout(POLL);
     }
 }
 

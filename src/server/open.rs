@@ -69,7 +69,7 @@ impl Service {
             never = Box::pin(holdfast_replication::announce_start(&data)) => match never {},
         };
         holdfast_base::ops::startup::finish(&data);
-        opened
+        opened.inspect(|service| watch_disk(&service.app))
     }
 
     async fn open_parts(options: ServiceOptions) -> Result<Self, ServiceError> {
@@ -116,7 +116,6 @@ impl Service {
             search: told.search,
             stopping: CancellationToken::new(),
         });
-        let disk = Arc::new(DiskWatch::new(&data, options.disk_reserve));
         let app = AdminState::new(AdminParts {
             updates,
             mailer: Mailer::default(),
@@ -125,8 +124,8 @@ impl Service {
             file_check: FileCheck::default(),
             syslog: holdfast_services::syslog::Sender::default(),
             backups,
-            history_imports: holdfast_transfer::import::Imports::open(app.clone(), disk.clone()),
-            disk,
+            history_imports: holdfast_transfer::import::Imports::open(app.clone(), &data, options.disk_reserve),
+            disk: Arc::new(DiskWatch::new(&data, options.disk_reserve)),
             metrics,
             started: Instant::now(),
             notices: Arc::new(parking_lot::Mutex::new(texts(&started_with))),
@@ -141,7 +140,6 @@ impl Service {
             insight: options.insight,
             app,
         });
-        watch_disk(&app);
         Ok(Self { app, listen, local: bind_socket(&socket)?, data, site, admission, pair_thread, _lock: options.lock })
     }
 }

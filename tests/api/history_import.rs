@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::support::exports::Export;
 use crate::support::imports::{Mattermost, OLD_MS, post, report, zip_of};
 use crate::support::people::client_id;
-use crate::support::{Call, Options, Person, Server, Ws, files};
+use crate::support::{Call, Finished, Options, Person, Server, Ws, files};
 
 fn plain(user: &str, second: u64, message: &str) -> Value {
     post(user, second, message, json!({}))
@@ -21,6 +21,10 @@ fn reactions(all: &[(&str, &str)]) -> Value {
 
 async fn bodies(reader: &Person, stream: &str) -> Vec<String> {
     reader.history(stream).await.iter().map(|message| message["body"].as_str().unwrap().to_owned()).collect()
+}
+
+fn refused_job(run: &Finished) -> Value {
+    serde_json::from_str(&run.expect(1).stdout).unwrap()
 }
 
 fn lost(report: &Value, rule: &str) -> u64 {
@@ -114,7 +118,7 @@ async fn nobody_reads_more_than_in_the_source() {
         posts.direct(&[other, "gus"], plain(other, 3, "secret")).post("plans", plain(other, 4, "plans"))
     };
     let first = export(&["board", "plans"], "O", json!({}));
-    let refused = server.try_import(first.zip().path(), &["--accept", "email"]).await.expect(1).json();
+    let refused = refused_job(&server.try_import(first.zip().path(), &["--accept", "email"]).await);
     assert!(refused["code"] == "import_undecided" && refused["report"]["undecided"] == 2, "{refused}");
     assert!(owner.audited("history.import").await.is_empty());
     let before = (owner.conversations().await, namesake.conversations().await, visitor.conversations().await);
@@ -185,7 +189,7 @@ async fn renamed_people_and_channels_are_not_imported_twice() {
     );
     let reused =
         server.try_import(export("cy", "new@example.com", "dev").zip().path(), &["--accept", "username"]).await;
-    assert_eq!(reused.expect(1).json()["report"]["account_matches"][0]["reason"], "different_email");
+    assert_eq!(refused_job(&reused)["report"]["account_matches"][0]["reason"], "different_email");
 }
 
 #[tokio::test]
@@ -256,8 +260,9 @@ async fn an_export_imports_as_it_was_and_only_unchanged() {
     let done = report(&server.try_import(path, &["--accept", "username"]).await);
     server.finish_import().await;
     let again = server.export().await;
-    let is_of_setup = |record: &Value| record["username"] == owner.username;
-    let (wanted, found) = (original.without_ids(is_of_setup), again.without_ids(is_of_setup));
+    // The owner's account is from the setup, and a webhook has no creation time.
+    let is_untimed = |record: &Value| record["username"] == owner.username || record["display_name"] == "CI";
+    let (wanted, found) = (original.without_ids(is_untimed), again.without_ids(is_untimed));
     wanted.iter().zip(&found).for_each(|(wanted, found)| assert_eq!(wanted, found, "{done}"));
     assert_eq!(wanted.len(), found.len());
     assert!(server.try_import(zip_of(again.parts).path(), &[]).await.expect(1).stderr.contains("import_own_export"));
@@ -273,7 +278,7 @@ async fn an_upload_resumes_and_a_bad_archive_changes_nothing() {
     };
     let id = begin(cut.len() as u64).await.expect(200)["id"].as_str().unwrap().to_owned();
     let send = async |offset: usize, part: &[u8]| {
-        let call = Call::new("POST", &format!("/admin/import/upload/parts?upload={id}&offset={offset}"));
+        let call = Call::new("POST", &format!("/api/v1/admin/import/upload/parts?upload={id}&offset={offset}"));
         owner.api.send(call.raw("application/octet-stream", part.to_vec())).await
     };
     let start = async || owner.api.post("/admin/import/job", json!({"upload": id})).await;

@@ -137,9 +137,12 @@ impl Server {
 
     /// Gives an imported account a password, and signs in.
     pub(crate) async fn imported_person(&self, username: &str) -> Person {
-        let (list, first) = (NamedTempFile::new().unwrap(), "the initial password 1");
-        std::fs::write(&list, format!("username,password\n{username},{first}\n")).unwrap();
-        self.command(&["user", "import", text(list.path()), "--new-passwords"]).run().await.expect(0);
+        let (list, all) = (NamedTempFile::new().unwrap(), self.command(&["import", "accounts"]).run().await.stdout);
+        let own = all.lines().find(|line| line.starts_with(&format!("\"{username}\","))).unwrap();
+        std::fs::write(&list, [all.lines().next().unwrap(), own].join("\n")).unwrap();
+        let result =
+            self.command(&["user", "import", text(list.path()), "--new-passwords", "--json"]).run().await.json();
+        let first = result["people"][0]["password"].as_str().unwrap();
         let person = Person::from_answer(&self.api(), &log_in(&self.api(), username, first).await.json());
         let changed =
             person.api.post("/me/password", json!({"current_password": first, "new_password": PASSWORD})).await;

@@ -90,14 +90,13 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Syslog => Local(Compares(Function::Syslog)),
         K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
         K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
-        K::ImportSource(_) | K::ImportedAccount(_) | K::ImportedChannel(_) => Local(Drill::NotNeeded),
         K::SitePeer(_) => Local(Drill::Links),
         K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Local(Drill::Alarms),
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules | K::Approval(_) | K::ExportKey
         | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
         | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..)
         | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
-        | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision => Local(Drill::NotNeeded),
+        | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision | K::ImportSource(_) | K::ImportedAccount(_) | K::ImportedChannel(_) => Local(Drill::NotNeeded),
         #[cfg(any(test, feature = "test-support"))]
         K::Probe(_) => Local(Drill::NotNeeded),
     }

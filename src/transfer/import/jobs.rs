@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use holdfast_api::{ApiError, App};
 use holdfast_archive::Archive;
 use holdfast_base::clock::now_ms;
-use holdfast_base::ops::disk::{DiskState, DiskWatch};
+use holdfast_base::ops::disk::{DiskReserve, DiskState, DiskWatch};
 use holdfast_base::ops::durable_file::create_private_dir;
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_core::chat::history;
@@ -33,7 +33,7 @@ pub struct Imports(Arc<Shared>);
 struct Shared {
     app: App,
     folder: Folder,
-    disk: Arc<DiskWatch>,
+    disk: DiskWatch,
     state: Mutex<State>,
 }
 
@@ -61,10 +61,10 @@ impl State {
 }
 
 impl Imports {
-    /// Opens what an earlier process left in the data directory that `disk` watches.
+    /// Opens what an earlier process left in the data directory.
     #[must_use]
-    pub fn open(app: App, disk: Arc<DiskWatch>) -> Self {
-        let folder = Folder::new(disk.path());
+    pub fn open(app: App, data: &std::path::Path, reserve: DiskReserve) -> Self {
+        let (folder, disk) = (Folder::new(data), DiskWatch::new(data, reserve));
         folder.clear_scratch();
         let mut job = folder.load::<Option<HistoryImportJob>>(JOB_FILE).flatten();
         if let Some(job) = job.as_mut().filter(|job| job.state == JobState::Running) {

@@ -16,6 +16,8 @@ pub(super) const BATCH_ROWS_MAX: usize = 400;
 pub(super) const BATCH_BYTES_MAX: usize = 64 << 10;
 /// Bytes of one message with all its parts. The longest edit history fits.
 pub(super) const MESSAGE_BYTES_MAX: usize = 900 << 10;
+/// Votes of an anonymous poll: more would not fit into such a message.
+pub(super) const ANONYMOUS_VOTES_MAX: u64 = 20_000;
 /// Files after which a command is logged.
 pub(super) const BATCH_FILES_MAX: usize = 20;
 /// People, members or channels in one command. Each sends events to open pages.

@@ -97,7 +97,7 @@ impl Target {
                     Ok(answer) => return Ok(answer.outcome.map(drop)?),
                 }
             }
-            std::thread::sleep(Duration::from_millis(PAUSE_MS));
+            std::thread::park_timeout(Duration::from_millis(PAUSE_MS));
         }
     }
 }

@@ -5,13 +5,14 @@ use std::collections::BTreeSet;
 use holdfast_archive::model::{self, Everyone, Message};
 use holdfast_core::assistants::row::{AnswerEnd, Automatic, AutomaticKind};
 use holdfast_core::chat::history::commands::ImportedContent;
+use holdfast_core::chat::polls::{Poll, PollKind};
 use holdfast_core::command::{RestoredReceipt, RestoredVote};
 use holdfast_core::limits;
 use holdfast_core::rows::{self, Calls, Everybody, Extras};
 use prost::Message as _;
 
 use super::{Part, one_line};
-use crate::import::limits::NAME_CHARS_MAX;
+use crate::import::limits::{ANONYMOUS_VOTES_MAX, NAME_CHARS_MAX};
 use crate::import::messages::Location;
 use crate::import::run::Pass;
 
@@ -46,6 +47,11 @@ pub(super) fn convert(
     let receipt = |mark: &model::Mark| Some(RestoredReceipt { user: pass.account(&mark.person)?, at_ms: mark.at_ms });
     content.receipts = message.confirmations.iter().flatten().filter_map(receipt).collect();
     content.votes = (1..).zip(&message.votes).filter_map(|(order, one)| vote(pass, one, order)).collect();
+    let anonymous =
+        (!extras.data.is_empty()).then(|| Poll::from_data(&extras.data)).flatten().filter(|poll| poll.anonymous);
+    let result = anonymous.as_ref().and_then(|poll| anonymous_votes(poll, message));
+    let is_inexact = anonymous.is_some_and(|poll| result.is_none() || poll.kind == PollKind::Multiple);
+    content.votes.extend(result.into_iter().flatten());
     let versions =
         message.versions.iter().skip(message.versions.len().saturating_sub(limits::EARLIER_TEXTS_MAX as usize));
     let versions = versions.filter(|old| old.text.len() <= limits::MESSAGE_BYTES_MAX);
@@ -57,7 +63,7 @@ pub(super) fn convert(
     let losses = [
         (is_cut, "details_too_large"),
         (message.quote.is_some() && part.quote == 0, "quote_missing"),
-        (!message.vote_counts.is_empty(), "anonymous_votes"),
+        (is_inexact, "anonymous_votes"),
     ];
     losses.iter().filter(|(applies, _)| *applies).for_each(|(_, rule)| pass.ledger.lose(rule, location));
     content.extras = (extras != Extras::default()).then_some(extras);
@@ -108,9 +114,31 @@ fn automatic(label: &model::Automatic) -> Box<Automatic> {
 }
 
 fn vote(pass: &Pass<'_>, vote: &model::Vote, order: u64) -> Option<RestoredVote> {
-    let choices = vote.options.iter().filter_map(|option| 1_u32.checked_shl(*option)).reduce(|all, one| all | one)?;
-    let row = rows::Vote { choices, note: vote.note.clone(), at_ms: vote.at_ms, order };
+    let choices = vote.options.iter().filter_map(|option| 1_u32.checked_shl(*option)).reduce(|all, one| all | one);
+    // An entry in a sign-up list has no option.
+    let row = rows::Vote { choices: choices.unwrap_or(1), note: vote.note.clone(), at_ms: vote.at_ms, order };
     Some(RestoredVote { user: pass.account(&vote.person)?, vote: row })
+}
+
+/// The fewest votes that give the result of an anonymous poll. Their voters have small numbers, which no account has.
+fn anonymous_votes(poll: &Poll, message: &Message) -> Option<Vec<RestoredVote>> {
+    let counts = &message.vote_counts;
+    if counts.len() != poll.options.len()
+        || counts.iter().map(|count| u64::from(*count)).sum::<u64>() > ANONYMOUS_VOTES_MAX
+    {
+        return None;
+    }
+    let mut ballots = Vec::<u32>::new();
+    for (option, count) in counts.iter().map(|count| *count as usize).enumerate() {
+        let first = if poll.kind == PollKind::Multiple { 0 } else { ballots.len() };
+        ballots.resize(ballots.len().max(first + count), 0);
+        ballots[first..first + count].iter_mut().for_each(|choices| *choices |= 1 << option);
+    }
+    let vote = |(user, choices)| RestoredVote {
+        user,
+        vote: rows::Vote { choices, order: user, at_ms: message.created_ms, note: String::new() },
+    };
+    Some((1..).zip(ballots).map(vote).collect())
 }
 
 /// `None` if there is none, or it is invalid. The message's text then stands for it.
