@@ -24,6 +24,7 @@ mod archive {
     pub mod error;
     pub mod ledger;
     pub mod model;
+    pub mod native;
     pub mod reader;
 }
 #[path = "../../src/services/incoming_webhooks/mod.rs"]
