@@ -63,6 +63,7 @@ async fn history_keeps_its_times_at_a_second_site_and_stays_in_its_zone() {
     for site in [&mut inside, &mut first] {
         finds_by_time(&site.sign_in(&ann).await).await;
         site.ok(&["verify"]).await;
+        site.server.kill9();
         site.server.restart().await;
         until("the site serves", async || site.status().await).await;
         finds_by_time(&site.sign_in_when_filled(&ann).await).await;

@@ -237,6 +237,7 @@ impl Imports {
         let (this, own_target, own_job) = (self.clone(), target.clone(), job.clone());
         let work = move || {
             holdfast_base::workers::step_back(limits::NICE);
+            let _runtime = own_target.runtime.enter();
             let outcome = catch_unwind(AssertUnwindSafe(|| this.execute(&own_target, &own_job)));
             this.end(&own_target, outcome.unwrap_or_else(|_| Err(ApiError::internal("the import panicked"))));
         };

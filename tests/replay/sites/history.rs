@@ -2,7 +2,8 @@
 
 use holdfast::core::command::{Actor, Command, RULES};
 use holdfast::core::event::Event;
-use holdfast::core::feed::{Cursor, read};
+use holdfast::core::feed::read;
+use holdfast::core::feed::row::Cursor;
 use holdfast::core::ids::{ChannelId, UserId};
 use holdfast::core::keys::Key;
 use holdfast::core::view::{Direction, ViewExt as _};
