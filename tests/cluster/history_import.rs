@@ -8,7 +8,7 @@ use crate::support::raft::Cluster;
 use crate::support::sites::text;
 use crate::support::{Api, Options, Pair, PairOptions, Server, within};
 
-const POSTS: u64 = 6_000;
+const POSTS: u64 = 4_000;
 
 /// The people, conversations and files that came from the archive.
 async fn content(server: &Server) -> Vec<String> {

@@ -53,7 +53,7 @@ async fn phones_email_and_webhooks_get_nothing_of_an_import() {
     let live = format!("{mentions} live");
     owner.say(hall, &live).await;
     for (_, receiver, phone, _) in &mut listeners {
-        phone.rings("live").await;
+        phone.rings(&live).await;
         assert_eq!((receiver.texts(1).await, receiver.taken().len()), (vec![live.clone()], 1));
     }
     let mail = smtpd.mail("anna", 1).await;
