@@ -504,6 +504,11 @@ fn an_import_of_people_outlives_its_tab() {
 }
 
 #[test]
+fn history_is_imported_and_exported_in_the_console() {
+    with_own_servers("history.mjs", 2);
+}
+
+#[test]
 fn a_standby_and_a_witness_join_from_their_setup_pages() {
     with_own_servers("setup-join.mjs", 6);
 }

@@ -15,7 +15,7 @@ import { ask, gather, http, signedIn, URL_BASE } from "./people.mjs";
 const SALES = Number(process.env.HOLDFAST_PEOPLE ?? 210);
 const WAIT_MS = Math.max(45_000, SALES * 150);
 const RELEASED_PAGES = `pair sites backups people channels files phones integrations assistants feed directories security audit logs jobs
-  settings updates support`.split(/\s+/);
+  settings updates support transfer`.split(/\s+/);
 const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "chat", "setup", "console", "overview", "staff", "feed", "pairing"));
 const until = patience(WAIT_MS);
 const browser = await launch();

@@ -6,7 +6,7 @@ import type { IconName } from "./ui/icons";
 
 /** The groups of the menu. Pair, Sites and Change feed are listed only while in use (`in-use.ts`). */
 export const PAGE_GROUPS = {
-  organisation: ["people", "channels", "files", "chat"],
+  organisation: ["people", "channels", "files", "chat", "transfer"],
   access: ["security", "directories", "audit"],
   services: ["phones", "integrations", "assistants"],
   operations: ["backups", "updates", "settings", "jobs", "logs", "support", "pair", "sites", "feed", "servers"],
@@ -45,6 +45,14 @@ export const PLACES: Record<PageName, Place> = {
     texts: "system",
     // The field for the key of the backups has the words of the set-up page.
     load: async () => (await Promise.all([import("./screens/system/Files"), needTexts("setup")]))[0],
+  },
+  transfer: {
+    icon: "download",
+    texts: "transfer",
+    load: async () => {
+      const texts = import("../exports").then(({ ready }) => ready());
+      return (await Promise.all([import("./screens/transfer/Transfer"), texts]))[0];
+    },
   },
   phones: {
     icon: "phone",

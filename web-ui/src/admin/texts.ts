@@ -15,6 +15,7 @@ export type ConsoleTexts =
   | "reach"
   | "security"
   | "system"
+  | "transfer"
   | "update";
 
 offerTexts({
@@ -33,6 +34,7 @@ offerTexts({
     reach: () => import("../i18n/locales/en.reach.json"),
     security: () => import("../i18n/locales/en.security.json"),
     system: () => import("../i18n/locales/en.system.json"),
+    transfer: () => import("../i18n/locales/en.transfer.json"),
     update: () => import("../i18n/locales/en.update.json"),
   },
   "zh-CN": {
@@ -50,6 +52,7 @@ offerTexts({
     reach: () => import("../i18n/locales/zh-CN.reach.json"),
     security: () => import("../i18n/locales/zh-CN.security.json"),
     system: () => import("../i18n/locales/zh-CN.system.json"),
+    transfer: () => import("../i18n/locales/zh-CN.transfer.json"),
     update: () => import("../i18n/locales/zh-CN.update.json"),
   },
 });

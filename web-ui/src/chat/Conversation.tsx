@@ -147,7 +147,15 @@ function Opened({ entry }: { entry: ChannelEntry }) {
           ) : (
             <div className="ch-closed" role="note">
               <Icon name={entry.channel.archived ? "archive" : "megaphone"} size={16} />
-              {entry.channel.archived ? t("chat.archived") : t("chat.read_only")}
+              {entry.channel.archived
+                ? t(
+                    entry.channel.importing
+                      ? "chat.importing"
+                      : isAmongPeople(entry)
+                        ? "chat.archived_history"
+                        : "chat.archived",
+                  )
+                : t("chat.read_only")}
             </div>
           )}
         </div>

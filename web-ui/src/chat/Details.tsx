@@ -71,7 +71,9 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
           onSuspend={(userId) => setAsking({ what: "suspend", userId })}
         />
       )}
-      {forward && (group || channel.direct_user_ids.length > 1) ? <forward.AddPeople entry={entry} /> : null}
+      {forward && !channel.archived && (group || channel.direct_user_ids.length > 1) ? (
+        <forward.AddPeople entry={entry} />
+      ) : null}
       <NotifyChoice entry={entry} />
       {sidebar ? <sidebar.Place entry={entry} /> : null}
       {manage && !direct && !channel.archived && pictures ? (
@@ -88,7 +90,7 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
           <Button variant="subtle" color="red" size="compact-sm" onClick={() => setAsking({ what: "leave" })}>
             {t(group ? "details.leave_group" : "details.leave")}
           </Button>
-          {manage ? (
+          {manage && !channel.importing ? (
             channel.archived ? (
               <AsyncButton label={t("details.unarchive")} act={() => setArchived(false)} />
             ) : (

@@ -88,6 +88,7 @@ export function useTitles(): (entry: ChannelEntry) => string {
       const { group } = entry.channel;
       const others = group?.named ? [] : (group?.user_ids.filter((id) => id !== meId) ?? []);
       if (others.length > 0) return others.map(names).join(t("nav.and"));
+      if (group && !group.named) return t("nav.you", { name: names(meId) });
       if (entry.channel.kind !== "direct") return entry.channel.name;
       const peer = directPeer(entry, meId);
       return peer === meId ? t("nav.you", { name: names(peer) }) : names(peer);

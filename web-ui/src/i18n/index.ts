@@ -15,6 +15,7 @@ import type contacts from "./locales/en.contacts.json";
 import type directories from "./locales/en.directories.json";
 import type embed from "./locales/en.embed.json";
 import type entry from "./locales/en.entry.json";
+import type exportTexts from "./locales/en.exports.json";
 import type factor from "./locales/en.factor.json";
 import type feed from "./locales/en.feed.json";
 import type files from "./locales/en.files.json";
@@ -43,6 +44,7 @@ import type slash from "./locales/en.slash.json";
 import type staff from "./locales/en.staff.json";
 import type system from "./locales/en.system.json";
 import type threads from "./locales/en.threads.json";
+import type transfer from "./locales/en.transfer.json";
 import type update from "./locales/en.update.json";
 import type webhooks from "./locales/en.webhooks.json";
 import type writing from "./locales/en.writing.json";
@@ -64,6 +66,7 @@ declare module "i18next" {
         typeof directories &
         typeof embed &
         typeof entry &
+        typeof exportTexts &
         typeof factor &
         typeof files &
         typeof forward &
@@ -94,6 +97,7 @@ declare module "i18next" {
         typeof staff &
         typeof security &
         typeof system &
+        typeof transfer &
         typeof update &
         typeof writing;
     };

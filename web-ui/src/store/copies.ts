@@ -1,6 +1,7 @@
 // A message can be held in a timeline, as a conversation's last line and as a thread's root. Every change goes to all three.
-import type { Message } from "../api/types";
+import type { Channel, Message } from "../api/types";
 import type { LiveState } from "./state";
+import { lastSeq } from "./timeline";
 
 type Address = Pick<Message, "channel_id" | "seq">;
 
@@ -35,6 +36,16 @@ export function updateQuotes(state: LiveState, { channel_id, seq, body, deleted_
       : message;
   const quoting = held.filter((message) => message.channel_id === channel_id && message.quote?.seq === seq);
   return quoting.reduce((next, message) => withMessage(next, message, update), state);
+}
+
+/** Imported messages have no events. Before `channel.updated` is applied, this drops what an import may have changed. */
+export function expireImported(state: LiveState, { id, importing, last_seq }: Channel): LiveState {
+  const timeline = state.timelines[id];
+  const isBehind = timeline && !timeline.hasAfter && lastSeq(timeline) < last_seq;
+  if (!isBehind && !importing && !state.channels[id]?.channel.importing) return state;
+  const isKept = ([key]: [string, unknown]) => key !== id && state.threads[key]?.root.channel_id !== id;
+  const { [id]: _, ...newest } = state.newest;
+  return { ...state, newest, timelines: Object.fromEntries(Object.entries(state.timelines).filter(isKept)) };
 }
 
 /** After events were lost. Whatever shows a message or a list of members fetches it again; an open thread fetches its root. */

@@ -28,7 +28,7 @@ import { heldSites, loadSites } from "../sites/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
 import { loadBeside, saveBeside } from "./beside";
-import { expireCopies } from "./copies";
+import { expireCopies, expireImported } from "./copies";
 import { Fetcher } from "./fetcher";
 import { loadOutbox } from "./keep";
 import { expireLabels, forgetLabels } from "./namesakes";
@@ -142,7 +142,8 @@ export class LiveStore {
         const unlisted = this.unlistedThreads.toCheck(event);
         if (unlisted && !this.state.channels[unlisted]) this.needThread(unlisted);
         this.fetcher.hear(event);
-        this.set(reduce.reduceEvent(this.state, event, Date.now()));
+        const held = event.event === "channel.updated" ? expireImported(this.state, event.channel) : this.state;
+        this.set(reduce.reduceEvent(held, event, Date.now()));
         if (/^(?:message\.|reply\.|replies\.|read_by$)/.test(event.event))
           withPart(loadMarks, ({ hear }) => hear(event));
         if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))

@@ -220,6 +220,7 @@ export const readUpTo = ({ member, unread_from: from }: ChannelEntry): number =>
 
 /** How many messages are to be read; one that was taken back is not. */
 export function unreadCount(entry: ChannelEntry): number {
+  if (entry.channel.importing) return 0;
   const { last_seq: last } = entry.channel;
   return Math.max(0, last - readUpTo(entry) - skippedSeqs(entry, entry.member.read_seq, last).length);
 }

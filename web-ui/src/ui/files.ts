@@ -5,9 +5,13 @@ import { here } from "../api/nodes";
 import { getToken } from "../api/session";
 
 /** The answer that holds a file. Throws ApiError when there is none, and the cause itself when `signal` ended it. */
-export async function fetchFile(path: string, signal: AbortSignal | null = null): Promise<Response> {
+export async function fetchFile(
+  path: string,
+  signal: AbortSignal | null = null,
+  init: RequestInit = {},
+): Promise<Response> {
   const headers = { authorization: `Bearer ${getToken() ?? ""}`, ...sessionHeaders() };
-  const answer = await fetch(here() + path, { headers, signal }).catch((cause) => {
+  const answer = await fetch(here() + path, { ...init, headers, signal }).catch((cause) => {
     throw signal?.aborted ? cause : networkError(cause);
   });
   if (answer.ok) return answer;

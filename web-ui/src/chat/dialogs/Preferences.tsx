@@ -22,9 +22,12 @@ import { Avatar } from "../../ui/Avatar";
 import { useErrorText } from "../../ui/error-text";
 import { ErrorNote, Loading } from "../../ui/feedback";
 import { Icon } from "../../ui/icons";
+import { partOf } from "../../ui/part";
 import { useWriting } from "../../writing/load";
 import { NoticePreferences } from "../notices/NoticePreferences";
 import { useServer } from "../server";
+
+const useExports = partOf(() => import("../../exports"));
 
 export default function Preferences() {
   const { t } = useTranslation();
@@ -40,6 +43,7 @@ export default function Preferences() {
         <Tabs.Tab value="notices">{t("prefs.notices")}</Tabs.Tab>
         <Tabs.Tab value="security">{t("prefs.security")}</Tabs.Tab>
         <Tabs.Tab value="sessions">{t("prefs.sessions")}</Tabs.Tab>
+        <Tabs.Tab value="export">{t("prefs.export")}</Tabs.Tab>
       </Tabs.List>
       <Tabs.Panel value="profile">
         <OwnPicture />
@@ -56,6 +60,9 @@ export default function Preferences() {
       </Tabs.Panel>
       <Tabs.Panel value="sessions">
         <Sessions />
+      </Tabs.Panel>
+      <Tabs.Panel value="export">
+        <Export />
       </Tabs.Panel>
     </Tabs>
   );
@@ -177,6 +184,11 @@ function Appearance() {
       />
     </div>
   );
+}
+
+function Export() {
+  const [part, until] = useExports();
+  return part ? <part.OwnExport /> : until;
 }
 
 function Security() {

@@ -62,9 +62,11 @@ function Known({ entry }: { entry: Entry }) {
     <Page
       title={channel.name}
       intro={channel.topic || t("details.no_topic")}
-      actions={manage ? <Archive entry={entry} /> : null}
+      actions={manage && !channel.importing ? <Archive entry={entry} /> : null}
     >
-      {channel.archived ? <div className="hf-note">{t("chat.archived")}</div> : null}
+      {channel.archived ? (
+        <div className="hf-note">{t(channel.importing ? "chat.importing" : "chat.archived")}</div>
+      ) : null}
       <Cards>
         <Card title={t("console.details")}>
           <Facts
@@ -81,7 +83,7 @@ function Known({ entry }: { entry: Entry }) {
                 t("staff.state_now"),
                 channel.archived ? (
                   <State key="state" tone="off">
-                    {t("nav.archived")}
+                    {t(channel.importing ? "nav.importing" : "nav.archived")}
                   </State>
                 ) : (
                   <State key="state" tone="good">

@@ -61,7 +61,9 @@ export function ChannelList() {
       cell: ({ channel }) => (
         <span className="st-states">
           {t(`kind.${channel.kind}`)}
-          {channel.archived ? <State tone="off">{t("nav.archived")}</State> : null}
+          {channel.archived ? (
+            <State tone="off">{t(channel.importing ? "nav.importing" : "nav.archived")}</State>
+          ) : null}
         </span>
       ),
     },

@@ -67,9 +67,11 @@ export function Checked({ file, terms, onStarted }: { file: ChosenFile; terms: I
           {t(
             wrong > 0
               ? "staff.import.correct_first"
-              : fresh + renewed > 0
+              : fresh > 0
                 ? "staff.import.ready"
-                : "staff.import.nobody",
+                : renewed > 0
+                  ? "staff.import.ready_passwords"
+                  : "staff.import.nobody",
           )}
         </span>
         <ErrorNote error={make.error ?? found.error} />
@@ -79,7 +81,9 @@ export function Checked({ file, terms, onStarted }: { file: ChosenFile; terms: I
             loading={make.isPending}
             onClick={() => make.mutate(undefined)}
           >
-            {renewed > 0 ? t("staff.import.start") : t("staff.import.make", { count: fresh })}
+            {renewed > 0
+              ? t(fresh > 0 ? "staff.import.start" : "staff.import.start_passwords")
+              : t("staff.import.make", { count: fresh })}
           </Button>
           {found.isFetching ? <Loader size="sm" role="status" aria-label={t("staff.import.checking")} /> : null}
         </div>

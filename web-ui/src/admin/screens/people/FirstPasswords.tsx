@@ -44,13 +44,17 @@ export function FirstPasswords({ report, onClose }: { report: ImportReport; onCl
     const rows = people.map((person) => [person.name, person.username, person.password, address]);
     saveCsv(t("staff.import.passwords_name"), [[...head, t("staff.sheet.address")], ...rows]);
   };
+  const title =
+    report.created === 0 && people.length > 0
+      ? t("staff.import.renewed", { count: people.length })
+      : t("staff.import.made", { count: report.created });
   const finish = (
     <Button variant="default" onClick={() => setClosing(true)}>
       {t("staff.import.finish")}
     </Button>
   );
   return (
-    <Card title={t("staff.import.made", { count: report.created })}>
+    <Card title={title}>
       {own > 0 ? <span>{t("staff.import.own_passwords", { count: own })}</span> : null}
       {people.length > 0 ? (
         <>
@@ -67,7 +71,7 @@ export function FirstPasswords({ report, onClose }: { report: ImportReport; onCl
             {finish}
           </div>
           <Table
-            label={t("staff.import.made", { count: report.created })}
+            label={title}
             columns={columns}
             rows={rows}
             keyOf={(person) => person.username}

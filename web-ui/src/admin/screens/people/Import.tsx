@@ -8,12 +8,13 @@ import { saveCsv } from "../../../ui/csv";
 import { ErrorNote, Loading } from "../../../ui/feedback";
 import { Icon } from "../../../ui/icons";
 import { useAccess } from "../../access";
-import { useAddress } from "../../address";
+import { useAddress, useGoTo } from "../../address";
 import { bytes } from "../../format";
 import { Card, Page } from "../../ui/Page";
 import { ChannelPick } from "./ChannelPick";
 import { Checked } from "./Checked";
 import { inBase64, useDrop } from "./files";
+import { ImportedAccounts } from "./ImportedAccounts";
 import { Result, Running, useLatestImport } from "./ImportJob";
 import { Back } from "./parts";
 import { isHigh, ROLES } from "./roles";
@@ -43,6 +44,9 @@ export interface ChosenFile {
 export function Import() {
   const { t } = useTranslation();
   const { params } = useAddress();
+  const goTo = useGoTo();
+  const isForHistory = params.accounts === "imported";
+  const texts = isForHistory ? "staff.imported_accounts" : "staff.import";
   const [file, setFile] = useState<ChosenFile | null>(null);
   const [terms, setTerms] = useState<ImportTerms>({ role: "member", locale: "", channels: [], newPasswords: false });
   const latest = useLatestImport();
@@ -52,13 +56,14 @@ export function Import() {
   const reset = () => {
     setStarted(false);
     setFile(null);
+    if (isForHistory) goTo("transfer");
   };
   return (
     <>
-      <Back to="people" params={{ ...params, do: "" }}>
+      <Back to="people" params={{ ...params, do: "", accounts: "" }}>
         {t("staff.all_people")}
       </Back>
-      <Page title={t("staff.import.title")} intro={t("staff.import.intro")}>
+      <Page title={t(`${texts}.title`)} intro={t(`${texts}.intro`)}>
         {latest.error ? <ErrorNote error={latest.error} onRetry={() => void latest.refetch()} /> : null}
         {job?.state === "running" ? (
           <Running job={job} />
@@ -71,7 +76,11 @@ export function Import() {
                 {t("staff.import.lost")}
               </div>
             ) : null}
-            <Choose file={file} onFile={setFile} terms={terms} onTerms={setTerms} />
+            {isForHistory ? (
+              <ImportedAccounts onStarted={() => setStarted(true)} />
+            ) : (
+              <Choose file={file} onFile={setFile} terms={terms} onTerms={setTerms} />
+            )}
             {file ? <Checked key={file.number} file={file} terms={terms} onStarted={() => setStarted(true)} /> : null}
           </>
         ) : latest.error ? null : (

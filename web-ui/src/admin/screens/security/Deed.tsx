@@ -18,7 +18,9 @@ export function Deed({ act }: { act: Act }) {
   // The people and channels that a record names by their ids.
   const targetOf = (kind: string) =>
     (group === "app" || group === "bot" || group === "case") && act.target_kind === kind ? act.target_id : null;
-  const person = usePerson(text(record, "user_id") || text(record, "sender_id") || targetOf("user"));
+  const person = usePerson(
+    text(record, "user_id") || text(record, "sender_id") || text(record, "requester_id") || targetOf("user"),
+  );
   const inChannel =
     group === "member" ||
     ["channel.member_rule", "channel.sync_members"].includes(act.action) ||
@@ -49,6 +51,8 @@ export function Deed({ act }: { act: Act }) {
     member: member ? t("security.machine", { number: member }) : "",
     target: text(record, "target") || t("console.unknown"),
     backup: text(record, "backup") || text(record, "text"),
+    file: text(record, "file"),
+    scope: words(`security.scope.${text(record, "scope")}`) ?? text(record, "scope"),
     from: text(record, "from"),
     to: text(record, "to"),
     accounts:

@@ -15,6 +15,8 @@ const PEOPLE = new Set([
   "removed_user_id",
   "visitor_id",
   "assignee_id",
+  "requester_id",
+  "approver_id",
 ]);
 /** Fields whose values are words of the server. */
 const WORDS = new Set(["role", "roles", "kind", "state", "locale", "default_locale", "reason", "shows", "task", "end"]);
@@ -60,6 +62,7 @@ export function Value({ name, value }: { name: string; value: unknown }) {
   const text = String(value);
   if (PEOPLE.has(name)) return <Person id={text} />;
   if (name.endsWith("channel_id")) return <Channel id={text} />;
+  if (name === "scope") return <span>{words(`security.scope.${text}`) ?? text}</span>;
   if (WORDS.has(name)) {
     const said = words(`role.${text}`) ?? words(`kind.${text}`) ?? words(`language.${text}`);
     return <span>{said ?? words(`security.value.${text}`) ?? text}</span>;

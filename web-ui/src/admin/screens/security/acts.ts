@@ -97,6 +97,9 @@ export const ACTS = {
   conflict: ["record", "resolve"],
   server: ["set_up", "restore"],
   restore: ["dismiss_task"],
+  history: ["import", "import_finish"],
+  export: ["start", "finish", "download"],
+  approval: ["request", "approve", "reject", "withdraw"],
   audit: ["export"],
   syslog: ["update"],
   support: ["bundle"],
@@ -124,6 +127,8 @@ export const KINDS = [
   "site",
   "update",
   "conflict",
+  "export",
+  "approval",
 ] as const;
 
 /** The record that an act left, or the one that it took away. */

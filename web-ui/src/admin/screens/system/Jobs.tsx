@@ -16,6 +16,7 @@ import { State, type Tone } from "../../ui/State";
 import { Table } from "../../ui/Table";
 import { When } from "../../ui/When";
 import { useWords } from "../../words";
+import { cancelImport } from "../transfer/calls";
 import { cancelJob, stopImport, stopMessagesRestore, stopServerRestore, type Work, work } from "./calls";
 import { type Machine, useEach, useMachineName, useMachines } from "./machines";
 import { Silent } from "./Silent";
@@ -88,7 +89,7 @@ export default function Jobs() {
               cell: ({ work: item }) => (
                 <span className="sy-work">
                   <strong>{nameOfWork(item)}</strong>
-                  {item.about ? <span className="hf-dim">{item.about}</span> : null}
+                  <Subject work={item} />
                 </span>
               ),
             },
@@ -141,6 +142,7 @@ function stopOf({ machine, work: { name, id } }: Row): (() => Promise<unknown>) 
   if (/^\d+$/.test(id)) return () => cancelJob(Number(id), machine.own ? undefined : machine.number);
   if (!machine.own) return null;
   if (name === "people_import") return stopImport;
+  if (name === "history_import") return cancelImport;
   if (name === "restore_messages") return stopMessagesRestore;
   return name === "restore_server" ? stopServerRestore : null;
 }
@@ -152,6 +154,14 @@ async function stop(row: Row): Promise<void> {
   } catch (error) {
     if (toApiError(error).status !== 404) throw error;
   }
+}
+
+function Subject({ work: { name, about } }: { work: Work }) {
+  const words = useWords();
+  if (!about) return null;
+  return (
+    <span className="hf-dim">{(name === "history_export" && words(`system.export_scope.${about}`)) || about}</span>
+  );
 }
 
 function useWorkName(): (item: Work) => string {

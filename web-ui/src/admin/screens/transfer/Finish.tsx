@@ -1,0 +1,52 @@
+// The last steps: opening the conversations, and passwords for the new accounts.
+import { Button } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useTranslation } from "react-i18next";
+import { number } from "../../../i18n/format";
+import { ErrorNote } from "../../../ui/feedback";
+import { useGoTo } from "../../address";
+import { useAct } from "../../reading";
+import { Card } from "../../ui/Page";
+import * as calls from "./calls";
+import { ConfirmButton } from "./parts";
+
+export function Finish({ status: { is_incomplete, read_only_channels } }: { status: calls.ImportStatus }) {
+  const { t } = useTranslation();
+  const finish = useAct(calls.finishImport, [calls.IMPORT_KEY]);
+  return (
+    <Card title={t("transfer.finish.title")} note={t("transfer.finish.note", { number: number(read_only_channels) })}>
+      {is_incomplete ? (
+        <div className="hf-note" data-tone="warn">
+          {t("transfer.errors.import_incomplete")}
+        </div>
+      ) : null}
+      <div>
+        <ConfirmButton
+          calm={!is_incomplete}
+          variant={is_incomplete ? "default" : "filled"}
+          label={t(is_incomplete ? "transfer.finish.force" : "transfer.finish.action")}
+          consequence={t(is_incomplete ? "transfer.finish.force_hint" : "transfer.finish.hint")}
+          onConfirm={() => finish.mutateAsync(is_incomplete)}
+        />
+      </div>
+    </Card>
+  );
+}
+
+/** `endedMs`: the end of the last job, which may have added accounts. */
+export function Passwords({ endedMs }: { endedMs: number | null }) {
+  const { t } = useTranslation();
+  const goTo = useGoTo();
+  const lines = useQuery({ queryKey: ["imported-accounts", endedMs], queryFn: calls.accountLines, gcTime: 0 });
+  const count = (lines.data?.length ?? 1) - 1;
+  if (count === 0) return <ErrorNote error={lines.error} onRetry={() => void lines.refetch()} />;
+  return (
+    <Card title={t("transfer.passwords.title")} note={t("transfer.passwords.note", { number: number(count) })}>
+      <div>
+        <Button variant="default" onClick={() => goTo("people", { do: "import", accounts: "imported" })}>
+          {t("transfer.passwords.create")}
+        </Button>
+      </div>
+    </Card>
+  );
+}
