@@ -40,10 +40,12 @@ const HEADERS: [HeaderName; 5] =
 
 /// Where a node of a cluster tells another about its import jobs. Only the peer links lead there.
 pub const IMPORT_PEER_PATH: &str = "/cluster/imports";
+/// The same for exports.
+pub const EXPORT_PEER_PATH: &str = "/cluster/exports";
 
 /// What only nodes post to each other.
-const PEER_PATHS: [&str; 3] =
-    [super::audit_notes::PEER_PATH, IMPORT_PEER_PATH, holdfast_services::files::texts::PEER_PATH];
+const PEER_PATHS: [&str; 4] =
+    [super::audit_notes::PEER_PATH, IMPORT_PEER_PATH, EXPORT_PEER_PATH, holdfast_services::files::texts::PEER_PATH];
 /// Where these requests are.
 const PLACE: &str = "/api/v1/admin/";
 /// The parameter.
@@ -148,9 +150,14 @@ impl Forward {
     }
 
     /// Forwards a `POST` to the leader. Returns its response once this node has what the leader wrote for it.
-    pub async fn post_to_leader(mut self, app: &App, body: &serde_json::Value) -> Result<Response, ApiError> {
+    pub async fn post_to_leader(self, app: &App, body: &serde_json::Value) -> Result<Response, ApiError> {
+        self.to_leader(app, Some(("application/json", body.to_string().into()))).await
+    }
+
+    /// The same for any method. `posted` is the media type and body of a `POST`.
+    pub async fn to_leader(mut self, app: &App, posted: Option<(&str, Bytes)>) -> Result<Response, ApiError> {
         let leader = other_leader(app).filter(|_| !self.is_passed_on).ok_or(ProposeError::NotActive)?;
-        self.question.post = ("application/json".to_owned(), body.to_string().into());
+        self.question.post = posted.map(|(media_type, body)| (media_type.to_owned(), body)).unwrap_or_default();
         let response = self.to(app, leader).await?;
         app.node.barrier().await?;
         Ok(response)
@@ -215,7 +222,9 @@ fn is_unknown(answer: &Answer) -> bool {
     answer.status == StatusCode::NOT_FOUND && problem()["code"] == "not_found"
 }
 
-fn no_answer(member: Member, why: NoAnswer) -> ApiError {
+/// The error for a node that did not answer.
+#[must_use]
+pub fn no_answer(member: Member, why: NoAnswer) -> ApiError {
     let unavailable = |code, title| ApiError::new(StatusCode::SERVICE_UNAVAILABLE, code, title);
     match why {
         NoAnswer::Unreachable(why) => unavailable(UNREACHABLE, "The other node is not responding.").with_detail(format!(

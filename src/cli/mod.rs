@@ -16,6 +16,7 @@ mod config_check;
 pub(crate) mod directory;
 pub(crate) mod doctor;
 pub(crate) mod drill;
+pub(crate) mod export;
 pub(crate) mod feed;
 pub(crate) mod figures;
 pub(crate) mod init;
@@ -36,6 +37,7 @@ pub(crate) mod user;
 pub(crate) mod witness;
 
 pub(crate) mod files;
+mod import;
 pub(crate) mod jobs;
 pub(crate) mod logs;
 pub(crate) mod support;
@@ -119,6 +121,8 @@ pub enum Command {
     Directory(directory::DirectoryArgs),
     /// Export the audit log
     Audit(audit::AuditArgs),
+    /// Export chat history as a signed archive, or verify one
+    Export(export::ExportArgs),
     /// Verify or print the operation log
     Log(log::LogArgs),
     /// Manage backups: targets, schedules, runs, verification, pruning, keys
@@ -137,6 +141,8 @@ pub enum Command {
     Config(config::ConfigArgs),
     /// Show the running server's recent log lines
     Logs(logs::LogsArgs),
+    /// Import history from Mattermost, Slack or another Holdfast
+    Import(import::ImportArgs),
     /// List, check and remove stored files
     Files(files::FilesArgs),
     /// Show the running server's background jobs
@@ -181,6 +187,7 @@ pub fn run() -> ExitCode {
         Command::Directory(args) => directory::run(&cli.global, &args, &output),
         Command::User(args) => user::run(&cli.global, &args, &output),
         Command::Audit(args) => audit::run(&cli.global, &args, &output),
+        Command::Export(args) => export::run(&cli.global, &args, &output),
         Command::Log(args) => log::run(&cli.global, &args, &output),
         Command::Backup(args) => backup::run(&cli.global, &args, &output),
         Command::Restore(args) => restore::run(&cli.global, &args, &output),
@@ -191,6 +198,7 @@ pub fn run() -> ExitCode {
         Command::Certificate(args) => certificate::run(&cli.global, &args, &output),
         Command::Config(args) => config::run(&cli.global, &args, &output),
         Command::Logs(args) => logs::run(&cli.global, &args, &output),
+        Command::Import(args) => import::run(&cli.global, &args, &output),
         Command::Files(args) => files::run(&cli.global, &args, &output),
         Command::Jobs(args) => jobs::run(&cli.global, &args, &output),
         Command::Support(args) => support::run(&cli.global, &args, &output),

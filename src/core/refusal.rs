@@ -165,6 +165,14 @@ refusal_codes! {
     PollClosed = "poll_closed", 409, "This poll is closed.";
     /// The answer would reveal anonymous votes.
     PollAnonymous = "poll_anonymous", 403, "An anonymous poll never shows its voters, and shows its counts only when it is closed.";
+    /// History must come before any new message.
+    ChannelImporting = "channel_importing", 409, "The channel is read-only until an admin finishes the import.";
+    /// A step of an import came after its end.
+    ImportNotOpen = "import_not_open", 409, "The import was finished in the meantime.";
+    /// Only one site imports at a time.
+    ImportAtOtherSite = "import_at_other_site", 409, "An import is open at another site. Continue there, or finish it first.";
+    /// A site runs a version without imports.
+    ImportSiteTooOld = "import_site_too_old", 409, "Another site would notify its users of imported messages. Update all sites first.";
     /// Votes would no longer mean what they did.
     PollNotEditable = "poll_not_editable", 409, "A poll cannot be edited. Delete it and create a new one.";
     /// Unknown or too many options, or a note outside a sign-up list.
@@ -261,6 +269,16 @@ refusal_codes! {
     FactorNotFound = "second_factor_not_found", 404, "Two-factor authentication is not set up.";
     /// Another second factor.
     FactorExists = "second_factor_exists", 409, "Two-factor authentication is already set up: turn it off first.";
+    /// There is no valid approval.
+    ApprovalRequired = "approval_required", 403, "A second administrator must approve this first.";
+    /// No such approval.
+    ApprovalNotFound = "approval_not_found", 404, "Approval request not found.";
+    /// The approval is in another state.
+    ApprovalClosed = "approval_closed", 409, "This request has already been decided, used or withdrawn, or has expired.";
+    /// One account may control both the requester and the approver.
+    ApproverNotIndependent = "approver_not_independent", 403, "The approver must be independent of the requester.";
+    /// One admin has made too many requests.
+    TooManyApprovals = "too_many_approvals", 429, "You have made too many approval requests in the last three days.";
     /// A code that is wrong, or was used.
     FactorWrong = "second_factor_wrong", 403, "This code is incorrect or already used. Try the next one.";
     /// No admin has turned them on.

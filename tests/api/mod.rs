@@ -22,6 +22,8 @@ mod file_previews;
 mod files;
 mod forwarding;
 mod groups;
+mod history_export;
+mod history_import;
 mod insight;
 mod large;
 mod linked;

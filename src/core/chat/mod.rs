@@ -21,6 +21,7 @@ pub mod forms;
 pub mod groups;
 pub mod habits;
 pub mod hearing;
+pub mod history;
 pub mod imports;
 pub mod invites;
 pub(crate) mod keywords;
@@ -139,6 +140,8 @@ pub enum Reply {
     AddressRules(super::event::AddressRules),
     /// A directory was added, changed or removed.
     Directory(super::ids::DirectoryId),
+    /// An approval with this ID was requested.
+    Approval(u64),
     /// What became of messages that a backup still has.
     PutBack(restores::PutBack),
 }

@@ -129,6 +129,7 @@ impl Command {
                 facts("set_up", highest(owner, new_user), about(Kind::Settings, 0)),
             Self::CreateUser(new) =>
                 facts("create_user", new_user(new), makes(Kind::User)),
+            Self::ImportHistory(step) => step.facts(),
             Self::CreateUsers(import) =>
                 facts("create_users", create_users(import), makes(Kind::User)).making(import.people.len()),
             Self::UpdateUser(change @ UpdateUser { user, .. }) =>
@@ -274,6 +275,7 @@ impl Command {
             Self::DismissRestoreTask(c) => chat::restores::commands::dismiss(c),
             Self::NoteAudit(c) => chat::audit_log::commands::note(c),
             Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
+            Self::Compliance(c) => c.facts(),
             Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
             Self::UpdateCluster(c) => c.facts(),
             Self::Site(c) => c.facts(),

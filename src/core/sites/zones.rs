@@ -57,6 +57,24 @@ pub fn placements(view: &dyn View) -> Read<Vec<(u64, String)>> {
     Ok(rows.iter().map(|row| (row.name.id, values::parse(&row.cell.latest()))).collect())
 }
 
+/// Places the users and channels that some writes create.
+pub(super) fn place_new(ledger: &mut Ledger<'_, '_>, writes: &[crate::view::Write], zone: &str) -> Ruled<()> {
+    if !cells::exists(ledger.view(), &name(zone))? {
+        return Err(crate::refusal::RefusalCode::ZoneNotFound.into());
+    }
+    for write in writes.iter().filter(|write| write.before.is_none()) {
+        let id = match &write.after {
+            Some(crate::rows::Value::User(row)) => row.id,
+            Some(crate::rows::Value::Channel(row)) if row.direct.is_empty() => row.id,
+            _ => continue,
+        };
+        ledger.write(&Name::global(Kind::Placement, id), values::json(&zone))?;
+    }
+    // They have no holders yet that could change, and settling would read every conversation.
+    ledger.rezoned.clear();
+    Ok(())
+}
+
 /// The zone of a channel or user. Of concurrent choices, only the sites that all of them allow.
 fn placed(view: &dyn View, site: &Site, id: u64) -> Read<Holders> {
     let versions = cells::get(view, &Name::global(Kind::Placement, id))?.versions;
@@ -94,6 +112,19 @@ pub fn holders(view: &dyn View, site: &Site, scope: u64) -> Read<u64> {
 /// Whether a site may hold a scope.
 pub fn may_hold(view: &dyn View, site: &Site, holder: u32, scope: u64) -> Read<bool> {
     Ok(holders(view, site, scope)? & bit(holder) != 0)
+}
+
+/// The conversations that only other sites may hold, as far as this site knows of them.
+pub fn conversations_elsewhere(view: &dyn View, site: &Site) -> Read<BTreeSet<u64>> {
+    let mut found = BTreeSet::new();
+    for kind in [Kind::Placement, Kind::Participants] {
+        for id in cells::of_kind(view, ORGANISATION, kind)?.iter().map(|row| row.name.id) {
+            if view.get(&Key::User(crate::ids::UserId(id)))?.is_none() && !may_hold(view, site, site.number, id)? {
+                found.insert(id);
+            }
+        }
+    }
+    Ok(found)
 }
 
 /// Whether a branch has lost a scope, or a user of that conversation, and may not have sent all that it wrote there before.
