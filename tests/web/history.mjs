@@ -12,7 +12,7 @@ import { audit, fits } from "./audit.mjs";
 import { fill, launch, screen, steps, texts } from "./browser.mjs";
 import { FILE, writeExport } from "./history-fixture.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
-import { ask, gather, signedIn, useServer } from "./people.mjs";
+import { ask, call, gather, signedIn, useServer } from "./people.mjs";
 
 const { HOLDFAST_PROGRAM: program, HOLDFAST_SCRATCH: folder, HOLDFAST_PORTS = "" } = process.env;
 const [port, pairPort] = HOLDFAST_PORTS.split(" ");
@@ -45,7 +45,7 @@ const decide = (name, decision) => admin.getByRole("radiogroup", { name }).getBy
 const message = (text) => chat.locator("#messages article[data-seq]").filter({ hasText: text });
 
 async function open(token, path, options) {
-  const context = token ? await signedIn(browser, token, { patienceMs: 45_000, ...options }) : await browser.newContext({ ignoreHTTPSErrors: true, locale: "en" });
+  const context = token ? await signedIn(browser, token, { patienceMs: 45_000, ...options }) : await browser.newContext({ ignoreHTTPSErrors: true, locale: "en", timezoneId: "UTC" });
   const page = await context.newPage();
   page.on("pageerror", (error) => errors.push(error));
   await page.goto(base + path);
@@ -84,6 +84,7 @@ step("a truncated archive is refused by name", async () => {
   // An admin whom the owner created could not approve the owner's export.
   cli(["user", "add", "zhou", "--role", "admin", "--password-stdin"], PASSWORD);
   people.zhou = await ask(null, "POST", "/login", { username: "zhou", password: PASSWORD });
+  await call(people.zhou.token, "POST", "/me/password", { current_password: PASSWORD, new_password: `new ${PASSWORD}` });
   admin = await open(people.olivia.token, "/admin/transfer");
   const buffer = readFileSync(writeExport(`${folder}/first`, { later: false })).subarray(0, 50_000);
   await choose({ name: "cut.zip", mimeType: "application/zip", buffer });

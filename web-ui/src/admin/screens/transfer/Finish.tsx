@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { number } from "../../../i18n/format";
 import { ErrorNote } from "../../../ui/feedback";
+import { saveFile } from "../../../ui/files";
 import { useGoTo } from "../../address";
 import { useAct } from "../../reading";
 import { Card } from "../../ui/Page";
@@ -38,13 +39,18 @@ export function Passwords({ endedMs }: { endedMs: number | null }) {
   const { t } = useTranslation();
   const goTo = useGoTo();
   const lines = useQuery({ queryKey: ["imported-accounts", endedMs], queryFn: calls.accountLines, gcTime: 0 });
+  const save = useAct(calls.accountsCsv, [], (csv) => saveFile("accounts.csv", csv));
   const count = (lines.data?.length ?? 1) - 1;
   if (count === 0) return <ErrorNote error={lines.error} onRetry={() => void lines.refetch()} />;
   return (
     <Card title={t("transfer.passwords.title")} note={t("transfer.passwords.note", { number: number(count) })}>
-      <div>
+      <ErrorNote error={save.error} />
+      <div className="tr-row">
         <Button variant="default" onClick={() => goTo("people", { do: "import", accounts: "imported" })}>
           {t("transfer.passwords.create")}
+        </Button>
+        <Button variant="subtle" loading={save.isPending} onClick={() => save.mutate(undefined)}>
+          {t("transfer.passwords.download")}
         </Button>
       </div>
     </Card>

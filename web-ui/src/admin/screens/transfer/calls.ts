@@ -40,8 +40,9 @@ export async function appendPart(upload: Upload, body: ArrayBuffer, signal: Abor
   });
 }
 
-/** The lines of a CSV file: a header, then each imported account that has no password. */
-export const accountLines = async () => (await (await fetchBlob(`${IMPORT}/accounts`)).text()).trim().split(/\r?\n/);
+/** A header, then each imported account that has no password. */
+export const accountsCsv = () => fetchBlob(`${IMPORT}/accounts`);
+export const accountLines = async () => (await (await accountsCsv()).text()).trim().split(/\r?\n/);
 
 export const approvals = () => unwrap(http.GET(APPROVALS));
 export const requestApproval = (reason: string) =>
