@@ -18,7 +18,7 @@ const { HOLDFAST_PROGRAM: program, HOLDFAST_SCRATCH: folder, HOLDFAST_PORTS = ""
 const [port, pairPort] = HOLDFAST_PORTS.split(" ");
 const PASSWORD = "granite meadow copper 17";
 const PHONE = { width: 390, height: 844 };
-const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "chat", "staff", "transfer", "exports", "files", "threads", "security"));
+const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "chat", "staff", "transfer", "exports", "files", "threads", "writing", "security"));
 const t = en.transfer;
 const machine = new Machine({ folder, program, port, pairPort }).configure();
 const base = machine.url;
@@ -206,7 +206,7 @@ step("they find a message of 2016, and open its thread and its file", async () =
 step("they export their own messages", async () => {
   await chat.setViewportSize(PHONE);
   await chat.goto(`${base}/?dialog=preferences`);
-  await chat.getByRole("tab", { name: en.prefs.export }).click();
+  await chat.getByRole("tab", { name: en.writing.tab }).click();
   await button(en.exports.start.own, chat).click();
   await checkExport(chat, "own", 103);
   await look(chat, "own-export");

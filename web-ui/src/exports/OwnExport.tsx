@@ -11,11 +11,11 @@ export function OwnExport() {
   const start = useStartExport();
   const job = status.data?.job;
   return (
-    <div className="hf-stack">
+    <div className="hf-stack ex-job ex-own">
       <span className="hf-dim">{t("exports.own_hint")}</span>
       <div>
         <Button
-          variant={job ? "default" : "filled"}
+          variant="default"
           disabled={isActive(job)}
           loading={start.isPending || status.isPending}
           onClick={() => start.mutate({ scope: "own" })}

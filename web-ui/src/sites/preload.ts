@@ -3,7 +3,7 @@
 
 export const PARTS = import.meta.glob([
   "../{assistants,drafts,emoji,entry,factor,files,forward,groups,links,marks,moderation,people,phones,pictures}/index.ts",
-  "../{buttons,highlight,planned,polls,screenshot,sidebar,slash,staff,threads,voice,webhooks,writing}/index.ts",
+  "../{buttons,exports,highlight,planned,polls,screenshot,sidebar,slash,staff,threads,voice,webhooks,writing}/index.ts",
   "../files/{lists,preview}/index.ts",
   "../slash/held.ts",
   "../chat/Aspects.tsx",
@@ -11,7 +11,7 @@ export const PARTS = import.meta.glob([
   "../login/PasswordGate.tsx",
   "../i18n/locales/{en,zh-CN}.json",
   "../i18n/locales/*.{cards,chat,contacts,entry,factor,files,forward,groups,helpdesk,listed,marks,moderation,phones}.json",
-  "../i18n/locales/*.{buttons,planned,polls,replies,search,sidebar,slash,threads,webhooks,writing}.json",
+  "../i18n/locales/*.{buttons,exports,planned,polls,replies,search,sidebar,slash,threads,webhooks,writing}.json",
 ]);
 
 /** One at a time, which leaves the connection to the chat. */

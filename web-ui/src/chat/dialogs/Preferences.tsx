@@ -43,7 +43,6 @@ export default function Preferences() {
         <Tabs.Tab value="notices">{t("prefs.notices")}</Tabs.Tab>
         <Tabs.Tab value="security">{t("prefs.security")}</Tabs.Tab>
         <Tabs.Tab value="sessions">{t("prefs.sessions")}</Tabs.Tab>
-        <Tabs.Tab value="export">{t("prefs.export")}</Tabs.Tab>
       </Tabs.List>
       <Tabs.Panel value="profile">
         <OwnPicture />
@@ -51,7 +50,10 @@ export default function Preferences() {
         <Profile />
         {people ? <people.CardForm id={me.id} admin={isAdmin(me)} zone={zone} /> : null}
       </Tabs.Panel>
-      <Tabs.Panel value="messages">{writing ? <writing.Choices /> : null}</Tabs.Panel>
+      <Tabs.Panel value="messages">
+        {writing ? <writing.Choices /> : null}
+        <Export />
+      </Tabs.Panel>
       <Tabs.Panel value="notices">
         <NoticePreferences />
       </Tabs.Panel>
@@ -60,9 +62,6 @@ export default function Preferences() {
       </Tabs.Panel>
       <Tabs.Panel value="sessions">
         <Sessions />
-      </Tabs.Panel>
-      <Tabs.Panel value="export">
-        <Export />
       </Tabs.Panel>
     </Tabs>
   );
