@@ -22,9 +22,12 @@ import { Avatar } from "../../ui/Avatar";
 import { useErrorText } from "../../ui/error-text";
 import { ErrorNote, Loading } from "../../ui/feedback";
 import { Icon } from "../../ui/icons";
+import { partOf } from "../../ui/part";
 import { useWriting } from "../../writing/load";
 import { NoticePreferences } from "../notices/NoticePreferences";
 import { useServer } from "../server";
+
+const useExports = partOf(() => import("../../exports"));
 
 export default function Preferences() {
   const { t } = useTranslation();
@@ -47,7 +50,10 @@ export default function Preferences() {
         <Profile />
         {people ? <people.CardForm id={me.id} admin={isAdmin(me)} zone={zone} /> : null}
       </Tabs.Panel>
-      <Tabs.Panel value="messages">{writing ? <writing.Choices /> : null}</Tabs.Panel>
+      <Tabs.Panel value="messages">
+        {writing ? <writing.Choices /> : null}
+        <Export />
+      </Tabs.Panel>
       <Tabs.Panel value="notices">
         <NoticePreferences />
       </Tabs.Panel>
@@ -177,6 +183,11 @@ function Appearance() {
       />
     </div>
   );
+}
+
+function Export() {
+  const [part, until] = useExports();
+  return part ? <part.OwnExport /> : until;
 }
 
 function Security() {
