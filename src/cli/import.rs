@@ -98,7 +98,11 @@ enum ImportCommand {
         yes: bool,
     },
     /// List the accounts without a password, as CSV for `holdfast user import --new-passwords`
-    Accounts,
+    Accounts {
+        /// Also list the accounts whose initial password was never changed
+        #[arg(long)]
+        unused: bool,
+    },
 }
 
 fn parse_match(text: &str) -> Result<(String, String), String> {
@@ -134,8 +138,8 @@ pub(crate) fn run(global: &Global, args: &ImportArgs, output: &Output) -> Result
     let client = AdminClient::new(&global.data);
     match &args.command {
         None => return import(&client, args.file.as_deref().unwrap_or(Path::new("")), args, output),
-        Some(ImportCommand::Accounts) => {
-            return output.piece(&client.get_bytes_blocking(&format!("{IMPORT}/accounts"))?).map(drop);
+        Some(ImportCommand::Accounts { unused }) => {
+            return output.piece(&client.get_bytes_blocking(&format!("{IMPORT}/accounts?unused={unused}"))?).map(drop);
         }
         Some(ImportCommand::Finish { force, yes }) => finish(&client, *force, *yes)?,
         Some(ImportCommand::Discard) => {

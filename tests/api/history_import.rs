@@ -149,6 +149,21 @@ async fn nobody_reads_more_than_in_the_source() {
 }
 
 #[tokio::test]
+async fn a_run_after_the_finish_shows_nothing_to_a_member_who_left_in_the_source() {
+    let (server, _owner) = Server::start_set_up(Options::default()).await;
+    let export = |channels| two_people().user("cy", channels, json!({})).post("board", plain("ann", 1, "shared"));
+    server.import(&export(&["board"]), &[]).await;
+    server.finish_import().await;
+    let later = export(&[]).post("board", plain("ann", 2, "secret"));
+    assert_eq!(server.import(&later, &[]).await["ledger"]["messages"]["failed"]["members_differ"]["count"], 1);
+    let cy = server.imported_person("cy").await;
+    let board = cy.conversation("board").await;
+    assert_eq!(bodies(&cy, &board).await, ["shared"]);
+    assert_eq!(cy.api.delete(&format!("/channels/{board}/members/{}", cy.id)).await.status, 204);
+    assert_eq!(server.import(&later, &[]).await["ledger"]["messages"]["imported"], 1);
+}
+
+#[tokio::test]
 async fn conversations_in_use_keep_working_beside_their_history() {
     let (server, owner) = Server::start_set_up(Options::default()).await;
     let (ann, bob) = (owner.invite("member", &[]).await, owner.invite("member", &[]).await);

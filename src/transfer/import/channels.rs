@@ -88,8 +88,8 @@ fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Res
         close_other_visibility(pass, source, &wanted)?;
         all.place(pass, index, key, wanted)?
     };
-    members::update(pass, source, &destination)?;
-    messages::import(pass, index, &destination)
+    let may_append = members::update(pass, source, &destination)?;
+    messages::import(pass, index, &destination, may_append)
 }
 
 fn fail(pass: &mut Pass<'_>, index: usize, rule: &str) -> Result<()> {

@@ -34,12 +34,12 @@ pub(super) fn is_incomplete(view: &dyn View) -> Result<bool> {
     Ok(sources.iter().any(|(_, source)| !source.is_complete))
 }
 
-/// The enabled accounts that cannot sign in yet, as a CSV file for the import of users.
-pub fn accounts_without_password(view: &dyn View) -> Result<String> {
+/// The enabled accounts that cannot sign in yet, as a CSV file for the import of users. `unused` adds those with an initial password.
+pub fn accounts_without_password(view: &dyn View, unused: bool) -> Result<String> {
     let mut csv = format!("{BYTE_ORDER_MARK}{}", Separator::Comma.line(["username", "name"]));
     for (_, user) in view.rows::<User>(Key::User(UserId(0))..=Key::User(UserId(u64::MAX)), Direction::Up, usize::MAX)? {
         if user.must_change_password
-            && user.password_hash.is_empty()
+            && (unused || user.password_hash.is_empty())
             && !user.disabled
             && links::of(view, UserId(user.id))?.is_none()
         {

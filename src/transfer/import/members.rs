@@ -47,10 +47,10 @@ pub(super) fn has_outsiders(target: &Target, id: ChannelId) -> Result<bool> {
     Ok(!filter(target, current(target, id)?, is_outsider)?.is_empty())
 }
 
-/// Gives a conversation the members of the source, before any new message arrives.
-pub(super) fn update(pass: &mut Pass<'_>, source: &Channel, destination: &Destination) -> Result<()> {
+/// Gives a conversation the members of the source, before any new message arrives. False if users who cannot read it in the source stay in it.
+pub(super) fn update(pass: &mut Pass<'_>, source: &Channel, destination: &Destination) -> Result<bool> {
     let (target, row) = (pass.target, &destination.row);
-    let Some(listed) = source.members.as_ref().filter(|_| row.kind() != ChannelKind::Direct) else { return Ok(()) };
+    let Some(listed) = source.members.as_ref().filter(|_| row.kind() != ChannelKind::Direct) else { return Ok(true) };
     let wanted =
         BTreeMap::from_iter(listed.iter().filter_map(|member| Some((pass.account(&member.person)?, member.manager))));
     let present = current(target, ChannelId(row.id))?;
@@ -65,7 +65,7 @@ pub(super) fn update(pass: &mut Pass<'_>, source: &Channel, destination: &Destin
         pass.ledger.lose("members_not_updated", &source.id);
     }
     if !may_change {
-        return Ok(());
+        return Ok(destination.is_importing || removed.is_empty());
     }
     // Admins would learn of a private channel without an active manager.
     let mut heir = None;
@@ -80,7 +80,7 @@ pub(super) fn update(pass: &mut Pass<'_>, source: &Channel, destination: &Destin
     if !removed.is_empty() {
         pass.ledger.lose("members_removed", format_args!("{}: {}", source.id, removed.len()));
     }
-    remove(target, row.id, &removed)
+    remove(target, row.id, &removed).map(|()| true)
 }
 
 fn remove(target: &Target, channel: u64, users: &[u64]) -> Result<()> {

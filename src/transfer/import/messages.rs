@@ -60,6 +60,8 @@ struct Loader<'p, 'a> {
     pass: &'p mut Pass<'a>,
     id: ChannelId,
     is_importing: bool,
+    /// All its members can read the channel in the source.
+    may_append: bool,
     places: BTreeMap<u64, Place>,
     /// By root; 0 is the conversation itself.
     ends: HashMap<u32, End>,
@@ -71,9 +73,9 @@ struct Loader<'p, 'a> {
     batch_rows: usize,
 }
 
-pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destination) -> Result<()> {
+pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destination, may_append: bool) -> Result<()> {
     let (archive, target) = (pass.archive, pass.target);
-    let mut loader = Loader::read(pass, destination)?;
+    let mut loader = Loader::read(pass, destination, may_append)?;
     for item in archive.messages(index).map_err(refused)? {
         let item = item.map_err(refused)?;
         let location = Location(&archive.channels[index].id, &item.message.id);
@@ -115,12 +117,13 @@ fn visit<R: TypedRow>(
 }
 
 impl<'p, 'a> Loader<'p, 'a> {
-    fn read(pass: &'p mut Pass<'a>, destination: &Destination) -> Result<Self> {
+    fn read(pass: &'p mut Pass<'a>, destination: &Destination, may_append: bool) -> Result<Self> {
         let (id, target) = (ChannelId(destination.row.id), pass.target);
         let mut loader = Self {
             pass,
             id,
             is_importing: destination.is_importing,
+            may_append,
             places: BTreeMap::new(),
             ends: HashMap::new(),
             last_sent: 0,
@@ -181,7 +184,8 @@ impl<'p, 'a> Loader<'p, 'a> {
             let command = ImportedMessage { key, root: root.into(), sender, created_ms, ..Default::default() };
             outcome = outcome.max(Some(match self.places.get(&key) {
                 Some(&place) => self.update(command, place, part, location)?,
-                None => self.append(command, part, location)?,
+                None if self.may_append => self.append(command, part, location)?,
+                None => Outcome::Failed("members_differ"),
             }));
         }
         Ok(outcome.unwrap_or(Outcome::Skipped("empty_message")))

@@ -151,11 +151,24 @@ pub(crate) async fn finish(
     at_leader(app, request, posted(&())?, finish).await
 }
 
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct AccountParams {
+    /// Also list the accounts whose initial password was never changed.
+    unused: Option<bool>,
+}
+
 /// The imported accounts that have no password yet, as a CSV file for the import of users.
 #[utoipa::path(get, path = "/admin/import/accounts", tag = "admin", security(("bearer" = [])),
-    responses((status = 200, body = String, content_type = "text/csv"), (status = "4XX", body = Problem)))]
-pub(crate) async fn accounts(State(app): State<App>, _admin: Admin) -> Result<Response, ApiError> {
-    let csv = app.look(|app| import::accounts_without_password(app.node.projection())).await?;
+    params(AccountParams), responses((status = 200, body = String, content_type = "text/csv"), (status = "4XX", body = Problem)))]
+pub(crate) async fn accounts(
+    State(app): State<App>,
+    _admin: Admin,
+    Params(AccountParams { unused }): Params<AccountParams>,
+) -> Result<Response, ApiError> {
+    let csv =
+        app.look(move |app| import::accounts_without_password(app.node.projection(), unused == Some(true))).await?;
     let headers =
         [(CONTENT_TYPE, "text/csv; charset=utf-8"), (CONTENT_DISPOSITION, "attachment; filename=\"accounts.csv\"")];
     Ok((headers, csv).into_response())
