@@ -57,7 +57,7 @@ pub(super) fn write(path: &Path, messages: u64) -> io::Result<u64> {
 
 fn write_organisation(out: &mut impl Write) -> io::Result<()> {
     write_line(out, "version", &json!(1))?;
-    write_line(out, "team", &json!({"name": TEAM, "display_name": "Company", "type": "O"}))?;
+    write_line(out, "team", &json!({"name": TEAM, "display_name": "Company", "type": "O", "allow_open_invite": true}))?;
     for channel in 0..BENCH_TRANSFER_CHANNELS {
         let (name, kind) = (format!("project-{channel}"), if channel % 4 == 3 { "P" } else { "O" });
         write_line(
