@@ -27,13 +27,13 @@ const POLL: Duration = Duration::from_millis(200);
     args_conflicts_with_subcommands = true,
     subcommand_negates_reqs = true,
     after_help = "\
-Imported conversations are read-only until `holdfast import finish`. Until then, you can import newer
-exports to add what has changed. Repeating a command resumes it.
+Imported conversations are read-only until `holdfast import finish`. Until
+then, newer exports add what has changed. Repeating a command resumes it.
 
 Examples:
-  holdfast import export.zip --dry-run          counts, account matches, space and losses
-  holdfast import export.zip --accept username  use the existing accounts of the same usernames
-  holdfast import finish                        open the conversations for writing"
+  holdfast import export.zip --dry-run          show counts, matches and losses
+  holdfast import export.zip --accept username  use accounts of the same names
+  holdfast import finish                        open the conversations"
 )]
 pub struct ImportArgs {
     #[command(subcommand)]
@@ -53,7 +53,7 @@ pub struct ImportArgs {
     /// Reject a suggested match, and create an account; repeatable
     #[arg(long, value_name = "PERSON")]
     new_account: Vec<String>,
-    /// Confirm that a channel was renamed; repeatable
+    /// Confirm that a channel continues the suggested one; repeatable
     #[arg(long, value_name = "CHANNEL")]
     same_channel: Vec<String>,
     /// Reject that suggestion, and create a channel; repeatable

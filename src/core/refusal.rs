@@ -384,6 +384,7 @@ impl RefusalCode {
             Self::TooManyWebhooks => (limits::WEBHOOKS_PER_CHANNEL_MAX as u64, "webhooks"),
             Self::TooManyPrograms => (limits::OUTGOING_MAX as u64, "outgoing webhooks"),
             Self::TooManyReports => (limits::REPORTS_PER_PERSON_MAX as u64, "reports"),
+            Self::TooManyApprovals => (limits::APPROVALS_PER_ADMIN_MAX as u64, "requests"),
             Self::TooManyDirectories => (limits::DIRECTORIES_MAX as u64, "directories"),
             Self::BackupRetentionInvalid => (limits::BACKUP_KEPT_MAX as u64, "backups"),
             _ => return None,

@@ -192,7 +192,9 @@ async fn bodies_that_make_no_sense_are_refused_everywhere() {
         let api = api_for(route, &server, &owner).await;
         for (content_type, body, status, code) in senseless() {
             // Whole files fit in there: `people.rs` asks how large they may be.
-            if status == 413 && (route.path.starts_with("/admin/people/import") || route.path == "/admin/sites/import")
+            if status == 413
+                && (route.path.starts_with("/admin/people/import")
+                    || matches!(route.path, "/admin/sites/import" | "/admin/import/job"))
             {
                 continue;
             }

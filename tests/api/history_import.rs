@@ -208,6 +208,33 @@ async fn renamed_people_and_channels_are_not_imported_twice() {
 }
 
 #[tokio::test]
+async fn a_reused_name_does_not_inherit_history() {
+    let (server, _owner) = Server::start_set_up(Options::default()).await;
+    let channels = || Mattermost::new().channel("plan", "P").channel("gone", "P");
+    let old = |export: Mattermost, name, [plan, hall]: [&str; 2]| {
+        let export = export.user(name, &[plan, hall, "gone"], json!({"email": "sam@example.com"}));
+        export.post(plan, plain(name, 1, "old plan")).post(hall, plain(name, 2, "old hall"))
+    };
+    server.import(&old(channels(), "sam", ["plan", "hall"]).post("gone", plain("sam", 3, "old")), &[]).await;
+    let mut new = old(channels().channel("plan-1", "P").channel("hall-1", "O"), "sam.old", ["plan-1", "hall-1"]);
+    new = new.user("sam", &["plan", "gone", "hall"], json!({"email": "other@example.com"}));
+    new = (4..)
+        .zip(["plan", "gone", "hall"])
+        .fold(new, |new, (second, name)| new.post(name, plain("sam", second, "new")));
+    let people = ["--accept", "email", "--new-account", "sam"];
+    assert_eq!(refused_job(&server.try_import(new.zip().path(), &people).await)["report"]["undecided"], 3);
+    let decisions = ["--same-channel", "team/plan-1", "--same-channel", "team/hall-1", "--new-channel", "team/gone"];
+    assert_eq!(server.import(&new, &[&people[..], &decisions].concat()).await["ledger"]["messages"]["imported"], 3);
+    assert_eq!(server.import(&new, &[]).await["ledger"]["messages"]["imported"], 0);
+    let successor = server.imported_person("sam-2").await;
+    for name in ["plan", "gone", "hall"] {
+        assert_eq!(bodies(&successor, &successor.conversation(name).await).await, ["new"]);
+    }
+    let first = server.imported_person("sam").await;
+    assert_eq!(bodies(&first, &first.conversation("plan-1").await).await, ["old plan"]);
+}
+
+#[tokio::test]
 async fn what_exceeds_a_limit_is_split_or_reported() {
     let (server, _owner) = Server::start_set_up(Options::default()).await;
     let (long, names) = ("磐".repeat(12_000), Vec::from_iter((0..21).map(|number| format!("user{number}"))));
@@ -235,6 +262,8 @@ async fn what_exceeds_a_limit_is_split_or_reported() {
         Vec::from_iter(ann.history(&hall).await.iter().map(|one| one["files"].as_array().map_or(0, Vec::len))),
         [0, 0, 20, 1]
     );
+    server.import(&two_people().post("hall", post("ann", 0, "short", json!({"edit_at": OLD_MS + 1}))), &[]).await;
+    assert_eq!(bodies(&ann, &hall).await, ["short", "…", "…", "…"]);
 }
 
 #[tokio::test]
@@ -243,15 +272,18 @@ async fn a_slack_thread_is_completed_by_a_later_export() {
     let root = json!({"type": "message", "user": "U1", "ts": "1454846400.000100", "thread_ts": "1454846400.000100", "text": "root"});
     let reply = json!({"type": "message", "subtype": "thread_broadcast", "user": "U1", "parent_user_id": "U1",
         "ts": "1454846401.000100", "thread_ts": root["ts"], "text": "to all"});
-    for (day, imported) in [(json!([reply]), 1), (json!([root, reply]), 1), (json!([reply]), 0)] {
+    // The folder's name as Slack writes it, and as Windows may unpack it.
+    for (name, day, imported) in
+        [("τáöσÅæ", json!([reply]), 1), ("鐮斿彂", json!([root, reply]), 1), ("研发", json!([reply]), 0)]
+    {
         let channels = json!([{"id": "C1", "name": "研发", "members": ["U1"]}]);
         let parts = [
             ("users.json", json!([{"id": "U1", "name": "ann"}])),
             ("channels.json", channels),
-            ("研发/2016-02-07.json", day),
+            (&format!("{name}/2016-02-07.json"), day),
         ];
         let folder = tempfile::tempdir().unwrap();
-        std::fs::create_dir(folder.path().join("研发")).unwrap();
+        std::fs::create_dir(folder.path().join(name)).unwrap();
         parts.iter().for_each(|(name, content)| std::fs::write(folder.path().join(name), content.to_string()).unwrap());
         assert_eq!(report(&server.try_import(folder.path(), &[]).await)["ledger"]["messages"]["imported"], imported);
     }
@@ -272,6 +304,12 @@ async fn an_export_imports_as_it_was_and_only_unchanged() {
     let mut changed = original.parts.clone();
     changed.get_mut("people.jsonl").unwrap().push(b'\n');
     assert!(server.try_import(zip_of(changed).path(), &[]).await.expect(1).stderr.contains("people.jsonl"));
+    let partial = original
+        .parts
+        .clone()
+        .into_iter()
+        .filter(|(name, _)| name != "signature.json" && !name.starts_with("messages/"));
+    assert!(server.try_import(zip_of(partial).path(), &[]).await.expect(1).stderr.contains("messages/"));
     let done = report(&server.try_import(path, &["--accept", "username"]).await);
     server.finish_import().await;
     let again = server.export().await;
@@ -300,7 +338,7 @@ async fn an_upload_resumes_and_a_bad_archive_changes_nothing() {
     send(0, &cut[..half]).await.expect(200);
     send(0, &cut[..half]).await.refused(409, "import_wrong_offset");
     start().await.refused(409, "import_upload_incomplete");
-    begin(1 << 60).await.refused(507, "import_no_space");
+    begin(1 << 60).await.refused(409, "import_no_space");
     assert_eq!(begin(cut.len() as u64).await.expect(200)["received"], half);
     send(half, &cut[half..]).await.expect(200);
     start().await.expect(200);

@@ -78,3 +78,30 @@ async fn history_keeps_its_times_at_a_second_site_and_stays_in_its_zone() {
     let has = |word: &str| memchr::memmem::find(&log, word.as_bytes()).is_some();
     assert_eq!(["qeverywhere", "qzebra", "qzonal", "qreply", "a.txt"].map(has), [true, false, false, false, false]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_message_that_a_separated_site_sent_meanwhile_stays_unread() {
+    let (first, owner, _) = Site::first().await;
+    let (bob, second) = (owner.invite("member", &[]).await, first.linked("Guangzhou").await);
+    let there = second.sign_in(&owner).await;
+    first.cut(&second).await;
+    there.api.post("/channels/direct", json!({"user_id": bob.id})).await.expect(201);
+    there.say(&there.conversation("").await, "live").await;
+    let names = [owner.username.as_str(), &bob.username];
+    let people = names.iter().fold(Mattermost::new(), |export, name| export.user(name, &[], json!({})));
+    first
+        .server
+        .import(
+            &people.direct(&names, post(names[0], 0, "old", json!({}))),
+            &["--accept", "username", "--zone", "Default"],
+        )
+        .await;
+    second.dial(&first).await;
+    second.sync(&first).await;
+    first.server.finish_import().await;
+    let entry = &bob.conversations().await[""];
+    assert!(
+        entry["channel"]["last_seq"] == 2 && entry["member"]["read_seq"] == 1 && entry["may"]["write"] == true,
+        "{entry}"
+    );
+}

@@ -101,7 +101,9 @@ async fn the_metrics_history_and_derived_files_are_used_as_they_are() {
         })
         .await;
         let log = server.stderr();
-        assert!(!log.contains("rebuilding") && !log.contains(" aside"), "{log}");
+        // Only the search index has a new format. The search above has shown its rebuild.
+        let mut rebuilt = log.lines().filter(|line| line.contains("rebuilding") || line.contains(" aside"));
+        assert!(rebuilt.all(|line| line.contains("search index") && line.contains("another version")), "{log}");
         stop(server).await;
     }
 }

@@ -63,6 +63,18 @@ pub(super) fn decode_gbk(name: &[u8]) -> Option<String> {
     GB18030.decode_without_bom_handling_and_without_replacement(name).map(Into::into)
 }
 
+/// What Windows makes of a UTF-8 name without the zip format's flag, under the American and the Chinese code page.
+pub(crate) fn misread_names(name: &str) -> Vec<String> {
+    const CP437_UPPER: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
+                               └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{a0}";
+    if name.is_ascii() {
+        return Vec::new();
+    }
+    let cp437 =
+        |byte: u8| byte.checked_sub(128).and_then(|at| CP437_UPPER.chars().nth(at.into())).unwrap_or(byte.into());
+    decode_gbk(name.as_bytes()).into_iter().chain([name.bytes().map(cp437).collect()]).collect()
+}
+
 /// The folder in which the export starts: the one that contains all JSON files.
 pub(super) fn top_folder<'a>(mut names: impl Iterator<Item = &'a str> + Clone) -> Result<&'a str, ArchiveError> {
     let folders = names.clone().filter(|name| name.ends_with(".json") || name.ends_with(".jsonl")).map(folder);

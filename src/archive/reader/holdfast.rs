@@ -23,6 +23,7 @@ struct Header {
     format: String,
     version: u64,
     source: String,
+    parts: std::collections::BTreeMap<String, serde::de::IgnoredAny>,
 }
 
 pub(super) fn is_export(container: &Container) -> bool {
@@ -81,7 +82,10 @@ fn read_source(container: &Container) -> Result<String, ArchiveError> {
         error => ArchiveError::damaged(MANIFEST, error),
     })?;
     match (header.format.as_str(), header.version) {
-        (FORMAT, 1..=VERSION) => Ok(header.source),
+        (FORMAT, 1..=VERSION) => match header.parts.into_keys().find(|part| container.size(part).is_none()) {
+            Some(part) => Err(ArchiveError::Missing(part)),
+            None => Ok(header.source),
+        },
         (FORMAT, version) => Err(ArchiveError::Unsupported(format!(
             "{MANIFEST} has format version {version}, but this server reads version {VERSION}; update the server"
         ))),

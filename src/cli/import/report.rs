@@ -66,7 +66,13 @@ pub(super) fn next_step(status: &HistoryImportStatus) -> String {
 
 pub(super) fn report(report: &HistoryImportReport) -> String {
     let added = &report.additions;
-    let title = if report.is_preview { "Preview; nothing was changed" } else { "Imported" };
+    let Ledger { people, channels, messages, other, .. } = &report.ledger;
+    let title =
+        match (report.is_preview, [people, channels, messages, other].iter().all(|tally| tally.failed.is_empty())) {
+            (true, _) => "Preview; nothing was changed",
+            (false, true) => "Imported",
+            (false, false) => "Imported, except for the FAILED records",
+        };
     let zone = if report.zone.is_empty() { String::new() } else { format!(" Zone: {}.", report.zone) };
     let mut text = format!("{title}. Format: {:?}.{zone}\n{}", report.format, ledger(&report.ledger));
     text += &format!(

@@ -1,9 +1,10 @@
 //! Chooses the conversation for each channel of an archive, and imports the channel into it.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+mod links;
+
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
-use holdfast_archive::Format;
 use holdfast_archive::model::{Channel, ChannelKind as SourceKind};
 use holdfast_core::access::is_open;
 use holdfast_core::chat::history::commands::{Action, ImportChannel};
@@ -14,13 +15,14 @@ use holdfast_core::keys::Key;
 use holdfast_core::limits::{CHANNEL_NAME_CHARS_MAX, GROUP_PEOPLE_MAX, TOPIC_CHARS_MAX};
 use holdfast_core::rows::{self, ChannelKind};
 use holdfast_core::sites::{self, zones};
-use holdfast_core::view::{Direction, ViewExt as _};
+use holdfast_core::view::ViewExt as _;
+use links::Links;
 
 use super::content::one_line;
 use super::limits::CHANNEL_ATTEMPTS_MAX;
 use super::run::{Pass, format_name, zone_sites};
 use super::target::refused;
-use super::{ChannelMatch, MatchDecision, Result, keys, members, messages};
+use super::{Result, members, messages};
 
 /// Where a channel's messages go.
 pub(super) struct Destination {
@@ -31,18 +33,26 @@ pub(super) struct Destination {
 }
 
 /// What a pass knows of all conversations.
-#[derive(Default)]
 struct Conversations {
-    /// The imported conversations that no channel of this archive is linked to, by the key of their first message.
-    unlinked: HashMap<u64, Arc<rows::Channel>>,
+    links: Links,
     /// The names and sets of people that a dry pass has given out.
     planned: HashSet<(String, Vec<u64>)>,
+    /// The conversations that a dry pass has renamed.
+    freed: HashSet<u64>,
     zone: Option<u64>,
 }
 
 pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
-    let mut all = Conversations::read(pass)?;
-    for index in 0..pass.archive.channels.len() {
+    let mut all = Conversations {
+        links: Links::read(pass)?,
+        planned: HashSet::new(),
+        freed: HashSet::new(),
+        zone: zone_sites(pass.target)?,
+    };
+    // A renamed channel must give up its name before another takes it.
+    let mut order = Vec::from_iter(0..pass.archive.channels.len());
+    order.sort_by_key(|index| all.links.successors.contains(index));
+    for index in order {
         let before = (pass.ledger.clone(), pass.additions.clone(), *pass.target.progress.lock());
         for attempt in 1.. {
             match import_one(pass, &mut all, index) {
@@ -71,11 +81,14 @@ fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Res
         return fail(pass, index, "members_unknown");
     }
     // An older archive must not publish a channel that has since become private.
-    if !pass.is_newest && link(pass, link_key(pass, source, &wanted, false))?.is_some() && is_open(wanted.kind()) {
+    if !pass.is_newest
+        && all.links.get(pass, links::key(pass, source, &wanted, false))?.is_some()
+        && is_open(wanted.kind())
+    {
         wanted.set_kind(ChannelKind::Private);
     }
-    let key = link_key(pass, source, &wanted, is_open(wanted.kind()));
-    let link = link(pass, key)?;
+    let key = links::key(pass, source, &wanted, is_open(wanted.kind()));
+    let link = all.links.get(pass, key)?;
     let existing = link.map(|link| row(pass, link.channel)).transpose()?;
     if existing.as_ref().is_some_and(Option::is_none) || !all.is_in_zone(pass, link, &wanted)? {
         return fail(pass, index, "outside_zone");
@@ -85,7 +98,7 @@ fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Res
         update(pass, ImportChannel { key, link, channel: wanted, picture: None }, &old, false)?
     } else {
         pass.ledger.channels.imported += 1;
-        close_other_visibility(pass, source, &wanted)?;
+        close_other_visibility(pass, &all.links, source, &wanted)?;
         all.place(pass, index, key, wanted)?
     };
     let may_append = members::update(pass, source, &destination)?;
@@ -106,20 +119,6 @@ fn fail(pass: &mut Pass<'_>, index: usize, rule: &str) -> Result<()> {
 
 fn row(pass: &Pass<'_>, id: u64) -> Result<Option<Arc<rows::Channel>>> {
     Ok(pass.target.view().row(Key::Channel(ChannelId(id)))?)
-}
-
-fn link(pass: &Pass<'_>, key: u64) -> Result<Option<ImportedChannel>> {
-    Ok(pass.target.view().row::<ImportedChannel>(Key::ImportedChannel(key))?.map(|link| *link))
-}
-
-/// A conversation cannot change between public and private, so each has its own key.
-fn link_key(pass: &Pass<'_>, source: &Channel, wanted: &rows::Channel, is_public: bool) -> u64 {
-    // Mattermost names a direct message by usernames, which can change.
-    if pass.archive.format == Format::Mattermost && !wanted.direct.is_empty() {
-        let people = Vec::from_iter(wanted.direct.iter().flat_map(|id| id.to_be_bytes()));
-        return keys::derive(pass.source, &[b"direct", &people, &[is_public.into()]]);
-    }
-    keys::derive(pass.source, &[b"channel", source.id.as_bytes(), &[is_public.into()]])
 }
 
 /// The conversation that a channel of the archive would be.
@@ -170,9 +169,9 @@ fn update(pass: &Pass<'_>, mut command: ImportChannel, old: &rows::Channel, is_n
 }
 
 /// A channel that changed between public and private is imported again. Its first copy stays archived, without members.
-fn close_other_visibility(pass: &mut Pass<'_>, source: &Channel, wanted: &rows::Channel) -> Result<()> {
-    let key = link_key(pass, source, wanted, !is_open(wanted.kind()));
-    let Some(link) = link(pass, key)? else { return Ok(()) };
+fn close_other_visibility(pass: &mut Pass<'_>, links: &Links, source: &Channel, wanted: &rows::Channel) -> Result<()> {
+    let key = links::key(pass, source, wanted, !is_open(wanted.kind()));
+    let Some(link) = links.get(pass, key)? else { return Ok(()) };
     let Some(old) = row(pass, link.channel)? else { return Ok(()) };
     pass.ledger.lose("visibility_changed", &source.id);
     let channel = rows::Channel { archived: true, ..(*old).clone() };
@@ -183,25 +182,6 @@ fn close_other_visibility(pass: &mut Pass<'_>, source: &Channel, wanted: &rows::
 }
 
 impl Conversations {
-    fn read(pass: &Pass<'_>) -> Result<Self> {
-        let (view, mut linked) = (pass.target.view(), HashSet::new());
-        let mut all = Self { zone: zone_sites(pass.target)?, ..Self::default() };
-        for source in &pass.archive.channels {
-            let wanted = convert(pass, source);
-            for is_public in [false, true] {
-                linked.extend(link(pass, link_key(pass, source, &wanted, is_public))?.map(|link| link.channel));
-            }
-        }
-        let range = Key::Channel(ChannelId(0))..=Key::Channel(ChannelId(u64::MAX));
-        for (_, row) in view.rows::<rows::Channel>(range, Direction::Up, usize::MAX)? {
-            if !linked.contains(&row.id) {
-                let first = view.row::<rows::Message>(Key::Message(ChannelId(row.id), 1))?;
-                all.unlinked.extend(first.and_then(|first| first.import_key()).map(|key| (key, row)));
-            }
-        }
-        Ok(all)
-    }
-
     /// Whether this site holds a conversation, and no site outside the run's zone does. A direct message follows its people.
     fn is_in_zone(&self, pass: &Pass<'_>, link: Option<ImportedChannel>, wanted: &rows::Channel) -> Result<bool> {
         let view = pass.target.view();
@@ -221,6 +201,9 @@ impl Conversations {
         let (source, view) = (&pass.archive.channels[index], pass.target.view());
         if let Some(old) = self.find_renamed(pass, index, &wanted)? {
             let link = ImportedChannel { channel: old.id, is_separate: old.kind != wanted.kind };
+            if pass.target.is_dry && old.name != wanted.name && history::is_importing(view, ChannelId(old.id))? {
+                self.freed.insert(old.id);
+            }
             return update(pass, ImportChannel { key, link, channel: wanted, picture: None }, &old, true);
         }
         let shortened =
@@ -235,8 +218,12 @@ impl Conversations {
         let is_archived_group = wanted.is_group() && wanted.archived;
         if !is_archived_group {
             let is_planned = !self.plan(pass, &wanted);
-            match history::find_conversation(view, &wanted)? {
-                Some(id) if !is_planned && self.is_reusable(pass, id, &wanted)? => link.channel = id.0,
+            match history::find_conversation(view, &wanted)?.filter(|id| !self.freed.contains(&id.0)) {
+                Some(id)
+                    if !is_planned && !self.links.stale.contains(&key) && self.is_reusable(pass, id, &wanted)? =>
+                {
+                    link.channel = id.0
+                }
                 found => link.is_separate = is_planned || found.is_some(),
             }
         }
@@ -247,7 +234,10 @@ impl Conversations {
         let picture = pass.store_picture(source.picture.as_ref(), &source.id)?;
         pass.target.log(Action::Channel(Box::new(ImportChannel { key, link, channel: wanted.clone(), picture })))?;
         pass.files.release(pass.target)?;
-        let id = self::link(pass, key)?.unwrap_or(link).channel;
+        if !pass.target.is_dry {
+            self.links.stale.remove(&key);
+        }
+        let id = self.links.get(pass, key)?.unwrap_or(link).channel;
         Ok(Destination { row: rows::Channel { id, ..wanted }, is_importing: true })
     }
 
@@ -286,39 +276,16 @@ impl Conversations {
         Ok(row)
     }
 
-    /// The imported conversation that starts with the same message. A channel needs an admin's confirmation; a preview assumes it.
+    /// The imported conversation that starts with the same message. Under another name, it needs an admin's confirmation.
     fn find_renamed(
         &mut self,
         pass: &mut Pass<'_>,
         index: usize,
         wanted: &rows::Channel,
     ) -> Result<Option<Arc<rows::Channel>>> {
-        if self.unlinked.is_empty() {
-            return Ok(None);
-        }
-        let first = pass.archive.messages(index).map_err(refused)?.next().transpose().map_err(refused)?;
-        let found = first.and_then(|first| self.unlinked.remove(&pass.message_key(0, &first.message.id)));
-        let is_alike =
-            |old: &Arc<rows::Channel>| old.direct == wanted.direct && is_open(old.kind()) == is_open(wanted.kind());
-        let Some(old) = found.filter(is_alike) else { return Ok(None) };
-        if !self.is_in_zone(pass, Some(ImportedChannel { channel: old.id, is_separate: false }), wanted)? {
-            return Ok(None);
-        }
-        if !old.direct.is_empty() || old.name == wanted.name {
-            return Ok(Some(old));
-        }
-        let channel = pass.archive.channels[index].id.clone();
-        let decision = match pass.options.channels.get(&channel) {
-            Some(true) => MatchDecision::Confirmed,
-            None if pass.target.is_dry => MatchDecision::Undecided,
-            _ => MatchDecision::Rejected,
-        };
-        pass.channel_matches.push(ChannelMatch {
-            channel,
-            name: wanted.name.clone(),
-            existing_name: old.name.clone(),
-            decision,
-        });
-        Ok((decision != MatchDecision::Rejected).then_some(old))
+        let Some(old) = self.links.take_similar(pass, index, wanted)? else { return Ok(None) };
+        let is_same = self.is_in_zone(pass, Some(ImportedChannel { channel: old.id, is_separate: false }), wanted)?
+            && (!old.direct.is_empty() || old.name == wanted.name || links::confirm(pass, index, wanted, &old));
+        Ok(is_same.then_some(old))
     }
 }

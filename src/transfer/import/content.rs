@@ -25,6 +25,13 @@ pub(super) struct Part<'a> {
     files: &'a [File],
 }
 
+impl<'a> Part<'a> {
+    /// What replaces a part that an edit has removed.
+    pub(super) const fn emptied(item: &'a Item) -> Self {
+        Self { item, is_first: false, quote: 0, text: "…", files: &[] }
+    }
+}
+
 /// A text on one line, of at most so many characters.
 pub(super) fn one_line(text: &str, chars_max: usize) -> String {
     let visible = text.chars().filter(|c| !text::is_direction_mark(*c)).map(|c| if c.is_control() { ' ' } else { c });

@@ -3,7 +3,7 @@
 use holdfast_api::csv::{BYTE_ORDER_MARK, Separator};
 use holdfast_core::chat::history::commands::{Action, Finish};
 use holdfast_core::chat::history::row::ImportSource;
-use holdfast_core::chat::{head, history, links};
+use holdfast_core::chat::{history, links};
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::User;
@@ -19,7 +19,7 @@ pub(super) fn finish(target: &Target) -> Result<()> {
     for chunk in all.chunks(BATCH_RECORDS_MAX) {
         // A run that was interrupted has not done this.
         for id in chunk {
-            members::mark_read(target, *id, 0..head(target.view(), *id)?.last_seq)?;
+            members::mark_tail_read(target, *id)?;
         }
         target.log(Action::Finish(Finish { channels: chunk.iter().map(|id| id.0).collect(), is_last: false }))?;
         target.advance(chunk.len() as u64)?;

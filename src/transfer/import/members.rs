@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_archive::model::Channel;
+use holdfast_archive::model::{Channel, PersonKind};
 use holdfast_core::access::is_open;
 use holdfast_core::chat::history::commands::{Action, ImportMembers, MarkHistoryRead};
 use holdfast_core::ids::{ChannelId, UserId};
@@ -45,6 +45,18 @@ fn is_outsider(user: &rows::User) -> bool {
 
 pub(super) fn has_outsiders(target: &Target, id: ChannelId) -> Result<bool> {
     Ok(!filter(target, current(target, id)?, is_outsider)?.is_empty())
+}
+
+/// Whether other people can read a channel in the source than its conversation here.
+pub(super) fn readers_differ(pass: &Pass<'_>, source: &Channel, row: &rows::Channel) -> Result<bool> {
+    let Some(listed) = &source.members else { return Ok(false) };
+    let wanted = BTreeSet::from_iter(listed.iter().filter_map(|member| pass.account(&member.person)));
+    let differing = &wanted ^ &current(pass.target, ChannelId(row.id))?;
+    if !is_open(row.kind()) || differing.is_empty() {
+        return Ok(!differing.is_empty());
+    }
+    let mut outsiders = pass.archive.people.iter().filter(|person| person.kind != PersonKind::Member);
+    Ok(outsiders.any(|person| pass.account(&person.id).is_some_and(|account| differing.contains(&account))))
 }
 
 /// Gives a conversation the members of the source, before any new message arrives. False if users who cannot read it in the source stay in it.
@@ -93,16 +105,36 @@ pub(super) fn remove_all(target: &Target, channel: u64) -> Result<()> {
     remove(target, channel, &Vec::from_iter(current(target, ChannelId(channel))?))
 }
 
+fn read_marks(target: &Target, id: ChannelId) -> Result<BTreeMap<u64, u64>> {
+    let mut marks = BTreeMap::new();
+    for user in current(target, id)? {
+        marks.extend(
+            target.view().row::<rows::Membership>(Key::Membership(UserId(user), id))?.map(|own| (user, own.read_seq)),
+        );
+    }
+    Ok(marks)
+}
+
+/// Marks the imported messages at the end of a conversation as read. A message that another site sent meanwhile stays unread.
+pub(super) fn mark_tail_read(target: &Target, id: ChannelId) -> Result<()> {
+    let last = holdfast_core::chat::head(target.view(), id)?.last_seq;
+    let (lowest, mut first) = (read_marks(target, id)?.into_values().min().unwrap_or(last), last);
+    while first > lowest
+        && target.view().row::<rows::Message>(Key::Message(id, first))?.is_some_and(|row| row.is_imported())
+    {
+        first -= 1;
+    }
+    mark_read(target, id, first..last)
+}
+
 /// Moves the read marks in a range to its end.
 pub(super) fn mark_read(target: &Target, id: ChannelId, imported: std::ops::Range<u64>) -> Result<()> {
     if target.is_dry || imported.is_empty() {
         return Ok(());
     }
-    let mut behind = Vec::new();
-    for user in current(target, id)? {
-        let own = target.view().row::<rows::Membership>(Key::Membership(UserId(user), id))?;
-        behind.extend(own.filter(|own| imported.contains(&own.read_seq)).map(|_| user));
-    }
+    let behind = Vec::from_iter(
+        read_marks(target, id)?.into_iter().filter(|(_, seq)| imported.contains(seq)).map(|(user, _)| user),
+    );
     let mut chunks = behind.chunks(BATCH_RECORDS_MAX).peekable();
     while let Some(chunk) = chunks.next() {
         let (users, is_last) = (chunk.to_vec(), chunks.peek().is_none());

@@ -174,11 +174,14 @@ impl<'p, 'a> Loader<'p, 'a> {
             None => return Ok(Outcome::Failed("thread_missing")),
         };
         let quoted = message.quote.as_ref().and_then(|id| self.places.get(&self.pass.message_key(thread, id)));
-        let parts = content::split(item, quoted.map_or(0, |place| place.seq.into()));
+        let mut parts = content::split(item, quoted.map_or(0, |place| place.seq.into()));
         if parts.len() > 1 {
             self.pass.ledger.lose("message_split", location);
         }
         let (key, mut outcome) = (self.pass.message_key(thread, &message.id), None);
+        while message.edited_ms > 0 && self.places.contains_key(&keys::part(key, parts.len())) {
+            parts.push(Part::emptied(item));
+        }
         for (number, part) in parts.iter().enumerate() {
             let (key, created_ms) = (keys::part(key, number), message.created_ms.max(1));
             let command = ImportedMessage { key, root: root.into(), sender, created_ms, ..Default::default() };
@@ -199,7 +202,7 @@ impl<'p, 'a> Loader<'p, 'a> {
         }
         let end = self.ends.entry(root).or_default();
         end.seq += 1;
-        if message.created_ms < end.earlier_ms && part.is_first {
+        if message.created_ms < end.earlier_ms {
             self.pass.ledger.lose("out_of_order", location);
         }
         self.places.insert(command.key, Place { root, seq: end.seq });

@@ -13,6 +13,7 @@ use holdfast_core::chat::history::row::ImportSource;
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::sites::{self, zones};
+use holdfast_core::text;
 use holdfast_core::view::ViewExt as _;
 
 use super::files::FileStore;
@@ -83,7 +84,7 @@ pub(super) fn run(target: &Target, input: Input<'_>) -> Result<HistoryImportRepo
     }
     let key = keys::source(input.archive, &input.options.source);
     let known = target.view().row::<ImportSource>(Key::ImportSource(key))?.unwrap_or_default();
-    let zone = input.options.zone.as_deref().map_or(known.zone.as_str(), str::trim).to_owned();
+    let zone = zone_name(target, input.options.zone.as_deref().unwrap_or(&known.zone))?;
     let source = ImportSource {
         zone: zone.clone(),
         newest_ms: known.newest_ms.max(newest_ms(input.archive)),
@@ -113,6 +114,17 @@ pub(super) fn run(target: &Target, input: Input<'_>) -> Result<HistoryImportRepo
 /// A wrong time in one message must not make all later archives look older.
 fn newest_ms(archive: &Archive) -> u64 {
     archive.newest_ms.min(holdfast_base::clock::now_ms())
+}
+
+/// The stored name of a zone, which is empty for the default one.
+fn zone_name(target: &Target, typed: &str) -> Result<String> {
+    let wanted = text::search_form(typed);
+    if wanted.is_empty() || wanted == "default" {
+        return Ok(String::new());
+    }
+    let similar =
+        zones::all(target.view())?.into_iter().map(|zone| zone.name).filter(|name| text::search_form(name) == wanted);
+    Ok(similar.max_by_key(|name| name == typed).ok_or(Refusal::from(RefusalCode::ZoneNotFound))?)
 }
 
 /// The sites of the run's zone as a mask, if it has one.
@@ -204,12 +216,13 @@ const UNDECIDED: &str = "import_undecided";
 const NO_SPACE: &str = "import_no_space";
 
 pub(super) fn no_space(needed: u64, free: u64) -> ApiError {
-    ApiError::new(StatusCode::INSUFFICIENT_STORAGE, NO_SPACE, "There is not enough disk space for the import.")
-        .with_detail(format!(
+    ApiError::new(StatusCode::CONFLICT, NO_SPACE, "There is not enough disk space for the import.").with_detail(
+        format!(
             "The import needs {} of disk space, but {} are free above the reserve.",
             size_text(needed),
             size_text(free)
-        ))
+        ),
+    )
 }
 
 impl HistoryImportReport {

@@ -104,7 +104,7 @@ pub struct AccountMatch {
     pub decision: MatchDecision,
 }
 
-/// A channel of the archive that starts with the same message as an imported one, and was probably renamed.
+/// A channel of the archive that has the first message of an imported one but another name, or its name but other messages and members.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct ChannelMatch {
     /// Its ID in the archive.

@@ -19,7 +19,7 @@ pub(super) struct Folder(PathBuf);
 
 pub(super) fn io_failure(error: io::Error) -> ApiError {
     if error.kind() == io::ErrorKind::StorageFull {
-        return ApiError::new(StatusCode::INSUFFICIENT_STORAGE, "import_no_space", "The disk is full.");
+        return ApiError::new(StatusCode::CONFLICT, "import_no_space", "The disk is full.");
     }
     ApiError::internal(error)
 }

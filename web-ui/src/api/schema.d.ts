@@ -17998,6 +17998,8 @@ export interface operations {
     list_imported_accounts: {
         parameters: {
             query?: {
+                /** @description Also list the accounts whose initial password was never changed. */
+                unused?: boolean;
                 /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };

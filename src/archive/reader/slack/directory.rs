@@ -161,7 +161,8 @@ impl Directory {
             }
         }
         let index = collector.add_channel(channel, location);
-        for name in [record.text("id"), record.text("name")] {
+        let misread = paths::misread_names(&record.text("name")).into_iter().map(Into::into);
+        for name in [record.text("id"), record.text("name")].into_iter().chain(misread) {
             let owner = self.folders.entry(paths::compose(format!("{workspace}{name}/"))).or_insert(Some(index));
             *owner = owner.filter(|owner| *owner == index);
         }

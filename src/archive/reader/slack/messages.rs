@@ -153,6 +153,10 @@ impl Reader<'_, '_> {
                 File { name, path: None, bytes: source.number("size"), media_type: source.text("mimetype").into() };
             let path = self.find_upload(&paths::normalize(&source.text("id"))?, &file.name);
             self.collector.locate_file(&mut file, path)?;
+            // A download with an expired token yields a sign-in page.
+            if ![0, file.bytes].contains(&source.number("size")) {
+                self.collector.ledger.lose("file_size_differs", self.location);
+            }
             files.push(file);
         }
         Ok(files)

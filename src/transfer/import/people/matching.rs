@@ -53,6 +53,11 @@ const fn differ(email_hash: u64, other: u64) -> bool {
     email_hash != 0 && other != 0 && email_hash != other
 }
 
+/// Whether a person who is identified only by username may be another one than in the last run.
+fn is_name_reused(person: &Person, link: &ImportedAccount) -> bool {
+    person.id == person.username && differ(link.email_hash, email_hash(&person.email))
+}
+
 /// Whether an account is neither an assistant nor an app's user, and is a bot exactly if the person is.
 fn fits(pass: &Pass<'_>, person: &Person, account: &User) -> Result<bool> {
     let view = pass.target.view();
@@ -65,7 +70,7 @@ impl Matcher {
     pub(super) fn new(pass: &Pass<'_>) -> Result<Self> {
         let (mut linked, mut names) = (HashSet::new(), HashMap::<&str, usize>::new());
         for person in &pass.archive.people {
-            linked.extend(link(pass, person)?.map(|link| link.user));
+            linked.extend(link(pass, person)?.filter(|link| !is_name_reused(person, link)).map(|link| link.user));
             *names.entry(&person.username).or_default() += 1;
         }
         names.extend(pass.archive.people.iter().map(|person| (person.id.as_str(), 1)));
@@ -86,10 +91,8 @@ impl Matcher {
 
     pub(super) fn resolve(&self, pass: &mut Pass<'_>, person: &Person) -> Result<Resolution> {
         let (link, choice) = (link(pass, person)?, choice(pass, person)?);
-        let is_name_reused =
-            |link: &ImportedAccount| person.id == person.username && differ(link.email_hash, email_hash(&person.email));
         let suggestion = match &link {
-            Some(link) if is_name_reused(link) => {
+            Some(link) if is_name_reused(person, link) => {
                 user(pass, link.user)?.map(|user| (user, MatchReason::DifferentEmail))
             }
             Some(link) => return keep(person, link, choice.as_ref()),
