@@ -65,6 +65,9 @@ pub struct ImportArgs {
     /// With several source servers of one kind: a name for this one
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
+    /// Treat this as the latest export, even if an earlier one had a newer message
+    #[arg(long)]
+    latest: bool,
     /// Do not ask for confirmation. This confirms no match
     #[arg(long)]
     yes: bool,
@@ -78,6 +81,8 @@ enum MatchKind {
     Email,
     /// The same username, but another email address
     DifferentEmail,
+    /// The same messages as an account of an earlier run
+    Messages,
 }
 
 #[derive(Debug, Subcommand)]
@@ -90,7 +95,7 @@ enum ImportCommand {
     Discard,
     /// Open the imported conversations for writing, and delete the server's copy of the archive
     Finish {
-        /// Finish although the last run did not complete
+        /// Finish despite an incomplete run, an absent standby, or an import at another site
         #[arg(long)]
         force: bool,
         /// Do not ask for confirmation
@@ -116,6 +121,7 @@ impl ImportArgs {
     fn options(&self, upload: String) -> HistoryImportOptions {
         let reason = |kind: &MatchKind| match kind {
             MatchKind::Username => MatchReason::Username,
+            MatchKind::Messages => MatchReason::Messages,
             MatchKind::Email => MatchReason::Email,
             MatchKind::DifferentEmail => MatchReason::DifferentEmail,
         };
@@ -124,6 +130,7 @@ impl ImportArgs {
         HistoryImportOptions {
             upload,
             dry_run: self.dry_run || !self.yes,
+            latest: self.latest,
             zone: self.zone.clone(),
             source: self.source.clone().unwrap_or_default(),
             accept: self.accept.iter().map(reason).collect(),
@@ -187,6 +194,9 @@ fn require_done(job: &HistoryImportJob) -> Result<(), CliError> {
 fn import(client: &AdminClient, file: &Path, args: &ImportArgs, output: &Output) -> Result<(), CliError> {
     let options = args.options(upload::upload(client, file)?);
     let run = |options: &HistoryImportOptions| {
+        if !options.dry_run && !output.is_json() {
+            complain(&"The import continues if this command is interrupted. `holdfast import cancel` stops it.");
+        }
         wait(client, &parse(client.request_blocking(Method::POST, &format!("{IMPORT}/job"), Some(&json!(options)))?)?)
     };
     let mut job = run(&options)?;
@@ -208,7 +218,7 @@ fn finish(client: &AdminClient, force: bool, yes: bool) -> Result<(), CliError> 
     let before = status(client)?;
     let count = counted(before.read_only_channels, "conversation");
     let question = format!("Later runs can only append messages. Open {count} for writing?");
-    if before.is_open && (force || !before.is_incomplete) && !yes && !confirmed(&question)? {
+    if before.is_open && (force || before.finish_risk.is_none()) && !yes && !confirmed(&question)? {
         return Err(CliError::failed("nothing was done"));
     }
     let started = client.request_blocking(Method::POST, &format!("{IMPORT}/finish?force={force}"), None)?;

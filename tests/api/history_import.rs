@@ -208,6 +208,54 @@ async fn renamed_people_and_channels_are_not_imported_twice() {
 }
 
 #[tokio::test]
+async fn mattermost_records_are_recognised_by_their_messages() {
+    let (server, owner) = Server::start_set_up(Options::default()).await;
+    let people = |name, channel| {
+        two_people().channel(channel, "O").user(name, &[channel], json!({})).post(channel, plain(name, 2, "kept"))
+    };
+    let twin = |text: &str, edit_at| {
+        post("ann", 3, text, json!({"edit_at": edit_at, "replies": [plain("bob", 4, &format!("to {text}"))]}))
+    };
+    let first = people("smith", "dev").post("dev", plain("smith", 1, "expired"));
+    server
+        .import(&["A", "B", "C", "D"].iter().fold(first, |export, text| export.post("hall", twin(text, 0))), &[])
+        .await;
+    let second = people("jones", "ops")
+        .post("hall", twin("D", 0))
+        .post("hall", twin("B", 0))
+        .post("hall", twin("C, edited", OLD_MS + 9_000));
+    let done = server.import(&second, &["--accept", "messages", "--same-channel", "team/ops"]).await;
+    let messages = &done["ledger"]["messages"];
+    assert!(
+        messages["imported"] == 0
+            && messages["failed"]["ambiguous_message"]["count"] == 1
+            && done["additions"]["accounts"] == 0,
+        "{done}"
+    );
+    let leaver = second.user(&owner.username, &[], json!({"delete_at": OLD_MS}));
+    let refused = refused_job(&server.try_import(leaver.zip().path(), &["--accept", "username"]).await);
+    assert_eq!(refused["report"]["account_matches"][0]["reason"], "deactivated");
+}
+
+#[tokio::test]
+async fn the_latest_export_decides_who_reads() {
+    let (server, _owner) = Server::start_set_up(Options::default()).await;
+    let export = |kind, channels| {
+        two_people().channel("hr", kind).user("cy", channels, json!({})).post("hr", plain("ann", 1, "one"))
+    };
+    for kind in ["P", "O", "P"] {
+        server.import(&export(kind, &["hr"]).post("hall", plain("ann", 9, "deleted later")), &[]).await;
+    }
+    let cy = server.imported_person("cy").await;
+    let own = cy.api.get("/channels").await.expect(200)["items"].take();
+    assert!(own[0]["channel"]["kind"] == "private" && own[1].is_null(), "{own}");
+    let latest = export("P", &[]).post("hr", plain("ann", 5, "about cy"));
+    assert_eq!(server.import(&latest, &[]).await["ledger"]["messages"]["failed"]["members_differ"]["count"], 1);
+    assert_eq!(server.import(&latest, &["--latest"]).await["ledger"]["messages"]["imported"], 1);
+    assert!(cy.conversations().await.is_empty());
+}
+
+#[tokio::test]
 async fn a_reused_name_does_not_inherit_history() {
     let (server, _owner) = Server::start_set_up(Options::default()).await;
     let channels = || Mattermost::new().channel("plan", "P").channel("gone", "P");

@@ -6,12 +6,13 @@ use crate::support::imports::{Mattermost, report};
 use crate::support::pair::other;
 use crate::support::raft::Cluster;
 use crate::support::sites::text;
-use crate::support::{Api, Options, Pair, PairOptions, Server, within};
+use crate::support::{Api, Options, Pair, PairOptions, Server, until, within};
 
 const POSTS: u64 = 4_000;
 
-/// The people, conversations and files that came from the archive.
-async fn content(server: &Server) -> Vec<String> {
+/// Finishes the import, and returns the people, conversations and files that came from the archive.
+async fn finish(server: &Server) -> Vec<String> {
+    server.finish_import().await;
     let mut records = server.export().await.without_ids(|_| true);
     records.retain(|record| record.starts_with("files/") || record.contains("\"ann\""));
     records
@@ -20,8 +21,7 @@ async fn content(server: &Server) -> Vec<String> {
 async fn undisturbed(archive: &Path) -> Vec<String> {
     let (server, _owner) = Server::start_set_up(Options::default()).await;
     assert_eq!(report(&server.try_import(archive, &[]).await)["ledger"]["messages"]["imported"], POSTS * 11 / 10);
-    server.finish_import().await;
-    content(&server).await
+    finish(&server).await
 }
 
 /// Starts the import at one node, and kills another or the same once part of it is logged.
@@ -41,12 +41,10 @@ async fn interrupt(nodes: &mut [Server], (at, killed): (usize, usize), api: &Api
     assert!(command.await.unwrap().expect(1).stderr.contains("resume"));
 }
 
-async fn resume(server: &Server, archive: &Path) -> Vec<String> {
+async fn resume(server: &Server, archive: &Path) {
     assert!(server.command(&["import", "finish", "--yes"]).run().await.expect(1).stderr.contains("import_incomplete"));
     let messages = report(&server.try_import(archive, &[]).await)["ledger"]["messages"].take();
     assert!(messages["imported"] != 0 && messages["skipped"]["already_imported"].is_object(), "{messages}");
-    server.finish_import().await;
-    content(server).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -58,7 +56,8 @@ async fn a_server_a_pair_and_a_cluster_resume_an_import() {
     interrupt(std::slice::from_mut(&mut server), (0, 0), &owner.api, archive).await;
     server.start_again().await;
     assert_eq!(server.command(&["import", "status", "--json"]).run().await.json()["job"]["code"], "import_interrupted");
-    assert!(resume(&server, archive).await == wanted);
+    resume(&server, archive).await;
+    assert!(finish(&server).await == wanted);
     server
         .imported_person("ann")
         .await
@@ -71,9 +70,16 @@ async fn a_server_a_pair_and_a_cluster_resume_an_import() {
     let api = pair.api(active, &pair.owner);
     interrupt(&mut pair.nodes, (active, active), &api, archive).await;
     pair.is_active(other(active)).await;
+    resume(&pair.nodes[other(active)], archive).await;
+    let alone = pair.nodes[other(active)].command(&["import", "finish", "--yes"]).run().await;
+    assert!(alone.expect(1).stderr.contains("import_unprotected"));
     pair.nodes[active].start_again().await;
     pair.protected().await;
-    assert!(resume(&pair.nodes[other(active)], archive).await == wanted);
+    assert!(finish(&pair.nodes[other(active)]).await == wanted);
+    until("the first node deletes its archive", async || {
+        (!pair.nodes[active].data().join("import/archive").exists()).then_some(())
+    })
+    .await;
     pair.finish().await;
 
     let mut cluster = Cluster::start(3).await;
@@ -82,6 +88,7 @@ async fn a_server_a_pair_and_a_cluster_resume_an_import() {
     interrupt(&mut cluster.nodes, (follower, leader), &api, archive).await;
     cluster.nodes[leader].start_again().await;
     cluster.protected().await;
-    assert!(resume(&cluster.nodes[cluster.follower().await], archive).await == wanted);
+    resume(&cluster.nodes[cluster.follower().await], archive).await;
+    assert!(finish(&cluster.nodes[cluster.follower().await]).await == wanted);
     cluster.assert_same().await;
 }

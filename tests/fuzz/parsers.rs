@@ -27,6 +27,8 @@ mod archive {
     pub mod native;
     pub mod reader;
 }
+#[path = "../../src/base/clock.rs"]
+mod clock;
 #[path = "../../src/services/incoming_webhooks/mod.rs"]
 mod incoming_webhooks;
 #[path = "../../src/base/input/mod.rs"]

@@ -55,6 +55,16 @@ async fn history_keeps_its_times_at_a_second_site_and_stays_in_its_zone() {
     first.sync(&inside).await;
     assert_eq!(inside.sign_in(&ann).await.conversations().await["qzonal"]["may"]["write"], false);
     assert!(inside.server.try_import(export.zip().path(), &[]).await.expect(1).stderr.contains("import_at_other_site"));
+    assert!(
+        inside
+            .server
+            .command(&["import", "finish", "--yes"])
+            .run()
+            .await
+            .expect(1)
+            .stderr
+            .contains("import_open_elsewhere")
+    );
     first.server.finish_import().await;
     owner.say(&open, "qeverywhere").await;
     first.sync(&inside).await;

@@ -55,7 +55,7 @@ pub struct Archive {
     pub channels: Vec<Channel>,
     /// The IDs of the people whom the archive refers to but has no record of.
     pub placeholders: HashSet<String>,
-    /// The time of the newest message.
+    /// The time of the newest message that is not dated in the future.
     pub newest_ms: u64,
     /// The input, and what reading dropped. Nothing is counted as imported yet.
     pub ledger: Ledger,

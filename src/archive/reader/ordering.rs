@@ -55,7 +55,9 @@ impl Queue {
     }
 
     pub(super) fn push(&mut self, mut message: Message, placement: &Placement<'_>) -> Result<(), ArchiveError> {
-        self.newest_ms = self.newest_ms.max(message.created_ms);
+        if message.created_ms > self.newest_ms && message.created_ms <= holdfast_base::clock::now_ms() {
+            self.newest_ms = message.created_ms;
+        }
         let (id, thread) = (std::mem::take(&mut message.id), message.thread.take().unwrap_or_default());
         // In Holdfast's format the ID of a reply is unique only in its thread.
         let scope = if self.format == Format::Holdfast { thread.as_bytes() } else { NO };

@@ -50,17 +50,17 @@ pub(super) fn status(status: &HistoryImportStatus) -> String {
              holdfast user import accounts.csv --new-passwords > passwords.txt\n".to_owned()
         }
         Some(job) if job.state != JobState::Done => failure(job) + "\n",
-        _ => "No import is running.\n".to_owned(),
+        _ => "No import is running here.\n".to_owned(),
     };
     format!("{upload}{job}{}", next_step(status))
 }
 
 pub(super) fn next_step(status: &HistoryImportStatus) -> String {
     let count = counted(status.read_only_channels, "conversation");
-    match (status.is_open, status.is_incomplete) {
+    match (status.is_open, status.finish_risk) {
         (false, _) => String::new(),
-        (true, true) => format!("\nThe last run did not complete: repeat it to resume. Read-only: {count}.\n"),
-        (true, false) => format!("\nRead-only: {count}. After the last export, run `holdfast import finish`.\n"),
+        (true, Some(risk)) => format!("\nRead-only: {count}. {}\n", risk.error().detail()),
+        (true, None) => format!("\nRead-only: {count}. After the last export, run `holdfast import finish`.\n"),
     }
 }
 
@@ -138,6 +138,8 @@ fn matches(report: &HistoryImportReport) -> String {
             MatchReason::Username => "username",
             MatchReason::Email => "email",
             MatchReason::DifferentEmail => "different-email",
+            MatchReason::Messages => "messages",
+            MatchReason::Deactivated => "deactivated",
             MatchReason::Manual => "manual",
         };
         [

@@ -93,12 +93,12 @@ fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Res
     if existing.as_ref().is_some_and(Option::is_none) || !all.is_in_zone(pass, link, &wanted)? {
         return fail(pass, index, "outside_zone");
     }
+    close_other_visibility(pass, &all.links, source, &wanted)?;
     let destination = if let Some((link, old)) = link.zip(existing.flatten()) {
         pass.ledger.channels.skip("already_imported", &source.id);
         update(pass, ImportChannel { key, link, channel: wanted, picture: None }, &old, false)?
     } else {
         pass.ledger.channels.imported += 1;
-        close_other_visibility(pass, &all.links, source, &wanted)?;
         all.place(pass, index, key, wanted)?
     };
     let may_append = members::update(pass, source, &destination)?;
@@ -168,7 +168,7 @@ fn update(pass: &Pass<'_>, mut command: ImportChannel, old: &rows::Channel, is_n
     Ok(Destination { row: old.clone(), is_importing: mark.is_some() })
 }
 
-/// A channel that changed between public and private is imported again. Its first copy stays archived, without members.
+/// A channel that changed between public and private is imported again. Its other copy stays archived, without members.
 fn close_other_visibility(pass: &mut Pass<'_>, links: &Links, source: &Channel, wanted: &rows::Channel) -> Result<()> {
     let key = links::key(pass, source, wanted, !is_open(wanted.kind()));
     let Some(link) = links.get(pass, key)? else { return Ok(()) };
@@ -276,7 +276,7 @@ impl Conversations {
         Ok(row)
     }
 
-    /// The imported conversation that starts with the same message. Under another name, it needs an admin's confirmation.
+    /// The imported conversation that has the same messages. Under another name, it needs an admin's confirmation.
     fn find_renamed(
         &mut self,
         pass: &mut Pass<'_>,

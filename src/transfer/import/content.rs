@@ -26,6 +26,11 @@ pub(super) struct Part<'a> {
 }
 
 impl<'a> Part<'a> {
+    /// Whether a stored message has this text, apart from the lines of missing files.
+    pub(super) fn has_text_of(&self, row: &rows::Message) -> bool {
+        row.body.strip_prefix(self.text).is_some_and(|rest| rest.is_empty() || rest.trim_start().starts_with('📎'))
+    }
+
     /// What replaces a part that an edit has removed.
     pub(super) const fn emptied(item: &'a Item) -> Self {
         Self { item, is_first: false, quote: 0, text: "…", files: &[] }

@@ -1,17 +1,20 @@
 //! The end of an import: its conversations open, and its people need passwords.
 
+use axum::http::StatusCode;
 use holdfast_api::csv::{BYTE_ORDER_MARK, Separator};
+use holdfast_api::{ApiError, App};
 use holdfast_core::chat::history::commands::{Action, Finish};
 use holdfast_core::chat::history::row::ImportSource;
 use holdfast_core::chat::{history, links};
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
+use holdfast_core::refusal::{RefusalCode, RuleError};
 use holdfast_core::rows::User;
 use holdfast_core::view::{Direction, View, ViewExt as _};
 
 use super::limits::BATCH_RECORDS_MAX;
 use super::target::Target;
-use super::{ImportPhase, Result, members};
+use super::{FinishRisk, ImportPhase, Result, members};
 
 pub(super) fn finish(target: &Target) -> Result<()> {
     let all = history::importing(target.view())?;
@@ -27,11 +30,40 @@ pub(super) fn finish(target: &Target) -> Result<()> {
     target.log(Action::Finish(Finish { channels: Vec::new(), is_last: true }))
 }
 
-/// Whether the last run of any source stopped before its end.
-pub(super) fn is_incomplete(view: &dyn View) -> Result<bool> {
+/// Why an open import should not be finished now. Blocks.
+pub(super) fn risk(app: &App) -> Result<Option<FinishRisk>> {
+    let view = app.node.projection();
     let sources =
         view.rows::<ImportSource>(Key::ImportSource(0)..=Key::ImportSource(u64::MAX), Direction::Up, usize::MAX)?;
-    Ok(sources.iter().any(|(_, source)| !source.is_complete))
+    if sources.iter().any(|(_, source)| !source.is_complete) {
+        return Ok(Some(FinishRisk::Incomplete));
+    }
+    if matches!(history::check_ready(view), Err(RuleError::Refused(refusal)) if refusal.code == RefusalCode::ImportAtOtherSite)
+    {
+        return Ok(Some(FinishRisk::OpenElsewhere));
+    }
+    let pair = tokio::runtime::Handle::current().block_on(app.group.status()).filter(|_| !app.node.is_clustered());
+    Ok(pair.filter(|pair| pair.paired && pair.exposed_from.is_some()).map(|_| FinishRisk::Unprotected))
+}
+
+impl FinishRisk {
+    /// The refusal of a finish that is not forced.
+    #[must_use]
+    pub fn error(self) -> ApiError {
+        let (code, title) = match self {
+            Self::Incomplete => {
+                ("import_incomplete", "The last run of a source did not complete. Repeat it to resume.")
+            }
+            Self::OpenElsewhere => (
+                "import_open_elsewhere",
+                "The import belongs to another site, and may still be running. Finish it there.",
+            ),
+            Self::Unprotected => {
+                ("import_unprotected", "The standby is not in sync. Finish when the pair is protected.")
+            }
+        };
+        ApiError::new(StatusCode::CONFLICT, code, title).with_hint("`holdfast import finish --force` finishes anyway")
+    }
 }
 
 /// The enabled accounts that cannot sign in yet, as a CSV file for the import of users. `unused` adds those with an initial password.

@@ -18,7 +18,7 @@ use parking_lot::{Mutex, MutexGuard};
 
 use super::run::{self, Input};
 use super::target::{Progress, Target, interrupted, refused};
-use super::upload::{Folder, io_failure};
+use super::upload::{Folder, IMPORTED, io_failure};
 use super::{
     HistoryImportJob, HistoryImportOptions, HistoryImportReport, HistoryImportStatus, HistoryUpload,
     HistoryUploadCreate, ImportPhase, ImportTask, JobState, Result, finish, limits,
@@ -70,7 +70,31 @@ impl Imports {
         if let Some(job) = job.as_mut().filter(|job| job.state == JobState::Running) {
             job.fail(&interrupted());
         }
-        Self(Arc::new(Shared { app, folder, disk, state: Mutex::new(State { job, running: None, read: None }) }))
+        let imports =
+            Self(Arc::new(Shared { app, folder, disk, state: Mutex::new(State { job, running: None, read: None }) }));
+        tokio::spawn(imports.0.app.stopping.clone().run_until_cancelled_owned(imports.clone().watch_finish()));
+        imports
+    }
+
+    async fn watch_finish(self) {
+        loop {
+            tokio::time::sleep(std::time::Duration::from_secs(limits::FINISH_CHECK_SECONDS)).await;
+            let this = self.clone();
+            if let Ok(Err(error)) = tokio::task::spawn_blocking(move || this.remove_finished()).await {
+                tracing::warn!(code = error.code(), "cannot remove the archive of a finished import");
+            }
+        }
+    }
+
+    /// Deletes the archive of an import that was finished on another node or site.
+    fn remove_finished(&self) -> Result<()> {
+        let Ok(state) = self.idle() else { return Ok(()) };
+        let is_imported = self.0.folder.load(IMPORTED) == Some(true);
+        if is_imported && self.0.app.node.projection().get(&Key::ImportSite)?.is_none() {
+            self.remove(state)
+        } else {
+            Ok(())
+        }
     }
 
     fn disk(&self) -> Result<DiskState> {
@@ -84,12 +108,13 @@ impl Imports {
 
     /// The archive, the latest job, and whether an import waits to be finished.
     pub fn status(&self) -> Result<HistoryImportStatus> {
+        self.remove_finished()?;
         let (job, view) = (self.0.state.lock().current_job(), self.0.app.node.projection());
         let is_running = job.as_ref().is_some_and(|job| job.state == JobState::Running);
         let read_only_channels = if is_running { 0 } else { history::importing(view)?.len() as u64 };
         let is_open = read_only_channels > 0 || view.get(&Key::ImportSite)?.is_some();
-        let is_incomplete = is_open && !is_running && finish::is_incomplete(view)?;
-        Ok(HistoryImportStatus { upload: self.0.folder.upload(), job, is_open, is_incomplete, read_only_channels })
+        let finish_risk = if is_open && !is_running { finish::risk(&self.0.app)? } else { None };
+        Ok(HistoryImportStatus { upload: self.0.folder.upload(), job, is_open, finish_risk, read_only_channels })
     }
 
     /// The latest job for the list of jobs.
@@ -145,7 +170,10 @@ impl Imports {
 
     /// Deletes the archive and its report. What was imported stays.
     pub fn remove_upload(&self) -> Result<()> {
-        let mut state = self.idle()?;
+        self.remove(self.idle()?)
+    }
+
+    fn remove(&self, mut state: MutexGuard<'_, State>) -> Result<()> {
         (state.job, state.read) = (None, None);
         self.0.folder.remove()?;
         self.save(&state);
@@ -168,16 +196,14 @@ impl Imports {
         self.spawn(state, caller, task, upload.name, options)
     }
 
-    /// Starts the job that opens the imported conversations and deletes the archive. `force` accepts an incomplete import.
+    /// Starts the job that opens the imported conversations and deletes the archive. `force` accepts its risk.
     pub fn finish(&self, caller: Caller, force: bool) -> Result<()> {
         let (status, state) = (self.status()?, self.idle()?);
         if !status.is_open {
             return Err(ApiError::new(StatusCode::CONFLICT, "import_not_open", "No import waits to be finished."));
         }
-        if !force && finish::is_incomplete(self.0.app.node.projection())? {
-            let title =
-                "The last run did not complete. Run it again first, or force the finish without the missing history.";
-            return Err(ApiError::new(StatusCode::CONFLICT, "import_incomplete", title));
+        if let Some(risk) = finish::risk(&self.0.app)?.filter(|_| !force) {
+            return Err(risk.error());
         }
         self.spawn(state, caller, ImportTask::Finish, String::new(), HistoryImportOptions::default())
     }
@@ -256,9 +282,17 @@ impl Imports {
             return self.0.folder.remove().map(|()| None);
         }
         let (archive, path) = (read.map_or_else(|| self.read(target), Ok)?, self.0.folder.archive());
+        let on_begin = &|| self.0.folder.save(IMPORTED, &true).map_err(io_failure);
         let report = run::run(
             target,
-            Input { archive: &archive, path: &path, name: &job.file, options: &job.options, disk: self.disk()? },
+            Input {
+                archive: &archive,
+                path: &path,
+                name: &job.file,
+                options: &job.options,
+                disk: self.disk()?,
+                on_begin,
+            },
         );
         if report.as_ref().map_or(job.options.dry_run, |report| report.is_preview) {
             self.0.state.lock().read = Some(archive);

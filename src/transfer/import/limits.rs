@@ -18,6 +18,12 @@ pub(super) const BATCH_BYTES_MAX: usize = 64 << 10;
 pub(super) const MESSAGE_BYTES_MAX: usize = 900 << 10;
 /// Votes of an anonymous poll: more would not fit into such a message.
 pub(super) const ANONYMOUS_VOTES_MAX: u64 = 20_000;
+/// Messages by which a renamed person or channel is recognised, although some were edited or deleted.
+pub(super) const SAMPLE_MESSAGES: usize = 32;
+/// Mattermost posts of one author and millisecond that are told apart by their text.
+pub(super) const TWINS_MAX: usize = 100;
+/// How often a node with an imported archive checks whether the import was finished elsewhere, in seconds.
+pub(super) const FINISH_CHECK_SECONDS: u64 = 10;
 /// Files after which a command is logged.
 pub(super) const BATCH_FILES_MAX: usize = 20;
 /// People, members or channels in one command. Each sends events to open pages.

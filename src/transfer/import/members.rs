@@ -77,7 +77,7 @@ pub(super) fn update(pass: &mut Pass<'_>, source: &Channel, destination: &Destin
         pass.ledger.lose("members_not_updated", &source.id);
     }
     if !may_change {
-        return Ok(destination.is_importing || removed.is_empty());
+        return Ok(removed.is_empty());
     }
     // Admins would learn of a private channel without an active manager.
     let mut heir = None;

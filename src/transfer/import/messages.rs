@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
+use std::sync::Arc;
 
-use holdfast_archive::Item;
+use holdfast_archive::{Format, Item};
 use holdfast_core::chat::history::commands::{Action, ImportMessages, ImportedMessage};
 use holdfast_core::chat::parts::MessageContent;
 use holdfast_core::chat::pins;
@@ -63,6 +64,8 @@ struct Loader<'p, 'a> {
     /// All its members can read the channel in the source.
     may_append: bool,
     places: BTreeMap<u64, Place>,
+    /// The keys that earlier runs gave to messages whose IDs have changed.
+    renumbered: HashMap<u64, u64>,
     /// By root; 0 is the conversation itself.
     ends: HashMap<u32, End>,
     /// The last message of the conversation that was not imported.
@@ -125,6 +128,7 @@ impl<'p, 'a> Loader<'p, 'a> {
             is_importing: destination.is_importing,
             may_append,
             places: BTreeMap::new(),
+            renumbered: HashMap::new(),
             ends: HashMap::new(),
             last_sent: 0,
             pins: pins::with_replies(target.view(), id)?.len(),
@@ -168,6 +172,7 @@ impl<'p, 'a> Loader<'p, 'a> {
             return Ok(Outcome::Failed("time_in_future"));
         }
         let thread = message.thread.as_ref().map_or(0, |root| self.pass.message_key(0, root));
+        let thread = self.renumbered.get(&thread).copied().unwrap_or(thread);
         let root = match self.places.get(&thread) {
             _ if thread == 0 => 0,
             Some(place) => place.seq,
@@ -175,10 +180,14 @@ impl<'p, 'a> Loader<'p, 'a> {
         };
         let quoted = message.quote.as_ref().and_then(|id| self.places.get(&self.pass.message_key(thread, id)));
         let mut parts = content::split(item, quoted.map_or(0, |place| place.seq.into()));
+        if parts.is_empty() {
+            return Ok(Outcome::Skipped("empty_message"));
+        }
         if parts.len() > 1 {
             self.pass.ledger.lose("message_split", location);
         }
-        let (key, mut outcome) = (self.pass.message_key(thread, &message.id), None);
+        let Some(key) = self.identify(thread, &parts[0])? else { return Ok(Outcome::Failed("ambiguous_message")) };
+        let mut outcome = None;
         while message.edited_ms > 0 && self.places.contains_key(&keys::part(key, parts.len())) {
             parts.push(Part::emptied(item));
         }
@@ -187,11 +196,52 @@ impl<'p, 'a> Loader<'p, 'a> {
             let command = ImportedMessage { key, root: root.into(), sender, created_ms, ..Default::default() };
             outcome = outcome.max(Some(match self.places.get(&key) {
                 Some(&place) => self.update(command, place, part, location)?,
-                None if self.may_append => self.append(command, part, location)?,
+                None if self.may_append || self.is_backfill(created_ms) => self.append(command, part, location)?,
                 None => Outcome::Failed("members_differ"),
             }));
         }
-        Ok(outcome.unwrap_or(Outcome::Skipped("empty_message")))
+        Ok(outcome.unwrap_or(UNCHANGED))
+    }
+
+    /// Whether a message is older than the archive that decided the conversation's members.
+    fn is_backfill(&self, created_ms: u64) -> bool {
+        self.is_importing && self.ends.get(&0).is_some_and(|end| created_ms < end.earlier_ms)
+    }
+
+    /// The stream and row of a logged message.
+    fn stored(&self, key: u64) -> Result<Option<(ChannelId, Arc<rows::Message>)>> {
+        let (Some(place), view) = (self.places.get(&key), self.pass.target.view()) else { return Ok(None) };
+        let thread =
+            if place.root == 0 { None } else { view.row::<Reference>(Key::ThreadAt(self.id, place.root.into()))? };
+        let stream = thread.map_or(self.id, |thread| ChannelId(thread.id));
+        let row = view.row::<rows::Message>(Key::Message(stream, place.seq.into()))?;
+        Ok(row.filter(|row| row.import_key() == Some(key)).map(|row| (stream, row)))
+    }
+
+    /// The key of a message. Mattermost posts of one author and millisecond are numbered, and an edit or deletion renumbers them.
+    /// They are then found by their text; `None` if that has changed too.
+    fn identify(&mut self, thread: u64, first: &Part<'_>) -> Result<Option<u64>> {
+        let id = &first.item.message.id;
+        let key = self.pass.message_key(thread, id);
+        let is_known = self.pass.archive.format == Format::Mattermost && self.places.contains_key(&key);
+        let split = id.split_once('/').and_then(|(time, rest)| Some((time, rest.split_once('/')?.1)));
+        let Some((time, author)) = split.filter(|_| is_known) else { return Ok(Some(key)) };
+        let twin = |number| self.pass.message_key(thread, &format!("{time}/{number}/{author}"));
+        if !self.places.contains_key(&twin(1)) {
+            return Ok(Some(key));
+        }
+        let mut found = None;
+        for other in
+            [key].into_iter().chain((0..limits::TWINS_MAX).map(twin).take_while(|key| self.places.contains_key(key)))
+        {
+            if self.stored(other)?.is_some_and(|(_, row)| first.has_text_of(&row)) {
+                found = Some(other);
+                break;
+            }
+        }
+        // No message has the last key, so the replies of an ambiguous one find no thread.
+        self.renumbered.insert(key, found.unwrap_or(u64::MAX));
+        Ok(found)
     }
 
     fn append(&mut self, mut command: ImportedMessage, part: &Part<'_>, location: &Location<'_>) -> Result<Outcome> {
@@ -219,15 +269,8 @@ impl<'p, 'a> Loader<'p, 'a> {
         part: &Part<'_>,
         location: &Location<'_>,
     ) -> Result<Outcome> {
-        let (view, message) = (self.pass.target.view(), &part.item.message);
-        let thread =
-            if place.root == 0 { None } else { view.row::<Reference>(Key::ThreadAt(self.id, place.root.into()))? };
-        let (stream, seq) = (thread.map_or(self.id, |thread| ChannelId(thread.id)), u64::from(place.seq));
-        let Some(row) =
-            view.row::<rows::Message>(Key::Message(stream, seq))?.filter(|row| row.import_key() == Some(command.key))
-        else {
-            return Ok(Outcome::Skipped("duplicate"));
-        };
+        let (view, message, seq) = (self.pass.target.view(), &part.item.message, u64::from(place.seq));
+        let Some((stream, row)) = self.stored(command.key)? else { return Ok(Outcome::Skipped("duplicate")) };
         if message.deleted_ms > 0 || row.deleted_ms > 0 && !row.is_placeholder() {
             return Ok(UNCHANGED);
         }

@@ -19,9 +19,9 @@ mod upload;
 pub use finish::accounts_without_password;
 pub use jobs::Imports;
 pub use types::{
-    AccountMatch, ChannelMatch, HistoryAdditions, HistoryImportJob, HistoryImportOptions, HistoryImportReport,
-    HistoryImportStatus, HistoryUpload, HistoryUploadCreate, ImportPhase, ImportTask, JobState, MatchDecision,
-    MatchReason,
+    AccountMatch, ChannelMatch, FinishRisk, HistoryAdditions, HistoryImportJob, HistoryImportOptions,
+    HistoryImportReport, HistoryImportStatus, HistoryUpload, HistoryUploadCreate, ImportPhase, ImportTask, JobState,
+    MatchDecision, MatchReason,
 };
 
 type Result<T> = std::result::Result<T, holdfast_api::ApiError>;

@@ -1,5 +1,6 @@
 //! Gives each person of an archive an account. An existing account is used only on an admin's decision.
 
+mod authors;
 mod matching;
 
 use std::collections::HashSet;
@@ -106,7 +107,13 @@ fn prepare(
 ) -> Result<Option<ImportedPerson>> {
     let (link, new) = match resolution {
         Resolution::New => (link_of(pass, person, 0, true), Some(new_account(pass, person, usernames)?)),
-        Resolution::Matched(user) => (link_of(pass, person, *user, false), None),
+        Resolution::Matched(user) => {
+            let account = pass.target.view().row::<rows::User>(Key::User(UserId(*user)))?.unwrap_or_default();
+            if person.disabled && !account.disabled {
+                pass.ledger.lose("account_not_updated", &account.username);
+            }
+            (link_of(pass, person, *user, false), None)
+        }
         Resolution::Linked(old) => {
             let link = link_of(pass, person, old.user, old.is_created);
             if link == *old || link.is_placeholder || !(pass.is_newest || old.is_placeholder) {

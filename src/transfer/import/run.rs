@@ -31,6 +31,8 @@ pub(super) struct Input<'a> {
     pub(super) name: &'a str,
     pub(super) options: &'a HistoryImportOptions,
     pub(super) disk: DiskState,
+    /// Called once the import is open.
+    pub(super) on_begin: &'a dyn Fn() -> Result<()>,
 }
 
 /// One pass over an archive.
@@ -87,7 +89,7 @@ pub(super) fn run(target: &Target, input: Input<'_>) -> Result<HistoryImportRepo
     let zone = zone_name(target, input.options.zone.as_deref().unwrap_or(&known.zone))?;
     let source = ImportSource {
         zone: zone.clone(),
-        newest_ms: known.newest_ms.max(newest_ms(input.archive)),
+        newest_ms: input.archive.newest_ms.max(if input.options.latest { 0 } else { known.newest_ms }),
         is_complete: false,
     };
     let dry = Target { zone, is_dry: true, ..target.clone() };
@@ -106,14 +108,10 @@ pub(super) fn run(target: &Target, input: Input<'_>) -> Result<HistoryImportRepo
     let (file, format) = (input.name.to_owned(), format_name(input.archive.format).to_owned());
     let messages = preview.ledger.messages.imported;
     target.log(Action::Begin(Begin { key, source: source.clone(), file, format, messages, matched_accounts }))?;
+    (input.on_begin)()?;
     let report = pass(&target, input, key, &source)?;
     target.log(Action::Complete(key))?;
     Ok(report)
-}
-
-/// A wrong time in one message must not make all later archives look older.
-fn newest_ms(archive: &Archive) -> u64 {
-    archive.newest_ms.min(holdfast_base::clock::now_ms())
 }
 
 /// The stored name of a zone, which is empty for the default one.

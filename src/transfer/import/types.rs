@@ -45,6 +45,8 @@ pub struct HistoryImportOptions {
     pub zone: Option<String>,
     /// A name that distinguishes several servers of the same kind. Use the same name in every run.
     pub source: String,
+    /// The archive is the latest export, although an earlier one had a newer message.
+    pub latest: bool,
     /// Confirms all suggested account matches with these reasons.
     pub accept: Vec<MatchReason>,
     /// By a person's ID or username in the archive: the username of the account to use, or "" for a new account.
@@ -63,6 +65,10 @@ pub enum MatchReason {
     Email,
     /// The same username, but another email address.
     DifferentEmail,
+    /// An earlier run imported the same messages under this account.
+    Messages,
+    /// The same username or address, but the person is deactivated in the source and the account is not.
+    Deactivated,
     /// An admin chose it.
     Manual,
 }
@@ -104,7 +110,7 @@ pub struct AccountMatch {
     pub decision: MatchDecision,
 }
 
-/// A channel of the archive that has the first message of an imported one but another name, or its name but other messages and members.
+/// A channel of the archive that has messages of an imported one but another name, or its name but other messages and members.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct ChannelMatch {
     /// Its ID in the archive.
@@ -246,6 +252,21 @@ pub struct HistoryImportJob {
     pub report: Option<HistoryImportReport>,
 }
 
+/// A reason not to finish an import yet. Each is also an error code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = HistoryFinishRisk)]
+pub enum FinishRisk {
+    /// A run stopped before its end, so history is missing.
+    #[serde(rename = "import_incomplete")]
+    Incomplete,
+    /// Another site imports, and may not be done.
+    #[serde(rename = "import_open_elsewhere")]
+    OpenElsewhere,
+    /// The standby lacks the import. After a split, new messages in its conversations could not be merged.
+    #[serde(rename = "import_unprotected")]
+    Unprotected,
+}
+
 /// The state of the import.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct HistoryImportStatus {
@@ -257,8 +278,9 @@ pub struct HistoryImportStatus {
     pub job: Option<HistoryImportJob>,
     /// An import has begun and is not finished.
     pub is_open: bool,
-    /// The last run stopped before its end, so history is missing.
-    pub is_incomplete: bool,
+    /// Why finishing needs `force`.
+    #[schema(required = true)]
+    pub finish_risk: Option<FinishRisk>,
     /// The conversations that wait for the import to be finished. Not counted while a job runs.
     pub read_only_channels: u64,
 }

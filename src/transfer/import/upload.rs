@@ -14,6 +14,9 @@ use super::limits::{NAME_CHARS_MAX, UPLOAD_PART_BYTES_MAX};
 use super::run::no_space;
 use super::{HistoryUpload, HistoryUploadCreate, Result, keys};
 
+/// Exists once the archive is part of an open import.
+pub(super) const IMPORTED: &str = "imported.json";
+
 /// The folder `import` of the data directory.
 pub(super) struct Folder(PathBuf);
 
@@ -106,7 +109,9 @@ impl Folder {
 
     pub(super) fn remove(&self) -> Result<()> {
         self.clear_scratch();
-        let present = [self.archive(), self.0.join("upload.json")].into_iter().filter(|path| path.exists());
+        let present = [self.archive(), self.0.join("upload.json"), self.0.join(IMPORTED)]
+            .into_iter()
+            .filter(|path| path.exists());
         present.into_iter().try_for_each(|path| remove_durably(&path)).map_err(io_failure)
     }
 }

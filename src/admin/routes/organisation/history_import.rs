@@ -134,7 +134,7 @@ pub(crate) async fn cancel(
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct FinishParams {
-    /// Finish although the last run did not complete.
+    /// Finish despite the `finish_risk` of the status.
     force: Option<bool>,
 }
 

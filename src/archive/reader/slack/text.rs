@@ -49,7 +49,7 @@ impl<'a, 'c> Converter<'a, 'c> {
     }
 
     pub(super) fn convert_text(&mut self, text: &str) -> String {
-        history::convert_mrkdwn(&self.resolve(text))
+        convert_quotes(&history::convert_mrkdwn(&self.resolve(text)))
     }
 
     fn append_cards(&mut self, text: &mut String, record: &Object<'_>, field: &str, location: Location<'_>) {
@@ -144,10 +144,42 @@ impl<'a, 'c> Converter<'a, 'c> {
     }
 }
 
+/// In Slack a quote ends with its line, and `>>>` quotes the rest of the message. In Markdown it ends at a blank line.
+fn convert_quotes(text: &str) -> String {
+    let (mut converted, mut in_code, mut after_quote, mut in_rest) = (String::new(), false, false, false);
+    for line in text.split_inclusive('\n') {
+        let rest = line.strip_prefix(">>>").filter(|_| !in_code && !in_rest);
+        in_rest |= rest.is_some();
+        let is_quote = !in_code && line.starts_with('>');
+        if in_rest {
+            converted.push_str("> ");
+        } else if after_quote && !is_quote && !line.trim().is_empty() {
+            converted.push('\n');
+        }
+        converted.push_str(rest.map_or(line, |rest| rest.trim_start_matches(' ')));
+        in_code ^= line.matches("```").count() % 2 == 1;
+        after_quote = is_quote && !in_code;
+    }
+    converted
+}
+
 fn is_file_url(text: &str) -> bool {
     text.contains(".slack.com/files") || text.contains("//files.slack.com/")
 }
 
 fn url_file_name(url: &str) -> String {
     url.split('?').next().and_then(|path| path.rsplit('/').next()).unwrap_or_default().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_quote_covers_the_same_lines_as_in_slack() {
+        let convert = |text| convert_quotes(&history::convert_mrkdwn(text));
+        assert_eq!(convert("&gt; one\n&gt; two\nanswer"), "> one\n> two\n\nanswer");
+        assert_eq!(convert("see\n&gt;&gt;&gt; one\ntwo"), "see\n> one\n> two");
+        assert_eq!(convert("```\n&gt;&gt;&gt; 1\n1\n```"), "```\n>>> 1\n1\n```");
+    }
 }

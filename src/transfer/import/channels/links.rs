@@ -10,19 +10,21 @@ use holdfast_core::access::is_open;
 use holdfast_core::chat::history::row::ImportedChannel;
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
-use holdfast_core::limits::PAGE_CHUNK_ROWS;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, ViewExt as _};
 
 use super::{convert, row};
+use crate::import::limits::SAMPLE_MESSAGES;
 use crate::import::run::Pass;
 use crate::import::target::refused;
 use crate::import::{ChannelMatch, MatchDecision, Result, keys, members};
 
 #[derive(Default)]
 pub(super) struct Links {
-    /// The imported conversations that no channel of this archive is linked to, by their first message and whether they are public.
+    /// The imported conversations that no channel of this archive is linked to, by some of their messages and whether they are public.
     unlinked: HashMap<(u64, bool), Arc<rows::Channel>>,
+    /// Those of them that were suggested for a channel.
+    taken: HashSet<u64>,
     /// The keys of links whose name now belongs to another channel.
     pub(super) stale: HashSet<u64>,
     /// The channels that have such a name.
@@ -52,23 +54,33 @@ fn first_here(pass: &Pass<'_>, channel: u64) -> Result<Option<u64>> {
         .and_then(|first| first.import_key()))
 }
 
-/// Whether a channel of the archive has any of the oldest or newest messages of a conversation.
-fn overlaps(pass: &Pass<'_>, index: usize, id: ChannelId) -> Result<bool> {
-    let mut known = HashSet::new();
+/// The keys of the oldest and newest messages of a conversation.
+fn sample(pass: &Pass<'_>, channel: u64) -> Result<HashSet<u64>> {
+    let (mut keys, id) = (HashSet::new(), ChannelId(channel));
     for end in [Direction::Up, Direction::Down] {
         let page = pass.target.view().rows::<rows::Message>(
             Key::Message(id, 1)..=Key::Message(id, u32::MAX.into()),
             end,
-            PAGE_CHUNK_ROWS,
+            SAMPLE_MESSAGES,
         )?;
-        known.extend(page.iter().filter_map(|(_, row)| row.import_key()));
+        keys.extend(page.iter().filter_map(|(_, row)| row.import_key()));
     }
+    Ok(keys)
+}
+
+/// The first result of `find` for the keys of a channel's messages in the archive.
+fn search<T>(pass: &Pass<'_>, index: usize, find: impl Fn(u64) -> Option<T>) -> Result<Option<T>> {
     for item in pass.archive.messages(index).map_err(refused)? {
-        if known.contains(&pass.message_key(0, &item.map_err(refused)?.message.id)) {
-            return Ok(true);
+        if let Some(found) = find(pass.message_key(0, &item.map_err(refused)?.message.id)) {
+            return Ok(Some(found));
         }
     }
-    Ok(false)
+    pass.target.advance(0).map(|()| None)
+}
+
+fn overlaps(pass: &Pass<'_>, index: usize, channel: u64) -> Result<bool> {
+    let known = sample(pass, channel)?;
+    Ok(search(pass, index, |key| known.get(&key))?.is_some())
 }
 
 /// Lists a match for the admin, and returns whether the channel continues `old`. A preview assumes that of an undecided one.
@@ -111,7 +123,7 @@ impl Links {
                 let is_named = archive.format == Format::Mattermost && wanted.direct.is_empty();
                 let is_stale = match first_here(pass, old.id)?.filter(|first| is_named && Some(*first) != firsts[index])
                 {
-                    Some(first) if !overlaps(pass, index, ChannelId(old.id))? => {
+                    Some(first) if !overlaps(pass, index, old.id)? => {
                         // Otherwise it is a partial export, or the old channel was deleted. That matters only if others would read it.
                         all_firsts.contains(&first)
                             || firsts[index].is_some_and(|own| links.unlinked.contains_key(&(own, is_public)))
@@ -128,6 +140,11 @@ impl Links {
             }
         }
         links.unlinked.retain(|_, row| !linked.contains(&row.id));
+        for row in Vec::from_iter(links.unlinked.values().filter(|row| row.direct.is_empty()).cloned()) {
+            links
+                .unlinked
+                .extend(sample(pass, row.id)?.into_iter().map(|key| ((key, is_open(row.kind())), row.clone())));
+        }
         Ok(links)
     }
 
@@ -136,7 +153,7 @@ impl Links {
         Ok(link.filter(|_| !self.stale.contains(&key)).map(|link| *link))
     }
 
-    /// The unlinked conversation of the same kind that starts with the same message as a channel.
+    /// The unlinked conversation of the same kind that has messages of a channel.
     pub(super) fn take_similar(
         &mut self,
         pass: &Pass<'_>,
@@ -146,8 +163,8 @@ impl Links {
         if self.unlinked.is_empty() {
             return Ok(None);
         }
-        let found =
-            first_in_archive(pass, index)?.and_then(|first| self.unlinked.remove(&(first, is_open(wanted.kind()))));
-        Ok(found.filter(|old| old.direct == wanted.direct))
+        let similar =
+            |key| self.unlinked.get(&(key, is_open(wanted.kind()))).filter(|old| old.direct == wanted.direct).cloned();
+        Ok(search(pass, index, similar)?.filter(|old| self.taken.insert(old.id)))
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use holdfast_api::ApiError;
+use holdfast_archive::Format;
 use holdfast_archive::model::{Person, PersonKind};
 use holdfast_core::chat::history::row::ImportedAccount;
 use holdfast_core::chat::{apps, notices};
@@ -13,7 +14,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{NoticeWishes, Role, User};
 use holdfast_core::view::{Direction, View as _, ViewExt as _};
 
-use super::{email_hash, key};
+use super::{authors, email_hash, key};
 use crate::import::run::Pass;
 use crate::import::{AccountMatch, MatchDecision, MatchReason, Result};
 
@@ -28,6 +29,7 @@ pub(super) enum Resolution {
 
 pub(super) struct Matcher {
     by_email: HashMap<u64, u64>,
+    by_messages: HashMap<String, u64>,
     /// The accounts that earlier runs gave to people of this archive.
     linked: HashSet<u64>,
 }
@@ -69,8 +71,12 @@ fn fits(pass: &Pass<'_>, person: &Person, account: &User) -> Result<bool> {
 impl Matcher {
     pub(super) fn new(pass: &Pass<'_>) -> Result<Self> {
         let (mut linked, mut names) = (HashSet::new(), HashMap::<&str, usize>::new());
+        let mut unlinked = HashSet::new();
         for person in &pass.archive.people {
-            linked.extend(link(pass, person)?.filter(|link| !is_name_reused(person, link)).map(|link| link.user));
+            match link(pass, person)?.filter(|link| !is_name_reused(person, link)) {
+                Some(link) => linked.extend([link.user]),
+                None => unlinked.extend((pass.archive.format == Format::Mattermost).then_some(person.id.as_str())),
+            }
             *names.entry(&person.username).or_default() += 1;
         }
         names.extend(pass.archive.people.iter().map(|person| (person.id.as_str(), 1)));
@@ -86,7 +92,11 @@ impl Matcher {
         let all = Key::NoticeWishes(UserId(0))..=Key::NoticeWishes(UserId(u64::MAX));
         let addresses = pass.target.view().rows::<NoticeWishes>(all, Direction::Down, usize::MAX)?;
         let by_email = addresses.iter().map(|(key, row)| (email_hash(&row.mail_address), key.rank() as u64));
-        Ok(Self { by_email: by_email.filter(|(hash, _)| *hash != 0).collect(), linked })
+        Ok(Self {
+            by_email: by_email.filter(|(hash, _)| *hash != 0).collect(),
+            by_messages: authors::find(pass, &linked, &unlinked)?,
+            linked,
+        })
     }
 
     pub(super) fn resolve(&self, pass: &mut Pass<'_>, person: &Person) -> Result<Resolution> {
@@ -96,7 +106,15 @@ impl Matcher {
                 user(pass, link.user)?.map(|user| (user, MatchReason::DifferentEmail))
             }
             Some(link) => return keep(person, link, choice.as_ref()),
-            None => self.suggest(pass, person)?,
+            None => match (self.suggest(pass, person)?, self.by_messages.get(&person.id)) {
+                (found, Some(author)) if found.as_ref().is_none_or(|(user, _)| user.id != *author) => {
+                    user(pass, *author)?.map(|user| (user, MatchReason::Messages))
+                }
+                (Some((user, _)), _) if person.disabled && !user.disabled && person.kind != PersonKind::Bot => {
+                    Some((user, MatchReason::Deactivated))
+                }
+                (found, _) => found,
+            },
         };
         let (account, reason, decision) = match (choice, suggestion) {
             (Some(Choice::Account(chosen)), suggestion) => {

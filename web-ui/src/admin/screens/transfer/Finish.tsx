@@ -11,23 +11,23 @@ import { Card } from "../../ui/Page";
 import * as calls from "./calls";
 import { ConfirmButton } from "./parts";
 
-export function Finish({ status: { is_incomplete, read_only_channels } }: { status: calls.ImportStatus }) {
+export function Finish({ status: { finish_risk, read_only_channels } }: { status: calls.ImportStatus }) {
   const { t } = useTranslation();
   const finish = useAct(calls.finishImport, [calls.IMPORT_KEY]);
   return (
     <Card title={t("transfer.finish.title")} note={t("transfer.finish.note", { number: number(read_only_channels) })}>
-      {is_incomplete ? (
+      {finish_risk ? (
         <div className="hf-note" data-tone="warn">
-          {t("transfer.errors.import_incomplete")}
+          {t(`transfer.errors.${finish_risk}`)}
         </div>
       ) : null}
       <div>
         <ConfirmButton
-          calm={!is_incomplete}
-          variant={is_incomplete ? "default" : "filled"}
-          label={t(is_incomplete ? "transfer.finish.force" : "transfer.finish.action")}
-          consequence={t(is_incomplete ? "transfer.finish.force_hint" : "transfer.finish.hint")}
-          onConfirm={() => finish.mutateAsync(is_incomplete)}
+          calm={!finish_risk}
+          variant={finish_risk ? "default" : "filled"}
+          label={t(finish_risk ? "transfer.finish.force" : "transfer.finish.action")}
+          consequence={t(finish_risk ? "transfer.finish.force_hint" : "transfer.finish.hint")}
+          onConfirm={() => finish.mutateAsync(finish_risk !== null)}
         />
       </div>
     </Card>

@@ -13,7 +13,17 @@ import type { AccountMatch, ChannelMatch, Decision } from "./calls";
 import { type DraftProps, decideAccounts, decisionOf } from "./draft";
 import { ConfirmButton } from "./parts";
 
-const FILTERS = ["all", "undecided", "username", "email", "different_email", "manual", "guest"] as const;
+const FILTERS = [
+  "all",
+  "undecided",
+  "username",
+  "email",
+  "different_email",
+  "messages",
+  "deactivated",
+  "manual",
+  "guest",
+] as const;
 
 const namesThere = (match: AccountMatch) => [match.display_name, match.username, match.email];
 const namesHere = (match: AccountMatch) => [match.account_display_name, match.account_username, match.account_email];

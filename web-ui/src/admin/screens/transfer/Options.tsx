@@ -1,5 +1,5 @@
 // The zone, the source name and manual account matches.
-import { Button, NativeSelect, TextInput } from "@mantine/core";
+import { Button, Checkbox, NativeSelect, TextInput } from "@mantine/core";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ErrorNote } from "../../../ui/feedback";
@@ -21,6 +21,13 @@ export function Options({ job, draft, onChange, onPreview }: Props & { onPreview
   return (
     <div className="hf-stack tr-form">
       {sites ? <Zone job={job} draft={draft} onChange={onChange} /> : null}
+      {draft.latest || job?.report?.ledger.losses.older_archive ? (
+        <Checkbox
+          label={t("transfer.options.latest")}
+          checked={draft.latest}
+          onChange={(event) => onPreview({ ...draft, latest: event.currentTarget.checked })}
+        />
+      ) : null}
       <details className="tr-details" open={job?.code === "import_invalid_match"}>
         <summary>{t("transfer.manual.title")}</summary>
         <div className="hf-stack">

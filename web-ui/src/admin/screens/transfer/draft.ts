@@ -4,6 +4,7 @@ import type { AccountMatch, ChannelMatch, Decision, ImportJob, ImportOptions, Im
 export interface Draft {
   zone: string | null;
   source: string;
+  latest: boolean;
   /** By person: the username of an existing account, or "" for a new one. */
   accounts: ReadonlyMap<string, string>;
   channels: ReadonlyMap<string, boolean>;
@@ -14,9 +15,16 @@ export interface DraftProps {
   onChange: (draft: Draft) => void;
 }
 
-export const toDraft = ({ zone = null, source = "", accounts = {}, channels = {} }: ImportOptions): Draft => ({
+export const toDraft = ({
+  zone = null,
+  source = "",
+  latest = false,
+  accounts = {},
+  channels = {},
+}: ImportOptions): Draft => ({
   zone,
   source,
+  latest,
   accounts: new Map(Object.entries(accounts)),
   channels: new Map(Object.entries(channels)),
 });
@@ -47,7 +55,8 @@ export const countUndecided = (draft: Draft, report: ImportReport): number =>
 /** Whether the preview shows what an import would do now. It assumes that undecided matches are confirmed, and may not list all. */
 export function isPreviewCurrent(draft: Draft, { options, report }: Pick<ImportJob, "options" | "report">): boolean {
   const before = toDraft(options);
-  if (!report || draft.zone !== before.zone || draft.source !== before.source) return false;
+  if (!report || draft.zone !== before.zone || draft.source !== before.source || draft.latest !== before.latest)
+    return false;
   if (countUndecided(before, report) < report.undecided) return false;
   return matchesOf(report).every(
     (match) => (decisionOf(draft, match) === "rejected") === (match.decision === "rejected"),

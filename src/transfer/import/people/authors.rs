@@ -1,0 +1,67 @@
+//! Recognises a Mattermost user whose username has changed since the last run by the messages that were imported then.
+
+use std::collections::{HashMap, HashSet};
+
+use holdfast_core::chat::history::row::ImportedAccount;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::limits::PAGE_CHUNK_ROWS;
+use holdfast_core::rows::Message;
+use holdfast_core::view::{Direction, ViewExt as _};
+
+use crate::import::limits::SAMPLE_MESSAGES;
+use crate::import::run::Pass;
+use crate::import::target::refused;
+use crate::import::{Result, keys};
+
+fn fingerprint(created_ms: u64, text: &str) -> u64 {
+    keys::derive(created_ms, &[text.as_bytes()])
+}
+
+/// For each of the `unlinked` people: an account of an earlier run, other than the `linked` ones, that has one of their messages.
+pub(super) fn find(pass: &Pass<'_>, linked: &HashSet<u64>, unlinked: &HashSet<&str>) -> Result<HashMap<String, u64>> {
+    let all = Key::ImportedAccount(0)..=Key::ImportedAccount(u64::MAX);
+    let links = pass.target.view().rows::<ImportedAccount>(all, Direction::Up, usize::MAX)?;
+    let vanished = HashSet::from_iter(links.iter().map(|(_, link)| link.user).filter(|user| !linked.contains(user)));
+    let mut found = HashMap::new();
+    if vanished.is_empty() || unlinked.is_empty() {
+        return Ok(found);
+    }
+    let samples = newest_messages(pass, &vanished)?;
+    for index in 0..pass.archive.channels.len() {
+        for item in pass.archive.messages(index).map_err(refused)? {
+            let message = item.map_err(refused)?.message;
+            if unlinked.contains(message.sender.as_str()) {
+                found.extend(
+                    samples.get(&fingerprint(message.created_ms, &message.text)).map(|user| (message.sender, *user)),
+                );
+            }
+        }
+        pass.target.advance(0)?;
+    }
+    Ok(found)
+}
+
+/// The fingerprints of the newest imported messages of some accounts, each with its account.
+fn newest_messages(pass: &Pass<'_>, accounts: &HashSet<u64>) -> Result<HashMap<u64, u64>> {
+    let (mut newest, mut next) = (HashMap::<u64, Vec<(u64, u64)>>::new(), Key::Message(ChannelId(0), 0));
+    loop {
+        let page = pass.target.view().rows::<Message>(
+            next..=Key::Message(ChannelId(u64::MAX), u64::MAX),
+            Direction::Up,
+            PAGE_CHUNK_ROWS,
+        )?;
+        let Some(&(Key::Message(stream, seq), _)) = page.last() else { break };
+        next = Key::Message(stream, seq + 1);
+        for (_, row) in page.iter().filter(|(_, row)| row.is_imported() && accounts.contains(&row.sender)) {
+            let own = newest.entry(row.sender).or_default();
+            own.insert(
+                own.partition_point(|(ms, _)| *ms > row.created_ms),
+                (row.created_ms, fingerprint(row.created_ms, &row.body)),
+            );
+            own.truncate(SAMPLE_MESSAGES);
+        }
+        pass.target.advance(0)?;
+    }
+    Ok(newest.iter().flat_map(|(user, own)| own.iter().map(|(_, fingerprint)| (*fingerprint, *user))).collect())
+}
