@@ -6942,7 +6942,7 @@ export interface components {
             /** @description Who. */
             user_id: string;
         };
-        /** @description A channel of the archive that starts with the same message as an imported one, and was probably renamed. */
+        /** @description A channel of the archive that has messages of an imported one but another name, or its name but other messages and members. */
         ChannelMatch: {
             /** @description Its ID in the archive. */
             channel: string;
@@ -8688,6 +8688,11 @@ export interface components {
             examples: string[];
         };
         /**
+         * @description A reason not to finish an import yet. Each is also an error code.
+         * @enum {string}
+         */
+        HistoryFinishRisk: "import_incomplete" | "import_open_elsewhere" | "import_unprotected";
+        /**
          * @description The program that wrote an archive.
          * @enum {string}
          */
@@ -8762,6 +8767,11 @@ export interface components {
              */
             dry_run: boolean;
             /**
+             * @description The archive is the latest export, although an earlier one had a newer message.
+             * @default false
+             */
+            latest: boolean;
+            /**
              * @description A name that distinguishes several servers of the same kind. Use the same name in every run.
              * @default
              */
@@ -8828,8 +8838,7 @@ export interface components {
         HistoryImportState: "running" | "done" | "failed" | "cancelled";
         /** @description The state of the import. */
         HistoryImportStatus: {
-            /** @description The last run stopped before its end, so history is missing. */
-            is_incomplete: boolean;
+            finish_risk: null | components["schemas"]["HistoryFinishRisk"];
             /** @description An import has begun and is not finished. */
             is_open: boolean;
             job: null | components["schemas"]["HistoryImportJob"];
@@ -10589,7 +10598,7 @@ export interface components {
          * @description Why an account is suggested for a person.
          * @enum {string}
          */
-        MatchReason: "username" | "email" | "different_email" | "manual";
+        MatchReason: "username" | "email" | "different_email" | "messages" | "deactivated" | "manual";
         /** @description What somebody may do in a channel: the server's rules, so that no client has to know them. */
         May: {
             /** @description Add others. */
@@ -18025,7 +18034,7 @@ export interface operations {
     finish_history_import: {
         parameters: {
             query?: {
-                /** @description Finish although the last run did not complete. */
+                /** @description Finish despite the `finish_risk` of the status. */
                 force?: boolean;
             };
             header?: never;
