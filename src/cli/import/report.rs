@@ -89,7 +89,7 @@ pub(super) fn report(report: &HistoryImportReport) -> String {
         let [disk, free, memory] =
             [report.disk_bytes_needed, report.disk_bytes_free, report.memory_bytes_needed].map(size_text);
         text += &format!(
-            "Needs about {disk} of disk space on each node ({free} free here), and up to {memory} of memory.\n"
+            "Needs about {disk} of disk space on each node ({free} free here), and about {memory} of memory.\n"
         );
     }
     text += &matches(report);
