@@ -75,18 +75,23 @@ test("Sites: imported messages ask no assistant and trigger no reply", async () 
   const importPost = async (message) => {
     records.push(["post", { ...place, message, create_at: Date.now() }]);
     writeFileSync(file, records.map(([type, record]) => `${JSON.stringify({ type, [type]: record })}\n`).join(""));
-    await first.json(["import", file, "--yes", "--accept", "username"]);
+    const { report } = await first.json(["import", file, "--yes", "--accept", "username"]);
     await first.json(["import", "finish", "--yes"]);
+    return report.ledger.messages;
   };
   await importPost("Hello");
   const channel = (await user.list("/channels")).find((entry) => entry.channel.name === "old").channel.id;
   await user.add(channel, assistant);
   await user.setKeywordRules(channel, [{ keywords: ["lunch"], reply: "Noon" }]);
   const calls = [model.calls.length, farModel.calls.length];
-  await importPost("@ada lunch?");
+  // The assistant is no member in the source, so nothing is imported while it is one here.
+  assert.equal((await importPost("@ada lunch?")).failed.members_differ.count, 1);
+  await user.remove(channel, assistant);
+  assert.equal((await importPost("lunch")).imported, 2);
+  await user.add(channel, assistant);
   await settle();
   assert.deepEqual([model.calls.length, farModel.calls.length], calls);
-  for (const reader of [user, farUser]) assert.equal((await reader.history(channel)).length, 2);
+  for (const reader of [user, farUser]) assert.equal((await reader.history(channel)).length, 3);
 });
 
 test("Sites: staff at one site take, close and read a case from the other", async () => {
