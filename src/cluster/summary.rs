@@ -27,6 +27,9 @@ impl Shared {
         let voting = voters(&view.members).len();
         let is_down = |node: &&ClusterNode| !is_reachable(node.trouble);
         let holders_down = nodes.iter().filter(is_down).filter(|node| layout.holder(node.number).is_some()).count();
+        // A removed learner is no longer listed, but its seat takes one more change.
+        let is_listed = |number: u32| nodes.iter().any(|node| u32::from(node.number) == number);
+        let is_removing = !view.members.seats.iter().all(|seat| is_listed(seat.number));
         let mut status = ClusterStatus {
             condition: ClusterCondition::Exposed,
             summary: String::new(),
@@ -41,7 +44,7 @@ impl Shared {
             awaits_lost_records: !self.relay.barriers.is_current() && self.awaits_lost_records(),
             broken_links: protection.broken_links,
             exposed_since_ms: None,
-            changing: view.members.voters.len() > 1 || !view.members_are_committed,
+            changing: view.members.voters.len() > 1 || !view.members_are_committed || is_removing,
             preferred_zone: preferred_zone(&view.members).map(str::to_owned),
             majority_zone: majority_zone(&view.members).map(str::to_owned),
             disks_full: count(&nodes, |trouble| trouble == Some(NodeTrouble::DiskFull)) >= majority(voting),
